@@ -7,7 +7,7 @@ import type { Captures } from './captures/captures.ts';
 import { labDocuments } from './labs/documents.ts';
 import type { DrillHistory } from './trials/drill/drill-history.ts';
 import type { Engines } from './engines/engine.ts';
-import type { EnginePlaces } from './engines/routing/engine-places.ts';
+import type { EngineTargets } from './engines/routing/engine-targets.ts';
 import { netImage, type Images } from './images/images.ts';
 import type { ExperimentStore } from './trials/experiment/experiment-store.ts';
 import { watchImages } from './recipes/node-images.ts';
@@ -42,7 +42,7 @@ export interface HandlerParts {
     look(): Promise<EngineHealth>;
     watch(onHealth: (health: EngineHealth) => void): () => void;
   };
-  readonly places: Pick<EnginePlaces, 'list' | 'forgetRemoved'>;
+  readonly targets: Pick<EngineTargets, 'list' | 'forgetRemoved'>;
   readonly images: Images;
   readonly recipes: RecipeStore;
   readonly labs: Labs;
@@ -58,7 +58,7 @@ export interface HandlerParts {
 
 /** Connects each call and topic of the contract with the code that implements it. */
 export function createHandlers(parts: HandlerParts): Handlers {
-  const { health, places, images, recipes, labs, runs, terminals, captures, kept, walkthroughs } = parts;
+  const { health, targets, images, recipes, labs, runs, terminals, captures, kept, walkthroughs } = parts;
   const actions = new DirectChanges(parts, parts.history, (lab) => runs.refuseDuringExperiment(lab));
   const networks = new Networks(parts);
   const uploads = new Uploads(parts.engine);
@@ -75,8 +75,8 @@ export function createHandlers(parts: HandlerParts): Handlers {
   return {
     calls: {
       'engine.look': () => health.look(),
-      'engine.places': ({ check }) => places.list(check === true),
-      'engine.forget': () => places.forgetRemoved(),
+      'engine.places': ({ check }) => targets.list(check === true),
+      'engine.forget': () => targets.forgetRemoved(),
       'damaged.remove': ({ path }) => parts.damaged.remove(path),
       'recipe.list': () => cards.list(),
       'recipe.look': async (source) => recipes.look(source),

@@ -4,7 +4,7 @@ import { RpcClient } from '../shared/rpc/rpc-client.ts';
 import type { LabSummary } from '../shared/model/lab.ts';
 import { FakeEngine } from '../test/fakes/engines/fake-engine.ts';
 import { deferred } from './lib/deferred.ts';
-import type { Detected } from './engines/place.ts';
+import type { Detected } from './engines/target.ts';
 import { EngineWatch } from './engines/routing/engine-watch.ts';
 import { memoryTransports } from './rpc/memory-transport.ts';
 import { serveClient } from './rpc/rpc-server.ts';

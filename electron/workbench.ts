@@ -4,7 +4,7 @@ import { Captures } from './captures/captures.ts';
 import { openCapture, type OpenCapture } from './captures/open-capture.ts';
 import { drillsFile, DrillHistory } from './trials/drill/drill-history.ts';
 import type { Engines } from './engines/engine.ts';
-import { EnginePlaces } from './engines/routing/engine-places.ts';
+import { EngineTargets } from './engines/routing/engine-targets.ts';
 import type { EngineWatch } from './engines/routing/engine-watch.ts';
 import { thisHost } from './lib/host.ts';
 import { joinEngines } from './engines/routing/joined-engine.ts';
@@ -66,10 +66,10 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const recipes = allRecipes(options.recipes === undefined ? {} : { builtIn: options.recipes, shipped: null });
   // If the caller passes an engine, no others are used.
   const kept = options.watch === undefined ? new LabStore(join(stateFolder(thisHost()), 'engines')) : undefined;
-  const places = new EnginePlaces({ main: options.watch, kept });
-  const engine = joinEngines(places);
+  const targets = new EngineTargets({ main: options.watch, kept });
+  const engine = joinEngines(targets);
   const images = new Images({
-    engine: places.main,
+    engine: targets.main,
     resources: join(options.resources ?? join(packageRoot, 'resources'), 'images'),
     others: recipes.images,
   });
@@ -101,22 +101,22 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const open: OpenCapture = (...asked) => openCapture({ engine, labs, images, recipes }, ...asked);
   const captures = new Captures(open);
   const health = {
-    look: () => places.look(),
-    watch: (onHealth: Parameters<EnginePlaces['onChange']>[0]) => {
-      onHealth(places.current());
-      return places.onChange(onHealth);
+    look: () => targets.look(),
+    watch: (onHealth: Parameters<EngineTargets['onChange']>[0]) => {
+      onHealth(targets.current());
+      return targets.onChange(onHealth);
     },
   };
-  places.onChange(({ state }) => {
+  targets.onChange(({ state }) => {
     if (state !== 'ready') return;
     labs.engineReady();
     terminals.engineReady();
   });
   // Failures are reported in the engine's health.
-  places.look().catch(() => undefined);
+  targets.look().catch(() => undefined);
   const closing = new AbortController();
   const makeAll = async () => {
-    await places.whenReady(closing.signal);
+    await targets.whenReady(closing.signal);
     await makeImages(nodeImages(recipes), (name) => images.prebuild(name, () => {}, closing.signal), closing.signal);
   };
   // `images` keeps the error of a failed build for the card of its recipe. Only closing rejects this.
@@ -126,7 +126,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const handlers = createHandlers({
     engine,
     health,
-    places,
+    targets,
     images,
     recipes,
     labs,
@@ -152,7 +152,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
       await captures.close();
       await history.written();
       labs.close();
-      await places.close();
+      await targets.close();
     },
   };
 }

@@ -40,7 +40,7 @@ export class Capture {
     const { request, taps, looks, onNote } = parts;
     this.facts = parts.facts;
     this.cuts = looks.cuts;
-    this.#sightings = new Set(taps.map(({ place }) => place.node)).size > 1 ? new Sightings() : null;
+    this.#sightings = new Set(taps.map(({ point }) => point.node)).size > 1 ? new Sightings() : null;
     const { seconds = captureLimits.seconds.usual } = request;
     const atLimit = () => this.#end({ reason: 'limit', text: `The time limit of ${seconds} s was reached.` });
     this.#timer = setTimeout(atLimit, seconds * 1000);

@@ -2,14 +2,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { toWireError } from '../../shared/errors.ts';
 import type { Found } from '../engines/found.ts';
 import { Cuts } from './cuts.ts';
-import { lossOf, type Place } from './places.ts';
+import { lossOf, type CapturePoint } from './capture-points.ts';
 import type { Tap } from './taps/tap.ts';
 
 export interface LookOptions {
   readonly lab: string;
   /** @throws LabError 'input/unknown' if the lab is gone | 'engine/*' */
   readonly find: () => Promise<Found>;
-  readonly places: readonly Place[];
+  readonly points: readonly CapturePoint[];
   /** Milliseconds between two looks. */
   readonly pause: number;
 }
@@ -59,7 +59,7 @@ export class LabLooks {
         this.#addresses.set(address, node);
   }
 
-  /** Stops the taps of nodes that are gone, and says when none is left. @param taps in the order of the places */
+  /** Stops the taps of nodes that are gone, and says when none is left. @param taps in the order of the points */
   follow(taps: readonly Tap[], listeners: Listeners): void {
     this.#follow(taps, listeners).catch((thrown: unknown) => {
       if (this.#closing.signal.aborted) return;
@@ -70,30 +70,30 @@ export class LabLooks {
   }
 
   async #follow(taps: readonly Tap[], { onNote, onEnd }: Listeners): Promise<void> {
-    const { places } = this.options;
-    const losses = new Map<Place, string>();
+    const { points } = this.options;
+    const losses = new Map<CapturePoint, string>();
     const unexplained = new Map<Tap, number>();
-    while (losses.size < places.length) {
+    while (losses.size < points.length) {
       await this.#look(taps);
       const before = new Set(losses.values());
-      for (const [index, place] of places.entries()) {
+      for (const [index, point] of points.entries()) {
         const tap = taps[index];
-        if (tap === undefined || losses.has(place)) continue;
-        const loss = lossOf(place, this.#found) ?? reconnectionOf(tap);
+        if (tap === undefined || losses.has(point)) continue;
+        const loss = lossOf(point, this.#found) ?? reconnectionOf(tap);
         if (loss !== null) {
-          losses.set(place, loss);
+          losses.set(point, loss);
           await tap.stop();
         } else if (tap.hasEnded) unexplained.set(tap, (unexplained.get(tap) ?? 0) + 1);
         if (loss === null && unexplained.get(tap) === extraLooks.unexplained)
-          return onEnd('failed', `The capture on ${place.node} has ended early. ${tap.complaint}`.trim());
+          return onEnd('failed', `The capture on ${point.node} has ended early. ${tap.complaint}`.trim());
       }
-      if (losses.size < places.length)
+      if (losses.size < points.length)
         for (const loss of new Set(losses.values()))
           if (!before.has(loss)) onNote(`${loss}. The capture goes on elsewhere.`);
     }
     for (let count = 0; count < extraLooks.last; count++) await this.#look(taps);
     if (this.#found.nodes.length === 0) return onEnd('gone', `${this.options.lab} was destroyed.`);
-    const last = [...losses].map(([place, loss]) => lossOf(place, this.#found) ?? loss);
+    const last = [...losses].map(([point, loss]) => lossOf(point, this.#found) ?? loss);
     onEnd('gone', [...new Set(last)].map((loss) => `${loss}.`).join(' '));
   }
 
@@ -116,6 +116,6 @@ export class LabLooks {
 }
 
 /** A node that is back in its network before the next look has a new interface. */
-function reconnectionOf({ hasEnded, complaint, place }: Tap): string | null {
-  return hasEnded && complaint.includes('The interface disappeared') ? `${place.node} has lost its interface` : null;
+function reconnectionOf({ hasEnded, complaint, point }: Tap): string | null {
+  return hasEnded && complaint.includes('The interface disappeared') ? `${point.node} has lost its interface` : null;
 }

@@ -8,7 +8,7 @@ import { deferred } from '../lib/deferred.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { Capture } from './capture.ts';
 import { LabLooks } from './lab-looks.ts';
-import { placesOf, type Place } from './places.ts';
+import { capturePointsOf, type CapturePoint } from './capture-points.ts';
 import { switchSource } from './taps/switch-source.ts';
 import { Tap, type TapSource } from './taps/tap.ts';
 import { tcpdumpCommand } from './taps/tcpdump.ts';
@@ -45,13 +45,13 @@ export async function openCapture(
 ): Promise<Capture> {
   const find = () => deps.labs.find(lab);
   const found = await find();
-  const { places, notes } = placesOf(lab, found, request);
+  const { points, notes } = capturePointsOf(lab, found, request);
   const deployed = requestOf(lab, found);
   const ports = knownRecipeOf(deps.recipes, deployed, found)?.ports?.(deployed) ?? [];
   const open = await sourcesOn(await deps.engine.of(lab), deps, request, work);
   let wake = () => {};
   const started = await Promise.allSettled(
-    places.map(async (place) => new Tap({ node: place.node, network: place.network }, await open(place), () => wake())),
+    points.map(async (point) => new Tap({ node: point.node, network: point.network }, await open(point), () => wake())),
   );
   const taps = started.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
   try {
@@ -62,7 +62,7 @@ export async function openCapture(
     throw error;
   }
   for (const note of notes) work.onNote(note);
-  const looks = new LabLooks({ lab, find, places, pause: deps.lookPause ?? 1000 }, found);
+  const looks = new LabLooks({ lab, find, points, pause: deps.lookPause ?? 1000 }, found);
   const changed = async (most: number) => {
     const woken = deferred();
     const timer = setTimeout((wake = () => woken.resolve()), most);
@@ -72,13 +72,13 @@ export async function openCapture(
   return new Capture({ request, facts: { nodeAt: looks.nodeAt, ports }, taps, looks, changed, onNote: work.onNote });
 }
 
-/** How to listen at a place on this engine. */
+/** How to listen at a point on this engine. */
 async function sourcesOn(
   engine: Engine,
   { images }: CaptureDeps,
   { filter = '', seconds = captureLimits.seconds.usual }: CaptureRequest,
   { onProgress = () => {}, signal }: CaptureWork,
-): Promise<(place: Place) => Promise<TapSource>> {
+): Promise<(point: CapturePoint) => Promise<TapSource>> {
   if (engine.traits.hasSidecars !== true)
     return async ({ node, fullName }) => {
       const stream = await engine.networks.tap?.(fullName, node);
@@ -126,9 +126,9 @@ async function allListening(taps: readonly Tap[], signal: AbortSignal): Promise<
 }
 
 /** tcpdump opens the interface first, and names it in errors about that. All its later errors before it listens are about the filter. */
-function refusalOf({ complaint, place }: Tap): LabError {
+function refusalOf({ complaint, point }: Tap): LabError {
   const isFilter = complaint.startsWith('tcpdump: ') && !/^tcpdump: (\S+: |Couldn't )/.test(complaint);
-  if (!isFilter) return new LabError('command/failed', `Cannot capture on ${place.node}.`, { detail: complaint });
+  if (!isFilter) return new LabError('command/failed', `Cannot capture on ${point.node}.`, { detail: complaint });
   const fix = 'Filters are those of `man pcap-filter`, e.g. `tcp port 22` or `not arp`.';
   return new LabError('input/invalid', complaint, { field: 'filter', fix });
 }

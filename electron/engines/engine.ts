@@ -152,10 +152,10 @@ export interface Engines extends LabListing, NodeAccess {
   readonly networks: Pick<EngineNetworks, 'subnets'>;
   readonly snapshots: Pick<EngineSnapshots, 'list'>;
   /**
-   * The engine at a place (`Place.name`), by default the one that was found first. Connects to it if necessary.
+   * The engine of a target (`EngineTarget.name`), by default the one that was found first. Connects to it if necessary.
    * @throws LabError 'input/unknown' | 'engine/*' with the field `on`
    */
-  at(place?: string): Promise<Engine>;
+  at(target?: string): Promise<Engine>;
   /** What could run a lab that the default engine cannot. Nothing if the user has chosen that engine. */
   alternatives(): Promise<Alternatives>;
   /** The engine that has this lab or its snapshots; the default one if there is no such lab. */

@@ -14,7 +14,7 @@ export interface FoundNode {
   /** `EngineTraits.timeoutFactor` of its engine, for those who watch the node. Default 1. */
   readonly timeoutFactor?: number;
   /** Only set while several engines are in use. */
-  readonly place?: PlaceInUse;
+  readonly place?: TargetInUse;
   /** The member of a cluster that it runs on, e.g. `m2`. Missing if the engine is a single machine. */
   readonly host?: string;
   /** Its current networks and its address in each, also while it is stopped. */
@@ -24,8 +24,8 @@ export interface FoundNode {
 }
 
 /** Where a lab runs. */
-export interface PlaceInUse {
-  /** `Place.name`, e.g. `podman`. */
+export interface TargetInUse {
+  /** `EngineTarget.name`, e.g. `podman`. */
   readonly name: string;
   /** `EngineTraits.cli`; null while its engine does not respond. */
   readonly cli: string | null;
@@ -40,7 +40,7 @@ export interface FoundNetwork {
   /** The faults of `EngineLinks` that act now. Missing if there are none. */
   readonly links?: readonly LinkState[];
   /** See `FoundNode.place`. */
-  readonly place?: PlaceInUse;
+  readonly place?: TargetInUse;
 }
 
 /** The result of a listing. `missing` says why an engine could not be asked, since an unreachable engine is not an empty one. */

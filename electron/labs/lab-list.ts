@@ -2,7 +2,7 @@ import type { LabSummary } from '../../shared/model/lab.ts';
 import type { Endings } from './endings.ts';
 import type { Found } from '../engines/found.ts';
 import { ownerOf } from '../engines/owner.ts';
-import { asideOf, createdAt, isCut, labelledRequest, labState, nodeWarnings, placeOf } from './lab-view.ts';
+import { asideOf, createdAt, isCut, labelledRequest, labState, nodeWarnings, targetOf } from './lab-view.ts';
 import type { LabWatch } from './lab-watch.ts';
 import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
 
@@ -16,7 +16,7 @@ export function labSummary(
 ): LabSummary {
   const request = labelledRequest(name, found);
   const recipe = knownRecipeOf(recipes, request, found);
-  const place = placeOf(found);
+  const place = targetOf(found);
   const runId = watch?.runId ?? null;
   const lastSeen = watch?.lastSeen ?? null;
   const fromLabels = labState(found.nodes, null, runId, recipe?.formsCluster?.(request) ?? true);

@@ -16,7 +16,7 @@ import { noLinks, type KnownLinks } from '../../shared/verdict/known-links.ts';
 import { withLinkWarnings } from '../../shared/verdict/link-warnings.ts';
 import { markLinks } from '../../shared/verdict/mark-links.ts';
 import type { Endings } from './endings.ts';
-import type { Found, FoundNetwork, FoundNode, PlaceInUse } from '../engines/found.ts';
+import type { Found, FoundNetwork, FoundNode, TargetInUse } from '../engines/found.ts';
 import { auxiliaryRole, label } from '../engines/labels.ts';
 import { detachedAddresses, labelledAddresses } from '../nodes/addresses.ts';
 import type { Observations } from '../observe/observer.ts';
@@ -53,7 +53,7 @@ const notObserved: Observed = { source: '', observedAt: null, answers: false };
 /** Combines the engine's objects with the observations. */
 export function labView(parts: ViewParts): LabView {
   const { lab, found, request, observations, runId, now, links = noLinks } = parts;
-  const place = placeOf(found);
+  const place = targetOf(found);
   const outside = outsideNodes(found.nodes, observations);
   const view: LabView = {
     name: lab,
@@ -104,7 +104,7 @@ function isIntended(
 }
 
 /** Where a lab runs, if several engines are in use. */
-export const placeOf = ({ nodes, networks }: Found): PlaceInUse | undefined => [...nodes, ...networks][0]?.place;
+export const targetOf = ({ nodes, networks }: Found): TargetInUse | undefined => [...nodes, ...networks][0]?.place;
 
 /** When the oldest node was created; null for a lab without nodes. */
 export function createdAt(found: Found): Millis | null {

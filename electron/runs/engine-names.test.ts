@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import { ConnectedEngine } from '../engines/routing/connected-engine.ts';
-import type { Detected } from '../engines/place.ts';
+import type { Detected } from '../engines/target.ts';
 import { EngineWatch } from '../engines/routing/engine-watch.ts';
 import { engineNames } from './engine-names.ts';
 

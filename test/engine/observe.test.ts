@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { EnginePlaces } from '../../electron/engines/routing/engine-places.ts';
+import { EngineTargets } from '../../electron/engines/routing/engine-targets.ts';
 import type { Attached } from '../../electron/engines/node-access.ts';
 import { joinEngines } from '../../electron/engines/routing/joined-engine.ts';
 import { Images } from '../../electron/images/images.ts';
@@ -19,11 +19,11 @@ import { broughtBack, expectTunnels, noticingReturns } from './tunnels.ts';
 
 /** Tests the observation of a real OVN cluster with three nodes. */
 const lab = 'obs-see';
-const places = new EnginePlaces();
-const engine = noticingReturns(places.main, () => void broughtBack.set(lab, checkTunnels));
+const targets = new EngineTargets();
+const engine = noticingReturns(targets.main, () => void broughtBack.set(lab, checkTunnels));
 const labs = new Labs({ engine, recipes });
 const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images') });
-const runs = new Runs({ engine: joinEngines(places), labs, images, recipes, closeTerminals: () => 0 });
+const runs = new Runs({ engine: joinEngines(targets), labs, images, recipes, closeTerminals: () => 0 });
 let latest: LabView | null = null;
 let unwatch = () => {};
 const events: LabEvent[] = [];
@@ -34,7 +34,7 @@ async function checkTunnels(): Promise<void> {
 }
 
 beforeAll(async () => {
-  await places.look();
+  await targets.look();
   const { runId } = await runs.deploy({ recipe: 'ovn-raft', name: lab });
   const run = await runs.done(runId);
   expect(run).toMatchObject({ state: 'done' });
@@ -51,7 +51,7 @@ afterAll(async () => {
   const { runId } = await runs.destroy(lab);
   await runs.done(runId);
   labs.close();
-  await places.close();
+  await targets.close();
 });
 
 // A failed test must not make the next one fail.

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
-import { EnginePlaces } from '../../electron/engines/routing/engine-places.ts';
+import { EngineTargets } from '../../electron/engines/routing/engine-targets.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
 import type { ExecResult } from '../../electron/engines/node-access.ts';
 import { joinEngines } from '../../electron/engines/routing/joined-engine.ts';
@@ -45,18 +45,18 @@ export interface ObservedLxd {
 /** Deploys and watches the lab before the first test of a `describe`, repairs it after each test and destroys it in the end. */
 export function observedLxd({ kind, service, daemon }: Dialect): ObservedLxd {
   const name = `see-${kind}-${process.pid}`;
-  const places = new EnginePlaces();
-  const engine = places.main;
+  const targets = new EngineTargets();
+  const engine = targets.main;
   const recipes = new Map([lxd, incus].map((recipe) => [recipe.info.kind, recipe]));
   const labs = new Labs({ engine, recipes });
   const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images') });
-  const runs = new Runs({ engine: joinEngines(places), labs, images, recipes, closeTerminals: () => 0 });
+  const runs = new Runs({ engine: joinEngines(targets), labs, images, recipes, closeTerminals: () => 0 });
   const events: LabEvent[] = [];
   let latest: LabView | null = null;
   let unwatch = () => {};
 
   beforeAll(async () => {
-    await places.look();
+    await targets.look();
     await images.ensure(kind, () => undefined, new AbortController().signal);
     const { runId } = await runs.deploy({ recipe: kind, name, settings: { offlineThreshold: 11 } });
     expect(await runs.done(runId)).toMatchObject({ state: 'done' });
@@ -74,7 +74,7 @@ export function observedLxd({ kind, service, daemon }: Dialect): ObservedLxd {
     // Lets the engine answer the last questions of the run before its connection is closed.
     await labs.summaries();
     labs.close();
-    await places.close();
+    await targets.close();
   });
 
   // A failed test must not make the next one fail.

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { detectEngine } from '../../electron/engines/discovery/detect.ts';
 import { thisHost } from '../../electron/lib/host.ts';
-import type { Detected } from '../../electron/engines/place.ts';
+import type { Detected } from '../../electron/engines/target.ts';
 import { startSshServer, startTlsServer, type RemoteServer } from './remote-servers.ts';
 import { buildImage } from './subjects.ts';
 

@@ -5,7 +5,7 @@ import type { Engine } from '../../electron/engines/engine.ts';
 import { detectEngine } from '../../electron/engines/discovery/detect.ts';
 import { thisHost } from '../../electron/lib/host.ts';
 import { packTar } from '../../electron/lib/tar.ts';
-import { vmPlace } from '../../electron/engines/vm/place.ts';
+import { vmTarget } from '../../electron/engines/vm/target.ts';
 import { ensureBaseImage, findBaseImage } from '../../electron/images/base-image.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';
 import { buildCli } from './quorate.ts';
@@ -75,7 +75,7 @@ async function detect(name: 'docker' | 'podman' | 'vm') {
   await buildCli();
   const containers = await detectEngine();
   if (containers.engine === null) return containers;
-  const machines = await vmPlace(thisHost()).connect(containers.engine.images);
+  const machines = await vmTarget(thisHost()).connect(containers.engine.images);
   return { ...machines, close: () => machines.close().then(() => containers.close()) };
 }
 

@@ -3,14 +3,14 @@ import { deferred } from '../../lib/deferred.ts';
 import { PcapReader, type Frame } from '../../lib/pcap.ts';
 
 /** An interface of a node. */
-export interface TapPlace {
+export interface TapPoint {
   readonly node: string;
   /** `NetworkView.role`. */
   readonly network: string;
 }
 
 /** A frame, and where it was seen. */
-export type Packet = Frame & TapPlace;
+export type Packet = Frame & TapPoint;
 
 /** A program that prints pcap and ends with its input. Its other output is that of tcpdump. */
 export type TapSource = Omit<Attached, 'write' | 'resize'>;
@@ -38,7 +38,7 @@ export class Tap {
 
   /** @param onChange called when frames have arrived, and at the end */
   constructor(
-    readonly place: TapPlace,
+    readonly point: TapPoint,
     private readonly source: TapSource,
     onChange: () => void,
   ) {
@@ -60,7 +60,7 @@ export class Tap {
     const arrivedAt = performance.now();
     try {
       for (const frame of reader.push(bytes)) {
-        this.#queue.push({ packet: { ...frame, ...this.place }, arrivedAt });
+        this.#queue.push({ packet: { ...frame, ...this.point }, arrivedAt });
         this.#bytes += frame.bytes.length + frameOverhead;
       }
     } catch (error) {

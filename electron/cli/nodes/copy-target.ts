@@ -7,7 +7,7 @@ import type { Output } from '../special-files.ts';
 import type { CopyRemarks } from './copy-source.ts';
 
 /** Where an entry of the copy goes, and where it is until then if it is in a new folder. */
-interface Place {
+interface Destination {
   readonly path: Buffer;
   readonly draft: Buffer | null;
 }
@@ -23,7 +23,7 @@ const unusable = process.platform === 'win32' ? /^[. ]*$|[\0\\:]/ : /^\.{0,2}$|\
 export class LocalTarget {
   readonly #drafts = new Drafts();
   /** By their path in the copy. */
-  readonly #folders = new Map<string, Place>();
+  readonly #folders = new Map<string, Destination>();
   /** New folders that their owner may not write to in the end, innermost first. */
   readonly #closedFolders: { readonly path: Buffer; readonly mode: number }[] = [];
   #file: { readonly fd: number; at: number } | null = null;
@@ -52,7 +52,7 @@ export class LocalTarget {
     if (type === 'E') return this.#place();
     const end = type === 'L' ? content.indexOf(0) : content.length;
     const relative = content.toString('latin1', 0, end);
-    const place = this.#placeOf(type, relative);
+    const place = this.#destinationOf(type, relative);
     this.current = place.path;
     const old = place.draft === null ? fs.lstatSync(place.path, { throwIfNoEntry: false }) : undefined;
     if (type === 'D') this.#folders.set(relative, this.#addFolder(place, old, number & 0o1777));
@@ -67,7 +67,7 @@ export class LocalTarget {
     await this.#endFile(false).finally(() => this.#drafts.close());
   }
 
-  #placeOf(type: string, relative: string): Place {
+  #destinationOf(type: string, relative: string): Destination {
     if (!this.#hasRoot && relative === '' && (type === 'D' || type === 'F')) {
       this.#hasRoot = true;
       return { path: this.#rootFor(type), draft: null };
@@ -88,7 +88,7 @@ export class LocalTarget {
     return inRealFolder(target);
   }
 
-  #addFolder({ path, draft }: Place, old: fs.Stats | undefined, mode: number): Place {
+  #addFolder({ path, draft }: Destination, old: fs.Stats | undefined, mode: number): Destination {
     if (old?.isDirectory() === true) return { path, draft: null };
     if (old !== undefined) throw refusal(path, 'Cannot overwrite a file or a link with a folder');
     const made = draft ?? this.#drafts.ofNew(path);
@@ -98,7 +98,7 @@ export class LocalTarget {
     return { path, draft: made };
   }
 
-  async #addFile({ path, draft }: Place, old: fs.Stats | undefined, mode: number): Promise<void> {
+  async #addFile({ path, draft }: Destination, old: fs.Stats | undefined, mode: number): Promise<void> {
     if (old === undefined) {
       this.#file = { fd: fs.openSync(draft ?? this.#drafts.ofNew(path), 'wx', mode), at: 0 };
       return;
@@ -110,7 +110,7 @@ export class LocalTarget {
     else this.#sink = await this.openSink(path);
   }
 
-  #addLink({ path, draft }: Place, old: fs.Stats | undefined, text: Buffer): void {
+  #addLink({ path, draft }: Destination, old: fs.Stats | undefined, text: Buffer): void {
     if (old !== undefined && !old.isFile() && !old.isSymbolicLink())
       throw refusal(path, 'Only a file can be replaced by a link');
     const made = draft ?? this.#drafts.ofNew(path, { isLink: true });
@@ -123,7 +123,7 @@ export class LocalTarget {
     }
   }
 
-  #addPipe({ path, draft }: Place, old: fs.Stats | undefined, mode: number): void {
+  #addPipe({ path, draft }: Destination, old: fs.Stats | undefined, mode: number): void {
     if (old?.isFIFO() === true) return;
     if (old !== undefined) throw refusal(path, 'Cannot overwrite it with a pipe');
     const made = draft ?? this.#drafts.ofNew(path);

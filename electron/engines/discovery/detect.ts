@@ -4,7 +4,7 @@ import { createDockerEngine } from '../docker/docker.ts';
 import { dockerCommand, proxyArguments } from './contexts.ts';
 import { explainFailure } from './explain-failure.ts';
 import { hasProgram, thisHost, type Host } from '../../lib/host.ts';
-import type { Detected, Place } from '../place.ts';
+import type { Detected, EngineTarget } from '../target.ts';
 import { hasUsedPodman, startPodmanService } from './podman-service.ts';
 import { isLocal, probe, type Answer, type Failure } from './probe.ts';
 import { findSockets, socketsAt, type Candidate, type Candidates } from './sockets.ts';
@@ -18,8 +18,8 @@ export async function detectEngine(host: Host = thisHost()): Promise<Detected> {
   return search(host, found, !found.named && host.env['QUORATE_ENGINE'] !== 'docker');
 }
 
-/** A place that is a container engine: `docker`, `podman`, or the name of a Docker context. */
-export function containerPlace(host: Host, name: string): Place & { connect(): Promise<Detected> } {
+/** A target that is a container engine: `docker`, `podman`, or the name of a Docker context. */
+export function containerTarget(host: Host, name: string): EngineTarget & { connect(): Promise<Detected> } {
   const connect = async () => search(host, await socketsAt(host, name), name === 'podman');
   return { name, title: titleOf(name), connect, ...(name === 'podman' ? { look: () => lookAtPodman(host) } : {}) };
 }
@@ -98,7 +98,7 @@ async function found(
     engine,
     health: { ...health, tried: [...tried, ...health.tried] },
     close,
-    place: { name, title: titleOf(name) },
+    target: { name, title: titleOf(name) },
     identity,
     again: () => search(host, { candidates: [candidate], refused: [], named: true }, false),
   };

@@ -4,7 +4,7 @@ import type { Host } from '../../lib/host.ts';
 /** Where an engine listens by default. */
 export interface KnownSocket {
   readonly kind: 'docker' | 'podman';
-  /** `Place.name`. Those of desktop programs are the names of the contexts that they create. */
+  /** `EngineTarget.name`. Those of desktop programs are the names of the contexts that they create. */
   readonly place: string;
   /** Unix socket, or named pipe as `//./pipe/docker_engine`. */
   readonly path: string;

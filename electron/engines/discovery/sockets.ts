@@ -10,7 +10,7 @@ export interface Candidate {
   /** The endpoint for messages: the path of a socket, or e.g. `ssh://me@far`. */
   readonly text: string;
   readonly kind: 'docker' | 'podman';
-  /** `Place.name`. Those of desktop programs are the names of the contexts that they create. */
+  /** `EngineTarget.name`. Those of desktop programs are the names of the contexts that they create. */
   readonly place: string;
 }
 

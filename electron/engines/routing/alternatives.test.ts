@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { found, runningEngine } from '../../../test/fakes/engines/several-engines.ts';
 import type { Host } from '../../lib/host.ts';
-import { EnginePlaces } from './engine-places.ts';
+import { EngineTargets } from './engine-targets.ts';
 import { EngineWatch } from './engine-watch.ts';
 
 /** The search has found Podman, since Docker did not run. */
@@ -15,17 +15,17 @@ async function besideDocker(env: Host['env'] = {}) {
   await writeFile(join(home, 'dockerd'), '', { mode: 0o755 });
   const [podman, docker] = [new FakeEngine({ kind: 'podman' }), runningEngine('docker')];
   docker.goAway();
-  const place = (name: string, engine: FakeEngine) => ({ name, title: name, connect: () => found(engine, name) });
-  const all = () => Promise.resolve([place('docker', docker), place('far', runningEngine('far'))]);
+  const target = (name: string, engine: FakeEngine) => ({ name, title: name, connect: () => found(engine, name) });
+  const all = () => Promise.resolve([target('docker', docker), target('far', runningEngine('far'))]);
   const host: Host = { platform: 'linux', env: { PATH: home, ...env }, home, uid: 0 };
-  const places = new EnginePlaces({ main: new EngineWatch(() => found(podman, 'podman')), host, places: all });
-  onTestFinished(() => places.close());
-  await places.look();
+  const targets = new EngineTargets({ main: new EngineWatch(() => found(podman, 'podman')), host, targets: all });
+  onTestFinished(() => targets.close());
+  await targets.look();
   const alternatives = async () => {
-    const { others, dockerFix } = await places.alternatives();
+    const { others, dockerFix } = await targets.alternatives();
     return [others.map(({ traits }) => traits.cli), dockerFix];
   };
-  return { docker, places, alternatives };
+  return { docker, targets, alternatives };
 }
 
 it('says how to start Docker, and finds it when it has been started', async () => {
@@ -36,8 +36,8 @@ it('says how to start Docker, and finds it when it has been started', async () =
 });
 
 it('offers no engine of another machine', async () => {
-  const { places, alternatives } = await besideDocker();
-  await places.at('far');
+  const { targets, alternatives } = await besideDocker();
+  await targets.at('far');
   expect((await alternatives())[0]).toEqual([]);
 });
 

@@ -4,7 +4,7 @@ import type { Found } from '../found.ts';
 import type { EngineWatch } from './engine-watch.ts';
 import { accessThrough, forward } from './forward.ts';
 import type { LabStore } from './lab-store.ts';
-import type { Place } from '../place.ts';
+import type { EngineTarget } from '../target.ts';
 
 const nothing: Found = { nodes: [], networks: [], missing: [] };
 
@@ -32,8 +32,8 @@ export class ConnectedEngine {
   }
 
   /** Also while the engine does not respond; null if it was never found. */
-  get place(): Pick<Place, 'name' | 'title'> | null {
-    return this.watch.found?.place ?? null;
+  get target(): Pick<EngineTarget, 'name' | 'title'> | null {
+    return this.watch.found?.target ?? null;
   }
 
   get isReady(): boolean {
@@ -50,19 +50,19 @@ export class ConnectedEngine {
     this.#last = found;
     // Snapshots of destroyed labs are also a reason to ask this engine next time.
     const hasSnapshots = async () => (await this.engine.snapshots.list()).length > 0;
-    if (this.place !== null) this.kept?.write(this.place.name, found, askedAt, hasSnapshots);
+    if (this.target !== null) this.kept?.write(this.target.name, found, askedAt, hasSnapshots);
   }
 
   /** The next process does not ask this engine. */
   forget(): void {
-    if (this.place !== null) this.kept?.write(this.place.name, nothing, Date.now());
+    if (this.target !== null) this.kept?.write(this.target.name, nothing, Date.now());
   }
 
   /** Whether both are ways to the same engine. */
-  isSame({ watch, place }: ConnectedEngine): boolean {
+  isSame({ watch, target }: ConnectedEngine): boolean {
     const identity = this.watch.found?.identity;
-    if (place === null || this.place === null) return false;
-    return place.name === this.place.name || (identity !== undefined && watch.found?.identity === identity);
+    if (target === null || this.target === null) return false;
+    return target.name === this.target.name || (identity !== undefined && watch.found?.identity === identity);
   }
 
   #lastingEngine(): Engine {
@@ -82,7 +82,7 @@ export class ConnectedEngine {
       networks: forward(() => now().networks, {
         // The first part of every lab.
         create: async (spec, signal) => {
-          if (this.place !== null) await this.kept?.expectLab(this.place.name);
+          if (this.target !== null) await this.kept?.expectLab(this.target.name);
           return now().networks.create(spec, signal);
         },
       }),

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { ConnectedEngine } from './connected-engine.ts';
-import type { Detected } from '../place.ts';
+import type { Detected } from '../target.ts';
 import { EngineWatch } from './engine-watch.ts';
 
 const missing: EngineHealth = {

@@ -3,7 +3,7 @@ import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { detectEngine, notReady } from '../discovery/detect.ts';
 import type { Engine } from '../engine.ts';
 import { looking } from '../discovery/explain-failure.ts';
-import type { Detected } from '../place.ts';
+import type { Detected } from '../target.ts';
 
 /** Milliseconds between searches after the connection to an engine was lost. After the last one, the user has to start a search. */
 const retries = [500, 1000, 2000, 4000, 8000, 15_000, 30_000, 60_000, 60_000, 60_000];
@@ -123,7 +123,7 @@ export class EngineWatch {
   private take(detected: Detected): void {
     this.detected = detected;
     this.health = detected.health;
-    if (detected.place !== undefined) this.last = detected;
+    if (detected.target !== undefined) this.last = detected;
     if (detected.engine !== null) this.watchForLoss(detected.engine);
   }
 

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { deferred } from '../../lib/deferred.ts';
-import { EnginePlaces } from './engine-places.ts';
+import { EngineTargets } from './engine-targets.ts';
 import { EngineWatch } from './engine-watch.ts';
 import type { Engines } from '../engine.ts';
 import type { EngineEvent } from '../found.ts';
@@ -12,7 +12,7 @@ const { signal } = new AbortController();
 
 let docker: FakeEngine;
 let podman: FakeEngine;
-let places: EnginePlaces;
+let targets: EngineTargets;
 let engine: Engines;
 let ids: { a: string; b: string };
 
@@ -21,12 +21,12 @@ beforeEach(async () => {
   podman = runningEngine('podman');
   ids = { a: await addNode(docker, 'a'), b: await addNode(podman, 'b') };
   const other = await found(podman, 'podman');
-  places = new EnginePlaces({ main: new EngineWatch(() => found(docker, 'docker', [other])) });
-  engine = joinEngines(places);
-  await places.look();
+  targets = new EngineTargets({ main: new EngineWatch(() => found(docker, 'docker', [other])) });
+  engine = joinEngines(targets);
+  await targets.look();
 });
 
-it('lists the labs of all engines with their places, and passes each call to the engine that has the lab or node', async () => {
+it('lists the labs of all engines with their targets, and passes each call to the engine that has the lab or node', async () => {
   const { nodes, missing } = await engine.list();
   expect(nodes.map(({ name, place }) => [name, place?.name])).toEqual([
     ['a-node-1', 'docker'],
@@ -48,7 +48,7 @@ it('lists the labs of all engines with their places, and passes each call to the
 it('shows the nodes of an engine that went away as unreachable, and those of the others as they are', async () => {
   await engine.list();
   podman.goAway();
-  await places.look();
+  await targets.look();
   const { nodes, missing } = await engine.list();
   expect(nodes.map(({ name, state }) => [name, state])).toEqual([
     ['a-node-1', 'running'],
@@ -58,29 +58,29 @@ it('shows the nodes of an engine that went away as unreachable, and those of the
   expect((await engine.list('b')).missing).toEqual(['The engine is away.']);
   await expect((await engine.of('b')).nodes.start(ids.b)).rejects.toMatchObject({ code: 'engine/unreachable' });
   docker.goAway();
-  await places.look();
+  await targets.look();
   expect((await engine.list()).missing).toHaveLength(2);
 });
 
 it('uses the next container engine for new labs while the main one does not respond', async () => {
   docker.goAway();
-  expect((await places.look()).state).toBe('ready');
+  expect((await targets.look()).state).toBe('ready');
   expect((await engine.at()).traits.cli).toBe('podman');
   docker.comeBack();
-  await places.look();
+  await targets.look();
   expect((await engine.at()).traits.cli).toBe('docker');
 });
 
 it('follows the events of all engines, and ends them when another engine responds', async () => {
   podman.goAway();
-  await places.look();
+  await targets.look();
   const seen: string[] = [];
   const ended = deferred();
   const see = (event: EngineEvent) => seen.push(`${event.action} ${event.lab}`);
   await engine.events(see, ended.resolve, signal);
   await docker.nodes.pause(ids.a);
   podman.comeBack();
-  await places.look();
+  await targets.look();
   await ended.promise;
   await engine.events(see, () => undefined, signal);
   await podman.nodes.pause(ids.b);
@@ -94,7 +94,7 @@ it('leaves out a lab whose name another engine already has, and says so', async 
     ['a-node-1', 'docker'],
     ['b-node-1', 'podman'],
   ]);
-  expect(places.current().notes).toMatchObject([{ fix: 'QUORATE_ENGINE=podman quorate list' }]);
+  expect(targets.current().notes).toMatchObject([{ fix: 'QUORATE_ENGINE=podman quorate list' }]);
 });
 
 it('names the engines that there are if one is unknown', async () => {

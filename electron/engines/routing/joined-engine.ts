@@ -1,8 +1,8 @@
 import type { Engine, Engines } from '../engine.ts';
 import type { EngineEvent, Found } from '../found.ts';
-import type { EnginePlaces } from './engine-places.ts';
+import type { EngineTargets } from './engine-targets.ts';
 import { accessThrough } from './forward.ts';
-import { LabPlaces } from './lab-places.ts';
+import { LabTargets } from './lab-targets.ts';
 import type { ConnectedEngine } from './connected-engine.ts';
 
 /** Milliseconds until events are followed again after that failed for one of several engines. */
@@ -13,14 +13,14 @@ const retryAfter = 1000;
  * `engine/denied`, `list` says so in `missing`, and `events` waits for one. `events` also end when there is another engine, so a caller whose
  * events ended (`onEnd`) calls `events` again and then lists everything.
  */
-export function joinEngines(places: EnginePlaces): Engines {
-  const known = new LabPlaces(() => places.inUse.length > 1);
+export function joinEngines(targets: EngineTargets): Engines {
+  const known = new LabTargets(() => targets.inUse.length > 1);
   const nothing: Found = { nodes: [], networks: [], missing: [] };
 
   const listAll = async (): Promise<Found> => {
     const askedAt = Date.now();
     const answers = await Promise.all(
-      places.inUse.map(async (connected) => ({ connected, found: await connected.engine.list() })),
+      targets.inUse.map(async (connected) => ({ connected, found: await connected.engine.list() })),
     );
     if (answers.every(({ found }) => found.missing.length > 0))
       return { ...nothing, missing: answers.flatMap(({ found }) => found.missing) };
@@ -35,8 +35,8 @@ export function joinEngines(places: EnginePlaces): Engines {
 
   /** The engine that has a lab; null if none has. */
   const findLab = async (lab: string): Promise<ConnectedEngine | null> => {
-    if (known.ofLab(lab) === undefined) await places.opened();
-    const { inUse, preferred } = places;
+    if (known.ofLab(lab) === undefined) await targets.opened();
+    const { inUse, preferred } = targets;
     if (inUse.length === 1) return preferred;
     if (known.ofLab(lab) === undefined) await listAll();
     const connected = known.ofLab(lab) ?? null;
@@ -49,13 +49,13 @@ export function joinEngines(places: EnginePlaces): Engines {
     const connected = await findLab(lab);
     if (connected !== null) return connected.engine;
     // A destroyed lab can have snapshots.
-    for (const { engine } of places.inUse.filter(({ isReady }) => isReady))
+    for (const { engine } of targets.inUse.filter(({ isReady }) => isReady))
       if ((await engine.snapshots.list(lab)).length > 0) return engine;
-    return places.preferred.engine;
+    return targets.preferred.engine;
   };
 
   const findNode = async (id: string): Promise<ConnectedEngine> => {
-    const { inUse, preferred } = places;
+    const { inUse, preferred } = targets;
     if (inUse.length === 1) return preferred;
     if (known.ofNode(id) === undefined) await listAll();
     return known.ofNode(id) ?? preferred;
@@ -66,14 +66,14 @@ export function joinEngines(places: EnginePlaces): Engines {
     onEnd: () => void,
     signal: AbortSignal,
   ): Promise<void> => {
-    await places.whenReady(signal);
+    await targets.whenReady(signal);
     const following = new AbortController();
     const end = () => {
       if (following.signal.aborted) return;
       stop();
       onEnd();
     };
-    const undo = places.onMore(end);
+    const undo = targets.onMore(end);
     let retry: NodeJS.Timeout | undefined;
     const stop = () => {
       clearTimeout(retry);
@@ -82,7 +82,7 @@ export function joinEngines(places: EnginePlaces): Engines {
       following.abort();
     };
     signal.addEventListener('abort', stop, { once: true });
-    const follow = places.inUse
+    const follow = targets.inUse
       .filter(({ isReady }) => isReady)
       .map((connected) => {
         const send = (event: EngineEvent) => {
@@ -101,16 +101,16 @@ export function joinEngines(places: EnginePlaces): Engines {
   };
 
   const everywhere = async <T>(ask: (engine: Engine) => Promise<readonly T[]>): Promise<readonly T[]> => {
-    const ready = places.inUse.filter(({ isReady }) => isReady);
-    const asked = ready.length === 0 ? [places.preferred] : ready;
+    const ready = targets.inUse.filter(({ isReady }) => isReady);
+    const asked = ready.length === 0 ? [targets.preferred] : ready;
     return (await Promise.all(asked.map(({ engine }) => ask(engine)))).flat();
   };
 
   return {
-    at: async (place) => (place === undefined ? places.preferred : await places.at(place)).engine,
-    alternatives: () => places.alternatives(),
+    at: async (target) => (target === undefined ? targets.preferred : await targets.at(target)).engine,
+    alternatives: () => targets.alternatives(),
     of,
-    health: () => places.look(),
+    health: () => targets.look(),
     list: async (lab) => {
       if (lab === undefined) return listAll();
       const connected = await findLab(lab);

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { addNode, found, runningEngine } from '../../../test/fakes/engines/several-engines.ts';
-import { EnginePlaces } from './engine-places.ts';
+import { EngineTargets } from './engine-targets.ts';
 import { EngineWatch } from './engine-watch.ts';
 import { joinEngines } from './joined-engine.ts';
 import { LabStore } from './lab-store.ts';
@@ -18,7 +18,7 @@ it('shows the labs of an engine that no longer responds in the next process, too
   const [docker, far] = [runningEngine('d'), runningEngine('f')];
   await addNode(far, 'b');
   const main = () => new EngineWatch(() => found(docker, 'docker'));
-  const first = new EnginePlaces({
+  const first = new EngineTargets({
     main: new EngineWatch(async () => found(docker, 'docker', [await found(far, 'far')])),
     kept: new LabStore(folder),
   });
@@ -26,7 +26,7 @@ it('shows the labs of an engine that no longer responds in the next process, too
   await joinEngines(first).list();
   await first.close();
 
-  const next = new EnginePlaces({ main: main(), kept: new LabStore(folder) });
+  const next = new EngineTargets({ main: main(), kept: new LabStore(folder) });
   await next.look();
   const engine = joinEngines(next);
   expect((await engine.list()).nodes).toMatchObject([
@@ -66,13 +66,13 @@ it('keeps what another process has written since the engine was asked', async ()
 });
 
 it('records an engine before its first lab, in case this process is killed', async () => {
-  const places = new EnginePlaces({
+  const targets = new EngineTargets({
     main: new EngineWatch(() => found(runningEngine('f'), 'far')),
     kept: new LabStore(folder),
   });
-  await places.look();
+  await targets.look();
   const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: true, labels: {} };
-  await places.main.networks.create(network, new AbortController().signal);
+  await targets.main.networks.create(network, new AbortController().signal);
   expect([...(await new LabStore(folder).read()).keys()]).toEqual(['far']);
-  await places.close();
+  await targets.close();
 });

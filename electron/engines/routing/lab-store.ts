@@ -32,7 +32,7 @@ export class LabStore {
   /** @param folder absolute */
   constructor(private readonly folder: string) {}
 
-  /** The labs by `Place.name`. Skips files that cannot be read. */
+  /** The labs by `EngineTarget.name`. Skips files that cannot be read. */
   async read(): Promise<ReadonlyMap<string, Found>> {
     const names = await readdir(this.folder).catch(() => []);
     const files = await Promise.all(names.filter((name) => name.endsWith('.json')).map((name) => this.#readFile(name)));

@@ -1,5 +1,5 @@
 import { FakeEngine } from './fake-engine.ts';
-import type { Detected } from '../../../electron/engines/place.ts';
+import type { Detected } from '../../../electron/engines/target.ts';
 
 const { signal } = new AbortController();
 
@@ -18,7 +18,7 @@ export async function found(engine: FakeEngine, name: string, others: readonly D
     health,
     engine: isReady ? engine : null,
     close: () => Promise.resolve(),
-    ...(isReady ? { place: { name, title: name }, identity: name, again: () => found(engine, name), others } : {}),
+    ...(isReady ? { target: { name, title: name }, identity: name, again: () => found(engine, name), others } : {}),
   };
 }
 

@@ -6,7 +6,7 @@ import { attribute, child, children, descendants, readXml } from '../observe/xml
 import { answerTo, type Ask } from './ask.ts';
 import { unfenced, type Unfenced } from './fencing.ts';
 import { append, repairsIn, type Repair } from './repairs.ts';
-import { readSimulation, simulateWords, type Place } from './simulation.ts';
+import { readSimulation, simulateWords, type Placement } from './simulation.ts';
 
 /** The state after Pacemaker has done what it can. */
 export type Outcome = {
@@ -72,7 +72,7 @@ export class Scheduler {
   }
 
   /** Whether clients can write with the resources in these places. */
-  judge(places: readonly Place[]): { readonly active: string } | { readonly would: string } {
+  judge(places: readonly Placement[]): { readonly active: string } | { readonly would: string } {
     const nodesOf = (resource: string, role: string) =>
       places.filter((one) => one.resource === resource && one.role === role).map(({ node }) => node);
     const promoted = nodesOf(this.options.resource, 'Promoted').toSorted();

@@ -4,7 +4,7 @@ import { attribute, child, children, descendants, isTrue, readXml } from '../obs
 import type { Answer } from './ask.ts';
 
 /** The role of a resource on a node that is online. */
-export interface Place {
+export interface Placement {
   readonly resource: string;
   readonly node: string;
   /** As printed, e.g. `Promoted`, `Started`. */
@@ -14,8 +14,8 @@ export interface Place {
 /** What Pacemaker's scheduler would do, if every action succeeds. */
 export interface Simulation {
   /** Before its actions, without the nodes that fail. */
-  readonly before: readonly Place[];
-  readonly after: readonly Place[];
+  readonly before: readonly Placement[];
+  readonly after: readonly Placement[];
   /** The nodes that it would fence first. */
   readonly fences: readonly string[];
   /** The nodes with the highest promotion score. Which of several is promoted depends on the order of the instances. */
@@ -58,7 +58,7 @@ export function readSimulation({ stdout, stderr }: Answer, without: readonly str
 const routine = /^Blind faith|is unclean(?::|$)|is unrunnable|will be fenced|^Scheduling node|^Unexpected result/;
 
 /** A resource that is not managed is still listed on a node that has failed. */
-function placesIn(status: Element | null, without: readonly string[]): readonly Place[] {
+function placesIn(status: Element | null, without: readonly string[]): readonly Placement[] {
   const online = children(child(status, 'nodes'), 'node')
     .filter((node) => isTrue(node, 'online'))
     .map((node) => attribute(node, 'name'));

@@ -1,14 +1,14 @@
 import type { Host } from '../../lib/host.ts';
-import type { Place, PlaceSource } from '../place.ts';
+import type { EngineTarget, TargetSource } from '../target.ts';
 import { createIncusEngine } from './incus.ts';
 import { Remotes, type Remote } from './remotes.ts';
 
 /** The clusters that were added with `quorate remote add`. */
-export const incusPlaces: PlaceSource = async (host: Host) => (await new Remotes(host).list()).map(incusPlace);
+export const incusTargets: TargetSource = async (host: Host) => (await new Remotes(host).list()).map(incusTarget);
 
-function incusPlace(remote: Remote): Place {
-  const place = { name: `incus:${remote.name}`, title: `Incus cluster ${remote.name}` };
-  const connect: Place['connect'] = async (containers) => {
+function incusTarget(remote: Remote): EngineTarget {
+  const target = { name: `incus:${remote.name}`, title: `Incus cluster ${remote.name}` };
+  const connect: EngineTarget['connect'] = async (containers) => {
     const engine = createIncusEngine(remote, containers);
     const health = await engine.health();
     const close = () => {
@@ -17,10 +17,10 @@ function incusPlace(remote: Remote): Place {
     };
     if (health.state === 'ready') {
       const identity = `incus ${remote.fingerprint} ${remote.project}`;
-      return { health, engine, close, place, identity };
+      return { health, engine, close, target, identity };
     }
     await close();
     return { health, engine: null, close: () => Promise.resolve() };
   };
-  return { ...place, connect };
+  return { ...target, connect };
 }

@@ -13,8 +13,8 @@ import { hasDockerDaemon, looking } from '../discovery/explain-failure.ts';
 import { thisHost, type Host } from '../../lib/host.ts';
 import type { LabStore } from './lab-store.ts';
 import { ConnectedEngine } from './connected-engine.ts';
-import type { Detected, Place, PlaceSource } from '../place.ts';
-import { allPlaces } from '../discovery/places.ts';
+import type { Detected, EngineTarget, TargetSource } from '../target.ts';
+import { allTargets } from '../discovery/targets.ts';
 
 /** Milliseconds that a search waits for engines which had labs before. Later their labs are shown as unreachable until they respond. */
 const keptTimeout = 10_000;
@@ -23,10 +23,10 @@ const keptTimeout = 10_000;
  * The engines in use: the main one, which is the first that a search found, and those that responded to the same search, have labs, or were
  * chosen since. Usually there is one.
  */
-export class EnginePlaces {
+export class EngineTargets {
   readonly #main: ConnectedEngine;
   readonly #host: Host;
-  readonly #allPlaces: () => Promise<readonly Place[]>;
+  readonly #allTargets: () => Promise<readonly EngineTarget[]>;
   readonly #kept: LabStore | null;
   #others: readonly ConnectedEngine[] = [];
   /** The engines at the last change, and whether they responded. */
@@ -44,12 +44,12 @@ export class EnginePlaces {
       readonly main?: EngineWatch | undefined;
       readonly kept?: LabStore | undefined;
       readonly host?: Host;
-      readonly places?: PlaceSource;
+      readonly targets?: TargetSource;
     } = {},
   ) {
-    const { main = new EngineWatch(), kept = null, host = thisHost(), places = allPlaces } = options;
+    const { main = new EngineWatch(), kept = null, host = thisHost(), targets = allTargets } = options;
     this.#host = host;
-    this.#allPlaces = () => places(host);
+    this.#allTargets = () => targets(host);
     this.#kept = kept;
     this.#main = new ConnectedEngine(main, kept);
     let before: Detected | null = null;
@@ -86,7 +86,7 @@ export class EnginePlaces {
     const { preferred } = this;
     const dockerFix = preferred.engine.traits.kind === 'podman' ? await this.#useDocker() : null;
     // An engine that is only in use for its labs can be on another machine.
-    const isLocal = ({ place }: ConnectedEngine) => knownSockets(this.#host).some((one) => one.place === place?.name);
+    const isLocal = ({ target }: ConnectedEngine) => knownSockets(this.#host).some((one) => one.place === target?.name);
     const others = this.#containerEngines.filter((connected) => connected !== preferred && isLocal(connected));
     return { others: others.map(({ engine }) => engine), dockerFix };
   }
@@ -153,10 +153,10 @@ export class EnginePlaces {
     });
   }
 
-  /** The engine at a place. Connects to it if it is not in use yet. @throws LabError 'input/unknown' | 'engine/*' with the field `on` */
+  /** The engine at a target. Connects to it if it is not in use yet. @throws LabError 'input/unknown' | 'engine/*' with the field `on` */
   async at(name: string): Promise<ConnectedEngine> {
     await this.#mainFound();
-    const known = this.inUse.find(({ place }) => place?.name === name);
+    const known = this.inUse.find(({ target }) => target?.name === name);
     if (known !== undefined) {
       if (!known.isReady) throwUnlessReady(await known.watch.look());
       return known;
@@ -167,20 +167,20 @@ export class EnginePlaces {
   }
 
   /**
-   * The places that users can choose, those in use first.
+   * The targets that users can choose, those in use first.
    * @param check whether to connect to each, to report its health
    */
   async list(check: boolean): Promise<readonly PlaceInfo[]> {
     await this.#mainFound();
-    const used = this.inUse.flatMap(({ place }) => place ?? []);
-    const unused = (await this.#allPlaces()).filter(({ name }) => used.every((one) => one.name !== name));
-    const offered = await Promise.all(unused.map(async (place) => (await place.isOffered?.()) ?? true));
+    const used = this.inUse.flatMap(({ target }) => target ?? []);
+    const unused = (await this.#allTargets()).filter(({ name }) => used.every((one) => one.name !== name));
+    const offered = await Promise.all(unused.map(async (target) => (await target.isOffered?.()) ?? true));
     const all = [...used, ...unused.filter((_place, index) => offered[index])];
     return Promise.all(
       all.map(async ({ name, title }) => ({
         name,
         title,
-        isDefault: name === this.preferred.place?.name,
+        isDefault: name === this.preferred.target?.name,
         ...(check ? { health: await this.#healthOf(name) } : {}),
       })),
     );
@@ -188,10 +188,10 @@ export class EnginePlaces {
 
   /** Forgets the engines that were removed from this machine, e.g. their Docker context. Returns the names of the labs that they had. */
   async forgetRemoved(): Promise<readonly string[]> {
-    const places = await this.#allPlaces();
+    const targets = await this.#allTargets();
     const isThere = await Promise.all(
-      this.#others.map(async ({ isReady, place }) => {
-        const known = places.find(({ name }) => name === place?.name);
+      this.#others.map(async ({ isReady, target }) => {
+        const known = targets.find(({ name }) => name === target?.name);
         return isReady || (known !== undefined && ((await known.isOffered?.()) ?? true));
       }),
     );
@@ -209,7 +209,7 @@ export class EnginePlaces {
     await Promise.all(this.inUse.map(({ watch }) => watch.close()));
   }
 
-  /** Until then, it is not known at which place the main engine is. */
+  /** Until then, it is not known at which target the main engine is. */
   async #mainFound(): Promise<void> {
     if (this.#main.watch.current().state === 'looking') await this.#main.watch.look();
   }
@@ -217,13 +217,13 @@ export class EnginePlaces {
   /** Asks the engines that had labs when another process last used them. */
   async #openKept(): Promise<void> {
     const kept = (await this.#kept?.read()) ?? new Map<string, Found>();
-    const unused = [...kept].filter(([name]) => this.inUse.every(({ place }) => place?.name !== name));
+    const unused = [...kept].filter(([name]) => this.inUse.every(({ target }) => target?.name !== name));
     if (unused.length === 0) return;
-    const places = await this.#allPlaces();
+    const targets = await this.#allTargets();
     const searches = unused.map(async ([name, last]) => {
-      const place = places.find((one) => one.name === name) ?? removedPlace(name);
-      const connect = () => this.#connectTo(place);
-      const unknown = { health: looking, engine: null, place, again: connect, close: () => Promise.resolve() };
+      const target = targets.find((one) => one.name === name) ?? removedTarget(name);
+      const connect = () => this.#connectTo(target);
+      const unknown = { health: looking, engine: null, target, again: connect, close: () => Promise.resolve() };
       const connected = new ConnectedEngine(new EngineWatch(connect, unknown), this.#kept, last);
       await Promise.race([connected.watch.keepLooking(), setTimeout(keptTimeout, undefined, { ref: false })]);
       this.#use(connected);
@@ -232,26 +232,26 @@ export class EnginePlaces {
   }
 
   async #connect(name: string): Promise<ConnectedEngine> {
-    const places = await this.#allPlaces();
-    const place = places.find((one) => one.name === name);
-    if (place === undefined) throw unknownPlace(name, [...new Set(places.map((one) => one.name))]);
-    const detected = await this.#connectTo(place);
+    const targets = await this.#allTargets();
+    const target = targets.find((one) => one.name === name);
+    if (target === undefined) throw unknownTarget(name, [...new Set(targets.map((one) => one.name))]);
+    const detected = await this.#connectTo(target);
     throwUnlessReady(detected.health);
     return this.#add(detected);
   }
 
-  async #connectTo(place: Place): Promise<Detected> {
-    const detected = await place.connect(this.#main.engine.images);
-    return { ...detected, place, again: detected.again ?? (() => this.#connectTo(place)) };
+  async #connectTo(target: EngineTarget): Promise<Detected> {
+    const detected = await target.connect(this.#main.engine.images);
+    return { ...detected, target, again: detected.again ?? (() => this.#connectTo(target)) };
   }
 
   /** Does not keep the connection to an engine that is not in use. */
   async #healthOf(name: string): Promise<EngineHealth> {
-    const connected = this.inUse.find(({ place }) => place?.name === name);
+    const connected = this.inUse.find(({ target }) => target?.name === name);
     if (connected !== undefined) return connected.watch.look();
-    const place = (await this.#allPlaces()).find((one) => one.name === name) ?? removedPlace(name);
-    if (place.look !== undefined) return place.look();
-    const { health, close } = await place.connect(this.#main.engine.images);
+    const target = (await this.#allTargets()).find((one) => one.name === name) ?? removedTarget(name);
+    if (target.look !== undefined) return target.look();
+    const { health, close } = await target.connect(this.#main.engine.images);
     await close();
     return health;
   }
@@ -286,17 +286,17 @@ export class EnginePlaces {
   }
 }
 
-function hiddenLabs({ hidden, place }: ConnectedEngine): readonly EngineNote[] {
-  if (hidden.length === 0 || place === null) return [];
-  const message = `${place.title} has another lab named ${hidden.join(', ')}, which is not shown.`;
-  const variable = ['docker', 'podman'].includes(place.name) ? 'QUORATE_ENGINE' : 'DOCKER_CONTEXT';
+function hiddenLabs({ hidden, target }: ConnectedEngine): readonly EngineNote[] {
+  if (hidden.length === 0 || target === null) return [];
+  const message = `${target.title} has another lab named ${hidden.join(', ')}, which is not shown.`;
+  const variable = ['docker', 'podman'].includes(target.name) ? 'QUORATE_ENGINE' : 'DOCKER_CONTEXT';
   return [
-    { message, why: 'An engine before it has a lab of the same name.', fix: `${variable}=${place.name} quorate list` },
+    { message, why: 'An engine before it has a lab of the same name.', fix: `${variable}=${target.name} quorate list` },
   ];
 }
 
 /** E.g. a Docker context that was removed, but had labs. */
-function removedPlace(name: string): Place {
+function removedTarget(name: string): EngineTarget {
   const message = `There is no engine named ${name} any more.`;
   const health: EngineHealth = { ...looking, state: 'missing', message };
   return {
@@ -316,7 +316,7 @@ function throwUnlessReady(health: EngineHealth): void {
   });
 }
 
-function unknownPlace(name: string, names: readonly string[]): LabError {
+function unknownTarget(name: string, names: readonly string[]): LabError {
   const near = didYouMean(name, names);
   return new LabError('input/unknown', `There is no engine named "${name}".`, {
     field: 'on',

@@ -1,16 +1,16 @@
-import type { EngineEvent, Found, FoundNode, PlaceInUse } from '../found.ts';
+import type { EngineEvent, Found, FoundNode, TargetInUse } from '../found.ts';
 import type { ConnectedEngine } from './connected-engine.ts';
 
 /**
  * Remembers which engine has which lab and node. The names of labs are unique over all engines: if two have a lab of the same name, only that of
  * the first one counts.
  */
-export class LabPlaces {
+export class LabTargets {
   readonly #labs = new Map<string, ConnectedEngine>();
   readonly #nodes = new Map<string, ConnectedEngine>();
 
-  /** @param namesPlaces whether nodes and networks get the name of their place */
-  constructor(private readonly namesPlaces: () => boolean) {}
+  /** @param namesTargets whether nodes and networks get the name of their target */
+  constructor(private readonly namesTargets: () => boolean) {}
 
   ofLab(lab: string): ConnectedEngine | undefined {
     return this.#labs.get(lab);
@@ -94,8 +94,8 @@ export class LabPlaces {
 
   #namedNode = (connected: ConnectedEngine, node: FoundNode): FoundNode => ({ ...node, ...this.#place(connected) });
 
-  #place({ place, isReady, engine }: ConnectedEngine): { readonly place?: PlaceInUse } {
-    if (place === null || !this.namesPlaces()) return {};
-    return { place: { name: place.name, cli: isReady ? engine.traits.cli : null } };
+  #place({ target, isReady, engine }: ConnectedEngine): { readonly place?: TargetInUse } {
+    if (target === null || !this.namesTargets()) return {};
+    return { place: { name: target.name, cli: isReady ? engine.traits.cli : null } };
   }
 }

@@ -3,7 +3,7 @@ import type { Engine, EngineImages } from './engine.ts';
 import type { Host } from '../lib/host.ts';
 
 /** Somewhere labs can run, e.g. Docker on this machine. */
-export interface Place {
+export interface EngineTarget {
   /** What `--on` takes, e.g. `docker`, `podman` or the name of a Docker context. */
   readonly name: string;
   /** For people, e.g. `Docker`. */
@@ -19,8 +19,8 @@ export interface Place {
   connect(containers: EngineImages): Promise<Detected>;
 }
 
-/** Finds the places of one kind. Only reads files, so that it is quick. */
-export type PlaceSource = (host: Host) => Promise<readonly Place[]>;
+/** Finds the targets of one kind. Only reads files, so that it is quick. */
+export type TargetSource = (host: Host) => Promise<readonly EngineTarget[]>;
 
 /** The result of a search for an engine. */
 export interface Detected {
@@ -30,7 +30,7 @@ export interface Detected {
   /** Closes the engine, and ends the Podman service if this process started it. */
   close(): Promise<void>;
   /** Where the engine was found; missing if there is none. */
-  readonly place?: Pick<Place, 'name' | 'title'>;
+  readonly target?: Pick<EngineTarget, 'name' | 'title'>;
   /** Searches for the same engine again. */
   readonly again?: () => Promise<Detected>;
   /** The same for each way to reach this engine, e.g. through another socket. */

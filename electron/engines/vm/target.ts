@@ -1,13 +1,13 @@
 import type { Host } from '../../lib/host.ts';
-import type { Place } from '../place.ts';
+import type { EngineTarget } from '../target.ts';
 import { lookForQemu } from './health.ts';
 import { openVmEngine } from './vm.ts';
 
-/** The place for labs whose nodes are virtual machines on this computer. It is always offered, since its health says what is missing. */
-export function vmPlace(host: Host): Place {
-  const place = { name: 'vm', title: 'Virtual machines' };
+/** The target for labs whose nodes are virtual machines on this computer. It is always offered, since its health says what is missing. */
+export function vmTarget(host: Host): EngineTarget {
+  const target = { name: 'vm', title: 'Virtual machines' };
   return {
-    ...place,
+    ...target,
     look: async () => (await lookForQemu(host)).health,
     connect: async (containers) => {
       const { health, accelerator } = await lookForQemu(host);
@@ -17,7 +17,7 @@ export function vmPlace(host: Host): Place {
         engine.close();
         return Promise.resolve();
       };
-      return { health, engine, close, place };
+      return { health, engine, close, target };
     },
   };
 }

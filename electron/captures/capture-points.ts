@@ -4,10 +4,10 @@ import { compareNames } from '../../shared/text/name-order.ts';
 import type { Found, FoundNode } from '../engines/found.ts';
 import { label } from '../engines/labels.ts';
 import { unknownNode } from '../lib/unknown.ts';
-import type { TapPlace } from './taps/tap.ts';
+import type { TapPoint } from './taps/tap.ts';
 
 /** An interface to listen on, as it was when the capture began. */
-export interface Place extends TapPlace {
+export interface CapturePoint extends TapPoint {
   readonly found: FoundNode;
   /** Of the network in the engine. */
   readonly fullName: string;
@@ -23,11 +23,11 @@ export const hasNetwork = ({ state }: FoundNode): boolean => state === 'running'
  * @returns also a sentence for each node that is left out
  * @throws LabError 'input/*' | 'node/not-running'
  */
-export function placesOf(
+export function capturePointsOf(
   lab: string,
   found: Found,
   request: CaptureRequest,
-): { readonly places: readonly Place[]; readonly notes: readonly string[] } {
+): { readonly points: readonly CapturePoint[]; readonly notes: readonly string[] } {
   checkRequest(request);
   const networks = chosenNetworks(lab, found, request.network);
   const wanted = [...new Set(request.nodes)].map((name) => {
@@ -36,16 +36,16 @@ export function placesOf(
     return node;
   });
   const nodes = wanted.length > 0 ? wanted : found.nodes.toSorted((a, b) => compareNames(a.node, b.node));
-  const places = nodes.filter(hasNetwork).flatMap((node) =>
+  const points = nodes.filter(hasNetwork).flatMap((node) =>
     node.attached.flatMap(({ network: fullName }) => {
       const network = networks.get(fullName);
       return network === undefined ? [] : [{ node: node.node, network, found: node, fullName }];
     }),
   );
-  const absent = nodes.filter((node) => !places.some((place) => place.found === node));
+  const absent = nodes.filter((node) => !points.some((point) => point.found === node));
   const why = (node: FoundNode) =>
     hasNetwork(node) ? `is not connected to ${request.network ?? 'a network of the lab'}` : `is ${node.state}`;
-  if (places.length === 0) {
+  if (points.length === 0) {
     const [first] = absent;
     if (first === undefined) throw new LabError('node/not-running', `${lab} has no nodes.`);
     const fix = hasNetwork(first)
@@ -53,13 +53,13 @@ export function placesOf(
       : `\`quorate start ${lab} ${first.node}\``;
     throw new LabError('node/not-running', absent.map((node) => `${node.node} ${why(node)}.`).join(' '), { fix });
   }
-  if (places.length > captureLimits.interfaces)
+  if (points.length > captureLimits.interfaces)
     throw new LabError(
       'input/invalid',
-      `A capture can listen on ${captureLimits.interfaces} interfaces, and these are ${places.length}.`,
+      `A capture can listen on ${captureLimits.interfaces} interfaces, and these are ${points.length}.`,
       { field: 'nodes', fix: 'Choose fewer nodes, or one network.' },
     );
-  return { places, notes: absent.map((node) => `${node.node} ${why(node)}, so nothing is captured there.`) };
+  return { points, notes: absent.map((node) => `${node.node} ${why(node)}, so nothing is captured there.`) };
 }
 
 function checkRequest({ nodes, link, filter = '' }: CaptureRequest): void {
@@ -82,9 +82,9 @@ function chosenNetworks(lab: string, found: Found, role: string | undefined): Re
   });
 }
 
-/** Why nothing can be heard at a place any more, e.g. `node-1 has stopped`. Null if nothing is known against it. */
-export function lossOf(place: Place, now: Found): string | null {
-  const { found: before, node: name } = place;
+/** Why nothing can be heard at a point any more, e.g. `node-1 has stopped`. Null if nothing is known against it. */
+export function lossOf(point: CapturePoint, now: Found): string | null {
+  const { found: before, node: name } = point;
   const node = now.nodes.find((one) => one.node === name);
   if (node === undefined) return `${name} was removed`;
   if (node.id !== before.id) return `${name} was replaced`;
@@ -92,6 +92,6 @@ export function lossOf(place: Place, now: Found): string | null {
   if (!hasNetwork(node)) return `${name} has stopped`;
   if (node.state === 'running' && before.state === 'running' && node.since !== before.since)
     return `${name} was restarted`;
-  const isAttached = node.attached.some(({ network }) => network === place.fullName);
+  const isAttached = node.attached.some(({ network }) => network === point.fullName);
   return isAttached ? null : `${name} was disconnected`;
 }
