@@ -31,6 +31,7 @@ import type { Runs } from './runs/runs.ts';
 import type { DamagedFiles } from './state/damaged-files.ts';
 import type { Terminals } from './terminals/terminals.ts';
 import type { Walkthroughs } from './walkthroughs/walkthroughs.ts';
+import { resolveWords } from './labs/resolve-words.ts';
 
 /** Milliseconds that `inspect` waits for sources that do not respond. */
 const inspectTimeout = 10_000;
@@ -114,6 +115,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'lab.destroy': ({ lab, keepSnapshots }) => runs.destroy(lab, keepSnapshots),
       'lab.act': ({ lab, action }) => actions.onLab(lab, action),
       'node.act': ({ lab, node, action }) => actions.onNode(lab, node, action),
+      'node.resolve': (input) => resolveWords(parts, input),
       'upload.existing': (target, signal) => uploads.existing(target, signal),
       'upload.start': async (asked) => ({ id: await uploads.start(asked) }),
       'upload.write': (part) => uploads.write(part),

@@ -2,11 +2,8 @@ import type { DatabaseView } from './model/database.ts';
 import type { LabConnection, LabView } from './model/lab.ts';
 import { isFor, type Connection } from './model/recipe.ts';
 
-/** In `quorate forward`, in place of the name of a node. */
-export const leaderWord = 'leader';
-
 /** The database whose leader serves a port. Each database of a lab can have another leader. Null if that is not clear, or it has none. */
-export function ledDatabase(databases: readonly DatabaseView[], port: number): DatabaseView | null {
+function ledDatabase(databases: readonly DatabaseView[], port: number): DatabaseView | null {
   const found = databases.length === 1 ? databases[0] : databases.find(({ ports }) => ports?.clients === port);
   return found === undefined || found.traits.leaderless === true ? null : found;
 }
@@ -33,7 +30,7 @@ export function connectionsOf(
           /\$(?:(lab|node|port)\b|\{(lab|node|port)\})/g,
           (all, plain?: string, braced?: string) => values[plain ?? braced ?? ''] ?? all,
         );
-      const target = ledDatabase(databases, port) === null ? node : leaderWord;
+      const target = ledDatabase(databases, port) === null ? node : 'leader';
       return {
         title,
         port,

@@ -32,6 +32,8 @@ export interface Cli {
 export interface EngineCli extends Pick<Cli, 'engine' | 'stdin' | 'stdout' | 'stderr' | 'signal'> {
   /** Searches for an engine. */
   readonly look: () => Promise<EngineHealth>;
+  /** Starts the whole backend for one question. */
+  readonly withBackend: <T>(ask: (cli: Cli) => Promise<T>) => Promise<T>;
 }
 
 /** Prints a result: as one JSON document, or as text lines. */

@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import { withLinks, withPartition } from '../../shared/links/change.ts';
-import { needsRoles, planPartition } from '../../shared/links/partition.ts';
+import { planPartition, wordsOf } from '../../shared/links/partition.ts';
 import type { LabView, Millis } from '../../shared/model/lab.ts';
 import type { LabLink, LinkInput, LinksChanged, LinksPreview } from '../../shared/model/link.ts';
 import type { CallInput } from '../../shared/rpc/rpc.ts';
@@ -76,12 +76,15 @@ async function planLinks(deps: LinkDeps, { lab, links, seconds }: CallInput<'lin
 async function planSplit(deps: LinkDeps, input: CallInput<'links.partition'>): Promise<Change> {
   const { lab, partition, network, seconds } = input;
   const found = await deps.labs.find(lab);
-  const { databases = [] } = needsRoles(partition) ? await deps.labs.inspect(lab, { timeout: rolesTimeout }) : {};
   const nodes = found.nodes.map(({ node, labels }) => {
     const aside = auxiliaryRole(labels);
     return aside === null ? { name: node } : { name: node, aside };
   });
-  const { title, links } = planPartition({ name: lab, nodes, databases }, partition);
+  const hasOnlyNames = wordsOf(partition).every((word) => nodes.some(({ name }) => name === word));
+  const view = hasOnlyNames
+    ? { name: lab, nodes, databases: [] }
+    : await deps.labs.inspect(lab, { timeout: rolesTimeout });
+  const { title, links } = planPartition(view, partition);
   const inNetwork = (link: LinkInput) => (network === undefined ? link : { ...link, network });
   const cuts = wantedLinks(lab, found, links.map(inNetwork), { skipsUnlinked: true });
   if (cuts.length === 0) throw new LabError('input/invalid', 'These nodes have no link to cut.', { field: 'network' });

@@ -3,8 +3,8 @@ import type { LabView } from '../../shared/model/lab.ts';
 
 /** The traffic that a product carries, which drills watch beside the writes. */
 export interface Workloads {
-  /** More words for the target of a drill, e.g. `gateway`, each with its node. @throws LabError 'input/invalid' */
-  readonly targets: Readonly<Record<string, (view: LabView, fault: Fault) => string>>;
+  /** For roles such as `gateway`: refuses a drill that could measure nothing. @throws LabError 'input/invalid' */
+  readonly targets: Readonly<Record<string, (view: LabView, fault: Fault) => void>>;
   /** What to ping during a drill, or null. @param writer the node that the test client runs on */
   ping(view: LabView, broken: string, writer: string): PingEndpoints | null;
   /** What has to leave a broken node until traffic flows again. @param view from before the fault */

@@ -1,4 +1,4 @@
-import { actionsToFollow } from '../../shared/model/member-actions.ts';
+import { actionsToFollow, memberActions } from '../../shared/model/member-actions.ts';
 import type { ActionInfo, RecipeInfo } from '../../shared/model/recipe.ts';
 import { memoryLimits, nextLimit, nodeLimits, nodeLimitsOf, type Parameter } from '../../shared/model/request.ts';
 
@@ -85,7 +85,8 @@ function followSchema(actions: readonly ActionInfo[]): object {
 }
 
 function actionSchema(action: ActionInfo): object {
-  const node = { pattern: '^node-[1-9][0-9]?$' };
+  // Apart from a removal, a role such as `leader` can stand for the node.
+  const node = { pattern: action.id === memberActions.remove.id ? '^node-[1-9][0-9]?$' : '^[a-z][a-z0-9-]*$' };
   return {
     if: { properties: { do: { const: action.id } } },
     then: {

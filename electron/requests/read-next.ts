@@ -9,6 +9,7 @@ import {
   type RequestInput,
   type Setting,
 } from '../../shared/model/request.ts';
+import { roleOf } from '../../shared/model/role-words.ts';
 import { AllErrors } from '../lib/all-errors.ts';
 import { didYouMean } from '../lib/did-you-mean.ts';
 import { readSettings, shorten } from './read-settings.ts';
@@ -100,7 +101,10 @@ export function readFollowUps(
     const at = `then.${index}`;
     const fields = { flow: `${at}.do`, node: `${at}.on`, settings: `${at}.with` };
     const action = { flow: next.do, node: next.on, settings: next.with };
-    const { info: found, node, settings } = readRequestedAction(info, nodes, action, fields);
+    // Which nodes are left after a removal has to follow from the file alone.
+    const takesRole = next.do !== memberActions.remove.id && roleOf(next.on ?? '', info.databases) !== undefined;
+    const known = takesRole ? [...nodes, next.on ?? ''] : nodes;
+    const { info: found, node, settings } = readRequestedAction(info, known, action, fields);
     const { max } = nodeLimitsOf(info);
     if (found.id === memberActions.add.id && nodes.length >= max) {
       const message = `The lab already has ${max} nodes at that point, which is the maximum.`;

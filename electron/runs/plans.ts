@@ -35,6 +35,7 @@ import type { SubnetChoice } from './subnet-choice.ts';
 import { refuseAnyCut, removalWithinCuts } from './refuse-cuts.ts';
 import { recipeOf } from '../recipes/catalogue.ts';
 import { foreignVoterGuard } from '../recipes/guard/foreign-voter.ts';
+import { resolveWords } from '../labs/resolve-words.ts';
 
 /** Plans each kind of run, from what the engine has now and, if needed, from a fresh view of the lab. */
 export class Plans {
@@ -132,7 +133,8 @@ export class Plans {
     if (action.do === memberActions.add.id) return this.#addSteps(lab, nodeAddedBy(request, index));
     if (action.do === memberActions.remove.id && action.on !== undefined)
       return this.#removeSteps(lab, action.on, action.with['force'] === true);
-    return (await this.#actionPlan(lab, { flow: action.do, node: action.on, settings: action.with })).steps;
+    const [on] = await resolveWords(this.deps, { lab, words: action.on === undefined ? [] : [action.on] });
+    return (await this.#actionPlan(lab, { flow: action.do, node: on?.node, settings: action.with })).steps;
   }
 
   async #addSteps(lab: string, node: string): Promise<readonly Step[]> {

@@ -1,7 +1,7 @@
 import { assertNever } from '../../shared/errors.ts';
 import { actionTitle as recipeActionTitle } from '../../shared/text/action-title.ts';
 import { capturePlace } from '../../shared/text/capture-words.ts';
-import { partitionWords } from '../../shared/text/link-words.ts';
+import { partitionWords, nodeOrRole } from '../../shared/text/link-words.ts';
 import { nodeVerbs } from '../../shared/text/node-verbs.ts';
 import type { LabAction } from '../../shared/walkthrough/walkthrough.ts';
 import { words } from '../lib/words.ts';
@@ -18,14 +18,17 @@ export interface ActionNames {
 export function actionTitle(action: LabAction, names: ActionNames): string {
   switch (action.verb) {
     case 'node':
-      return `${nodeVerbs[action.action]} ${action.node ?? text.allNodes}`;
+      return `${nodeVerbs[action.action]} ${action.node === null ? text.allNodes : nodeOrRole(action.node)}`;
     case 'add-member':
       return text.add;
     case 'remove-member':
-      return text.remove(action.node, action.force);
+      return text.remove(nodeOrRole(action.node), action.force);
     case 'flow': {
       const settings = Object.entries(action.settings).map(([key, value]) => `${key}=${value}`);
-      return text.flow(recipeActionTitle({ title: names.flow(action.flow) ?? action.flow }, action.node), settings);
+      return text.flow(
+        recipeActionTitle({ title: names.flow(action.flow) ?? action.flow }, action.node && nodeOrRole(action.node)),
+        settings,
+      );
     }
     case 'capture':
       return text.capture(capturePlace(action.request));

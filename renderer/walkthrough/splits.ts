@@ -5,8 +5,21 @@ import { promotionForecast } from '../../shared/verdict/promotion-forecast.ts';
 import type { Remedy } from '../../shared/verdict/remedy.ts';
 import { isWayBack } from '../../shared/verdict/second-primary.ts';
 import type { LabAction } from '../../shared/walkthrough/walkthrough.ts';
+import { resolveNode } from '../../shared/verdict/roles.ts';
+import { LabError } from '../../shared/errors.ts';
 import type { Question } from '../lib/questions.svelte.ts';
 import { words } from '../lib/words.ts';
+
+/** An action with the node that its role means now, for the question before it. Null if no single node has the role. */
+export function actionNow(action: LabAction, view: LabView | null): LabAction | null {
+  if (view === null || !('node' in action) || action.node === null) return action;
+  try {
+    return { ...action, node: resolveNode(view, action.node).node };
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    return error.code === 'input/unknown' ? action : null;
+  }
+}
 
 /** The nodes that an action of a walkthrough brings back, and how. Null for any other action. */
 export function comebackOf(action: LabAction, view: LabView | null): Extract<Remedy, { nodes: unknown }> | null {

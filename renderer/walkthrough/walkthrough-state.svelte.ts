@@ -7,6 +7,7 @@ import type { WalkthroughView } from '../../shared/walkthrough/view.ts';
 import { secondPrimaryBy } from '../../shared/verdict/second-primary.ts';
 import { Remedies } from '../lib/remedies.ts';
 import type { CommandBlock, LabAction, Target, WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 import { isHarm } from '../lab/breaking/expect.ts';
 import { harmQuestion } from '../lab/breaking/question.ts';
 import type { LabState } from '../lab/lab-state.svelte.ts';
@@ -17,7 +18,7 @@ import type { Question } from '../lib/questions.svelte.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 import { actionTitle } from './action-title.ts';
-import { comebackOf, promotionQuestion } from './splits.ts';
+import { comebackOf, promotionQuestion, actionNow } from './splits.ts';
 import { WalkthroughTasks } from './walkthrough-tasks.ts';
 
 const text = words.walkthrough;
@@ -169,17 +170,18 @@ export class WalkthroughState {
   /** Runs one of Quorate's own commands. Asks first, as the menus do. */
   async run({ id, action }: CommandBlock): Promise<void> {
     if (action === null) return;
-    const comeback = comebackOf(action, this.lab.live);
+    const now = actionNow(action, this.lab.live);
+    const comeback = now && comebackOf(now, this.lab.live);
     const checked = comeback && (await new Remedies(this.shell).check(this.lab.name, comeback, this.titleOf(action)));
     if (checked === 'no') return;
-    if (checked !== 'agreed' && this.asks(action) && !(await this.shell.questions.ask(this.#question(action, id))))
-      return;
+    const asks = checked !== 'agreed' && this.asks(now ?? action);
+    if (asks && !(await this.shell.questions.ask(this.#question(now ?? action, id, now && this.lab.live)))) return;
     this.lab.past.live();
     await this.shell.attempt(this.shell.client.call('walkthrough.run', { lab: this.lab.name, command: id }));
   }
 
-  #question(action: LabAction, id: string): Question {
-    const view = this.lab.live;
+  /** @param view null if nothing can be forecast */
+  #question(action: LabAction, id: string, view: LabView | null): Question {
     if (action.verb === 'node' && isHarm(action.action) && action.node !== null && view !== null)
       return harmQuestion(view, action.node, action.action, { lines: this.lab.nodeLines, measured: false });
     const flow = action.verb === 'flow' ? this.lab.recipe?.flows.find((one) => one.id === action.flow) : undefined;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { raftWords, replicaWith, type DatabaseView, type Replica } from '../model/database.ts';
 import type { LabLink, Partition } from '../model/link.ts';
-import { needsRoles, planPartition, type PartitionedLab } from './partition.ts';
+import { planPartition, type PartitionedLab } from './partition.ts';
 import { canTalk, sidesOf } from './reach.ts';
 
 const namesOf = (count: number) => Array.from({ length: count }, (_, at) => `n${at + 1}`);
@@ -13,6 +13,7 @@ function lab(count: number, leaders = ['n2'], aside: readonly string[] = []): Pa
     return replicaWith({ node, kind: leads ? 'active' : 'standby', leads, source: '', observedAt: 1, answers: true });
   });
   const database = {
+    title: 'DB',
     traits: { decides: 'promotion', label: '', words: raftWords },
     replicas,
   } as unknown as DatabaseView;
@@ -60,21 +61,11 @@ it.each<[PartitionedLab, Partition, string]>([
   [lab(3), { shape: 'ring' }, 'A ring needs at least 4 members.'],
   [lab(2), { shape: 'bridge' }, 'A bridge needs at least 3 members.'],
   [lab(1, ['n1']), { shape: 'isolate' }, 'A partition needs at least 2 members.'],
-  [lab(3, []), { shape: 'isolate' }, 'No node is the leader now.'],
-  [lab(3, ['n1', 'n3']), { shape: 'isolate', node: 'primary' }, 'n1 and n3 each claim to be the primary now.'],
+  [lab(3, []), { shape: 'isolate' }, 'DB has no leader at the moment.'],
+  [lab(3, ['n1', 'n3']), { shape: 'isolate', node: 'primary' }, 'DB is split: n1 and n3 each take writes.'],
   [lab(3), { shape: 'groups', groups: [['n1'], ['n1']] }, 'n1 is named twice.'],
   [lab(3), { shape: 'groups', groups: [['n1', 'n2', 'n3'], []] }, 'A partition needs two sides'],
   [lab(3), { shape: 'groups', groups: [['constructor']] }, 'a has no node "constructor".'],
 ])('refuses what is no partition (%#)', (of, partition, message) => {
   expect(() => planPartition(of, partition)).toThrow(message);
-});
-
-it('only needs an observed lab for roles', () => {
-  const partitions: Partition[] = [
-    { shape: 'bridge' },
-    { shape: 'groups', groups: [['primary']] },
-    { shape: 'bridge', node: 'n1' },
-    { shape: 'ring' },
-  ];
-  expect(partitions.map(needsRoles)).toEqual([true, true, false, false]);
 });

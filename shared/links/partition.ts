@@ -1,16 +1,11 @@
 import { assertNever, LabError } from '../errors.ts';
-import type { DatabaseView } from '../model/database.ts';
-import { targetWords } from '../model/drill.ts';
 import type { LinkInput, Partition } from '../model/link.ts';
-import { quorumOf } from '../verdict/quorum.ts';
 import { listed, plural } from '../text/sentences.ts';
+import { mainDatabases, resolveNodes, type Resolved, type RoledLab } from '../verdict/roles.ts';
 
 /** What a partition needs to know of a lab. A `LabView` has it. */
-export interface PartitionedLab {
-  readonly name: string;
-  readonly nodes: readonly { readonly name: string; readonly aside?: string }[];
-  /** Only read if `needsRoles`. The first one decides who leads. */
-  readonly databases: readonly DatabaseView[];
+export interface PartitionedLab extends RoledLab {
+  readonly nodes: readonly (RoledLab['nodes'][number] & { readonly aside?: string })[];
 }
 
 export interface PlannedPartition {
@@ -20,11 +15,22 @@ export interface PlannedPartition {
   readonly links: readonly LinkInput[];
 }
 
-/** Whether the partition names a node by its role, so that the lab has to be observed. */
-export function needsRoles(partition: Partition): boolean {
-  if (partition.shape === 'ring') return false;
-  const words = partition.shape === 'groups' ? partition.groups.flat() : [partition.node ?? 'leader'];
-  return words.some((word) => Object.hasOwn(targetWords, word));
+/** The names and roles in a partition. A shape without a node means the leader. */
+export function wordsOf(partition: Partition): readonly string[] {
+  if (partition.shape === 'ring') return [];
+  return partition.shape === 'groups' ? partition.groups.flat() : [partition.node ?? 'leader'];
+}
+
+/** What {@link wordsOf} mean. A role that names no database is that of the first one. @throws LabError as `resolveNodes` */
+const nodesOf = (lab: RoledLab, partition: Partition): readonly Resolved[] =>
+  resolveNodes(lab, wordsOf(partition), { database: mainDatabases(lab.databases)[0]?.id });
+
+/** The same partition with these nodes in place of {@link wordsOf}. */
+function withNodes(partition: Partition, nodes: readonly Resolved[]): Partition {
+  const rest = nodes.map(({ node }) => node);
+  if (partition.shape === 'ring') return partition;
+  if (partition.shape !== 'groups') return { ...partition, node: rest[0] };
+  return { ...partition, groups: partition.groups.map(({ length }) => rest.splice(0, length)) };
 }
 
 /**
@@ -36,7 +42,8 @@ export function needsRoles(partition: Partition): boolean {
  * - `one-way`: the node receives nothing from the other members, but they receive its packets.
  * @throws LabError 'input/unknown' | 'input/invalid'
  */
-export function planPartition(lab: PartitionedLab, partition: Partition): PlannedPartition {
+export function planPartition(lab: PartitionedLab, asked: Partition): PlannedPartition {
+  const partition = withNodes(asked, nodesOf(lab, asked));
   const { title, links } = planShape(lab, partition);
   const isCut = (name: string) => links.some(({ from, to }) => from === name || to === name);
   const isBridge = (name: string) => partition.shape === 'bridge' && partition.node === name;
@@ -50,11 +57,11 @@ export function planPartition(lab: PartitionedLab, partition: Partition): Planne
 function planShape(lab: PartitionedLab, partition: Partition): PlannedPartition {
   const members = lab.nodes.filter(({ aside }) => aside === undefined).map(({ name }) => name);
   if (partition.shape === 'groups') {
-    const groups = groupsOf(lab, members, partition.groups);
+    const groups = groupsOf(members, partition.groups);
     return partition.oneWay === true ? splitOneWay(groups) : split(groups);
   }
   if (partition.shape === 'ring') return ring(members);
-  const node = nodeOf(lab, partition.node ?? 'leader');
+  const { node = '' } = partition;
   const others = members.filter((name) => name !== node);
   if (others.length === 0) throw tooFew('A partition', 2);
   switch (partition.shape) {
@@ -105,8 +112,7 @@ function ring(members: readonly string[]): PlannedPartition {
   };
 }
 
-function groupsOf(lab: PartitionedLab, members: readonly string[], words: readonly (readonly string[])[]) {
-  const named = words.map((group) => group.map((word) => nodeOf(lab, word)));
+function groupsOf(members: readonly string[], named: readonly (readonly string[])[]) {
   const all = named.flat();
   const twice = all.find((name, at) => all.indexOf(name) !== at);
   if (twice !== undefined) throw new LabError('input/invalid', `${twice} is named twice.`, { field: 'groups' });
@@ -115,29 +121,6 @@ function groupsOf(lab: PartitionedLab, members: readonly string[], words: readon
   throw new LabError('input/invalid', 'A partition needs two sides, but all nodes are on one.', {
     field: 'groups',
     fix: 'Separate the sides with spaces, and the nodes of a side with commas, e.g. `node-1 node-2,node-3`.',
-  });
-}
-
-function needNode({ name: lab, nodes }: PartitionedLab, name: string): string {
-  if (nodes.some((node) => node.name === name)) return name;
-  const fix = `It has ${nodes.map((node) => node.name).join(', ') || 'no nodes'}.`;
-  throw new LabError('input/unknown', `${lab} has no node "${name}".`, { field: 'node', fix });
-}
-
-function nodeOf(lab: PartitionedLab, word: string): string {
-  if (!Object.hasOwn(targetWords, word)) return needNode(lab, word);
-  const [database] = lab.databases;
-  const replicas = (database?.replicas ?? []).filter(({ answers }) => answers);
-  const elected = database === undefined ? null : quorumOf(database).leader;
-  const leaders = replicas.filter(({ node, leads }) => (elected === null ? leads === true : node === elected));
-  const followers = replicas.filter(({ leads, kind }) => leads !== true && (kind === 'voter' || kind === 'standby'));
-  const isLeader = targetWords[word] === 'leader';
-  const [first] = isLeader ? leaders : followers;
-  if (first !== undefined && !(isLeader && leaders.length > 1)) return first.node;
-  const who = first === undefined ? 'No node is' : `${listed(leaders.map(({ node }) => node))} each claim to be`;
-  throw new LabError('input/invalid', `${who} ${isLeader ? 'the' : 'a'} ${word} now.`, {
-    field: 'node',
-    fix: 'Name a node instead.',
   });
 }
 

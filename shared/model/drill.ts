@@ -11,19 +11,7 @@ export type Fault = (typeof faults)[number];
 /** Time limits of a drill, in seconds after the fault. */
 export const drillLimit = { least: 5, usual: 120, most: 600 } as const;
 
-/** Words for the leader and for a follower: those of Raft, active-backup databases, Pacemaker and PostgreSQL. */
-export const targetWords: Readonly<Record<string, 'leader' | 'follower'>> = {
-  leader: 'leader',
-  active: 'leader',
-  promoted: 'leader',
-  primary: 'leader',
-  follower: 'follower',
-  backup: 'follower',
-  unpromoted: 'follower',
-  standby: 'follower',
-};
-
-/** The input of a drill. `target` is one of {@link targetWords}, `gateway`, or the name of a node. */
+/** The input of a drill. `target` is the name of a node, or a role (`role-words.ts`). */
 export const drillInput = {
   fault: v.picklist(faults),
   target: v.optional(v.pipe(v.string(), v.maxLength(63)), 'leader'),

@@ -45,6 +45,7 @@ import { uploadPart, uploadStart, uploadTarget } from '../model/upload.ts';
 import type { WalkthroughView } from '../walkthrough/view.ts';
 import type { WalkthroughCard, WalkthroughDraft, WalkthroughFile } from '../walkthrough/walkthrough.ts';
 import { nodeActions } from '../model/node-action.ts';
+import type { Resolved } from '../verdict/roles.ts';
 
 /**
  * The RPC contract between the backend and its clients: browser, desktop app and command line. A *call* takes
@@ -137,6 +138,12 @@ export const callSchemas = {
   'lab.destroy': v.strictObject({ lab: v.string(), keepSnapshots: v.optional(v.boolean()) }),
   'lab.act': v.strictObject({ lab: v.string(), action: v.picklist(['stop', 'start']) }),
   'node.act': v.strictObject({ lab: v.string(), node: v.string(), action: v.picklist(nodeActions) }),
+  /** The nodes that names and roles such as `leader` mean now. With `port`, roles are those of the database that serves it. */
+  'node.resolve': v.strictObject({
+    lab: v.string(),
+    words: v.pipe(v.array(v.string()), v.maxLength(1000)),
+    port: v.optional(v.number()),
+  }),
   /** Those of the names that exist in a folder of a node. */
   'upload.existing': v.strictObject(uploadTarget),
   /** Begins to copy files into a node, which changes at `upload.end`. It is cancelled after a minute without a part. */
@@ -322,6 +329,7 @@ interface Outputs {
   'lab.destroy': { readonly runId: string };
   'lab.act': void;
   'node.act': void;
+  'node.resolve': readonly Resolved[];
   'upload.existing': readonly string[];
   'upload.start': { readonly id: string };
   'upload.write': void;

@@ -1,5 +1,5 @@
-import { targetWords } from '../model/drill.ts';
 import type { LinkInput, Partition } from '../model/link.ts';
+import { roleOf } from '../model/role-words.ts';
 
 /** E.g. `node-1 to node-3: 50 ms later, 10 % lost`, or `node-1 to node-3, port 6643: everything lost`. */
 export const linkWords = (link: LinkInput): string =>
@@ -18,8 +18,9 @@ export function faultWords(fault: Omit<LinkInput, 'from' | 'to'>): string {
 
 /** The name of a node, or a role with its article, e.g. `the leader` or `a standby`. */
 export function nodeOrRole(word: string): string {
-  if (!Object.hasOwn(targetWords, word)) return word;
-  return `${targetWords[word] === 'leader' ? 'the' : /^[aeiou]/.test(word) ? 'an' : 'a'} ${word}`;
+  const role = roleOf(word);
+  if (role === undefined) return word;
+  return `${role !== 'follower' ? 'the' : /^[aeiou]/.test(word) ? 'an' : 'a'} ${word}`;
 }
 
 /** A partition as it is asked for, before it is known who has which role, e.g. `Isolate the leader`. */

@@ -52,7 +52,7 @@ it('passes a filter as one last argument, also if it looks like an option', asyn
 });
 
 it('reads the command that the app shows as the same request', async () => {
-  const request = { nodes: ['a', 'b'], link: true, network: 'mgmt', filter: '-x y', seconds: 30 };
+  const request = { nodes: ['node-1', 'node-2'], link: true, network: 'mgmt', filter: '-x y', seconds: 30 };
   const openCapture = vi.fn(() => Promise.reject(new Error('far enough')));
   const client = { call: () => Promise.resolve({ state: 'ready' }), subscribe: () => () => {} };
   const backend = { client, openCapture, stdout: new PassThrough() };

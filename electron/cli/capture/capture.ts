@@ -10,6 +10,7 @@ import { showingBuild } from '../labs/link.ts';
 import { streamOutput, type Output } from '../special-files.ts';
 import { prepareFile } from './capture-file.ts';
 import { readCapture, type CaptureOptions } from './capture-request.ts';
+import { namedNodes } from '../nodes/find-node.ts';
 
 export interface CaptureWords {
   readonly lab: string;
@@ -27,9 +28,10 @@ export async function capture(
   { lab, nodes, filter }: CaptureWords,
   options: CaptureOptions,
 ): Promise<number> {
-  const request = readCapture(nodes, filter, options);
+  const asked = readCapture(nodes, filter, options);
   const { signal } = cli;
   const { pcap, lists } = chooseOutputs(cli, options);
+  const request = { ...asked, nodes: [...(await namedNodes(cli, lab, asked.nodes))] };
   const stdout = streamOutput(cli.stdout, signal);
   const waiting = () => note(cli, `Waiting for a reader of ${pcap}.`);
   const openFile = pcap === null || pcap === '-' ? null : await prepareFile(pcap, signal, waiting);

@@ -14,6 +14,7 @@ import { followRun } from './follow-run.ts';
 import { readPresentLab, type ReadLab } from './present-lab.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 import { withLabVersion } from './lab-version.ts';
+import { namedNode } from '../nodes/find-node.ts';
 
 export interface ApplyOptions extends ApprovalOptions {
   readonly name?: string;
@@ -141,13 +142,14 @@ async function change(
 
 type Started = { readonly runId: string };
 
-function start(
+async function start(
   cli: Cli,
   lab: string,
-  { do: flow, on: node, with: settings }: NextAction,
+  { do: flow, on: word, with: settings }: NextAction,
   options: ApplyOptions,
 ): Promise<Started> {
   const { client } = cli;
+  const node = await namedNode(cli, lab, word);
   if (flow === memberActions.add.id) return withApproval(cli, options, () => client.call('member.add', { lab }));
   if (flow === memberActions.remove.id)
     return client.call('member.remove', { lab, node: node ?? '', force: settings['force'] === true });

@@ -7,7 +7,7 @@ import { unknownNode } from '../../lib/unknown.ts';
 function run(line: string, state: string, attached: readonly object[] = [{ network: 'a-mgmt' }]) {
   const labels = { [label.addresses]: JSON.stringify({ 'a-mgmt': '172.28.0.11' }) };
   const nodes = [{ node: 'node-1', state, attached, labels }];
-  const call = (_method: string, { node = 'node-1' }: { node?: string }) =>
+  const call = (_method: string, { words: [node = 'node-1'] = [] }: { words?: string[] }) =>
     node === 'node-1' ? Promise.resolve({ state: 'ready' }) : Promise.reject(unknownNode('a', node, nodes));
   const engine = { list: () => Promise.resolve({ nodes, networks: [] }) };
   return commandLine({ client: { call }, engine, recipes: new Map() }, ...line.split(' '));

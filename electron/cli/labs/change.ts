@@ -8,6 +8,7 @@ import { labSummaries } from './labs.ts';
 import { warnOfSecondPrimary } from './second-primary.ts';
 import { unknownLab } from '../../lib/unknown.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
+import { namedNode } from '../nodes/find-node.ts';
 
 /** What is printed after each action. */
 const done: Readonly<Record<NodeAction, string>> = {
@@ -22,8 +23,12 @@ const done: Readonly<Record<NodeAction, string>> = {
 };
 
 /** Breaks or repairs one node, or all nodes of a lab at once. */
-export async function change(cli: Cli, action: NodeAction, lab: string, node: string | undefined): Promise<void> {
+export async function change(cli: Cli, action: NodeAction, lab: string, word: string | undefined): Promise<void> {
   await needEngine(cli);
+  const withHint = (error: unknown): never => {
+    throw action === 'restore' && word !== undefined ? withSnapshotHint(error, lab, word) : error;
+  };
+  const node = await namedNode(cli, lab, word).catch(withHint);
   const nodes = node === undefined ? await allNodes(cli, lab) : [node];
   const needsStates = !cli.json && ['kill', 'stop', 'start', 'restart'].includes(action);
   const found = needsStates ? (await cli.engine.list(lab)).nodes : [];
@@ -31,12 +36,7 @@ export async function change(cli: Cli, action: NodeAction, lab: string, node: st
   await warnOfSecondPrimary(cli, action, lab, nodes);
   if (node === undefined && (action === 'stop' || action === 'start'))
     await cli.client.call('lab.act', { lab, action });
-  else
-    await together(nodes.map((name) => cli.client.call('node.act', { lab, node: name, action }))).catch(
-      (error: unknown) => {
-        throw action === 'restore' && node !== undefined ? withSnapshotHint(error, lab, node) : error;
-      },
-    );
+  else await together(nodes.map((name) => cli.client.call('node.act', { lab, node: name, action }))).catch(withHint);
   const resultOf = (name: string) =>
     unchanged(
       action,
@@ -80,10 +80,11 @@ export async function addMember(
 export async function removeMember(
   cli: Cli,
   lab: string,
-  node: string,
+  word: string,
   options: { readonly force?: true; readonly yes?: true },
 ): Promise<void> {
   await needEngine(cli);
+  const node = await namedNode(cli, lab, word);
   await requireConsent(cli, options, `Remove ${node} from ${lab}? Its data is deleted.`, 'Nothing was removed.');
   const { runId } = await cli.client.call('member.remove', { lab, node, force: options.force === true });
   await followRun(cli, runId, { keep: true, lines: false });

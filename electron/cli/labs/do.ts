@@ -7,6 +7,7 @@ import { requireConsent, needEngine, print, type Cli } from '../cli.ts';
 import { readSet } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
 import { actionLines } from './show.ts';
+import { namedNode } from '../nodes/find-node.ts';
 
 export interface DoOptions {
   /** `key=value` */
@@ -24,7 +25,7 @@ export async function doAction(
   cli: Cli,
   lab: string,
   flow: string | undefined,
-  node: string | undefined,
+  word: string | undefined,
   options: DoOptions,
 ): Promise<void> {
   await needEngine(cli);
@@ -32,6 +33,8 @@ export async function doAction(
   if (flow === undefined) return print(cli, flows, () => listLines(lab, flows));
   const info = flows.find(({ id }) => id === flow);
   if (info === undefined) throw unknownAction(lab, flow, flows);
+  // The backend refuses any node for an action of the whole lab.
+  const node = info.on === 'lab' ? word : await namedNode(cli, lab, word);
   const question = `${actionTitle(info, node ?? null)}? ${info.loses ?? ''}`.trimEnd();
   if (info.loses !== undefined) await requireConsent(cli, options, question, 'Nothing was changed.');
   const settings = Object.fromEntries(options.set.map((text) => readSet(text)));

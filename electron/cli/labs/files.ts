@@ -1,6 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabDocument } from '../../../shared/model/recipe.ts';
 import { needEngine, print, type Cli } from '../cli.ts';
+import { namedNode } from '../nodes/find-node.ts';
 
 export interface FilesOptions {
   /** Only the files of this node. */
@@ -12,8 +13,9 @@ export interface FilesOptions {
  * redirected. Several are printed as one YAML stream, each after a comment with its name.
  * @throws LabError 'input/*' if the lab has no files, or not the requested ones
  */
-export async function files(cli: Cli, lab: string, name: string | undefined, { node }: FilesOptions): Promise<void> {
+export async function files(cli: Cli, lab: string, name: string | undefined, options: FilesOptions): Promise<void> {
   await needEngine(cli);
+  const node = await namedNode(cli, lab, options.node);
   const { documents: all } = await cli.client.call('lab.documents', { lab });
   const chosen = all
     .filter((one) => name === undefined || one.name === name)

@@ -10,18 +10,20 @@ import {
 } from '../../links/link-input.ts';
 import { printForecast } from './link-forecast.ts';
 import { linkLines } from './link-lines.ts';
+import { namedNodes } from '../nodes/find-node.ts';
 
 export type { LinkOptions, PartitionOptions };
 
 /** Makes the link between two nodes worse, or without options repairs it. */
 export async function link(
   cli: Cli,
-  { lab, from, to }: { readonly lab: string; readonly from: string; readonly to: string },
+  { lab, ...ends }: { readonly lab: string; readonly from: string; readonly to: string },
   options: LinkOptions,
 ): Promise<void> {
   const fault = readFault(options);
+  const [from = '', to = ''] = await namedNodes(cli, lab, [ends.from, ends.to]);
   const back = options.oneWay === true ? [] : [{ from: to, to: from }];
-  const links = [{ from, to }, ...back].map((ends) => ({ ...ends, ...fault }));
+  const links = [{ from, to }, ...back].map((pair) => ({ ...pair, ...fault }));
   const input = { lab, links: links.map((one) => ({ ...one, ...networkOf(options) })), ...readSeconds(options) };
   if (options.forecast === true) return printForecast(cli, input);
   const { links: faults } = await showingBuild(cli, () => cli.client.call('links.set', input, cli.signal));

@@ -5,6 +5,7 @@ import { proofNotice, proofSummary, putBackWords, trialCells, trialNotes } from 
 import { needEngine, note, print, requireConsent, table, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
 import { readLimit } from './read-limit.ts';
+import { namedNodes } from '../nodes/find-node.ts';
 
 export interface ProveOptions {
   readonly yes?: true;
@@ -22,7 +23,7 @@ export interface ProveOptions {
 export async function prove(cli: Cli, lab: string, nodes: readonly string[], options: ProveOptions): Promise<number> {
   const limit = readLimit(options.limit, proofLimit);
   await needEngine(cli);
-  const asked = { lab, nodes: [...nodes], ...(options.force ? { force: true } : {}) };
+  const asked = { lab, nodes: [...(await namedNodes(cli, lab, nodes))], ...(options.force ? { force: true } : {}) };
   const preview = await cli.client.call('proof.preview', asked);
   for (const paragraph of proofNotice(preview)) note(cli, paragraph);
   await requireConsent(cli, options, `Prove "${preview.headline}" on ${lab}?`, 'Nothing was changed.');

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { toWireError } from '../../../shared/errors.ts';
 import { maskPasswords } from '../../secrets/mask-passwords.ts';
 import { LabShell } from '../../walkthroughs/session/lab-shell.ts';
-import type { Cli } from '../cli.ts';
+import { note, type Cli } from '../cli.ts';
 import type { CommandGoal, Waiting } from './wait-goal.ts';
 
 /** Milliseconds between two runs of the command, and for each. */
@@ -20,7 +20,11 @@ export async function askUntilDone(
   waiting: Waiting,
 ): Promise<boolean> {
   const { signal, once, onUnmet } = waiting;
-  const shell = new LabShell(lab, cli);
+  let lastRole = '';
+  const onRole = (sentence: string) => {
+    if (sentence !== lastRole) note(cli, (lastRole = sentence));
+  };
+  const shell = new LabShell(lab, { ...cli, onRole });
   onUnmet('The command has not ended.');
   for (;;) {
     try {
@@ -32,7 +36,8 @@ export async function askUntilDone(
       onUnmet(`The command ${how}${last === '' ? '.' : `: ${last}`}`);
     } catch (thrown) {
       const { code, message } = toWireError(thrown);
-      if (code !== 'node/not-running') throw thrown;
+      // No node may have the role yet.
+      if (code !== 'node/not-running' && code !== 'input/invalid') throw thrown;
       onUnmet(message);
     }
     if (once) return false;

@@ -8,7 +8,7 @@ import { readCondition, type Condition } from '../../walkthroughs/checks/conditi
 import { whyNoField } from '../../walkthroughs/parsing/check-fields.ts';
 import { scanShell } from '../../walkthroughs/parsing/commands/shell-text.ts';
 import { whyAlwaysTrue, whyNeverTrue, whyUnlikely } from '../../walkthroughs/parsing/field-values.ts';
-import { whyNoNode } from '../../walkthroughs/parsing/node-names.ts';
+import { whyNoNodeOrRole } from '../../walkthroughs/parsing/node-names.ts';
 import type { Why } from '../../walkthroughs/parsing/problems.ts';
 import { headlineText } from './headline.ts';
 import { knownRecipeOf, type Catalogue } from '../../recipes/catalogue.ts';
@@ -61,7 +61,7 @@ export function checkGoal(goal: Goal, view: LabView, recipes: Catalogue): string
   const lab = { nodes, recipe: knownRecipeOf(recipes, view.request)?.info ?? null, recipes };
   refuseFor(
     goal.kind === 'command'
-      ? whyNoNode(goal.node, lab)
+      ? whyNoNodeOrRole(goal.node, lab)
       : (whyNoField(goal, lab) ?? whyNeverTrue(goal, lab) ?? whyAlwaysTrue(goal, lab)),
   );
   return goal.kind === 'view' ? (whyUnlikely(goal, lab)?.join(' ') ?? null) : null;

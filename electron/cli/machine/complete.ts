@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { LabError } from '../../../shared/errors.ts';
+import { offeredWords } from '../../../shared/model/role-words.ts';
 import type { Cli } from '../cli.ts';
 import { actionsOf } from '../labs/do.ts';
 import { labSummaries } from '../labs/labs.ts';
@@ -13,6 +14,9 @@ export interface Verb {
   readonly variadic: boolean;
   readonly verbs: readonly Verb[];
 }
+
+/** The options whose value is a node. */
+const nodeOptions = ['--target', '--node', '--isolate', '--bridge'];
 
 const shells = ['bash', 'zsh', 'fish'] as const;
 
@@ -37,7 +41,9 @@ export async function candidates(
     .filter((word, at, all) => !word.startsWith('-') && !['--set', '--set-file'].includes(all[at - 1] ?? ''));
   const at = verb.variadic ? Math.min(given.length, verb.arguments.length - 1) : given.length;
   const argument = verb.arguments[at];
-  const kind = at > 0 && ['link', 'partition'].includes(verb.name) && argument !== undefined ? 'node' : argument;
+  const takesNode =
+    nodeOptions.includes(before.at(-1) ?? '') || (['link', 'partition'].includes(verb.name) && argument !== undefined);
+  const kind = at > 0 && takesNode ? 'node' : argument;
   if (kind === 'recipe') {
     const cards = await cli.client.call('recipe.list', {});
     const origins = { remove: ['added'], show: ['added', 'shipped'], test: ['added', 'shipped'] }[verb.name];
@@ -62,7 +68,9 @@ export async function candidates(
   const actions = verb.arguments.includes('action') ? await actionsOf(cli, lab.name) : [];
   if (kind === 'action') return actions.map(({ id }) => id);
   const isForLab = actions.some(({ id, on }) => id === given[1] && on === 'lab');
-  return isForLab ? [] : lab.nodes.map((node) => node.name);
+  if (isForLab) return [];
+  const { card } = await cli.client.call('lab.recipe', { lab: lab.name });
+  return [...lab.nodes.map((node) => node.name), ...offeredWords(card?.databases ?? [])];
 }
 
 /** A script with which a shell gets its completions from `quorate __complete`. @throws LabError 'input/unknown' */

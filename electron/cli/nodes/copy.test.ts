@@ -28,7 +28,8 @@ function run(direction: 'in' | 'out', from: string, to: string, signal = new Abo
   const [source, target] = [`${node.folder}/${from}`, `${node.folder}/${to}`];
   const stream = { write: (line: string) => notes.push(line) };
   const look = () => Promise.resolve({ state: 'ready' } as EngineHealth);
-  const cli = { engine: node.engine, look, signal, stdout: stream, stderr: stream };
+  const withBackend = () => Promise.reject(new Error('A name needs no backend.'));
+  const cli = { engine: node.engine, look, withBackend, signal, stdout: stream, stderr: stream };
   return direction === 'in'
     ? copy(cli, 'a', source, `node-1:${target}`, {})
     : copy(cli, 'a', `node-1:${source}`, target, {});

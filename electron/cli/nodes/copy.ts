@@ -5,13 +5,13 @@ import { printable } from '../../../shared/text/printable.ts';
 import { hasCode } from '../../files/drafts.ts';
 import { CopyIn } from '../../nodes/copy-in.ts';
 import type { CopyPlace } from '../../nodes/copy-program.ts';
-import { runningNodeOf } from '../../nodes/running-node.ts';
 import { needReady, type EngineCli } from '../cli.ts';
 import { openSpecial, reasonOf } from '../special-files.ts';
 import { copyOut } from './copy-out.ts';
 import { readCopy, type Copy } from './copy-places.ts';
 import { LocalSource, type CopyRemarks } from './copy-source.ts';
 import { LocalTarget } from './copy-target.ts';
+import { runningNode } from './find-node.ts';
 
 export interface CopyOptions {
   /** Who reads or writes in the node, instead of root. */
@@ -19,7 +19,7 @@ export interface CopyOptions {
   readonly json?: true;
 }
 
-type CopyCli = Pick<EngineCli, 'engine' | 'look' | 'signal'> &
+type CopyCli = Pick<EngineCli, 'engine' | 'look' | 'signal' | 'withBackend'> &
   Record<'stdout' | 'stderr', { write(text: string): unknown }>;
 
 /**
@@ -30,7 +30,7 @@ export async function copy(cli: CopyCli, lab: string, from: string, to: string, 
   const asked = readCopy(from, to);
   const { engine, signal } = cli;
   needReady(await cli.look());
-  const place = { engine, node: await runningNodeOf(engine, lab, asked.node), user: options.user };
+  const place = { engine, node: await runningNode(cli, lab, asked.node), user: options.user };
   const skipped: string[] = [];
   const note = (text: string) => void cli.stderr.write(`${printable(text)}\n`);
   const remarks: CopyRemarks = { note, skip: (text) => void skipped.push(printable(text)) };

@@ -1,9 +1,10 @@
 import { constants } from 'node:os';
 import { LabError } from '../../../shared/errors.ts';
 import { needReady, type EngineCli } from '../cli.ts';
-import { lostCommand, runningNodeOf } from '../../nodes/running-node.ts';
+import { lostCommand } from '../../nodes/running-node.ts';
 import { passInput } from '../../nodes/pass-input.ts';
 import { passOutput } from './pass-output.ts';
+import { runningNode } from './find-node.ts';
 
 /** The exit code that shells use for a command ended by Ctrl-C. */
 const interruptedCode = 128 + constants.signals.SIGINT;
@@ -30,7 +31,7 @@ export async function exec(
   const words = command[0] === '--' ? command.slice(1) : command;
   if (words.length === 0) throw new LabError('input/invalid', 'The command to run is missing.', { field: 'command' });
   needReady(await cli.look());
-  const node = await runningNodeOf(cli.engine, lab, nodeName);
+  const node = await runningNode(cli, lab, nodeName);
   const attached = await cli.engine.attach(node.id, words, { tty: false });
   const stop = () => void attached.kill();
   cli.signal.addEventListener('abort', stop);

@@ -21,12 +21,12 @@ export interface LeaderRoute {
  */
 export async function followLeader(
   cli: Cli,
-  { lab, port }: { readonly lab: string; readonly port: number },
+  { lab, word, port }: { readonly lab: string; readonly word: string; readonly port: number },
   pipes: NodePipes,
   refused: (message: string) => void,
 ): Promise<LeaderRoute> {
   const inspected = await cli.client.call('lab.inspect', { lab, usage: false }, cli.signal);
-  const database = databaseFor(inspected, port);
+  const database = databaseFor(inspected, word, port);
   const waiting = new Map<Socket, NodeJS.Timeout>();
   const connected = new Set<Socket>();
   let leader = leaderIn(inspected, database);

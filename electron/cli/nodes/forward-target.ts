@@ -1,7 +1,7 @@
-import { leaderWord, ledDatabase } from '../../../shared/connections.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import { databasesMeant, writingNode, databaseAt } from '../../../shared/verdict/roles.ts';
+import { wordIn } from '../../../shared/model/role-words.ts';
 
 /** In `quorate forward`, in place of the name of a node. */
 export const allWord = 'all';
@@ -52,25 +52,26 @@ export function mapPorts(nodes: readonly string[], ports: readonly Omit<Mapping,
 }
 
 /**
- * The id of the database whose leader serves a port.
+ * The id of the database whose leader a port follows. It has to be a single one, since each can get another leader.
+ * @param word for the leader, e.g. `primary`
  * @throws LabError 'input/invalid' if that is not clear
  */
-export function databaseFor({ name, databases }: LabView, port: number): string {
-  const found = ledDatabase(databases, port);
-  if (found !== null) return found.id;
-  const known = databases.flatMap(({ short, ports, traits }) =>
-    ports?.clients === undefined || traits.leaderless === true ? [] : `${ports.clients} (${short})`,
+export function databaseFor(view: LabView, word: string, port: number): string {
+  const meant = databasesMeant(view, word, databaseAt(view, port));
+  const [only, another] = meant;
+  if (only !== undefined && another === undefined) return only.id;
+  const known = meant.flatMap(({ short, ports }) =>
+    ports?.clients === undefined ? [] : `${ports.clients} (${short})`,
   );
-  throw new LabError('input/invalid', `No database of ${name} has a leader for port ${port}.`, {
+  const choice = meant.map((one) => `\`${wordIn(one, word)}\``).join(' or ');
+  throw new LabError('input/invalid', `No database of ${view.name} has a leader for port ${port}.`, {
     field: 'port',
-    fix: `Name a node instead of \`${leaderWord}\`.${known.length === 0 ? '' : ` Ports with a leader: ${known.join(', ')}.`}`,
+    fix: `Name a node${meant.length === 0 ? '' : `, or choose the database with ${choice}`}.${known.length === 0 ? '' : ` Ports with a leader: ${known.join(', ')}.`}`,
   });
 }
 
-/** The one running node that takes the writes. Null during an election, without a quorum, and while several do. */
-export function leaderIn({ databases, nodes }: LabView, id: string): string | null {
-  const database = databases.find((one) => one.id === id);
-  if (database === undefined) return null;
-  const { state, leader } = tallyOf(database);
-  return state === 'quorum' && nodes.some((node) => node.name === leader && node.state === 'running') ? leader : null;
+/** The node that takes the writes of the database with this id. Null while there is none, or several do. */
+export function leaderIn(view: LabView, id: string): string | null {
+  const database = view.databases.find((one) => one.id === id);
+  return database === undefined ? null : writingNode(view, database);
 }

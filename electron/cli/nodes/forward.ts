@@ -1,12 +1,13 @@
-import { leaderWord } from '../../../shared/connections.ts';
 import { fromWireError, LabError } from '../../../shared/errors.ts';
 import type { LabSummary } from '../../../shared/model/lab.ts';
+import { isNumbered, roleOf } from '../../../shared/model/role-words.ts';
 import { nodesOfLab, runningNodeOf } from '../../nodes/running-node.ts';
 import { needEngine, note, table, type Cli } from '../cli.ts';
 import { followLeader, type LeaderRoute } from './forward-leader.ts';
 import { allWord, mapPorts, readPorts, type Mapping } from './forward-target.ts';
 import { LocalPort } from './local-port.ts';
 import { NodePipes } from './node-pipes.ts';
+import { namedNodes } from './find-node.ts';
 
 /** Milliseconds for which the same message about a connection is not repeated. A pool tries again many times a second. */
 const quietTime = 5000;
@@ -20,11 +21,13 @@ interface Forward extends Mapping {
  * @param words each `PORT[:LOCAL]`
  * @throws LabError 'input/*' | 'node/not-running' before it listens; 'engine/not-found' when the lab is destroyed
  */
-export async function forward(cli: Cli, lab: string, target: string, words: readonly string[]): Promise<void> {
+export async function forward(cli: Cli, lab: string, word: string, words: readonly string[]): Promise<void> {
   const asked = words.map(readPorts);
   const ports = [...new Set(asked.map(({ port }) => port))];
   await needEngine(cli);
-  const nodes = await nodesOf(cli, lab, target);
+  const follows = await isLeaderWord(cli, lab, word);
+  const [target = word] = follows || word === allWord ? [] : await namedNodes(cli, lab, [word], ports[0]);
+  const nodes = follows ? [word] : await nodesOf(cli, lab, target);
   const mappings = mapPorts(nodes, asked, target === allWord);
   const refused = withoutRepeats((message) => note(cli, message));
   const pipes = new NodePipes(cli.engine, lab, ports).on('refused', refused);
@@ -32,26 +35,26 @@ export async function forward(cli: Cli, lab: string, target: string, words: read
   const forwards = mappings.map(({ node, port, local }): Forward => {
     const listener = new LocalPort(
       local,
-      (client) => (node === leaderWord ? leaders.get(port)?.connect(client) : pipes.connect(node, port, client)),
+      (client) => (follows ? leaders.get(port)?.connect(client) : pipes.connect(node, port, client)),
       (message) => note(cli, message),
     );
     return { node, port, local, listener };
   });
   try {
-    if (target === leaderWord)
-      for (const port of ports) leaders.set(port, await followLeader(cli, { lab, port }, pipes, refused));
+    if (follows)
+      for (const port of ports) leaders.set(port, await followLeader(cli, { lab, word, port }, pipes, refused));
     else await Promise.all(nodes.map((node) => pipes.open(node)));
-    const obstacle = target === leaderWord || target === allWord ? null : pipes.obstacle(target);
+    const obstacle = follows || target === allWord ? null : pipes.obstacle(target);
     if (obstacle !== null) throw new LabError('node/not-running', obstacle);
     for (const { listener, port } of forwards) await listener.open(port);
-    if (target !== leaderWord) {
+    if (!follows) {
       // A client with several addresses only tries the next one if it is refused, not if it is accepted and then closed.
       const adjust = () =>
         forwards.forEach(({ node, port, listener }) => listener.refuseFor(pipes.obstacle(node, port)));
       pipes.on('change', adjust);
       adjust();
     }
-    announce(cli, lab, target, forwards);
+    announce(cli, lab, follows ? `the ${word}` : target, forwards);
     await untilEnd(cli, lab, (summary) => pipes.follow(summary.nodes));
   } finally {
     pipes.close();
@@ -60,9 +63,16 @@ export async function forward(cli: Cli, lab: string, target: string, words: read
   }
 }
 
+/** Whether a word stands for the leader, which is followed. Any other role stays with the node that has it at the start. */
+async function isLeaderWord({ client, engine }: Cli, lab: string, word: string): Promise<boolean> {
+  if (word === allWord || isNumbered(word)) return false;
+  if ((await nodesOfLab(engine, lab)).some(({ node }) => node === word)) return false;
+  const { card } = await client.call('lab.recipe', { lab });
+  return roleOf(word, card?.databases) === 'leader';
+}
+
 /** With `all`, also those that do not run. @throws LabError 'input/unknown' | 'node/not-running' | 'engine/*' */
 async function nodesOf({ engine }: Cli, lab: string, target: string): Promise<readonly string[]> {
-  if (target === leaderWord) return [target];
   const found = target === allWord ? await nodesOfLab(engine, lab) : [await runningNodeOf(engine, lab, target)];
   return found.map(({ node }) => node);
 }
@@ -73,7 +83,7 @@ function announce(cli: Cli, lab: string, target: string, all: readonly Forward[]
   if (only !== undefined && forwards.length === 1 && target !== allWord) {
     const { address, port } = only;
     cli.write(`${cli.json ? JSON.stringify({ lab, ...only }) : address}\n`);
-    note(cli, `${address} leads to port ${port} of ${target === leaderWord ? 'the leader' : target}, until Ctrl-C.`);
+    note(cli, `${address} leads to port ${port} of ${target}, until Ctrl-C.`);
     return;
   }
   const lines = table(forwards.map(({ node, port, address }) => [address, node, String(port)]));

@@ -2,6 +2,7 @@ import { fromWireError, LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/lab.ts';
 import { filterLogs, type LogBatch, type LogLevel, type LogLine } from '../../../shared/model/logs.ts';
 import { needEngine, note, type Cli } from '../cli.ts';
+import { namedNode } from './find-node.ts';
 
 export interface LogsOptions {
   readonly follow?: true;
@@ -15,10 +16,11 @@ export interface LogsOptions {
  * @returns 1 if a log could not be read, unless it follows
  * @throws LabError 'input/*' | 'engine/*'
  */
-export async function logs(cli: Cli, lab: string, node: string | undefined, options: LogsOptions): Promise<number> {
+export async function logs(cli: Cli, lab: string, word: string | undefined, options: LogsOptions): Promise<number> {
   const since = options.since === undefined ? null : readSince(options.since, Date.now());
   const { file = null, level = null } = options;
   await needEngine(cli);
+  const node = await namedNode(cli, lab, word);
   let noted: readonly string[] = [];
   const print = ({ lines, files, notes, completeFrom }: LogBatch) => {
     if (file !== null && !files.includes(file))

@@ -1,9 +1,10 @@
 import { LabError } from '../../../shared/errors.ts';
 import { historyEnvironment } from '../../terminals/shell-hooks.ts';
-import type { Cli } from '../cli.ts';
-import { runningNode } from './find-node.ts';
+import { needEngine, type Cli } from '../cli.ts';
 import { passOutput } from './pass-output.ts';
 import { isInWindowsConsole } from '../process/windows-console.ts';
+import { namedNode } from './find-node.ts';
+import { runningNodeOf } from '../../nodes/running-node.ts';
 
 /**
  * Opens a login shell on a node in the current terminal, with the terminal's size and in raw mode, so that the
@@ -21,7 +22,8 @@ export async function shell(cli: Cli, lab: string, nodeName: string): Promise<nu
     throw new LabError('input/invalid', '`quorate shell` needs a terminal.', {
       fix: `\`quorate exec ${lab} ${nodeName} -- COMMAND\``,
     });
-  const node = await runningNode(cli, lab, nodeName);
+  await needEngine(cli);
+  const node = await runningNodeOf(cli.engine, lab, await namedNode(cli, lab, nodeName));
   const attached = await cli.engine.attach(node.id, ['bash', '-l'], {
     tty: true,
     cols: stdout.columns,
@@ -38,7 +40,7 @@ export async function shell(cli: Cli, lab: string, nodeName: string): Promise<nu
   try {
     const code = await new Promise<number | null>((resolve) => attached.onEnd(resolve));
     if (code === null && !cli.signal.aborted)
-      throw new LabError('node/not-running', `${nodeName} stopped while the shell was open.`);
+      throw new LabError('node/not-running', `${node.node} stopped while the shell was open.`);
     return code ?? 0;
   } finally {
     cli.signal.removeEventListener('abort', hangUp);

@@ -3,14 +3,13 @@ import { memoryTransports } from '../../rpc/memory-transport.ts';
 import { serveClient } from '../../rpc/rpc-server.ts';
 import { createWorkbench } from '../../workbench.ts';
 import type { Cli } from '../cli.ts';
-import type { WorkbenchVerb } from '../program/verb-parts.ts';
 import * as verbs from '../verbs.ts';
 
 /** Creates a backend in this process, and uses it through the same RPC contract as the app. */
-export async function inWorkbench(
+export async function inWorkbench<T>(
   given: Pick<Cli, 'json' | 'write' | 'signal'>,
-  verb: WorkbenchVerb,
-): Promise<number | void> {
+  verb: (cli: Cli, all: typeof verbs) => Promise<T>,
+): Promise<T> {
   const workbench = createWorkbench();
   const [near, far] = memoryTransports();
   serveClient(far, workbench.handlers);

@@ -11,8 +11,10 @@ export async function withEngine(signal: AbortSignal, verb: (cli: EngineCli) => 
   const targets = new EngineTargets({ kept: new LabStore(join(stateFolder(thisHost()), 'engines')) });
   const engine = joinEngines(targets);
   const { stdin, stdout, stderr } = process;
+  const withBackend: EngineCli['withBackend'] = async (ask) =>
+    (await import('./in-workbench.ts')).inWorkbench({ json: false, write: () => undefined, signal }, ask);
   try {
-    return await verb({ engine, stdin, stdout, stderr, signal, look: () => targets.look() });
+    return await verb({ engine, stdin, stdout, stderr, signal, withBackend, look: () => targets.look() });
   } finally {
     await targets.close();
   }

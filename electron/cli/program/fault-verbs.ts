@@ -5,7 +5,7 @@ import { proofLimit } from '../../../shared/model/proof.ts';
 import type { DrillOptions } from '../labs/drill.ts';
 import type { ProveOptions } from '../labs/prove.ts';
 import { addLinkVerbs } from './link-verbs.ts';
-import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
+import { json, wantsJson, yes, type Options, type Runner, nodeHelp } from './verb-parts.ts';
 
 /** In the order of the help. */
 const actionHelp: Readonly<Record<NodeAction, string>> = {
@@ -27,7 +27,7 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
       .aliases(action === 'restore' ? [action] : [])
       .description(actionHelp[action])
       .argument('<lab>')
-      .argument('[node]', 'the node; default: all nodes of the lab')
+      .argument('[node]', `${nodeHelp}; default: all nodes of the lab`)
       .addOption(json())
       .action((lab: string, node: string | undefined, options: Options<object>) =>
         runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.change(cli, action, lab, node)),
@@ -38,11 +38,7 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
     .description('break a node while a client writes, and measure the failover')
     .argument('<lab>')
     .addOption(new Option('--fault <fault>', 'how to break the node').choices([...faults]).default('kill'))
-    .option(
-      '--target <target>',
-      'leader (or active, promoted, primary), follower (or backup, unpromoted, standby), gateway, or the name of a node',
-      'leader',
-    )
+    .option('--target <target>', nodeHelp, 'leader')
     .option('--restore', 'bring the node back at the end, and check the writes again')
     .option('--force', 'also if your own data would be lost, e.g. because a stale copy could be promoted')
     .option('--limit <seconds>', 'end the drill after this time, even if writes still fail', String(drillLimit.usual))
@@ -54,7 +50,7 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
     .command('prove')
     .description('test the headline: kill each node while a client writes, and put the lab back')
     .argument('<lab>')
-    .argument('[node...]', 'the nodes to kill; default: all')
+    .argument('[node...]', 'the nodes to kill, by name or role; default: all')
     .option('--limit <seconds>', 'time in which writes must work again after a kill', String(proofLimit.usual))
     .option('--force', 'also if your own data would be lost, e.g. unlogged tables, or what a stale copy lacks')
     .addOption(yes())

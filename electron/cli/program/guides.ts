@@ -11,11 +11,14 @@ export const guides: Readonly<Record<string, Guide>> = {
   '': {
     examples: {
       'deploy ovn-raft --name demo': 'a cluster of three nodes',
-      'kill demo node-1': 'break it',
+      'kill demo leader': 'break it',
       'inspect demo': 'see who leads now',
       'destroy demo': 'remove it',
     },
-    notes: ['`quorate COMMAND --help` describes a command.'],
+    notes: [
+      'A role can stand for the name of a node: `leader` (`primary`, `active`, `promoted`), `follower` (`standby`, `replica`, `backup`, `unpromoted`), `gateway`, or the word that `inspect` prints for a leader or a follower. `leader-sb` is the leader of the database `sb`.',
+      '`quorate COMMAND --help` describes a command.',
+    ],
   },
   recipes: { examples: { recipes: 'everything that you can deploy', 'recipes postgres': 'its settings and actions' } },
   'recipe add': {

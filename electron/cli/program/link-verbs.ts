@@ -1,7 +1,7 @@
 import { Option, type Command } from 'commander';
 import { linkLimits } from '../../../shared/model/link.ts';
 import type { LinkOptions, PartitionOptions } from '../labs/link.ts';
-import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
+import { json, wantsJson, type Options, type Runner, nodeHelp } from './verb-parts.ts';
 
 const network = () => new Option('--network <role>', 'only in this network, e.g. mgmt');
 const forecast = () => new Option('--forecast', 'only say what would happen to the databases');
@@ -13,7 +13,7 @@ export function addLinkVerbs(program: Command, runner: Runner): void {
     .command('link')
     .description('delay, lose, slow or cut the packets between two nodes; without options, repair their link')
     .argument('<lab>')
-    .argument('<from>', 'a node')
+    .argument('<from>', nodeHelp)
     .argument('<to>', 'another node')
     .option('--delay <ms>', `milliseconds in each direction, up to ${linkLimits.delayMs}`)
     .option('--jitter <ms>', 'vary the delay by up to this much')

@@ -9,7 +9,7 @@ export function addNetworkVerbs(program: Command, runner: Pick<Runner, 'withWork
     .command('capture')
     .description('capture packets: as a live list, into a pcap file, or for Wireshark')
     .argument('<lab>')
-    .argument('<node>', 'a node, several with commas, or `all`')
+    .argument('<node>', 'a name or a role, several with commas, or `all`')
     .argument('[filter...]', 'as for tcpdump, e.g. `tcp port 6643`')
     .option('-w, --write <file>', 'write pcap to this file, or with `-` to stdout')
     .option('--list', 'print a line for each packet, also into a pipe or beside `-w`')

@@ -17,6 +17,9 @@ export interface Runner {
 /** The parsed options of a command that has `--json`. */
 export type Options<T> = T & { readonly json?: true };
 
+/** The help of an argument that names a node. */
+export const nodeHelp = 'the name of a node, or a role such as `leader` or `follower`';
+
 /** The option `--json`. */
 export const json = () => new Option('--json', 'print JSON');
 

@@ -4,7 +4,7 @@ import type { DoOptions } from '../labs/do.ts';
 import type { CopyOptions } from '../nodes/copy.ts';
 import { exec } from '../nodes/exec.ts';
 import type { LogsOptions } from '../nodes/logs.ts';
-import { allow, json, keep, repeated, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
+import { allow, json, keep, repeated, wantsJson, yes, type Options, type Runner, nodeHelp } from './verb-parts.ts';
 
 /** Adds the commands for the work in a running lab. */
 export function addWorkVerbs(program: Command, runner: Runner): void {
@@ -12,13 +12,13 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     .command('shell')
     .description('open a shell on a node')
     .argument('<lab>')
-    .argument('<node>')
+    .argument('<node>', nodeHelp)
     .action((lab: string, node: string) => runner.withWorkbench(false, (cli, verbs) => verbs.shell(cli, lab, node)));
   program
     .command('exec')
     .description('run a command on a node; returns its exit code')
     .argument('<lab>')
-    .argument('<node>')
+    .argument('<node>', nodeHelp)
     .argument('<command...>')
     .option('-n, --no-input', 'do not read the input, e.g. in a loop of a script; put it before the lab')
     .passThroughOptions()
@@ -43,7 +43,7 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     .command('forward')
     .description('make ports of nodes reachable on 127.0.0.1, until Ctrl-C')
     .argument('<lab>')
-    .argument('<node>', 'a node; `leader`, which follows a failover; or `all`')
+    .argument('<node>', 'a name or a role, or `all`; `leader` follows a failover')
     .argument('<port...>', 'PORT or PORT:LOCAL; a local port 0 is any free one')
     .addOption(json())
     .action((lab: string, node: string, ports: string[], options: Options<object>) =>
@@ -53,7 +53,7 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     .command('logs')
     .description('print the logs of all nodes or of one, merged by time')
     .argument('<lab>')
-    .argument('[node]', 'default: all nodes')
+    .argument('[node]', `${nodeHelp}; default: all nodes`)
     .option('-f, --follow', 'also print new lines, until Ctrl-C')
     .option('--since <when>', 'only lines from this age or time on, e.g. 10m or 2026-01-31T14:05:00Z')
     .option('--file <name>', 'only this log, e.g. ovn-northd')
@@ -75,7 +75,7 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     .description('run an action of the recipe, e.g. promote a server or recover a lost quorum')
     .argument('<lab>')
     .argument('[action]', 'the action; without it, lists all actions with their settings')
-    .argument('[node]', 'the node, for actions that need one')
+    .argument('[node]', 'a name or a role, for actions that need a node')
     .addOption(repeated('--set <key=value>', 'a setting of the action'))
     .addOption(new Option('--keep', 'if the action fails, do not undo its steps'))
     .addOption(yes())
@@ -99,7 +99,7 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     .command('remove')
     .description('remove a node from the cluster and delete it')
     .argument('<lab>')
-    .argument('<node>')
+    .argument('<node>', nodeHelp)
     .option('--force', 'remove the node even if it runs but does not respond, or may have the only copy of something')
     .addOption(yes())
     .addOption(json())

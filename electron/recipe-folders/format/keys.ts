@@ -1,4 +1,5 @@
 import { memoryLimits, nodeLimits } from '../../../shared/model/request.ts';
+import { generalWords } from '../../../shared/model/role-words.ts';
 import type { Need } from '../../engines/specs.ts';
 import { name, nodeCount, port, sentence, texts, title, user } from './common-keys.ts';
 import { database, databaseOf } from './database-keys.ts';
@@ -13,6 +14,13 @@ import {
 import { settings, variableName } from './settings.ts';
 import { listOf, mapOf, mapped, optional, required, section, shortOrLong, type Shape } from './shape.ts';
 import { integer, line, numberOr, oneOf, script, settingValue, truth, word } from './values.ts';
+
+/** One of these words, or another one for the same role, e.g. `primary` for `leader`. */
+function withRoleWords<const W extends string>(...words: readonly [W, ...W[]]): Shape<W> {
+  const meant = (word: string) => words.find((one) => one === (generalWords[word] ?? word));
+  const more = Object.keys(generalWords).filter((word) => ![undefined, word].includes(meant(word)));
+  return mapped(oneOf<string>(...words, ...more), (word) => meant(word) ?? words[0]);
+}
 
 const needNames = Object.keys({
   'low-ports': 0,
@@ -35,7 +43,7 @@ const step: Shape<FileStep> = section(
     title: required(title, 'What the step does, e.g. `Add a learner`.'),
     run: required(script, 'Its commands. An exit code other than 0 fails the step.'),
     on: optional(
-      oneOf('node', 'peer', 'leader', 'others', 'all'),
+      withRoleWords('node', 'peer', 'leader', 'others', 'all'),
       'node',
       '`node`: the node that is set up, removed or acted on. `peer`: one working member; in `bootstrap`, only the first node. `others`, `all`: the running members without or with that node, one after the other.',
     ),
@@ -185,7 +193,7 @@ const test: Shape<FileTest> = section(
     with: optional(values, {}, 'Settings of that action.'),
     run: optional(script, null, 'A script that leads to the state, instead of `do`.'),
     on: optional(
-      oneOf('leader', 'follower', 'followers', 'all'),
+      withRoleWords('leader', 'follower', 'followers', 'all'),
       'leader',
       'Where `run` runs, and the node of `do` and `repair` if they need one.',
     ),

@@ -1,7 +1,7 @@
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { followers } from '../../../shared/verdict/activity.ts';
-import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import { writingNode } from '../../../shared/verdict/roles.ts';
 import { bestLinked } from '../../recipes/across-cuts.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import type { Lab } from '../../recipes/recipe.ts';
@@ -30,9 +30,7 @@ export const mainIn = (file: RecipeFile, view: LabView | null): DatabaseView | u
 /** The only leader of the main database. In a group without a leader, any server that takes writes. */
 export function leaderIn(file: RecipeFile, view: LabView | null): string | null {
   const main = mainIn(file, view);
-  if (main === undefined) return null;
-  const { leader, state, voting } = tallyOf(main);
-  return leader ?? (main.traits.leaderless === true && state === 'quorum' ? (voting[0] ?? null) : null);
+  return view === null || main === undefined ? null : writingNode(view, main);
 }
 
 /** The followers that can take over, the one with the newest copy first. */

@@ -1,45 +1,21 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
-import { targetWords, type DrillAsked } from '../../../shared/model/drill.ts';
+import type { DrillAsked } from '../../../shared/model/drill.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import { resolveNode } from '../../../shared/verdict/roles.ts';
 import type { Workloads } from '../../recipes/workloads.ts';
-import { leaderOf } from './roles.ts';
 
-/** Chooses the node to break. @param more the recipe's own words for targets @throws LabError 'input/unknown' | 'input/invalid' */
+/** Chooses the node to break. @param checks what the recipe demands of a role @throws LabError 'input/unknown' | 'input/invalid' */
 export function chooseTarget(
   asked: DrillAsked,
   view: LabView,
   database: DatabaseView,
-  more: Workloads['targets'] = {},
+  checks: Workloads['targets'] = {},
 ): string {
-  const leader = leaderOf(database);
-  const { target, fault } = asked;
-  const word = Object.hasOwn(targetWords, target) ? targetWords[target] : undefined;
+  const { target: word, fault } = asked;
   const runs = (name: string) => view.nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
-  if (word === 'leader') {
-    if (leader !== null) return leader;
-    // Without a leader, all members are alike.
-    const [any] = database.traits.leaderless === true ? quorumOf(database).voting.filter(runs) : [];
-    if (any !== undefined) return any;
-    throw new LabError('input/invalid', `${database.title} has no leader at the moment.`, { field: 'target' });
-  }
-  if (word === 'follower') {
-    const follower = database.replicas.find(
-      ({ node, kind, answers }) => kind !== 'none' && answers && node !== leader && runs(node),
-    );
-    if (follower !== undefined) return follower.node;
-    throw new LabError('input/invalid', `${database.title} has no follower at the moment.`, { field: 'target' });
-  }
-  const find = Object.hasOwn(more, target) ? more[target] : undefined;
-  if (find !== undefined) return find(view, fault);
-  if (!view.nodes.some(({ name }) => name === target)) {
-    const known = view.nodes.map(({ name }) => name).join(', ');
-    throw new LabError('input/unknown', `${view.name} has no node "${target}".`, {
-      field: 'target',
-      fix: `Use ${Object.keys({ ...targetWords, ...more }).join(', ')}, or one of these nodes: ${known}.`,
-    });
-  }
+  const { node: target, says } = resolveNode(view, word, { database: database.id, field: 'target' });
+  if (says !== null && Object.hasOwn(checks, word)) checks[word]?.(view, fault);
   if (!runs(target))
     throw new LabError('input/invalid', `${target} is already broken: it is not running, or is disconnected.`, {
       field: 'target',

@@ -1,8 +1,10 @@
 import { LabError } from '../../../shared/errors.ts';
 import { labLinks, sidesOf } from '../../../shared/links/reach.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
+import { resolveNodes } from '../../../shared/verdict/roles.ts';
+import { roleOf } from '../../../shared/model/role-words.ts';
 import { usableNodes } from './file/check-steps.ts';
-import { roleOf, type ScheduleStep } from './file/schedule.ts';
+import type { ScheduleStep } from './file/schedule.ts';
 import type { Task } from '../../steps/step.ts';
 import type { Stage } from './stage.ts';
 
@@ -23,36 +25,29 @@ export class Roles {
 
   /** The names of a step's nodes, by their roles now. @throws LabError 'step/timeout' if no node gets a role */
   async nodesOf(step: ScheduleStep, task: Task): Promise<readonly string[]> {
-    let nodes: readonly (string | undefined)[] = step.nodes.map((word) => this.#named.get(word) ?? word);
-    if (step.nodes.some((word) => roleOf(word) !== undefined)) {
-      const words = nodes;
-      const unmet = (view: LabView) => {
-        nodes = this.#withRoles(words, view);
-        const missing = nodes.indexOf(undefined);
-        return missing < 0 ? null : `no node is the ${step.nodes[missing]}`;
-      };
-      // Otherwise the view could be from before the previous fault.
-      const why = unmet(await this.stage.look()) && (await this.stage.waitFor(task, roleLimit, unmet));
-      if (why !== null) throw new LabError('step/timeout', `After ${roleLimit / 1000} s, ${why}.`);
-    }
-    const names = nodes.flatMap((node) => node ?? []);
-    if (step.as !== undefined && names[0] !== undefined) this.#named.set(step.as, names[0]);
-    return names;
-  }
-
-  /** Each `follower` is another node, first those of the largest side. */
-  #withRoles(words: readonly (string | undefined)[], view: LabView): readonly (string | undefined)[] {
     const { stage } = this;
-    const replicas = stage.databaseIn(view)?.replicas ?? [];
-    const leader = stage.leaderIn(view);
-    const follows = (node: string) =>
-      replicas.some((one) => one.node === node && one.answers && one.leads !== true && one.kind !== 'spare');
-    const followers = sidesIn(stage, view)
-      .flat()
-      .filter((node) => node !== leader && follows(node) && !words.includes(node));
-    return words.map((word = '') => {
-      const role = roleOf(word);
-      return role === undefined ? word : role === 'leader' ? (leader ?? undefined) : followers.shift();
-    });
+    const words = step.nodes.map((word) => this.#named.get(word) ?? word);
+    let nodes = words;
+    const unmet = (view: LabView) => {
+      const context = {
+        database: stage.lab.canary.database,
+        sides: sidesIn(stage, view),
+        inSplit: stage.leaderIn(view),
+      };
+      try {
+        nodes = resolveNodes(view, words, context).map(({ node }) => node);
+        return null;
+      } catch (error) {
+        if (!(error instanceof LabError)) throw error;
+        return error.message;
+      }
+    };
+    if (words.some((word) => roleOf(word, stage.lab.recipe.info.databases) !== undefined)) {
+      // Otherwise the view could be from before the previous fault.
+      const why = unmet(await stage.look()) && (await stage.waitFor(task, roleLimit, unmet));
+      if (why !== null) throw new LabError('step/timeout', `After ${roleLimit / 1000} s: ${why}`);
+    }
+    if (step.as !== undefined && nodes[0] !== undefined) this.#named.set(step.as, nodes[0]);
+    return nodes;
   }
 }

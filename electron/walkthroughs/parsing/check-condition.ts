@@ -1,7 +1,7 @@
 import { whyNoField } from './check-fields.ts';
 import { readCondition } from '../checks/conditions.ts';
 import { whyAlwaysTrue, whyNeverTrue, whyUnlikely } from './field-values.ts';
-import { refuseUnknownNode } from './node-names.ts';
+import { refuseUnknownWord } from './node-names.ts';
 import type { Add } from './problems.ts';
 import type { Reading } from './reading.ts';
 import { scanShell } from './commands/shell-text.ts';
@@ -13,7 +13,7 @@ export function checkCondition(text: string, reading: Reading, add: Add, warn: A
   const condition = readCondition(text);
   if (typeof condition === 'string') return add(condition);
   if (condition.kind === 'command') {
-    refuseUnknownNode(condition.node, reading, add);
+    refuseUnknownWord(condition.node, reading, add);
     for (const { why } of whyNotTypable(condition.command)) add(...why);
     const { bare, missing } = scanShell(condition.command);
     if (bare.trim() === '') warn('This command is a comment, so the check is always done.');

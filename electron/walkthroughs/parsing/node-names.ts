@@ -1,3 +1,4 @@
+import { offeredWords, roleOf } from '../../../shared/model/role-words.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import type { Add, Why } from './problems.ts';
 import type { Reading } from './reading.ts';
@@ -10,9 +11,28 @@ export function whyNoNode(node: string, { nodes, recipe }: Pick<Reading, 'nodes'
   return [`There is no node "${node}".`, near === null || /\d/.test(node) ? all : `Did you mean "${near}"? ${all}`];
 }
 
-/** Reports a node that the lab does not have. */
+/** Reports a node that the lab does not have. A role is none: the terminal of a command has to be known before it runs. */
 export function refuseUnknownNode(node: string, reading: Reading, add: Add): void {
   const why = whyNoNode(node, reading);
+  if (why === null) return;
+  const find = 'Give its node a name with `find:` in the front matter, and write that name here, e.g. `$leader`.';
+  if (isRole(node, reading)) add(`A block needs the name of a node, and "${node}" is a role.`, find);
+  else add(...why);
+}
+
+/** Whether a word stands for a role in the lab of a walkthrough, e.g. `primary`. */
+export const isRole = (word: string, { recipe }: Pick<Reading, 'recipe'>): boolean =>
+  roleOf(word, recipe?.databases) !== undefined;
+
+/** The same as {@link whyNoNode} where a role can stand for the node. */
+export function whyNoNodeOrRole(word: string, reading: Pick<Reading, 'nodes' | 'recipe'>): Why | null {
+  const why = isRole(word, reading) ? null : whyNoNode(word, reading);
+  return why && [why[0], `${why[1] ?? ''} Its roles are ${offeredWords(reading.recipe?.databases ?? []).join(', ')}.`];
+}
+
+/** Reports a word that is neither a node nor a role. */
+export function refuseUnknownWord(word: string, reading: Reading, add: Add): void {
+  const why = whyNoNodeOrRole(word, reading);
   if (why !== null) add(...why);
 }
 

@@ -1,6 +1,7 @@
 import { LabError, toWireError } from '../../../shared/errors.ts';
 import type { Client } from '../../../shared/rpc/rpc.ts';
 import type { CommandBlock } from '../../../shared/walkthrough/walkthrough.ts';
+import { nodesMeant } from '../../../shared/rpc/nodes-meant.ts';
 import type { Engine } from '../../engines/engine.ts';
 import type { FoundNode } from '../../engines/found.ts';
 import type { ExecOptions, ExecResult } from '../../engines/node-access.ts';
@@ -11,7 +12,7 @@ import { assignments } from '../../terminals/shell-hooks.ts';
 import { unknownNode } from '../../lib/unknown.ts';
 import { whyFailed, type CommandResult } from './command-result.ts';
 import { isSecret } from '../../secrets/is-secret.ts';
-import { performAction } from './perform-action.ts';
+import { performAction, withNodesMeant } from './perform-action.ts';
 import { fillIn, variablesIn, withVariables } from '../variables.ts';
 
 /** Milliseconds for one command. A join can wait for a slow election. */
@@ -43,9 +44,13 @@ export class LabShell {
     private readonly deps: {
       readonly client: Pick<Client, 'call' | 'subscribe'>;
       readonly engine: Pick<Engine, 'exec' | 'list'>;
+      /** Gets a sentence about the node that the role of a check is. */
+      readonly onRole?: (sentence: string) => void;
     },
     private readonly onSaved: () => void = () => undefined,
   ) {}
+
+  readonly #say = (sentence: string) => this.deps.onRole?.(sentence);
 
   #save(name: string, output: string): void {
     const value = output.trim();
@@ -123,8 +128,14 @@ export class LabShell {
     return { line: this.mask(line), succeeded: why === '', exitCode, output: this.mask(printed.trim()), why };
   }
 
-  /** Runs the command of a check, in a shell that ends at the first line that fails. */
-  exec(name: string, line: string, options: ExecOptions): Promise<ExecResult> {
+  /** Runs the command of a check, in a shell that ends at the first line that fails. @param word a node, or a role, which is looked up each time */
+  async exec(word: string, line: string, options: ExecOptions): Promise<ExecResult> {
+    const [name = word] = await nodesMeant(
+      this.deps.client,
+      { lab: this.lab, words: [word] },
+      this.#say,
+      options.signal,
+    );
     return this.#exec(name, ['bash', '-ec', this.#script(line)], options);
   }
 
@@ -159,9 +170,11 @@ export class LabShell {
     onRun: RunOptions['onRun'],
   ): Promise<CommandResult> {
     if (command.action === null) throw new LabError('internal', `"${line}" has no action.`);
+    const said: string[] = [];
     try {
-      await performAction(this.deps.client, this.lab, command.action, signal, onRun);
-      return { line, succeeded: true, exitCode: null, output: '', why: '' };
+      const action = await withNodesMeant(this.deps.client, this.lab, command.action, (one) => said.push(one), signal);
+      await performAction(this.deps.client, this.lab, action, signal, onRun);
+      return { line, succeeded: true, exitCode: null, output: said.join('\n'), why: '' };
     } catch (thrown) {
       const { code, message, fix = '' } = toWireError(thrown);
       if (code === 'cancelled' || code.startsWith('engine/')) throw thrown;

@@ -1,6 +1,7 @@
 import { assertNever } from '../../../shared/errors.ts';
 import type { Client } from '../../../shared/rpc/rpc.ts';
 import type { LabAction } from '../../../shared/walkthrough/walkthrough.ts';
+import { nodesMeant } from '../../../shared/rpc/nodes-meant.ts';
 import { replaceLab } from './replace-lab.ts';
 import { waitForRun } from './wait-for-run.ts';
 
@@ -53,6 +54,32 @@ export async function performAction(
     default:
       assertNever(action);
   }
+}
+
+/**
+ * An action with the nodes that its roles mean now. Drills and partitions look theirs up themselves, in the database that they are about.
+ * @param say gets a sentence for each role
+ * @throws LabError as the command would
+ */
+export async function withNodesMeant(
+  client: Pick<Client, 'call'>,
+  lab: string,
+  action: LabAction,
+  say: (sentence: string) => void,
+  signal: AbortSignal,
+): Promise<LabAction> {
+  const meant = (...words: string[]) => nodesMeant(client, { lab, words }, say, signal);
+  if (action.verb === 'capture')
+    return { ...action, request: { ...action.request, nodes: [...(await meant(...action.request.nodes))] } };
+  if (action.verb === 'link') {
+    // The second link, if there is one, is the way back.
+    const [a = '', b = ''] = await meant(...action.links.slice(0, 1).flatMap(({ from, to }) => [from, to]));
+    const ends = (at: number) => (at === 0 ? { from: a, to: b } : { from: b, to: a });
+    return { ...action, links: action.links.map((link, at) => ({ ...link, ...ends(at) })) };
+  }
+  if (!('node' in action) || action.node === null) return action;
+  const [node = action.node] = await meant(action.node);
+  return { ...action, node };
 }
 
 async function nodesOf(client: Pick<Client, 'call'>, lab: string): Promise<readonly string[]> {

@@ -1,6 +1,7 @@
 import { linksTitle } from '../../../shared/links/titles.ts';
-import { targetWords, type DrillAsked } from '../../../shared/model/drill.ts';
+import type { DrillAsked } from '../../../shared/model/drill.ts';
 import { listed, plural } from '../../../shared/text/sentences.ts';
+import { roleOf } from '../../../shared/model/role-words.ts';
 import { count } from '../format.ts';
 
 const drillVerbs = {
@@ -120,7 +121,7 @@ export const walkthroughWords = {
         details.length === 0 ? title : `${title} (${details.join(', ')})`,
       drill: ({ fault, target }: DrillAsked) => {
         const named = ['active', 'promoted', 'unpromoted'].includes(target) ? `${target} server` : target;
-        const article = targetWords[target] === 'follower' ? 'one ' : /\d$/.test(target) ? '' : 'the ';
+        const article = roleOf(target) === 'follower' ? 'one ' : /\d$/.test(target) ? '' : 'the ';
         return `${drillVerbs[fault]} ${article}${named} and measure the failover`;
       },
       link: linksTitle,

@@ -34,7 +34,8 @@ export async function commandLine(
       },
       withEngine: async (verb) => {
         const look = () => (backend.client as Cli['client']).call('engine.look', {});
-        result.code = await verb({ ...given, look } as unknown as EngineCli);
+        const withBackend: EngineCli['withBackend'] = (ask) => ask(given as unknown as Cli);
+        result.code = await verb({ ...given, look, withBackend } as unknown as EngineCli);
       },
       print: write,
       serve: () => Promise.resolve(),

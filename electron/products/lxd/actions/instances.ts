@@ -1,5 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
+import { roleOf } from '../../../../shared/model/role-words.ts';
 import type { NodeCommand, Step } from '../../../steps/step.ts';
 import { nodeAction, type ActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
@@ -7,6 +8,7 @@ import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { memberOn } from '../members.ts';
 import { checkName, isFree, nameFrom, peerOf, undoneBy } from './facts.ts';
+import { nodeInSetting } from '../../../recipes/node-in-setting.ts';
 
 /** A tiny image (busybox, 1 MB) in the node image, and its alias in LXD. */
 const tiny = { file: '/usr/local/share/quorate/tiny.tar.gz', alias: 'tiny' } as const;
@@ -163,11 +165,18 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
   ];
 }
 
+/** A member of a cluster that was formed by hand can have any name, also that of a role. */
+function targetOf(lab: ActionRequest): string {
+  const word = nameFrom(lab, 'target');
+  const isRole =
+    roleOf(word, lab.view?.databases) !== undefined && !lab.view?.members.some(({ name }) => name === word);
+  return memberOn(lab.view, isRole ? nodeInSetting(lab, 'target') : word);
+}
+
 function make(dialect: Dialect, lab: ActionRequest, verb: 'launch' | 'init'): readonly Step[] {
   const peer = peerOf(lab);
   const instance = nameFrom(lab, 'name');
-  const where =
-    String(lab.settings.target ?? '').trim() === '' ? [] : ['--target', memberOn(lab.view, nameFrom(lab, 'target'))];
+  const where = String(lab.settings.target ?? '').trim() === '' ? [] : ['--target', targetOf(lab)];
   const undo =
     isFree(lab, 'instance', instance) === true ? undoneBy([client(dialect, peer, 'delete', '--force', instance)]) : {};
   return [

@@ -1,8 +1,8 @@
-import { LabError } from '../../../../shared/errors.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { nodeAction } from '../../../recipes/recipe.ts';
 import { hostNameOf } from '../hosts.ts';
 import { group, megs, name, nameFrom } from './parameters.ts';
+import { nodeInSetting } from '../../../recipes/node-in-setting.ts';
 
 const anywhere = 'The command is given on this node, and carried out by the owner.';
 
@@ -28,9 +28,7 @@ export const createPoolAction = nodeAction({
   },
   check: (asked) => void nameFrom(asked),
   plan: (asked) => {
-    const owner = String(asked.settings['owner'] ?? '').trim();
-    if (!asked.found.nodes.some(({ node }) => node === owner))
-      throw new LabError('input/unknown', `There is no node "${owner.slice(0, 40)}".`, { field: 'settings.owner' });
+    const owner = nodeInSetting(asked, 'owner');
     const words = ['pools', 'create', nameFrom(asked), String(asked.settings['megs']), hostNameOf(owner)];
     return [commandsStep('create', `Create a pool on ${owner}`, [[on(asked.node, 'oaconfig', ...words)]])];
   },

@@ -5,7 +5,7 @@ import type { PingEndpoints, Workloads } from '../../../recipes/workloads.ts';
 
 /** Drills ping between logical ports, and wait until the Southbound names another chassis for each gateway. */
 export const workloads: Workloads = {
-  targets: { gateway: gatewayNode },
+  targets: { gateway: needMovingGateway },
   ping: choosePingEndpoints,
   movesFrom: (view, broken) =>
     gatewaysOn(view, broken).map(({ port }) => ({
@@ -19,16 +19,11 @@ export const workloads: Workloads = {
 const gatewaysOn = ({ logical }: LabView, node: string): readonly GatewayView[] =>
   logical.gateways?.filter((one) => one.node === node && one.standby.length > 0) ?? [];
 
-function gatewayNode({ name, logical }: LabView, fault: Fault): string {
+function needMovingGateway({ logical }: LabView, fault: Fault): void {
   const refuse = (message: string, field: string) => new LabError('input/invalid', message, { field });
   if (fault === 'process') throw refuse('A gateway does not move when only a database server is killed.', 'fault');
-  const active = logical.gateways?.filter(({ node }) => node !== null) ?? [];
-  const node = active.find(({ standby }) => standby.length > 0)?.node ?? null;
-  if (node !== null) return node;
-  throw refuse(
-    active.length === 0 ? `${name} has no active gateway.` : 'No other chassis could take over the gateway.',
-    'target',
-  );
+  if (logical.gateways?.some(({ node, standby }) => node !== null && standby.length > 0) !== true)
+    throw refuse('No other chassis could take over the gateway.', 'target');
 }
 
 /**

@@ -1,8 +1,8 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { planPartition } from '../../../../shared/links/partition.ts';
-import { targetWords } from '../../../../shared/model/drill.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
+import { generalWords, offeredWords, roleOf } from '../../../../shared/model/role-words.ts';
 import { mistake, type Mistake } from '../../../files/mistakes.ts';
 import { AllErrors } from '../../../lib/all-errors.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
@@ -10,7 +10,7 @@ import { forceParameter, hasForce } from '../../../recipes/losses.ts';
 import type { Recipe } from '../../../recipes/recipe.ts';
 import { readRequestedAction, type RecipeRules } from '../../../requests/read-next.ts';
 import { shorten } from '../../../requests/read-settings.ts';
-import { partitionOf, roleOf, type ScheduleStep } from './schedule.ts';
+import { partitionOf, type ScheduleStep } from './schedule.ts';
 
 /** What the steps of an experiment are checked against. */
 export interface StepsLab {
@@ -32,11 +32,13 @@ export const usableNodes = ({ nodes }: Pick<LabView, 'nodes'>): readonly string[
 
 /** The mistakes of steps that no lab could run. */
 export function checkWithoutLab(steps: readonly ScheduleStep[], recipes: Iterable<RecipeRules>): readonly Mistake[] {
-  const actions = [...new Set([...recipes].flatMap(({ info }) => info.flows.map(({ id }) => id)))];
+  const infos = [...recipes].map(({ info }) => info);
+  const actions = [...new Set(infos.flatMap(({ flows }) => flows.map(({ id }) => id)))];
+  const isRole = (word: string) => infos.some(({ databases }) => roleOf(word, databases) !== undefined);
   return eachStep(steps, (step, named, refuse) => {
     // Recipes name their auxiliary nodes themselves, so only a slip of a known word is certain.
-    const known = [...Object.keys(targetWords), ...named];
-    for (const word of step.nodes.filter((one) => !known.includes(one))) {
+    const known = [...Object.keys(generalWords), ...named];
+    for (const word of step.nodes.filter((one) => !known.includes(one) && !isRole(one))) {
       const near = didYouMean(word, known);
       if (near !== null) refuse('nodes', `There is no node "${shorten(word)}".`, `Did you mean "${near}"?`);
     }
@@ -52,15 +54,19 @@ export function checkWithLab(steps: readonly ScheduleStep[], lab: StepsLab): rea
   const { view, lacks } = lab;
   const all = view.nodes.map(({ name }) => name);
   const usable = usableNodes(view);
+  const { databases } = lab.recipe.info;
   const networks = view.networks.map(({ role }) => role);
   return eachStep(steps, (step, named, refuse) => {
-    const wrong = step.nodes.filter((word) => roleOf(word) === undefined && ![...usable, ...named].includes(word));
+    const wrong = step.nodes.filter(
+      (word) => roleOf(word, databases) === undefined && ![...usable, ...named].includes(word),
+    );
     for (const word of wrong) {
-      const known = `Use ${['leader', 'follower', ...named, ...usable].join(', ')}.`;
+      const known = `Use ${[...offeredWords(databases), ...named, ...usable].join(', ')}.`;
       if (all.includes(word)) refuse('nodes', `${word} is not running, or is disconnected.`, 'Bring it back first.');
       else refuse('nodes', `${view.name} has no node "${shorten(word)}".`, known);
     }
-    const twice = step.nodes.find((word, at) => roleOf(word) !== 'follower' && step.nodes.indexOf(word) !== at);
+    const isFollower = (word: string) => roleOf(word, databases) === 'follower' && !named.includes(word);
+    const twice = step.nodes.find((word, at) => !isFollower(word) && step.nodes.indexOf(word) !== at);
     if (twice !== undefined) refuse('nodes', `${twice} is named twice.`);
     if (step.as !== undefined && all.includes(step.as)) refuse('as', `"${step.as}" is the name of a node.`);
     if (step.kind === 'node' && step.action === 'pause' && lacks.pause !== null) refuse('step', lacks.pause);

@@ -1,10 +1,11 @@
 import { isMap, isScalar, isSeq } from 'yaml';
 import { linkLimits, partitionShapes } from '../../../../shared/model/link.ts';
+import { roleOf } from '../../../../shared/model/role-words.ts';
 import type { Entry } from '../../../files/yaml-text.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
 import { nodeSteps, plainSteps, stepKeys, units } from './file-keys.ts';
 import type { FileValues } from './file-values.ts';
-import { roleOf, scheduleLimits, type ScheduleStep, type StepWork } from './schedule.ts';
+import { scheduleLimits, type ScheduleStep, type StepWork } from './schedule.ts';
 
 type Read = (StepWork & Pick<ScheduleStep, 'nodes'>) | undefined;
 type Keys = ReadonlyMap<string, Entry>;
@@ -50,7 +51,9 @@ export function readStep(values: FileValues, item: unknown): ScheduleStep | unde
   };
   if (as === undefined) return { ...read, places };
   if (read.nodes.length !== 1) values.refuse(keys.get('as')?.keyNode, '"as" is for a step with one node.');
-  if (roleOf(as) !== undefined) values.refuse(keys.get('as')?.value, `"${as}" is a role.`, `Write \`as: old-${as}\`.`);
+  // Released files can give these two names, which then win over the roles.
+  if (roleOf(as) !== undefined && !['replica', 'gateway'].includes(as))
+    values.refuse(keys.get('as')?.value, `"${as}" is a role.`, `Write \`as: old-${as}\`.`);
   return { ...read, as, places };
 }
 

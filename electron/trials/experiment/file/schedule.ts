@@ -1,5 +1,4 @@
 import type { TextPosition } from '../../../../shared/errors.ts';
-import { targetWords } from '../../../../shared/model/drill.ts';
 import type { LinkInput, Partition, PartitionShape } from '../../../../shared/model/link.ts';
 import type { NodeAction } from '../../../../shared/model/node-action.ts';
 import type { ActionInfo } from '../../../../shared/model/recipe.ts';
@@ -43,9 +42,6 @@ export interface Experiment {
   /** Written by hand, or to be drawn for the nodes of a lab. */
   readonly schedule: { readonly steps: readonly ScheduleStep[] } | { readonly seed: number; readonly faults: number };
 }
-
-/** The role that a word stands for, e.g. `leader` for `primary`. */
-export const roleOf = (word: string) => (Object.hasOwn(targetWords, word) ? targetWords[word] : undefined);
 
 /** The sum of the waits, in ms. */
 export const waitsOf = (steps: readonly ScheduleStep[]): number =>

@@ -3,6 +3,7 @@ import { hasVotes, type DatabaseView } from '../../../../shared/model/database.t
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { followers, inSync } from '../../../../shared/verdict/activity.ts';
 import { tallyOf } from '../../../../shared/verdict/quorum.ts';
+import { followersIn, resolveNode } from '../../../../shared/verdict/roles.ts';
 import { mainDatabase, type RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
 
 /** The nodes whose server of a database the verdict counts on. */
@@ -17,12 +18,15 @@ export class Roles {
   readonly database: DatabaseView;
   /** Null also if the database is leaderless. */
   readonly leader: string | null;
-  /** The other nodes on which anything works. Those that can succeed the leader come first. */
+  /** The followers, first those that can succeed the leader. Then the other nodes on which anything works. */
   readonly followers: readonly string[];
   readonly #successors: readonly string[];
   readonly #working: readonly (readonly string[])[];
 
-  constructor(file: RecipeFile, view: LabView) {
+  constructor(
+    file: RecipeFile,
+    private readonly view: LabView,
+  ) {
     const { id, leaderless } = mainDatabase(file);
     const database = view.databases.find((one) => one.id === id);
     if (database === undefined) throw new LabError('internal', `${view.name} has no database ${id}.`);
@@ -30,12 +34,11 @@ export class Roles {
     this.leader = leaderless ? null : tallyOf(database).leader;
     this.#successors = hasVotes(database) ? workingIn(database) : followers(database);
     this.#working = view.databases.map(workingIn);
-    const rank = (node: string) =>
-      this.#working.filter((nodes) => nodes.includes(node)).length + (this.#successors.includes(node) ? 100 : 0);
-    this.followers = view.nodes
-      .filter(({ name, state, cut }) => state === 'running' && !cut && name !== this.leader && rank(name) > 0)
+    const others = view.nodes
+      .filter(({ state, cut }) => state === 'running' && !cut)
       .map(({ name }) => name)
-      .toSorted((a, b) => rank(b) - rank(a));
+      .filter((name) => name !== this.leader && this.#working.some((nodes) => nodes.includes(name)));
+    this.followers = [...new Set([...followersIn(view, database), ...others])];
   }
 
   /** The same text for lists of nodes that only differ in their names. */
@@ -52,10 +55,8 @@ export class Roles {
     return node === this.leader ? `${node} (${this.database.traits.words.leader})` : node;
   }
 
-  /** The leader, or a follower. Without a leader, any node does. @throws LabError 'step/timeout' if there is none */
+  /** The leader, or a follower. @throws LabError 'input/invalid' if there is none, or several lead */
   pick(role: 'leader' | 'follower'): string {
-    const node = (role === 'leader' ? this.leader : null) ?? this.followers[0];
-    if (node === undefined) throw new LabError('step/timeout', `${this.database.title} has no ${role}.`);
-    return node;
+    return resolveNode(this.view, role, { database: this.database.id }).node;
   }
 }

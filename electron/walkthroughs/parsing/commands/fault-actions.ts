@@ -1,6 +1,6 @@
-import { targetWords } from '../../../../shared/model/drill.ts';
 import { maxSeed } from '../../../../shared/model/experiment.ts';
 import type { LabAction } from '../../../../shared/walkthrough/walkthrough.ts';
+import { wordsOf } from '../../../../shared/links/partition.ts';
 import { shippedExperiments, unknownExperiment } from '../../../trials/experiment/file/sources.ts';
 import { readFault, readPartition, readSeconds } from '../../../links/link-input.ts';
 import type { LinkOptions, PartitionOptions } from '../../../links/link-input.ts';
@@ -53,12 +53,8 @@ export function experimentOf(args: string[]): Action<'experiment'> | string {
   return { verb: 'experiment', source: { shipped: name } };
 }
 
-/** The nodes that an action on links names. */
+/** The nodes and roles that an action on links names. */
 export function nodesOfLinks(action: Action<'link' | 'partition'>): readonly string[] {
   if (action.verb === 'link') return [...new Set(action.links.flatMap(({ from, to }) => [from, to]))];
-  const { partition } = action;
-  if (partition.shape === 'groups') return partition.groups.flat();
-  return partition.shape === 'ring' || Object.hasOwn(targetWords, partition.node ?? 'leader')
-    ? []
-    : [partition.node ?? ''];
+  return wordsOf(action.partition);
 }

@@ -1,10 +1,9 @@
-import { targetWords } from '../../../../shared/model/drill.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import { nodeLimits, type LabRequest, type RequestInput } from '../../../../shared/model/request.ts';
 import type { CommandBlock, LabAction } from '../../../../shared/walkthrough/walkthrough.ts';
 import { readRequestedAction } from '../../../requests/read-next.ts';
 import { isRecipePath, readRequest } from '../../../requests/request.ts';
-import { isAside, nodeNames, refuseUnknownNode } from '../node-names.ts';
+import { nodeNames, refuseUnknownWord, isAside, isRole } from '../node-names.ts';
 import type { Add } from '../problems.ts';
 import { nodesOfLinks } from './fault-actions.ts';
 import { readAction } from './quorate-action.ts';
@@ -34,20 +33,16 @@ export function readOwn(
     if (added !== undefined && !removed.delete(added)) nodes.push(added);
   } else if (action.verb === 'flow') {
     if (recipe !== null) refuseUnknownAction(action, reading, recipe, add);
-  } else if (action.verb === 'capture') {
-    for (const node of action.request.nodes) if (!isAside(node, reading)) refuseUnknownNode(node, reading, add);
-  } else if (action.verb === 'link' || action.verb === 'partition') {
-    for (const node of nodesOfLinks(action)) if (!isAside(node, reading)) refuseUnknownNode(node, reading, add);
-  } else if (action.verb === 'drill') {
-    const { target } = action.asked;
-    if (!Object.hasOwn(targetWords, target) && target !== 'gateway' && !isAside(target, reading))
-      refuseUnknownNode(target, reading, (message, fix) =>
-        add(message, `Use leader, follower, gateway or a node. ${fix ?? ''}`),
-      );
-  } else if ('node' in action && action.node !== null && !isAside(action.node, reading))
-    refuseUnknownNode(action.node, reading, add);
+  } else for (const word of wordsIn(action)) if (!isAside(word, reading)) refuseUnknownWord(word, reading, add);
   if (action.verb === 'remove-member' && !fails) removed.add(action.node);
   return action;
+}
+
+function wordsIn(action: LabAction): readonly string[] {
+  if (action.verb === 'capture') return action.request.nodes;
+  if (action.verb === 'link' || action.verb === 'partition') return nodesOfLinks(action);
+  if (action.verb === 'drill') return [action.asked.target];
+  return 'node' in action && action.node !== null ? [action.node] : [];
 }
 
 /** What comes after this command is about the new lab. */
@@ -76,7 +71,8 @@ function refuseUnknownAction(
   add: Add,
 ): void {
   try {
-    readRequestedAction(recipe, nodes, { flow, settings, ...(node === null ? {} : { node }) });
+    const known = node !== null && isRole(node, { recipe }) ? [...nodes, node] : nodes;
+    readRequestedAction(recipe, known, { flow, settings, ...(node === null ? {} : { node }) });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     add(error.message, error.fix);

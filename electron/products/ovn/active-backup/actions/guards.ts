@@ -5,6 +5,7 @@ import type { ActionRequest } from '../../../../recipes/recipe.ts';
 import { databases, type OvnDatabase, type Server } from '../commands.ts';
 import { databaseIn, places, viewOf } from '../server-state.ts';
 import { responds } from '../../../../recipes/promote-by-hand.ts';
+import { nodeInSetting } from '../../../../recipes/node-in-setting.ts';
 
 /** The databases that an action changes. */
 export const databaseParameter: Parameter = {
@@ -32,17 +33,12 @@ export function placeFor(asked: Pick<ActionRequest, 'subnets'>, node: string): S
 }
 
 /**
- * Another node by its name, from a setting.
+ * Another node by its name or role, from a setting.
  * @throws LabError 'input/unknown' | 'input/invalid' with field `settings.KEY`
  */
 export function otherNode(asked: ActionRequest, key: string, node: string): string {
-  const name = String(asked.settings[key] ?? '').trim();
-  const names = asked.found.nodes.map((one) => one.node).toSorted();
   const field = `settings.${key}`;
-  if (!names.includes(name)) {
-    const fix = `The lab has ${names.join(', ')}.`;
-    throw new LabError('input/unknown', `There is no node "${name.slice(0, 40)}".`, { field, fix });
-  }
+  const name = nodeInSetting(asked, key, [node]);
   if (name === node) throw new LabError('input/invalid', `${node} cannot follow itself.`, { field });
   return name;
 }

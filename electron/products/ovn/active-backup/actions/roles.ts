@@ -2,6 +2,7 @@ import { LabError } from '../../../../../shared/errors.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import type { Parameter } from '../../../../../shared/model/request.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
+import { isNumbered, roleOf } from '../../../../../shared/model/role-words.ts';
 import type { Step } from '../../../../steps/step.ts';
 import { nodeAction, type ActionRequest, type NodeActionRequest } from '../../../../recipes/recipe.ts';
 import { commandsStep } from '../../../../recipes/commands.ts';
@@ -15,6 +16,7 @@ import { answering, chosen, databaseParameter, otherNode, placeFor } from './gua
 import { saveRoles, moveNorthd, follow, sourcesNow, activeAfter } from './change.ts';
 import { compareStep, holdWritesStep, saveRowsStep, stopNorthdStep } from './keep-rows.ts';
 import { refuseCutSource } from '../../../../recipes/across-cuts.ts';
+import { ovsdbSync } from '../../traits.ts';
 
 const sourceParameter: Parameter = {
   key: 'source',
@@ -56,10 +58,11 @@ export const repointAction = nodeAction({
 /** The action may be planned before its nodes exist, so only the form of the name is checked. @throws LabError 'input/unknown' with field `settings.source` */
 function checkSource({ settings }: Pick<ActionRequest, 'settings'>): void {
   const name = String(settings[sourceParameter.key] ?? '').trim();
-  if (/^node-[1-9]$/.test(name)) return;
+  const databases = ['nb', 'sb'].map((id) => ({ id, ...ovsdbSync }));
+  if (isNumbered(name) || roleOf(name, databases) !== undefined) return;
   throw new LabError('input/unknown', `There is no node "${name.slice(0, 40)}".`, {
     field: `settings.${sourceParameter.key}`,
-    fix: 'Use the name of a node, e.g. node-1.',
+    fix: 'Use the name of a node, e.g. node-1, or a role, e.g. active.',
   });
 }
 

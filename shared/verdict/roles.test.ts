@@ -1,0 +1,164 @@
+import { describe, expect, it } from 'vitest';
+import { activeBackup, cluster, dqlite } from '../../test/fakes/shared/replicas.ts';
+import { corosync } from '../../test/fakes/shared/traits.ts';
+import { LabError } from '../errors.ts';
+import type { DatabaseView, Replica } from '../model/database.ts';
+import { offeredWords } from '../model/role-words.ts';
+import { resolveNode, resolveNodes, type RoleContext, type RoledLab } from './roles.ts';
+
+/** A lab whose nodes are as its first database says. */
+function labOf(...databases: readonly DatabaseView[]): RoledLab {
+  const nodes = (databases[0]?.replicas ?? []).map(({ node, kind, cut }) => ({
+    name: node,
+    state: kind === 'gone' ? ('stopped' as const) : ('running' as const),
+    cut: cut === true,
+  }));
+  return { name: 'a', nodes, databases };
+}
+
+/** @param changes by the number of the node */
+const changed = (database: DatabaseView, changes: Readonly<Record<number, Partial<Replica>>>): DatabaseView => ({
+  ...database,
+  replicas: database.replicas.map((one, at) => ({ ...one, ...changes[at + 1] })),
+});
+
+/** What the user is told. */
+function told(lab: RoledLab, word: string, context?: RoleContext): string | null {
+  try {
+    return resolveNode(lab, word, context).says;
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    return `${error.message} ${error.fix ?? ''}`;
+  }
+}
+
+const copies = activeBackup(['active', 'backup', 'backup']);
+const raft = cluster(['up', 'up', 'up']);
+const ledBy = (n: number, id: string) =>
+  changed({ ...raft, id, short: id.toUpperCase() }, { 1: { leads: false, kind: 'voter' }, [n]: { leads: true } });
+const withWords = (database: DatabaseView, leader: string, follower: string): DatabaseView => ({
+  ...database,
+  traits: { ...database.traits, words: { ...database.traits.words, leader, follower } },
+});
+
+describe('the words', () => {
+  it.each([
+    ['leader primary active promoted master master-nb', 'node-1'],
+    ['follower standby replica backup unpromoted hot-spare backup-nb', 'node-2'],
+  ])('%s are %s', (words, node) => {
+    const lab = labOf(withWords(copies, 'master', 'Hot spare'));
+    for (const word of words.split(' '))
+      expect(resolveNode(lab, word)).toEqual({ node, says: `"${word}" is ${node}.` });
+  });
+
+  it('lose against the name of a node', () => {
+    const lab = labOf(copies);
+    const named = { ...lab, nodes: [...lab.nodes, { name: 'backup' }] };
+    expect(resolveNode(named, 'backup')).toEqual({ node: 'backup', says: null });
+  });
+
+  it.each(['master', 'constructor', 'leader-sb', 'gateway-nb', ''])('do not include "%s"', (word) => {
+    expect(told(labOf(copies), word)).toBe(
+      `a has no node "${word}". It has node-1, node-2, node-3. Its roles are leader, follower, active, backup.`,
+    );
+  });
+
+  it('are all understood if they are offered', () => {
+    const lab = labOf(copies, ledBy(1, 'sb'));
+    const words = offeredWords(lab.databases);
+    expect(words).toContain('follower-sb');
+    expect(new Set(words.map((word) => resolveNode(lab, word).node))).toEqual(new Set(['node-1', 'node-2']));
+  });
+
+  it('include the gateway', () => {
+    const gateways = [{ port: 'lrp', node: 'node-3', standby: [] }];
+    expect(told({ ...labOf(raft), logical: { gateways } }, 'gateway')).toBe('"gateway" is node-3.');
+    expect(told(labOf(raft), 'gateway')).toContain('a has no active gateway.');
+  });
+});
+
+describe('the leader', () => {
+  const split = labOf(activeBackup(['active', 'active', 'backup']));
+
+  it('is not chosen in a split, unless the caller knows which one counts', () => {
+    expect(told(split, 'primary')).toBe(
+      'OVN Northbound is split: node-1 and node-2 each take writes. Name one of them in place of "primary".',
+    );
+    expect(resolveNode(split, 'leader', { inSplit: 'node-2' }).node).toBe('node-2');
+  });
+
+  it('is missing after a kill, and the error names the node that is down', () => {
+    expect(told(labOf(activeBackup(['dead', 'backup'])), 'leader')).toBe(
+      'OVN Northbound has no leader at the moment. Name a node instead: node-1 is stopped.',
+    );
+  });
+
+  it('has to be the same in all databases, or the word says which one it means', () => {
+    expect(told(labOf(ledBy(2, 'nb'), ledBy(2, 'sb')), 'leader')).toBe('"leader" is node-2 (NB, SB).');
+    const lab = labOf(ledBy(2, 'nb'), ledBy(3, 'sb'));
+    expect(told(lab, 'leader')).toBe(
+      'The databases of a have different leaders: node-2 for NB, node-3 for SB. Choose the database with `leader-nb` or `leader-sb`, or name a node.',
+    );
+    expect(told(lab, 'leader', { database: 'nb' })).toBe('"leader" is node-2 (NB).');
+    expect(told(lab, 'leader-sb', { database: 'nb' })).toBe('"leader-sb" is node-3 (SB).');
+  });
+
+  it.each<[string, readonly DatabaseView[]]>([
+    ['a membership', [{ ...ledBy(3, 'quorum'), ...corosync }, copies]],
+    ['the store of a manager', [{ ...copies, promotionNeeds: ['quorum'] }, ledBy(3, 'quorum')]],
+  ])('of %s is only meant if it is named', (_, databases) => {
+    const nodes = ['leader', 'leader-quorum'].map((word) => resolveNode(labOf(...databases), word).node);
+    expect(nodes).toEqual(['node-1', 'node-3']);
+  });
+
+  it('is any member where all take writes', () => {
+    const group = cluster(['silent', 'up', 'up'], false, { traits: { ...raft.traits, leaderless: true } });
+    expect(told(labOf(group), 'leader')).toBe('"leader" is node-2, since every member takes writes.');
+  });
+});
+
+describe('a follower', () => {
+  const sync = copies.replicas[1]?.sync;
+
+  it.each<[string, DatabaseView]>([
+    ['is disconnected', changed(copies, { 2: { cut: true } })],
+    ['is cut from its source', changed(copies, { 2: { cutFrom: ['node-1'] } })],
+    ['has no connection', changed(copies, { 2: { sync: { ...sync!, connected: false } } })],
+    ['is passed over', changed(copies, { 2: { passedOver: 'it is not synchronous' } })],
+    ['reaches no voter', cluster(['up', 'cut', 'up'])],
+    ['is a spare', dqlite(['up', 'up', 'up'], true, ['voter', 'spare'])],
+    ['has no vote', dqlite(['up', 'up', 'up'], true, ['voter', 'stand-by'])],
+  ])('is node-3 if node-2 %s', (_, database) => {
+    expect(told(labOf(database), 'follower')).toBe('"follower" is node-3.');
+  });
+
+  it('is missing if the only other copy does not replicate from a leader that works', () => {
+    const broken = changed(activeBackup(['active', 'backup']), { 2: { sync: { ...sync!, connected: false } } });
+    expect(told(labOf(broken), 'follower')).toContain('OVN Northbound has no follower at the moment.');
+  });
+
+  it.each<[string, DatabaseView]>([
+    ['dead', activeBackup(['dead', 'backup', 'backup'])],
+    ['isolated', changed(copies, { 2: { cutFrom: ['node-1'] }, 3: { cutFrom: ['node-1'] } })],
+  ])('can still be promoted when its leader is %s', (_, database) => {
+    expect(told(labOf(database), 'standby')).toBe('"standby" is node-2, which is not known to replicate now.');
+  });
+
+  it('is from the first side, even if the leader is on another', () => {
+    const lab = labOf(changed(copies, { 3: { cutFrom: ['node-1', 'node-2'] } }));
+    expect(resolveNode(lab, 'follower', { sides: [['node-3'], ['node-1', 'node-2']] }).node).toBe('node-3');
+  });
+
+  it('leads no other database, also for a command about one of them', () => {
+    const two = labOf(ledBy(1, 'nb'), ledBy(2, 'sb'));
+    expect([{}, { database: 'nb' }].map((one) => resolveNode(two, 'follower', one).node)).toEqual(['node-3', 'node-3']);
+    expect(told(labOf(...two.databases, ledBy(3, 'ic')), 'follower')).toContain('`follower-nb` or `follower-sb`');
+  });
+
+  it('is another node than all other arguments', () => {
+    const nodesOf = (...words: string[]) => resolveNodes(labOf(copies), words).map(({ node }) => node);
+    expect(nodesOf('follower', 'leader', 'follower')).toEqual(['node-2', 'node-1', 'node-3']);
+    expect(nodesOf('follower', 'node-2')).toEqual(['node-3', 'node-2']);
+    expect(() => nodesOf('follower', 'follower', 'follower')).toThrow('has no other follower');
+  });
+});
