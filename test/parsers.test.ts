@@ -21,60 +21,15 @@ import { checkFile } from '../electron/check-file.ts';
 import { readStatusLine } from '../electron/recipe-folders/observe/status-line.ts';
 import { readLabFile } from '../electron/requests/lab-file.ts';
 import { readWalkthrough } from '../electron/walkthroughs/parsing/read-walkthrough.ts';
+import { amountText, readAmount } from '../shared/amounts/read-amount.ts';
 import { JsonStream } from '../shared/ovsdb/json-stream.ts';
 import { controlCharacter } from '../shared/text/printable.ts';
+import { anyText } from './any-text.ts';
 import { nodeAt, packetOf, tcpFrame, udpFrame } from './fakes/captures/frames.ts';
 import { clusterStatus, crmMon, showStat } from './printed-outputs.ts';
 
 /** Tests parsers with generated input. The seed makes every run the same; fast-check prints the smallest input that fails. */
 const runs = { seed: 20261221, numRuns: 100 };
-
-/** Any text, but with the words and signs that have a meaning for these parsers. */
-const words = [
-  'recipe',
-  'settings',
-  'cluster',
-  'then',
-  'do',
-  'title',
-  'BACKEND',
-  'Role: ',
-  '# pxname,svname',
-  '<pacemaker-result>',
-];
-const signs = [
-  ': ',
-  '- ',
-  '\n',
-  '  ',
-  '\t',
-  '"',
-  "'",
-  '[',
-  ']',
-  '{',
-  '}',
-  ',',
-  '&a',
-  '*a',
-  '<<',
-  '|',
-  '>',
-  '#',
-  '? ',
-  '!',
-  '%',
-  '---\n',
-  '“',
-  '\u00a0',
-  '```',
-  '<',
-  '/>',
-  '\r\n',
-];
-const anyText = fc
-  .array(fc.oneof(fc.constantFrom(...words, ...signs), fc.string({ unit: 'binary', maxLength: 5 })), { maxLength: 60 })
-  .map((parts) => parts.join(''));
 
 /** Text in a value. Without spaces and curly quotes around it, which are removed because they come from web pages. */
 const value = fc
@@ -196,6 +151,63 @@ describe('files of users', () => {
       fc.property(fc.array(line, { minLength: 1, maxLength: 4 }), fc.array(word, { minLength: 1 }), check),
       runs,
     );
+  });
+});
+
+describe('amounts', () => {
+  const any = (unit: string) => ({ unit, min: 0, max: Infinity });
+  const many = { ...runs, numRuns: 1000 };
+
+  it('add up the parts of a duration, however they are spelled', () => {
+    const units = [
+      [3_600_000, 'h', 'hours'],
+      [60_000, 'm', 'min', 'M'],
+      [1000, 's', 'sec', 'S'],
+      [1, 'ms'],
+    ] as const;
+    const partOf = ([factor, ...names]: (typeof units)[number]) =>
+      fc.tuple(fc.nat(999), fc.constantFrom(...names)).map(([count, name]) => ({ count, name, factor }));
+    const parts = fc.subarray([...units], { minLength: 1 }).chain((some) => fc.tuple(...some.map(partOf)));
+    fc.assert(
+      fc.property(parts, fc.constantFrom('', ' '), (all, gap) => {
+        const text = all.map(({ count, name }) => `${count}${gap}${name}`).join(gap);
+        const value = all.reduce((sum, { count, factor }) => sum + count * factor, 0);
+        expect(readAmount(text, any('ms'))).toEqual({ value });
+      }),
+      many,
+    );
+  });
+
+  it('are exact or refused, and never rounded', () => {
+    const pairs = fc.constantFrom(['s', 'ms'], ['mbit', 'kbit'], ['GB', 'MB']);
+    const check = (tenths: number, [large = '', small = '']: readonly string[]) => {
+      const read = readAmount(`${(tenths / 10_000).toFixed(4)}${large}`, any(small));
+      expect(read).toEqual(tenths % 10 === 0 ? { value: tenths / 10 } : { why: expect.stringContaining('whole') });
+    };
+    fc.assert(fc.property(fc.nat(), pairs, check), many);
+  });
+
+  const unit = fc.constantFrom('ms', 's', 'min', 'B', 'MB', 'MiB', 'kbit', '%');
+
+  it('keep the meaning of a number alone, and of each limit that a message names', () => {
+    const round = fc.tuple(fc.nat(100), fc.constantFrom(1, 60, 1000, 1024, 3600, 1e6)).map(([a, b]) => a * b);
+    const check = (value: number, one: string) => {
+      for (const text of [String(value), amountText(value, one)]) expect(readAmount(text, any(one))).toEqual({ value });
+    };
+    fc.assert(fc.property(round, unit, check), many);
+  });
+
+  it('are within the limits, or get advice without another number', () => {
+    const piece = fc.constantFrom('1', '5', '00', '.', ',', '-', ' ', 'e', 's', 'm', 'us', 'G', 'bit', '%', '\u001b');
+    const text = fc.array(piece, { maxLength: 5 }).map((pieces) => pieces.join(''));
+    const digitsOf = (words: string) => words.replaceAll(/\D/g, '');
+    const check = (given: string, one: string, more: object) => {
+      const read = readAmount(given, { unit: one, min: 2, max: 600, ...more });
+      if ('value' in read) return read.value >= 2 && read.value <= 600;
+      const advised = read.fix?.match(/\d[\d.e-]*/g) ?? [];
+      return !controlCharacter.test(read.why) && advised.every((number) => digitsOf(number) === digitsOf(given));
+    };
+    fc.assert(fc.property(text, unit, fc.constantFrom({}, { needsUnit: true }, { fractions: true }), check), many);
   });
 });
 

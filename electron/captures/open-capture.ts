@@ -88,7 +88,7 @@ async function sourcesOn(
     };
   const image = await images.ensure(netImage, onProgress, signal, engine);
   return ({ found: node, fullName }) => {
-    const command = tcpdumpCommand(node.macs?.[fullName] ?? 'unknown', seconds + startSeconds, filter);
+    const command = tcpdumpCommand(node.macs?.[fullName] ?? 'unknown', Math.ceil(seconds) + startSeconds, filter);
     // The signal would kill it. A tap is stopped instead, so that tcpdump says what it has dropped.
     const never = new AbortController().signal;
     return engine.sidecars.run({ node, purpose: 'capture', image, command, needs: ['net-raw'] }, never);

@@ -1,4 +1,5 @@
 import { isMap, isScalar, isSeq } from 'yaml';
+import { hasThousands, numberIn } from '../../shared/amounts/read-amount.ts';
 
 /**
  * A part of a YAML file as plain data, in which no value has lost its spelling. YAML takes `10.10`, `0640` and `True` for 10.1, 640 and true,
@@ -15,12 +16,8 @@ export function asTyped(part: unknown): unknown {
   return isConverted && source !== undefined && source !== String(value) ? source : value;
 }
 
-/** Whether a point could separate thousands, as in `1.000`, which would otherwise be read as 1. */
-export const hasThousands = (text: string): boolean => /^[-+]?[1-9]\d{0,2}\.000$/.test(text);
-
 /** The whole number that a text is in the core schema of YAML 1.2, e.g. `+5`, `3.0`, `1e3` or `0x10`. Anything else is returned as it is. */
 export function wholeNumberOr<T>(value: T): T | number {
   if (typeof value !== 'string' || hasThousands(value)) return value;
-  const isNumber = /^(?:0o[0-7]+|0x[\da-fA-F]+|[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?)$/.test(value);
-  return isNumber && Number.isSafeInteger(Number(value)) ? Number(value) : value;
+  return Number.isSafeInteger(numberIn(value)) ? numberIn(value) : value;
 }

@@ -14,12 +14,12 @@ it('reads numbers with and without their units', () => {
 });
 
 it.each<[LinkOptions, string]>([
-  [{ delay: '' }, '--delay takes whole milliseconds'],
-  [{ delay: '-1' }, '--delay takes'],
-  [{ delay: '0.5' }, '--delay takes'],
-  [{ delay: '5constructor' }, '--delay takes'],
-  [{ loss: '101' }, '--loss takes a percentage'],
-  [{ rate: '100' }, '--rate takes a rate from 1kbit'],
+  [{ delay: '' }, '`--delay` must be a duration, not empty'],
+  [{ delay: '-1' }, '`--delay` must be at least 0 ms'],
+  [{ delay: '0.5' }, '`--delay` must be a whole number of ms'],
+  [{ delay: '5constructor' }, '`--delay` must be a duration'],
+  [{ loss: '101' }, '`--loss` must be at most 100 %'],
+  [{ rate: '100' }, '`--rate` must be a number with its unit'],
   [{ port: '7; id' }, 'not "7; id"'],
   [{ for: '30s' }, '--for needs a fault'],
 ])('refuses %j', (options, message) => {

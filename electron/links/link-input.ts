@@ -1,5 +1,6 @@
+import { optionAmount } from '../../shared/amounts/read-amount.ts';
 import { LabError } from '../../shared/errors.ts';
-import { linkLimits, type LinkState, type Partition } from '../../shared/model/link.ts';
+import { linkAmounts, type LinkState, type Partition } from '../../shared/model/link.ts';
 
 interface CommonOptions {
   readonly network?: string;
@@ -9,7 +10,7 @@ interface CommonOptions {
 }
 
 export interface LinkOptions extends CommonOptions {
-  /** Milliseconds. */
+  /** E.g. `200ms`. */
   readonly delay?: string;
   readonly jitter?: string;
   /** Percentage. */
@@ -29,63 +30,15 @@ export interface PartitionOptions extends CommonOptions {
   readonly ring?: true;
 }
 
-interface Amount {
-  /** What each unit is multiplied by. `''` is a number without one. */
-  readonly units: Readonly<Record<string, number>>;
-  readonly least: number;
-  readonly most: number;
-  readonly hasFractions?: true;
-  /** For the error. */
-  readonly words: string;
-}
-
-const milliseconds: Amount = {
-  units: { '': 1, ms: 1, s: 1000 },
-  least: 0,
-  most: linkLimits.delayMs,
-  words: `whole milliseconds from 0 to ${linkLimits.delayMs}`,
-};
-
-const amounts = {
-  delay: milliseconds,
-  jitter: milliseconds,
-  loss: { units: { '': 1, '%': 1 }, least: 0, most: 100, hasFractions: true, words: 'a percentage from 0 to 100' },
-  // The units of tc(8). A number alone would be bits there, and is more often meant as something else.
-  rate: {
-    units: { kbit: 1, mbit: 1000, gbit: 1_000_000 },
-    least: 1,
-    most: linkLimits.rateKbit,
-    words: 'a rate from 1kbit to 1gbit, e.g. 10mbit',
-  },
-  port: { units: { '': 1 }, least: 1, most: linkLimits.port, words: `a port from 1 to ${linkLimits.port}` },
-  for: {
-    units: { '': 1, s: 1, m: 60, h: 3600 },
-    least: 1,
-    most: linkLimits.seconds,
-    hasFractions: true,
-    words: 'a time from 1s to 24h, e.g. 30s or 5m',
-  },
-} as const satisfies Record<string, Amount>;
-
-function readAmount(option: keyof typeof amounts, text: string): number {
-  const { units, least, most, hasFractions, words }: Amount = amounts[option];
-  const [, digits = '', unit = ''] = /^(.*?)\s*([a-z%]*)(?:\/s)?$/s.exec(text.toLowerCase()) ?? [];
-  const factor = Object.hasOwn(units, unit) && digits.trim() !== '' ? units[unit] : undefined;
-  // Without rounding, 1.1s would be 1100.0000000000002 ms.
-  const value = Number((Number(digits) * (factor ?? NaN)).toPrecision(12));
-  if (value >= least && value <= most && (hasFractions === true || Number.isInteger(value))) return value;
-  throw new LabError('input/invalid', `--${option} takes ${words}, not "${text}".`, { field: option });
-}
-
 /** The options of `quorate link` as a fault. @throws LabError 'input/invalid' */
 export function readFault(options: LinkOptions): Omit<LinkState, 'from' | 'to'> {
   const { delay = '0', loss = '0', jitter, rate, port } = options;
   const fault = {
-    delayMs: readAmount('delay', delay),
-    loss: options.cut === true ? 100 : readAmount('loss', loss),
-    ...(jitter === undefined ? {} : { jitterMs: readAmount('jitter', jitter) }),
-    ...(rate === undefined ? {} : { rateKbit: readAmount('rate', rate) }),
-    ...(port === undefined ? {} : { port: readAmount('port', port) }),
+    delayMs: optionAmount('delay', delay, linkAmounts.delay),
+    loss: options.cut === true ? 100 : optionAmount('loss', loss, linkAmounts.loss),
+    ...(jitter === undefined ? {} : { jitterMs: optionAmount('jitter', jitter, linkAmounts.delay) }),
+    ...(rate === undefined ? {} : { rateKbit: optionAmount('rate', rate, linkAmounts.rate) }),
+    ...(port === undefined ? {} : { port: optionAmount('port', port, linkAmounts.port) }),
   };
   if (options.for !== undefined && fault.delayMs + fault.loss === 0 && rate === undefined)
     throw new LabError('input/invalid', '--for needs a fault, such as --cut or --delay.', { field: 'for' });
@@ -94,7 +47,7 @@ export function readFault(options: LinkOptions): Omit<LinkState, 'from' | 'to'> 
 
 /** `--for` as a part of a call. @throws LabError 'input/invalid' */
 export const readSeconds = (options: CommonOptions): { readonly seconds?: number } =>
-  options.for === undefined ? {} : { seconds: readAmount('for', options.for) };
+  options.for === undefined ? {} : { seconds: optionAmount('for', options.for, linkAmounts.for) };
 
 /** The arguments of `quorate partition`. @throws LabError 'input/invalid' unless they name exactly one partition */
 export function readPartition(

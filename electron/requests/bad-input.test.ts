@@ -80,7 +80,7 @@ const everywhere: readonly Case<object>[] = [
   ['1e9 nodes', { nodes: 1e9 }, 'input/invalid', 'nodes'],
   ['NaN nodes (null on the wire)', { nodes: Number.NaN }, 'input/invalid', 'nodes'],
   ['nodes in words', { nodes: 'three' }, 'input/invalid', 'nodes'],
-  ['nodes in hexadecimal', { nodes: '0x3' }, 'input/invalid', 'nodes'],
+  ['nodes with a unit', { nodes: '3s' }, 'input/invalid', 'nodes'],
   ['nested nodes', { nodes: nested(50) }, 'input/invalid', 'nodes'],
   ['memory of 1 TiB', { memoryMiB: 1_048_576 }, 'input/invalid', 'memoryMiB'],
   ['a further key', { privileged: true }, 'input/invalid', 'privileged'],

@@ -1,46 +1,8 @@
+import { hasThousands, needAmount, numberIn } from '../../shared/amounts/read-amount.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { Parameter, Setting } from '../../shared/model/request.ts';
 import { plainLines } from '../files/decode-text.ts';
-import { hasThousands, wholeNumberOr } from '../files/typed-values.ts';
 import { AllErrors } from '../lib/all-errors.ts';
-
-export interface Bounds {
-  readonly field: string;
-  readonly unit: string;
-  readonly min: number;
-  readonly max: number;
-}
-
-/** Validates a whole number, which can also be text. @throws LabError 'input/invalid' with the field of `bounds` */
-export function readInteger(value: Setting, { field, unit, min, max }: Bounds): number {
-  const number = typeof value === 'string' && /^-?\d{1,15}$/.test(value) ? Number(value) : value;
-  const invalid = (expected: string, fix?: string) =>
-    new LabError('input/invalid', `\`${field}\` must be ${expected}, not ${shorten(String(value)) || 'empty'}.`, {
-      field,
-      ...(fix === undefined ? {} : { fix }),
-    });
-  const withUnit = (limit: number) => (unit === '' ? String(limit) : `${limit} ${unit}`);
-  if (typeof number !== 'number' || !Number.isInteger(number))
-    throw invalid(unit === '' ? 'a whole number' : `a whole number of ${unit}`, asDigits(String(value), unit));
-  if (number < min) throw invalid(`at least ${withUnit(min)}`, `Use ${min}`);
-  if (number > max) throw invalid(`at most ${withUnit(max)}`, `Use ${max}`);
-  return number;
-}
-
-/** Factors of the units that people add to a number, by the unit of the setting. */
-const factors: Readonly<Record<string, Readonly<Record<string, number>>>> = {
-  ms: { ms: 1, s: 1000 },
-  s: { s: 1, min: 60 },
-  MiB: { m: 1, mb: 1, mib: 1, g: 1024, gb: 1024, gib: 1024 },
-};
-
-/** E.g. `Use 1000` for `1s`. */
-function asDigits(value: string, unit: string): string | undefined {
-  if (hasThousands(value)) return `Use ${value.replace('.', '')} or ${Number(value)}`;
-  const [, number, given = ''] = /^([\d.]{1,9}) ?([a-z]{1,3})$/.exec(value.toLowerCase()) ?? [];
-  const converted = Number(number) * (factors[unit]?.[given] ?? NaN);
-  return Number.isInteger(converted) ? `Use ${converted}` : undefined;
-}
 
 /**
  * Validates settings and fills in the defaults.
@@ -85,7 +47,7 @@ export function collectSettings(
 }
 
 function readSetting(value: Setting, parameter: Parameter, field: string): Setting {
-  if (parameter.type === 'integer') return readInteger(wholeNumberOr(value), { ...parameter, field });
+  if (parameter.type === 'integer') return needAmount(value, parameter, field);
   if (parameter.type === 'text') return readText(String(value), parameter, field);
   const text = parameter.type === 'boolean' ? truthOf(value) : choiceOf(String(value), parameter.choices);
   const allowed = parameter.type === 'boolean' ? ['true', 'false'] : parameter.choices.map((choice) => choice.value);
@@ -99,7 +61,9 @@ function readSetting(value: Setting, parameter: Parameter, field: string): Setti
 
 /** Also finds a choice by what forms call it, e.g. `tls` for `ssl`. */
 function choiceOf(word: string, choices: readonly { readonly value: string; readonly title: string }[]): string {
-  const same = [word, String(wholeNumberOr(word))].find((one) => choices.some(({ value }) => value === one));
+  const same = [word, ...(hasThousands(word) ? [] : [String(numberIn(word))])].find((one) =>
+    choices.some(({ value }) => value === one),
+  );
   if (same !== undefined) return same;
   const plain = (text: string) => text.normalize('NFKC').toLowerCase().replace(/^tls$/, 'ssl');
   return choices.find(({ value, title }) => [value, title].map(plain).includes(plain(word)))?.value ?? word;

@@ -1,5 +1,6 @@
 import { isAbsolute, resolve } from 'node:path';
 import * as v from 'valibot';
+import { needAmount } from '../../shared/amounts/read-amount.ts';
 import { fromWireError, LabError } from '../../shared/errors.ts';
 import {
   memoryLimits,
@@ -12,7 +13,7 @@ import {
 import { freeName, nextFree, suggestName, invalidNameReason } from '../lib/names.ts';
 import { AllErrors, joinErrors } from '../lib/all-errors.ts';
 import { didYouMean } from '../lib/did-you-mean.ts';
-import { collectSettings, readInteger, shorten } from './read-settings.ts';
+import { collectSettings, shorten } from './read-settings.ts';
 import { readFollowUps, type RecipeRules } from './read-next.ts';
 import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
 
@@ -36,15 +37,17 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
   const { info } = recipe;
   const { kind } = info;
   const errors = new AllErrors();
-  const nodeBounds = { field: 'nodes', unit: '', ...nodeLimitsOf(info) };
-  const memoryBounds = { field: 'memoryMiB', unit: 'MiB', ...memoryLimits };
+  const nodeBounds = { unit: '', ...nodeLimitsOf(info) };
   const request = {
     name: errors.of(() => (name === undefined ? freeName(kind, context.taken) : readName(name, context.taken)), ''),
     recipe: kind,
     ...(recipe.version === undefined ? {} : { recipeVersion: recipe.version }),
     // With the most nodes, no action after the deploy is refused only because this number is.
-    nodes: errors.of(() => readInteger(nodes ?? info.defaultNodes, nodeBounds), nodeBounds.max),
-    memoryMiB: errors.of(() => readInteger(memoryMiB ?? info.memoryMiB ?? memoryLimits.default, memoryBounds), 0),
+    nodes: errors.of(() => needAmount(nodes ?? info.defaultNodes, nodeBounds, 'nodes'), nodeBounds.max),
+    memoryMiB: errors.of(
+      () => needAmount(memoryMiB ?? info.memoryMiB ?? memoryLimits.default, memoryLimits, 'memoryMiB'),
+      0,
+    ),
     settings: collectSettings(settings ?? {}, info.parameters, errors),
     ...errors.of(() => readPlace(on, vm), {}),
   };

@@ -1,3 +1,4 @@
+import { numberIn, readAmount, type Wanted } from '../../shared/amounts/read-amount.ts';
 import type { WireError } from '../../shared/errors.ts';
 import type { Parameter, Setting } from '../../shared/model/request.ts';
 
@@ -13,6 +14,13 @@ export function defaultsOf(parameters: readonly Parameter[]): Values {
 export function filledIn(values: Values, parameters: readonly Parameter[]): Record<string, Setting> {
   const texts = new Set(parameters.filter(({ type, default: value }) => type === 'text' && value !== '').map(keyOf));
   return Object.fromEntries(Object.entries(values).filter(([key, value]) => value !== '' || texts.has(key)));
+}
+
+/** What stands after the field of an amount: its unit, or what the text is in that unit if it has its own, e.g. `= 1024 MiB` for `1G`. */
+export function unitAfter(text: string, wanted: Wanted): string {
+  if (text.trim() === '' || !Number.isNaN(numberIn(text.trim()))) return wanted.unit;
+  const read = readAmount(text, wanted);
+  return 'value' in read ? `= ${read.value} ${wanted.unit}` : '';
 }
 
 /** The key of the field that an error belongs to, without `settings.` and the line of a lab file. Null if it is none of `keys`. */

@@ -1,5 +1,7 @@
 <script lang="ts">
+  import { measureOf } from '../../shared/amounts/units.ts';
   import type { Parameter, Setting } from '../../shared/model/request.ts';
+  import { unitAfter } from '../lib/parameters.ts';
   import { words } from '../lib/words.ts';
   import Field from './field.svelte';
 
@@ -15,6 +17,7 @@
   }
   let { parameter, value, error, fix, grants = [], onValue }: Props = $props();
   const canUse = $derived(parameter.type === 'integer' || (parameter.type === 'text' && !parameter.lines));
+  const hasUnits = $derived(parameter.type === 'integer' && measureOf(parameter.unit) !== null);
 </script>
 
 <Field
@@ -29,16 +32,17 @@
     {#if parameter.type === 'integer'}
       <input
         {id}
-        type="number"
-        min={parameter.min}
-        max={parameter.max}
+        class="amount"
+        {...hasUnits
+          ? { autocomplete: 'off', spellcheck: false }
+          : { type: 'number', min: parameter.min, max: parameter.max }}
         value={String(value ?? '')}
         placeholder={String(parameter.default)}
         oninput={(event) => onValue(event.currentTarget.value)}
         aria-describedby={describedBy}
         aria-invalid={invalid}
       />
-      <span class="dim">{parameter.unit}</span>
+      <span class="dim">{unitAfter(String(value ?? ''), parameter)}</span>
     {:else if parameter.type === 'choice'}
       <select
         {id}
@@ -101,7 +105,7 @@
 </Field>
 
 <style>
-  input[type='number'] {
+  .amount {
     width: 96px;
   }
   .all {

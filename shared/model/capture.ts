@@ -10,7 +10,7 @@ export const captureLimits = {
   interfaces: 32,
 } as const;
 
-const whole = (least: number, most: number) => v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most));
+const within = (least: number, most: number) => v.pipe(v.number(), v.minValue(least), v.maxValue(most));
 
 export const captureInput = {
   /** Empty for all nodes that run. */
@@ -21,10 +21,10 @@ export const captureInput = {
   network: v.optional(v.string()),
   /** As in pcap-filter(7). */
   filter: v.optional(v.string()),
-  seconds: v.optional(whole(1, captureLimits.seconds.most)),
+  seconds: v.optional(within(1, captureLimits.seconds.most)),
   /** Size of the file. */
-  bytes: v.optional(whole(captureLimits.bytes.least, captureLimits.bytes.most)),
-  packets: v.optional(whole(1, Number.MAX_SAFE_INTEGER)),
+  bytes: v.optional(within(captureLimits.bytes.least, captureLimits.bytes.most)),
+  packets: v.optional(v.pipe(within(1, Number.MAX_SAFE_INTEGER), v.integer())),
 };
 
 export type CaptureRequest = v.InferOutput<v.ObjectSchema<typeof captureInput, undefined>>;

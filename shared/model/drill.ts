@@ -9,7 +9,7 @@ export const faults = ['kill', 'pause', 'cut', 'process'] as const;
 export type Fault = (typeof faults)[number];
 
 /** Time limits of a drill, in seconds after the fault. */
-export const drillLimit = { least: 5, usual: 120, most: 600 } as const;
+export const drillLimit = { unit: 's', min: 5, usual: 120, max: 600 } as const;
 
 /** The input of a drill. `target` is the name of a node, or a role (`role-words.ts`). */
 export const drillInput = {
@@ -20,7 +20,7 @@ export const drillInput = {
   /** Whether to go on although data of the user would be lost. */
   force: v.optional(v.boolean()),
   limit: v.optional(
-    v.pipe(v.number(), v.integer(), v.minValue(drillLimit.least), v.maxValue(drillLimit.most)),
+    v.pipe(v.number(), v.integer(), v.minValue(drillLimit.min), v.maxValue(drillLimit.max)),
     drillLimit.usual,
   ),
 } as const;

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import type { Wanted } from '../amounts/read-amount.ts';
 import type { Millis } from './observed.ts';
 
 /**
@@ -32,6 +33,16 @@ export interface LabLink extends LinkState {
 
 /** The largest values that can be asked for. */
 export const linkLimits = { delayMs: 60_000, rateKbit: 1_000_000, port: 65_535, seconds: 86_400 } as const;
+
+/** What users can enter for a fault: in options, in the form and in experiments. `delay` is also for the jitter. */
+export const linkAmounts = {
+  delay: { unit: 'ms', min: 0, max: linkLimits.delayMs },
+  loss: { unit: '%', min: 0, max: 100, fractions: true },
+  // A number alone would be bits for tc(8), and is more often meant as something else.
+  rate: { unit: 'kbit', min: 1, max: linkLimits.rateKbit, needsUnit: true },
+  port: { unit: '', min: 1, max: linkLimits.port },
+  for: { unit: 's', min: 1, max: linkLimits.seconds, fractions: true },
+} as const satisfies Record<string, Wanted>;
 
 const whole = (least: number, most: number) => v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most));
 const name = v.pipe(v.string(), v.maxLength(200));

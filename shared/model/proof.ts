@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 
 /** Seconds in which writes must work again after a kill. */
-export const proofLimit = { least: 5, usual: 90, most: 600 } as const;
+export const proofLimit = { unit: 's', min: 5, usual: 90, max: 600 } as const;
 
 /** The input of a proof, apart from its lab. */
 export const proofInput = {
@@ -9,7 +9,7 @@ export const proofInput = {
   nodes: v.optional(v.array(v.string()), []),
   force: v.optional(v.boolean()),
   limit: v.optional(
-    v.pipe(v.number(), v.integer(), v.minValue(proofLimit.least), v.maxValue(proofLimit.most)),
+    v.pipe(v.number(), v.integer(), v.minValue(proofLimit.min), v.maxValue(proofLimit.max)),
     proofLimit.usual,
   ),
 } as const;

@@ -12,7 +12,7 @@ export const nodeLimitsOf = (recipe?: {
 });
 
 /** Memory limit of a node in MiB. */
-export const memoryLimits = { min: 128, max: 65536, default: 256 } as const;
+export const memoryLimits = { unit: 'MiB', min: 128, max: 65536, default: 256 } as const;
 
 /** The definition of a setting. Used for forms, for checking input, and for the JSON Schema of lab files. */
 export type Parameter = {

@@ -9,3 +9,9 @@ export function printable(text: string): string {
     .replaceAll('\r\n', '\n')
     .replaceAll(all, (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
+
+/** A user's word in a message: short, and without characters that a terminal would act on. */
+export function shown(text: string): string {
+  const plain = text.slice(0, 41).replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, '?');
+  return text.length > 40 ? `${plain.slice(0, 40)}…` : plain;
+}

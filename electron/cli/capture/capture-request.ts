@@ -1,4 +1,4 @@
-import { LabError } from '../../../shared/errors.ts';
+import { optionAmount } from '../../../shared/amounts/read-amount.ts';
 import { captureLimits, type CaptureRequest } from '../../../shared/model/capture.ts';
 import { captureNodes } from '../../../shared/text/capture-words.ts';
 
@@ -12,29 +12,15 @@ export interface CaptureOptions {
   readonly count?: string;
 }
 
-const limits = {
-  for: {
-    units: { '': 1, s: 1, m: 60, min: 60, h: 3600 },
-    least: 1,
-    most: captureLimits.seconds.most,
-    what: 'a duration from 1 second to 24 hours, e.g. 30s or 5m',
-  },
-  'max-size': {
-    units: { '': 1, b: 1, k: 1e3, kb: 1e3, kib: 2 ** 10, m: 1e6, mb: 1e6, mib: 2 ** 20, g: 1e9, gb: 1e9, gib: 2 ** 30 },
-    least: captureLimits.bytes.least,
-    most: captureLimits.bytes.most,
-    what: 'a size from 1 kB to 1000 GB, e.g. 500kB or 20MB',
-  },
-  count: { units: { '': 1 }, least: 1, most: Number.MAX_SAFE_INTEGER, what: 'a number of packets, e.g. 100' },
-};
+const { seconds, bytes } = captureLimits;
+const amounts = {
+  for: { unit: 's', min: 1, max: seconds.most, fractions: true },
+  // It is an upper limit, so `1.1MiB` needs no whole number of bytes.
+  'max-size': { unit: 'B', min: bytes.least, max: bytes.most, fractions: true },
+  count: { unit: '', min: 1, max: Number.MAX_SAFE_INTEGER },
+} as const;
 
-function readLimit(option: keyof typeof limits, text: string): number {
-  const { units, least, most, what } = limits[option];
-  const [, number, unit = ''] = /^(\d+(?:\.\d+)?) ?([a-z]*)$/.exec(text.toLowerCase()) ?? [];
-  const value = Number(number) * (new Map(Object.entries(units)).get(unit) ?? NaN);
-  if (value >= least && value <= most) return Math.ceil(value);
-  throw new LabError('input/invalid', `\`--${option}\` must be ${what}, not "${text}".`, { field: option });
-}
+const readLimit = (option: keyof typeof amounts, text: string) => optionAmount(option, text, amounts[option]);
 
 /** @param filter its words, which are joined as tcpdump does it @throws LabError 'input/invalid' */
 export function readCapture(nodes: string, filter: readonly string[], options: CaptureOptions): CaptureRequest {

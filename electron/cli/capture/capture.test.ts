@@ -80,9 +80,9 @@ it.each([
   [['-w', '.'], 'Cannot write ".": it is a folder.'],
   [['-w', 'no/such/file'], 'Cannot write "no/such/file": no such file or directory.'],
   [['-w', '-', '--json'], 'A list and pcap cannot both go to stdout.'],
-  [['--for', '25h'], '`--for` must be a duration from 1 second to 24 hours, e.g. 30s or 5m, not "25h".'],
-  [['--max-size', '5'], '`--max-size` must be a size from 1 kB to 1000 GB, e.g. 500kB or 20MB, not "5".'],
-  [['-c', '0'], '`--count` must be a number of packets, e.g. 100, not "0".'],
+  [['--for', '25h'], '`--for` must be at most 24 h, not 25h.'],
+  [['--max-size', '5'], '`--max-size` must be at least 1 kB, not 5.'],
+  [['-c', '0'], '`--count` must be at least 1, not 0.'],
 ])('refuses %j before it starts anything', async (words, message) => {
   const { lab, run } = await setUp();
   expect((await run(...words)).error).toMatchObject({ code: 'input/invalid', message });

@@ -1,9 +1,9 @@
+import { optionAmount } from '../../../shared/amounts/read-amount.ts';
 import { drillLimit, returnsActive, type DrillView, type Fault } from '../../../shared/model/drill.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { confirm, needEngine, note, print, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
-import { readLimit } from './read-limit.ts';
 
 export interface DrillOptions {
   readonly fault: Fault;
@@ -28,7 +28,7 @@ const remedies: Readonly<Record<Fault, string | null>> = {
  * @throws LabError 'input/*' before anything was broken; the error of the run; 'cancelled'
  */
 export async function drill(cli: Cli, lab: string, options: DrillOptions): Promise<void> {
-  const limit = readLimit(options.limit, drillLimit);
+  const limit = optionAmount('limit', options.limit, drillLimit);
   await needEngine(cli);
   const { fault, target, restore = false, force = false } = options;
   const { runId } = await cli.client.call('lab.drill', { lab, fault, target, limit, restore, force });

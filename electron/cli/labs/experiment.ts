@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
+import { needAmount } from '../../../shared/amounts/read-amount.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { timeWords } from '../../../shared/experiment/report-words.ts';
 import { maxSeed, type ExperimentPreview, type ExperimentSource } from '../../../shared/model/experiment.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { shippedExperiments } from '../../trials/experiment/file/sources.ts';
 import { readTextFile } from '../../files/read-text-file.ts';
-import { readInteger } from '../../requests/read-settings.ts';
 import { problemLines } from '../../walkthroughs/parsing/problems.ts';
 import { needEngine, note, print, requireConsent, table, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
@@ -69,7 +69,7 @@ async function sourceOf(name: string | undefined, seed: string | undefined): Pro
     throw new LabError('input/invalid', '--seed draws its own schedule, so it cannot be used with an experiment.', {
       field: 'seed',
     });
-  if (seed !== undefined) return { seed: readInteger(seed, { field: '--seed', unit: '', min: 0, max: maxSeed }) };
+  if (seed !== undefined) return { seed: needAmount(seed, { unit: '', min: 0, max: maxSeed }, '--seed') };
   if (name === undefined) return null;
   const isFile = /[./\\]/.test(name) || (existsSync(name) && !shippedExperiments().has(name));
   if (!isFile) return { shipped: name };

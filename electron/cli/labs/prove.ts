@@ -1,10 +1,10 @@
+import { optionAmount } from '../../../shared/amounts/read-amount.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { proofLimit, type ProofView } from '../../../shared/model/proof.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { proofNotice, proofSummary, putBackWords, trialCells, trialNotes } from '../../../shared/text/proof-words.ts';
 import { needEngine, note, print, requireConsent, table, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
-import { readLimit } from './read-limit.ts';
 import { namedNodes } from '../nodes/find-node.ts';
 
 export interface ProveOptions {
@@ -21,7 +21,7 @@ export interface ProveOptions {
  * @throws LabError 'input/*' | 'engine/*' before anything was changed; the error of the run; 'cancelled'
  */
 export async function prove(cli: Cli, lab: string, nodes: readonly string[], options: ProveOptions): Promise<number> {
-  const limit = readLimit(options.limit, proofLimit);
+  const limit = optionAmount('limit', options.limit, proofLimit);
   await needEngine(cli);
   const asked = { lab, nodes: [...(await namedNodes(cli, lab, nodes))], ...(options.force ? { force: true } : {}) };
   const preview = await cli.client.call('proof.preview', asked);

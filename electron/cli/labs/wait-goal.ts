@@ -82,16 +82,3 @@ export function whyNotReached(goal: ViewGoal, view: LabView): string | null {
   const why = whyUnhealthy(view);
   return why === null ? null : `${why}. Headline: ${headlineText(verdictOf(view, view.at))}.`;
 }
-
-const units: Readonly<Record<string, number>> = { '': 1000, s: 1000, m: 60_000, min: 60_000, h: 3_600_000 };
-
-/** Reads `--timeout` as milliseconds. @throws LabError 'input/invalid' */
-export function readTimeout(text: string): number {
-  const [, count, unit = ''] = /^(\d+(?:\.\d+)?) ?(s|m|min|h)?$/.exec(text) ?? [];
-  const timeout = Math.ceil(Number(count) * (units[unit] ?? NaN));
-  if (timeout <= 24 * 3_600_000) return timeout;
-  throw new LabError('input/invalid', `\`--timeout\` must be a duration of up to 24 hours, not "${text}".`, {
-    field: 'timeout',
-    fix: 'Use e.g. 90, 90s or 5m.',
-  });
-}

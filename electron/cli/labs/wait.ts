@@ -1,10 +1,13 @@
+import { optionAmount } from '../../../shared/amounts/read-amount.ts';
 import { fromWireError, LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { summaryOf } from '../../../shared/verdict/summary.ts';
 import { needEngine, note, print, type Cli } from '../cli.ts';
 import { firstValue } from '../first-value.ts';
 import { askUntilDone } from './wait-command.ts';
-import { checkGoal, readGoal, readTimeout, whyNotReached, type ViewGoal, type Waiting } from './wait-goal.ts';
+import { checkGoal, readGoal, whyNotReached, type ViewGoal, type Waiting } from './wait-goal.ts';
+
+const timeouts = { unit: 's', min: 0, max: 86_400, fractions: true } as const;
 
 export interface WaitOptions {
   readonly for?: readonly string[];
@@ -17,7 +20,7 @@ export interface WaitOptions {
  */
 export async function wait(cli: Cli, lab: string, options: WaitOptions): Promise<void> {
   const goal = readGoal(options.for ?? [], cli.recipes);
-  const timeout = readTimeout(options.timeout);
+  const timeout = optionAmount('timeout', options.timeout, timeouts);
   await needEngine(cli);
   const began = performance.now();
   const doubt = checkGoal(goal, await firstValue(cli, 'lab', { lab }, { what: `the nodes of ${lab}` }), cli.recipes);
@@ -25,7 +28,7 @@ export async function wait(cli: Cli, lab: string, options: WaitOptions): Promise
 
   let lastSeen = 'Nothing has responded yet.';
   const late = new AbortController();
-  const timer = timeout === 0 ? undefined : setTimeout(() => late.abort(), timeout);
+  const timer = timeout === 0 ? undefined : setTimeout(() => late.abort(), timeout * 1000);
   const waiting: Waiting = {
     signal: AbortSignal.any([cli.signal, late.signal]),
     once: timeout === 0,
@@ -46,7 +49,7 @@ export async function wait(cli: Cli, lab: string, options: WaitOptions): Promise
   if (!isDone)
     throw new LabError(
       'step/timeout',
-      `Timed out after ${timeout / 1000} s while waiting for ${lab} to ${wanted}. Last seen: ${lastSeen}`,
+      `Timed out after ${timeout} s while waiting for ${lab} to ${wanted}. Last seen: ${lastSeen}`,
       {
         fix: `See what is wrong: \`quorate inspect ${lab}\``,
       },

@@ -1,3 +1,4 @@
+import { readAmount } from '../../../shared/amounts/read-amount.ts';
 import { fromWireError, LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/lab.ts';
 import { filterLogs, type LogBatch, type LogLevel, type LogLine } from '../../../shared/model/logs.ts';
@@ -68,18 +69,18 @@ function textOf({ at, untimed, node, file, text }: LogLine, width: number): stri
   return `${untimed ? ' '.repeat(time.length) : time} ${node} ${file.padEnd(width)}  ${text}`;
 }
 
-const units: Readonly<Record<string, number>> = { s: 1000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000 };
+const ages = { unit: 'ms', min: 0, max: Infinity, fractions: true, needsUnit: true } as const;
 
 /** Reads an age such as `10m`, or a time in ISO 8601, which is local if it has no zone. @throws LabError 'input/invalid' */
 export function readSince(text: string, now: Millis): Millis {
-  const [, count, unit = ''] = /^(\d+(?:\.\d+)?) ?(s|m|min|h|d)$/.exec(text) ?? [];
+  const age = readAmount(text, ages);
   const isTime = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d|$)/.test(text);
   // A date alone would be midnight in UTC.
   const time = text.length === 10 ? `${text}T00:00` : text.replace(' ', 'T');
-  const at = isTime ? Date.parse(time) : now - Number(count) * (units[unit] ?? NaN);
+  const at = isTime ? Date.parse(time) : 'value' in age ? now - age.value : NaN;
   if (!Number.isNaN(at)) return at;
   throw new LabError('input/invalid', `\`--since\` must be an age or a time, not "${text}".`, {
     field: 'since',
-    fix: 'Use e.g. 30s, 10m, 2h or 2026-01-31T14:05:00Z.',
+    fix: 'An age is a number with its unit: ms, s, min, h or d. A time looks like 2026-01-31T14:05:00Z.',
   });
 }

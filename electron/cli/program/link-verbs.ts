@@ -5,7 +5,8 @@ import { json, wantsJson, type Options, type Runner, nodeHelp } from './verb-par
 
 const network = () => new Option('--network <role>', 'only in this network, e.g. mgmt');
 const forecast = () => new Option('--forecast', 'only say what would happen to the databases');
-const duration = () => new Option('--for <time>', 'end it after this time, e.g. 30s or 5m, also if Quorate has exited');
+const duration = () =>
+  new Option('--for <duration>', 'end it after this time, e.g. 30s or 5m, also if Quorate has exited');
 
 /** Adds the commands that break and repair links. */
 export function addLinkVerbs(program: Command, runner: Runner): void {
@@ -15,8 +16,8 @@ export function addLinkVerbs(program: Command, runner: Runner): void {
     .argument('<lab>')
     .argument('<from>', nodeHelp)
     .argument('<to>', 'another node')
-    .option('--delay <ms>', `milliseconds in each direction, up to ${linkLimits.delayMs}`)
-    .option('--jitter <ms>', 'vary the delay by up to this much')
+    .option('--delay <duration>', `in each direction, up to ${linkLimits.delayMs / 1000}s; a number alone is in ms`)
+    .option('--jitter <duration>', 'vary the delay by up to this much')
     .option('--loss <percent>', 'percentage of packets to drop')
     .option('--rate <rate>', 'the most that passes, e.g. 500kbit or 10mbit')
     .option('--cut', 'drop all packets')

@@ -15,7 +15,7 @@ export async function listWalkthroughs(cli: Cli): Promise<void> {
     table([
       ['NAME', 'MINUTES', 'RECIPE', 'DONE', 'LAB', 'TITLE'],
       ...cards.map(({ name, title, minutes, needs, steps, progress }) => [
-        ...[name, String(minutes), needs.recipe, `${progress?.done ?? 0} of ${steps.length}`],
+        ...[name, String(Math.ceil(minutes)), needs.recipe, `${progress?.done ?? 0} of ${steps.length}`],
         ...[progress?.lab ?? '', title],
       ]),
     ]),

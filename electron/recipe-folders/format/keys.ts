@@ -232,7 +232,7 @@ const recipe = section(
       'The size of a new lab. Default: 3.',
     ),
     memoryMiB: optional(
-      integer(memoryLimits.min, memoryLimits.max),
+      integer(memoryLimits.min, memoryLimits.max, 'MiB'),
       memoryLimits.default,
       'The memory limit of a node.',
     ),

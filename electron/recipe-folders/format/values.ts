@@ -1,3 +1,4 @@
+import { readAmount } from '../../../shared/amounts/read-amount.ts';
 import { nameOf, refuseForm, shown, suggest, type Shape, type Spot } from './shape.ts';
 import type { Leaf, Tree } from './tree.ts';
 
@@ -85,19 +86,18 @@ export function oneOf<const W extends string>(...words: readonly [W, ...W[]]): S
   };
 }
 
+/** A whole number. With a unit, it can also be written in others, e.g. `2m` for 120 s. */
 export function integer(min: number, max: number, unit = ''): Shape<number> {
-  const range = `from ${min} to ${max}`;
   return {
     what: `${min} to ${max} ${unit}`.trim(),
     blank: min,
-    schema: { type: 'integer', minimum: min, maximum: max },
+    schema: { type: unit === '' ? 'integer' : ['integer', 'string'], minimum: min, maximum: max },
     read(tree, spot) {
-      const value = tree.kind === 'leaf' && /^[-+]?\d{1,15}$/.test(tree.text) ? Number(tree.text) : NaN;
-      if (value >= min && value <= max) return value;
-      const fix = Number.isNaN(value)
-        ? `Write only digits${unit === '' ? '' : `, without the unit (${unit})`}.`
-        : `Use ${value < min ? min : max}.`;
-      refuseForm(tree, spot, `a whole number ${range}`, fix);
+      const leaf = leafOf(tree, spot, 'a number', 'Write it after the colon.');
+      if (leaf === null) return min;
+      const read = readAmount(leaf.text, { unit, min, max });
+      if ('value' in read) return read.value;
+      spot.refuse(spot.path, leaf.at, `${nameOf(spot.path)} ${read.why}.`, read.fix ?? `It takes ${min} to ${max}.`);
       return min;
     },
   };

@@ -1,4 +1,4 @@
-import { hasThousands } from '../../files/typed-values.ts';
+import { hasThousands } from '../../../shared/amounts/read-amount.ts';
 import { viewFields } from './view-facts.ts';
 
 /** What a check asks: a part of the lab's view, or whether a command succeeds. */

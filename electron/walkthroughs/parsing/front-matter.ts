@@ -1,5 +1,6 @@
 import type { Yaml } from 'mdast';
 import * as v from 'valibot';
+import { readAmount } from '../../../shared/amounts/read-amount.ts';
 import type { TextPosition } from '../../../shared/errors.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { nodeLimitsOf, requestInput, type RequestInput } from '../../../shared/model/request.ts';
@@ -84,9 +85,14 @@ export function readFrontMatter(yaml: Yaml | undefined, recipes: Recipes, proble
   checkKeys(values, recipe, add, (key, ...why) => problems.warn(placeOf(key), ...why));
   const title = oneLine(values['title']);
   if (title === null) add('title', '`title` is missing.');
-  const minutes = Number(/^([\d.]+)(?: ?min(?:utes?|s)?)?$/.exec(String(values['minutes']))?.[1]);
-  if (!(minutes > 0 && minutes <= mostMinutes))
-    add('minutes', `\`minutes\` must be a number from 1 to ${mostMinutes}.`);
+  const time = readAmount(String(values['minutes'] ?? ''), {
+    unit: 'min',
+    min: 0.01,
+    max: mostMinutes,
+    fractions: true,
+  });
+  if ('why' in time) add('minutes', `\`minutes\` ${time.why}.`, time.fix);
+  const minutes = 'value' in time ? time.value : 1;
   if (values['recipe'] === undefined) {
     add('recipe', '`recipe` is missing.', `Available: ${[...recipes.keys()].join(', ')}.`);
     return null;
@@ -165,7 +171,10 @@ function readNeeds(values: Values, recipes: Recipes): LabNeeds {
   const place = values['on'] === 'vm' || truthOf(String(values['vm'])) === 'true' ? { on: 'vm' } : {};
   const asked = { ...Object.fromEntries(given), ...place };
   // What has the wrong type is refused there.
-  const { recipe, recipeVersion, nodes, settings } = readRequest(asked as RequestInput, { recipes, taken: [] });
+  const { recipe, recipeVersion, nodes, memoryMiB, settings } = readRequest(asked as RequestInput, {
+    recipes,
+    taken: [],
+  });
   const input = v.parse(requestInput, asked);
   const version = isRecipePath(input.recipe) && recipeVersion !== undefined ? { recipeVersion } : {};
   const named = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? ''] as const);
@@ -174,6 +183,7 @@ function readNeeds(values: Values, recipes: Recipes): LabNeeds {
     recipe,
     ...version,
     nodes,
+    ...(input.memoryMiB === undefined ? {} : { memoryMiB }),
     ...(input.settings === undefined ? {} : { settings: Object.fromEntries(named) }),
   };
 }

@@ -133,7 +133,7 @@ join $tokn
 \`\`\`
 `;
     expect(problems(text)).toEqual([
-      'a.md:3:10: `minutes` must be a number from 1 to 600.',
+      expect.stringContaining('a.md:3:10: `minutes` must be a duration, not "soon".'),
       'a.md:5:8: `nodes` must be at most 9, not 20. Use 9',
       expect.stringMatching(/^a\.md:6:19: This recipe has no setting "from"\./),
       expect.stringMatching(/^a\.md:7:7: `node` is the node on which commands run/),

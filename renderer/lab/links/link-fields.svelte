@@ -71,16 +71,16 @@
   </label>
   {#if !form.isCut}
     <Entry title={words.delayMs}
-      ><input type="number" min="0" placeholder={words.none} bind:value={form.delayMs} /></Entry
+      ><input autocomplete="off" spellcheck="false" placeholder={words.none} bind:value={form.delayMs} /></Entry
     >
     <Entry title={words.jitterMs}>
-      <input type="number" min="0" placeholder={words.none} bind:value={form.jitterMs} />
+      <input autocomplete="off" spellcheck="false" placeholder={words.none} bind:value={form.jitterMs} />
     </Entry>
     <Entry title={words.loss}>
-      <input type="number" min="0" max="100" step="any" placeholder={words.none} bind:value={form.loss} />
+      <input autocomplete="off" spellcheck="false" placeholder={words.none} bind:value={form.loss} />
     </Entry>
     <Entry title={words.rateKbit}>
-      <input type="number" min="1" placeholder={words.noLimit} bind:value={form.rateKbit} />
+      <input autocomplete="off" spellcheck="false" placeholder={words.noLimit} bind:value={form.rateKbit} />
     </Entry>
   {/if}
   <Entry title={words.direction} wide>
@@ -90,7 +90,9 @@
       <option value={to}>{words.oneWay(to, from)}</option>
     </select>
   </Entry>
-  <Entry title={words.port}><input type="number" min="1" placeholder={words.allPorts} bind:value={form.port} /></Entry>
+  <Entry title={words.port}
+    ><input inputmode="numeric" autocomplete="off" placeholder={words.allPorts} bind:value={form.port} /></Entry
+  >
   <ScopeFields {networks} bind:network={form.network} bind:seconds={form.seconds} />
   <div class="across end">
     {#if problem === null}<Preview

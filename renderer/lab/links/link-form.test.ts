@@ -5,8 +5,16 @@ import { askedOf, formOf, formProblem, repairOf, type LinkForm } from './link-fo
 const command = (entered: Partial<LinkForm>) => linkCommand('a', askedOf({ ...formOf(), ...entered }, 'n1', 'n2'));
 
 it('has a command for each field, and leaves out what a cut makes pointless', () => {
-  const all = { jitterMs: 10, loss: 0.5, rateKbit: 800, port: 6643, sender: 'n2', network: 'mgmt', seconds: 30 };
-  const rest = '--port 6643 --one-way --network mgmt --for 30s';
+  const all = {
+    jitterMs: '10',
+    loss: '0.5%',
+    rateKbit: '0.8 Mbit/s',
+    port: '6643',
+    sender: 'n2',
+    network: 'mgmt',
+    seconds: '1m30s',
+  };
+  const rest = '--port 6643 --one-way --network mgmt --for 90s';
   expect(command(all)).toBe(`quorate link a n2 n1 --delay 100 --jitter 10 --loss 0.5 --rate 800kbit ${rest}`);
   expect(command({ ...all, isCut: true })).toBe(`quorate link a n2 n1 --cut ${rest}`);
   expect(linkCommand('a', repairOf('n1', 'n2'))).toBe('quorate link a n1 n2');
@@ -27,12 +35,12 @@ it('has a command for each shape of a partition', () => {
 
 it.each<[Partial<LinkForm>, string | null]>([
   [{}, null],
-  [{ delayMs: null }, 'Enter a delay, a loss or a rate, or cut the link.'],
-  [{ delayMs: -1, isCut: true }, null],
-  [{ delayMs: 1.5 }, 'Delay must be a whole number from 0 to 60000.'],
-  [{ loss: 101 }, 'Loss must be a number from 0 to 100.'],
-  [{ port: 0, isCut: true }, 'Port must be a whole number from 1 to 65535.'],
-  [{ seconds: 0 }, 'Heal after must be a whole number from 1 to 86400.'],
+  [{ delayMs: '' }, 'Enter a delay, a loss or a rate, or cut the link.'],
+  [{ delayMs: '-1', isCut: true }, null],
+  [{ delayMs: '1.5' }, 'Delay must be a whole number of ms, not 1.5.'],
+  [{ loss: '101' }, 'Loss must be at most 100 %, not 101.'],
+  [{ port: '0', isCut: true }, 'Port must be at least 1, not 0.'],
+  [{ seconds: 'soon' }, 'Heal after must be a duration, not "soon".'],
 ])('checks %j', (entered, problem) => {
   expect(formProblem({ ...formOf(), ...entered })).toBe(problem);
 });

@@ -1,4 +1,5 @@
-import { linkLimits, type LinkInput, type LinkState } from '../../../shared/model/link.ts';
+import { readAmount } from '../../../shared/amounts/read-amount.ts';
+import { linkAmounts, type LinkInput, type LinkState } from '../../../shared/model/link.ts';
 import { linkWords } from '../words/links.ts';
 
 const words = linkWords.links;
@@ -11,14 +12,20 @@ export interface Scope {
   seconds: number | null;
 }
 
-/** What the user has entered for the link between two nodes. Empty fields are null. */
-export interface LinkForm extends Scope {
+/** A {@link Scope} as it is typed. */
+export interface ScopeForm {
+  network: string;
+  seconds: string;
+}
+
+/** What the user has typed for the link between two nodes. Amounts can have units. */
+export interface LinkForm extends ScopeForm {
   isCut: boolean;
-  delayMs: number | null;
-  jitterMs: number | null;
-  loss: number | null;
-  rateKbit: number | null;
-  port: number | null;
+  delayMs: string;
+  jitterMs: string;
+  loss: string;
+  rateKbit: string;
+  port: string;
   /** The node whose packets are affected. Empty for both. */
   sender: string;
 }
@@ -35,43 +42,65 @@ export function formOf(fault?: LinkState & { readonly isBothWays: boolean }, net
   const isCut = fault?.loss === 100;
   return {
     isCut,
-    delayMs: fault === undefined || isCut ? 100 : fault.delayMs || null,
-    jitterMs: fault?.jitterMs ?? null,
-    loss: isCut ? null : fault?.loss || null,
-    rateKbit: fault?.rateKbit ?? null,
-    port: fault?.port ?? null,
+    delayMs: String(fault === undefined || isCut ? 100 : fault.delayMs || ''),
+    jitterMs: String(fault?.jitterMs ?? ''),
+    loss: String(isCut ? '' : fault?.loss || ''),
+    rateKbit: String(fault?.rateKbit ?? ''),
+    port: String(fault?.port ?? ''),
     sender: fault === undefined || fault.isBothWays ? '' : fault.from,
     network,
-    seconds: null,
+    seconds: '',
   };
 }
 
-function outOfRange(value: number | null, title: string, [least, most]: readonly [number, number], isWhole = true) {
-  const isFine = value === null || (value >= least && value <= most && (!isWhole || Number.isInteger(value)));
-  return isFine ? null : words.range(title, least, most, isWhole);
+const { delay, rate } = linkAmounts;
+const fields = {
+  delayMs: [words.form.delayMs, delay],
+  jitterMs: [words.form.jitterMs, delay],
+  loss: [words.form.loss, linkAmounts.loss],
+  // The title of the field names the unit of a number alone.
+  rateKbit: [words.form.rateKbit, { unit: rate.unit, min: rate.min, max: rate.max }],
+  port: [words.form.port, linkAmounts.port],
+  seconds: [words.scope.seconds, linkAmounts.for],
+} as const;
+type Field = keyof typeof fields;
+
+/** Null if the field is empty or wrong. */
+function valueIn<F extends Field>(form: Record<F, string>, field: F): number | null {
+  const read = readAmount(form[field], fields[field][1]);
+  return 'value' in read ? read.value : null;
+}
+
+function problemIn<F extends Field>(form: Record<F, string>, field: F): string | null {
+  const [title, wanted] = fields[field];
+  const read = readAmount(form[field], wanted);
+  return 'value' in read || form[field].trim() === '' ? null : words.wrong(title, read.why);
 }
 
 /** What is wrong with the time. Null if nothing is. */
-export const scopeProblem = ({ seconds }: Scope): string | null =>
-  outOfRange(seconds, words.scope.seconds, [1, linkLimits.seconds]);
+export const scopeProblem = (form: ScopeForm): string | null => problemIn(form, 'seconds');
+
+/** What a form without problems says about where and how long. */
+export const scopeOf = (form: ScopeForm): Scope => ({ network: form.network, seconds: valueIn(form, 'seconds') });
+
+const effects = ['delayMs', 'jitterMs', 'loss', 'rateKbit'] as const;
 
 /** The first thing that is wrong with a form. Null if it can be sent. */
 export function formProblem(form: LinkForm): string | null {
-  const { delayMs, jitterMs, loss, rateKbit, port } = form;
-  const titles = words.form;
+  const [delayMs, jitterMs, loss, rateKbit] = effects.map((field) => valueIn(form, field));
   const ofEffect =
-    outOfRange(delayMs, titles.delayMs, [0, linkLimits.delayMs]) ??
-    outOfRange(jitterMs, titles.jitterMs, [0, linkLimits.delayMs]) ??
-    outOfRange(loss, titles.loss, [0, 100], false) ??
-    outOfRange(rateKbit, titles.rateKbit, [1, linkLimits.rateKbit]) ??
-    ((jitterMs ?? 0) > (delayMs ?? 0) ? titles.jitter : null) ??
-    (delayMs || loss || rateKbit ? null : titles.nothing);
-  return (form.isCut ? null : ofEffect) ?? outOfRange(port, titles.port, [1, linkLimits.port]) ?? scopeProblem(form);
+    effects.map((field) => problemIn(form, field)).find((problem) => problem !== null) ??
+    ((jitterMs ?? 0) > (delayMs ?? 0) ? words.form.jitter : null) ??
+    (delayMs || loss || rateKbit ? null : words.form.nothing);
+  return (form.isCut ? null : ofEffect) ?? problemIn(form, 'port') ?? scopeProblem(form);
 }
 
 /** What a form without problems asks for. */
 export function askedOf(form: LinkForm, one: string, other: string): AskedLink {
-  const { isCut, delayMs, jitterMs, loss, rateKbit, port, sender, network, seconds } = form;
+  const { isCut, sender } = form;
+  const { network, seconds } = scopeOf(form);
+  const [delayMs, jitterMs, loss, rateKbit = null] = effects.map((field) => valueIn(form, field));
+  const port = valueIn(form, 'port');
   const link: LinkInput = {
     from: sender === other ? other : one,
     to: sender === other ? one : other,

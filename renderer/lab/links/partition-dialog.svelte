@@ -16,7 +16,7 @@
   import { labWords } from '../words.ts';
   import { partitionCall, partitionCommand } from './commands.ts';
   import Entry from './entry.svelte';
-  import { scopeProblem, type Scope } from './link-form.ts';
+  import { scopeOf, scopeProblem, type ScopeForm } from './link-form.ts';
   import { getLinks } from './link-tasks.svelte.ts';
   import Preview from './preview.svelte';
   import Progress from './progress.svelte';
@@ -47,7 +47,8 @@
   let shape = $state(begun.shape);
   let node = $state(begun.node);
   let sides = $state(begun.sides);
-  const scope = $state<Scope>({ network: '', seconds: null });
+  const typed = $state<ScopeForm>({ network: '', seconds: '' });
+  const scope = $derived(scopeOf(typed));
   let safe = $state<HTMLButtonElement | null>(null);
 
   function partitionOf(of: Partition['shape']): Partition {
@@ -73,7 +74,7 @@
   }
 
   const partition = $derived(partitionOf(shape));
-  const plan = $derived(scopeProblem(scope) ?? planOf(partition));
+  const plan = $derived(scopeProblem(typed) ?? planOf(partition));
   const close = () => (links.dialog = null);
 
   async function go(): Promise<void> {
@@ -110,7 +111,7 @@
             </select>
           </Entry>
         {/if}
-        <ScopeFields networks={view.networks} bind:network={scope.network} bind:seconds={scope.seconds} />
+        <ScopeFields networks={view.networks} bind:network={typed.network} bind:seconds={typed.seconds} />
       </div>
       <section aria-label={words.forecast} aria-live="polite">
         {#if typeof plan === 'string'}

@@ -2,9 +2,9 @@
   import type { LinkedLab } from '../../../shared/links/overview.ts';
   import { labWords } from '../words.ts';
   import Entry from './entry.svelte';
-  import type { Scope } from './link-form.ts';
+  import type { ScopeForm } from './link-form.ts';
 
-  interface Props extends Scope {
+  interface Props extends ScopeForm {
     networks: LinkedLab['networks'];
   }
   let { networks, network = $bindable(), seconds = $bindable() }: Props = $props();
@@ -13,7 +13,7 @@
 </script>
 
 <Entry title={words.seconds}>
-  <input type="number" min="1" placeholder={words.untilHealed} bind:value={seconds} />
+  <input autocomplete="off" spellcheck="false" placeholder={words.untilHealed} bind:value={seconds} />
 </Entry>
 {#if networks.length > 1}
   <Entry title={words.network}>

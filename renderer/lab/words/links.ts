@@ -47,8 +47,7 @@ export const linkWords = {
       seconds: 'Heal after (s)',
       untilHealed: 'until healed',
     },
-    range: (title: string, least: number, most: number, isWhole: boolean) =>
-      `${title.replace(/ \(.*/, '')} must be a ${isWhole ? 'whole ' : ''}number from ${least} to ${most}.`,
+    wrong: (title: string, why: string) => `${title.replace(/ \(.*/, '')} ${why}.`,
 
     form: {
       title: 'Link',

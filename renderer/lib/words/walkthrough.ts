@@ -23,7 +23,7 @@ export const walkthroughWords = {
     section: 'Learn',
     sectionNote: 'On a real cluster, with checks that see what you did',
     ownFiles: 'Your own files',
-    minutes: (number: number) => count(number, 'minute'),
+    minutes: (number: number) => count(Math.ceil(number), 'minute'),
     needs: (nodes: number, recipe: string) => `${recipe}, ${count(nodes, 'node')}`,
     progress: (done: number, all: number) => `${String(done)} of ${String(all)} steps done`,
     finished: 'Finished',

@@ -1,13 +1,11 @@
-import { isCollection, isScalar } from 'yaml';
+import { isCollection } from 'yaml';
+import { readAmount, type Wanted } from '../../../../shared/amounts/read-amount.ts';
 import type { Setting } from '../../../../shared/model/request.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
 import { mistake, type Mistake } from '../../../files/mistakes.ts';
-import { asTyped, wholeNumberOr } from '../../../files/typed-values.ts';
+import { asTyped } from '../../../files/typed-values.ts';
 import type { Entry, YamlText } from '../../../files/yaml-text.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
 import { shorten, truthOf } from '../../../requests/read-settings.ts';
-
-type Limits = readonly [least: number, most: number];
 
 /** Reads single values of a file, and collects the mistakes. A value that is missing or refused is undefined. */
 export class FileValues {
@@ -46,49 +44,11 @@ export class FileValues {
     return this.refuse(entry?.value, `"${entry?.key}" must be true or false.`);
   }
 
-  integer(entry: Entry | undefined, [least, most]: Limits): number | undefined {
+  amount(entry: Entry | undefined, wanted: Wanted): number | undefined {
     const value = this.scalar(entry);
     if (value === undefined) return undefined;
-    const digits = String(wholeNumberOr(value));
-    const number = /^\d{1,15}$/.test(digits) ? Number(digits) : NaN;
-    if (number >= least && number <= most) return number;
-    return this.refuse(entry?.value, `"${entry?.key}" must be a whole number from ${least} to ${most}.`);
-  }
-
-  percent(entry: Entry | undefined): number | undefined {
-    const value = this.#measure(entry);
-    if (value === undefined) return undefined;
-    const number = Number(/^(\d+(?:\.\d+)?) ?%?$/.exec(String(value))?.[1]);
-    return number <= 100 ? number : this.refuse(entry?.value, `"${entry?.key}" must be a percentage from 0 to 100.`);
-  }
-
-  /**
-   * A number with its unit, e.g. `1.5s`. A bare number is refused: it could mean seconds or milliseconds.
-   * @param factors by unit, to the first unit, in which the result and the limits are
-   */
-  amount(
-    entry: Entry | undefined,
-    factors: Readonly<Record<string, number>>,
-    [least, most]: Limits,
-  ): number | undefined {
-    const value = this.#measure(entry);
-    if (entry === undefined || value === undefined) return undefined;
-    const [, number = '', unit = ''] = /^(\d+(?:\.\d+)?) ?([a-z]*)(?:\/s)?$/.exec(String(value).toLowerCase()) ?? [];
-    const names = Object.keys(factors);
-    if (number !== '0' && !names.includes(unit)) {
-      const fix = `Write ${listed(
-        names.map((name) => `${number || 5}${name}`),
-        'or',
-      )}.`;
-      return this.refuse(
-        entry.value,
-        `"${entry.key}" must be a number with its unit, not "${shorten(String(value))}".`,
-        fix,
-      );
-    }
-    const amount = Math.round(Number(number) * (factors[unit] ?? 0));
-    if (amount >= least && amount <= most) return amount;
-    return this.refuse(entry.value, `"${entry.key}" must be from ${least} to ${most} ${names[0]}.`);
+    const read = readAmount(value, wanted);
+    return 'value' in read ? read.value : this.refuse(entry?.value, `"${entry?.key}" ${read.why}.`, read.fix);
   }
 
   /** @param what e.g. `a key of an experiment` */
@@ -102,11 +62,5 @@ export class FileValues {
   refuse(part: unknown, message: string, fix?: string): undefined {
     this.mistakes.push(mistake(this.yaml.placeOf(part), '', message, fix));
     return undefined;
-  }
-
-  /** A value that can have a fraction, so that it is a number however YAML spells one, e.g. `.5`. */
-  #measure(entry: Entry | undefined): Setting | undefined {
-    const part = entry?.value;
-    return isScalar(part) && typeof part.value === 'number' ? part.value : this.scalar(entry);
   }
 }

@@ -62,7 +62,7 @@ test('names all mistakes with their lines', () => {
     '6: "wait" is a step of its own. Begin its line with `- `.',
     '7: "isolat" is not a shape. Did you mean "isolate"?',
     '8: "link" needs two nodes, or `all`. Write `link: [node-1, node-2]`.',
-    '9: "loss" must be a percentage from 0 to 100.',
+    '9: "loss" must be at most 100 %, not 120.',
     '10: A jitter of 5 ms needs a delay of at least 5 ms.',
     '11: No recipe has an action "promot". Did you mean "promote"?',
     '12: "heal" takes nothing else. Write `- heal`.',

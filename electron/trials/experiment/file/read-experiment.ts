@@ -58,8 +58,8 @@ function readSchedule(values: FileValues, keys: ReadonlyMap<string, Entry>): Exp
   const steps = keys.get('steps');
   if (steps === undefined && keys.has('seed')) {
     const { usual, most } = scheduleLimits.faults;
-    const faults = values.integer(keys.get('faults'), [1, most]) ?? usual;
-    return { seed: values.integer(keys.get('seed'), [0, maxSeed]) ?? 0, faults };
+    const faults = values.amount(keys.get('faults'), { unit: '', min: 1, max: most }) ?? usual;
+    return { seed: values.amount(keys.get('seed'), { unit: '', min: 0, max: maxSeed }) ?? 0, faults };
   }
   if (steps === undefined) {
     values.refuse(null, '"steps" is missing.', 'Add a list of steps, or `seed: 1` for random faults.');

@@ -1,9 +1,9 @@
 import { isMap, isScalar, isSeq } from 'yaml';
-import { linkLimits, partitionShapes } from '../../../../shared/model/link.ts';
 import { roleOf } from '../../../../shared/model/role-words.ts';
+import { linkAmounts, partitionShapes } from '../../../../shared/model/link.ts';
 import type { Entry } from '../../../files/yaml-text.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
-import { nodeSteps, plainSteps, stepKeys, units } from './file-keys.ts';
+import { nodeSteps, plainSteps, stepKeys } from './file-keys.ts';
 import type { FileValues } from './file-values.ts';
 import { scheduleLimits, type ScheduleStep, type StepWork } from './schedule.ts';
 
@@ -63,7 +63,7 @@ function readWork(values: FileValues, main: Entry, keys: Keys): Read {
   if (main.key === 'do') return readAction(values, main, keys);
   const action = nodeSteps[main.key];
   if (action === undefined) {
-    const ms = values.amount(main, units.time, [0, scheduleLimits.waits]);
+    const ms = values.amount(main, { unit: 'ms', min: 0, max: scheduleLimits.waits, fractions: true, needsUnit: true });
     return ms === undefined ? undefined : { kind: 'wait', ms, nodes: [] };
   }
   const node = values.text(main, 63);
@@ -94,11 +94,11 @@ function readPartition(values: FileValues, main: Entry, keys: Keys): Read {
 }
 
 function readLink(values: FileValues, main: Entry, keys: Keys): Read {
-  const time = (key: string) => values.amount(keys.get(key), units.time, [0, linkLimits.delayMs]);
+  const time = (key: string) => values.amount(keys.get(key), { ...linkAmounts.delay, needsUnit: true });
   const [delayMs, jitterMs] = [time('delay'), time('jitter')];
-  const loss = values.percent(keys.get('loss'));
-  const rateKbit = values.amount(keys.get('rate'), units.rate, [1, linkLimits.rateKbit]);
-  const port = values.integer(keys.get('port'), [1, linkLimits.port]);
+  const loss = values.amount(keys.get('loss'), linkAmounts.loss);
+  const rateKbit = values.amount(keys.get('rate'), linkAmounts.rate);
+  const port = values.amount(keys.get('port'), linkAmounts.port);
   const network = values.text(keys.get('network'));
   const [cut, oneWay = false] = [values.truth(keys.get('cut')), values.truth(keys.get('oneWay'))];
   if (jitterMs !== undefined && jitterMs > (delayMs ?? (keys.has('delay') ? Infinity : 0)))

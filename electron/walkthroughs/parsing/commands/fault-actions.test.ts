@@ -15,7 +15,7 @@ test.each([
 
 test.each([
   ['partition $lab', 'Name either the sides or one shape.'],
-  ['link $lab node-1 node-2 --loss 200', '--loss takes a percentage'],
+  ['link $lab node-1 node-2 --loss 200', '`--loss` must be at most 100 %'],
   ['experiment $lab split-brian', 'Did you mean split-brain?'],
   ['experiment $lab split-brain --force', "Unknown option '--force'"],
 ])('says what is wrong with %s', (words, why) => {

@@ -1,10 +1,10 @@
+import { needAmount } from '../../../../shared/amounts/read-amount.ts';
 import { maxSeed } from '../../../../shared/model/experiment.ts';
 import type { LabAction } from '../../../../shared/walkthrough/walkthrough.ts';
 import { wordsOf } from '../../../../shared/links/partition.ts';
 import { shippedExperiments, unknownExperiment } from '../../../trials/experiment/file/sources.ts';
 import { readFault, readPartition, readSeconds } from '../../../links/link-input.ts';
 import type { LinkOptions, PartitionOptions } from '../../../links/link-input.ts';
-import { readInteger } from '../../../requests/read-settings.ts';
 import { parse, tooMany } from './options.ts';
 
 type Action<V> = Extract<LabAction, { readonly verb: V }>;
@@ -46,7 +46,7 @@ export function experimentOf(args: string[]): Action<'experiment'> | string {
   if (typeof seed === 'string' && name === undefined)
     return {
       verb: 'experiment',
-      source: { seed: readInteger(seed, { field: '--seed', unit: '', min: 0, max: maxSeed }) },
+      source: { seed: needAmount(seed, { unit: '', min: 0, max: maxSeed }, '--seed') },
     };
   if (seed !== undefined || name === undefined) return '`quorate experiment` needs either a name or `--seed`.';
   if (!shippedExperiments().has(name)) throw unknownExperiment(name);

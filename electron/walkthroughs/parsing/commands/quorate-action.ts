@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { optionAmount } from '../../../../shared/amounts/read-amount.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import { drillInput, drillLimit, faults } from '../../../../shared/model/drill.ts';
 import type { RequestInput } from '../../../../shared/model/request.ts';
@@ -91,13 +92,11 @@ function actionOf(verb: string, sub: string, args: string[]): AskedAction | stri
   const read = v.safeParse(v.object(drillInput), {
     fault: 'kill',
     ...asked,
-    ...(limit === undefined ? {} : { limit: Number(limit) }),
+    ...(limit === undefined ? {} : { limit: optionAmount('limit', String(limit), drillLimit) }),
   });
   if (read.success) return { verb: 'drill', asked: read.output };
   const option = v.getDotPath(read.issues[0]) ?? '';
   if (option === 'fault') return `There is no fault "${String(asked['fault'])}". Available: ${faults.join(', ')}.`;
-  if (option === 'limit')
-    return `\`--limit\` must be a number of seconds from ${drillLimit.least} to ${drillLimit.most}.`;
   return `\`--${option}\` is too long.`;
 }
 

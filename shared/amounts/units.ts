@@ -1,0 +1,76 @@
+/** What amounts can measure, with the units that people write for it. */
+export interface Measure {
+  /** Follows "must be", e.g. `a duration`. */
+  readonly what: string;
+  /** The usual spellings, for messages and the reference. */
+  readonly units: readonly string[];
+  /** All spellings of a unit, as the source of a regular expression. */
+  readonly pattern: string;
+  /** Whether several parts add up, as in `1m30s`. */
+  readonly hasSums: boolean;
+  /** How many of the smallest unit a unit is. Undefined if it is not one of these. @param within the unit of the result */
+  factorOf(unit: string, within: string): number | undefined;
+}
+
+const microseconds: readonly (readonly [spellings: string, factor: number])[] = [
+  ['[uµμ]s|microseconds?', 1],
+  ['ms|msecs?|milliseconds?', 1e3],
+  ['s|secs?|seconds?', 1e6],
+  ['m|mins?|minutes?', 60e6],
+  ['h|hrs?|hours?', 3600e6],
+  ['d|days?', 86_400e6],
+];
+
+const duration: Measure = {
+  what: 'a duration',
+  units: ['us', 'ms', 's', 'min', 'h', 'd'],
+  pattern: microseconds.map(([spellings]) => spellings).join('|'),
+  hasSums: true,
+  factorOf: (unit) => microseconds.find(([spellings]) => new RegExp(`^(?:${spellings})$`, 'i').test(unit))?.[1],
+};
+
+const powerOf = (prefix: string) => (prefix === '' ? 0 : 'kmgt'.indexOf(prefix.toLowerCase()) + 1);
+
+const size: Measure = {
+  what: 'a size',
+  units: ['B', 'kB', 'MB', 'GB', 'TB', 'KiB', 'MiB', 'GiB', 'TiB'],
+  pattern: '[kKmMgGtT]i?[bB]?|[bB]|bytes?',
+  hasSums: false,
+  factorOf(unit, within) {
+    const parts = /^(?:([kmgt])(i?)b?|b|bytes?)$/i.exec(unit);
+    if (parts === null) return undefined;
+    const [, prefix = '', binary = ''] = parts;
+    // Memory is counted in MiB, and there `1G` and `1GB` are 1024 of them, as for `docker run --memory`.
+    return (binary !== '' || /i/i.test(within) ? 1024 : 1000) ** powerOf(prefix);
+  },
+};
+
+const rate: Measure = {
+  what: 'a rate',
+  units: ['kbit', 'mbit', 'gbit'],
+  pattern: '[kKmMgG]|[kKmMgG]?(?:bits?(?:/s)?|[bB](?:ps|/s))',
+  hasSums: false,
+  factorOf(unit) {
+    const [, prefix = '', rest = ''] = /^([kmg]?)(.*)$/is.exec(unit) ?? [];
+    const isBits = (prefix !== '' && rest === '') || /^bits?(?:\/s)?$/i.test(rest) || /^b(?:ps|\/s)$/.test(rest);
+    if (isBits) return 1000 ** powerOf(prefix);
+    return /^B(?:ps|\/s)$/.test(rest) ? 8 * 1000 ** powerOf(prefix) : undefined;
+  },
+};
+
+const percentage: Measure = {
+  what: 'a percentage',
+  units: ['%'],
+  pattern: '%|percent',
+  hasSums: false,
+  factorOf: (unit) => (/^(?:%|percent)$/i.test(unit) ? 1 : undefined),
+};
+
+/** Everything that has units. */
+export const measures = { duration, size, rate, percentage } as const;
+
+/** What a unit measures. Null for things that are counted, e.g. `replicas`, and for a letter such as `m`, which could be anything. */
+export const measureOf = (unit: string): Measure | null =>
+  /^[kmgt]$/i.test(unit)
+    ? null
+    : (Object.values(measures).find((measure) => measure.factorOf(unit, unit) !== undefined) ?? null);
