@@ -1,5 +1,5 @@
 import { recipeShape } from '../../electron/recipe-folders/format/keys.ts';
-import type { Key, Section } from '../../electron/recipe-folders/format/shape.ts';
+import type { Key, Section } from '../../electron/files/shape/shape.ts';
 import { code, linkTo, page, prose, table } from './markdown.ts';
 
 const headingOf = ({ name }: Section) =>

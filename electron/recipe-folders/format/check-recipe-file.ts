@@ -1,12 +1,12 @@
 import { outlineOf, type Outline } from './bash-outline.ts';
-import type { Findings } from './findings.ts';
+import type { Findings } from '../../files/shape/findings.ts';
 import { readRecipeFile, type ReadOptions, type ReadRecipe } from './read-recipe-file.ts';
 import type { RecipeFile } from './recipe-file.ts';
 import { referrer } from './references.ts';
 import { checkVariables, variablesIn } from './script-variables.ts';
 import { scriptsOf, type RecipeScript } from './scripts-of.ts';
-import { shown } from './shape.ts';
-import { codeOf, firstHidden } from './values.ts';
+import { shown } from '../../files/shape/shape.ts';
+import { codeOf, firstHidden } from '../../files/shape/values.ts';
 import { connectVariables, variablesOf } from './variables.ts';
 
 /**

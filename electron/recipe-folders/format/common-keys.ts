@@ -1,6 +1,6 @@
 import { nodeLimits } from '../../../shared/model/request.ts';
-import { listOf, mapped, optional } from './shape.ts';
-import { integer, line, word } from './values.ts';
+import { listOf, mapped, optional } from '../../files/shape/shape.ts';
+import { integer, line, word } from '../../files/shape/values.ts';
 
 /** Follows "Use". */
 export const nameRule = 'at most 24 lower-case letters, digits and `-`, with a letter first and no `-` last';

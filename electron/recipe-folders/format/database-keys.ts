@@ -1,8 +1,8 @@
 import { raftWords, type RoleWords } from '../../../shared/model/database.ts';
 import { name, port, user } from './common-keys.ts';
 import type { FileDatabase } from './recipe-file.ts';
-import { mapped, optional, required, section, shortOrLong } from './shape.ts';
-import { line, oneOf, script, truth } from './values.ts';
+import { mapped, optional, required, section, shortOrLong } from '../../files/shape/shape.ts';
+import { line, oneOf, script, truth } from '../../files/shape/values.ts';
 
 const roleWord = line(24);
 const words = section('`words`', {

@@ -12,8 +12,17 @@ import {
   type RecipeFile,
 } from './recipe-file.ts';
 import { settings, variableName } from './settings.ts';
-import { listOf, mapOf, mapped, optional, required, section, shortOrLong, type Shape } from './shape.ts';
-import { integer, line, numberOr, oneOf, script, settingValue, truth, word } from './values.ts';
+import {
+  listOf,
+  mapOf,
+  mapped,
+  optional,
+  required,
+  section,
+  shortOrLong,
+  type Shape,
+} from '../../files/shape/shape.ts';
+import { integer, line, numberOr, oneOf, script, settingValue, truth, word } from '../../files/shape/values.ts';
 
 /** One of these words, or another one for the same role, e.g. `primary` for `leader`. */
 function withRoleWords<const W extends string>(...words: readonly [W, ...W[]]): Shape<W> {

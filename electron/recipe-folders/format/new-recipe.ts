@@ -5,7 +5,7 @@ import { plainLines } from '../../files/decode-text.ts';
 import { packageRoot } from '../../package-root.ts';
 import { namePattern, nameRule } from './common-keys.ts';
 import { recipeSchemaPath } from './schema.ts';
-import { shown } from './shape.ts';
+import { shown } from '../../files/shape/shape.ts';
 
 /** A recipe named `example`. */
 export const templateFolder = join(packageRoot, 'resources', 'recipe-template');

@@ -3,12 +3,12 @@ import type { Problem } from '../../../shared/walkthrough/walkthrough.ts';
 import { plainLines } from '../../files/decode-text.ts';
 import { mistake, problemsOf, type Mistake } from '../../files/mistakes.ts';
 import { YamlText } from '../../files/yaml-text.ts';
-import { Findings } from './findings.ts';
+import { Findings } from '../../files/shape/findings.ts';
 import { recipeShape } from './keys.ts';
 import { largestRecipeFile, type RecipeFile } from './recipe-file.ts';
 import { checkReferences } from './references.ts';
 import { checkedTests } from './test-cases.ts';
-import { treeOf, type Path } from './tree.ts';
+import { treeOf, type Path } from '../../files/shape/tree.ts';
 
 /** What was found in a `recipe.yaml`. */
 export interface ReadRecipe {

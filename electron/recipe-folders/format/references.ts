@@ -1,10 +1,10 @@
 import { memberActions } from '../../../shared/model/member-actions.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
-import type { Findings } from './findings.ts';
+import type { Findings } from '../../files/shape/findings.ts';
 import { mainDatabase, type FileAction, type FileDatabase, type FileStep, type RecipeFile } from './recipe-file.ts';
 import { phases, scriptsOf } from './scripts-of.ts';
-import { shown, suggest } from './shape.ts';
-import type { Path } from './tree.ts';
+import { shown, suggest } from '../../files/shape/shape.ts';
+import type { Path } from '../../files/shape/tree.ts';
 import { variablesOf } from './variables.ts';
 
 /** Actions that Quorate adds to every recipe. */

@@ -1,5 +1,5 @@
 import type { FileStep, RecipeFile, Script } from './recipe-file.ts';
-import type { Path } from './tree.ts';
+import type { Path } from '../../files/shape/tree.ts';
 import type { ScriptKind } from './variables.ts';
 
 /** A script of a recipe, and where it is. */

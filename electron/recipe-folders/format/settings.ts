@@ -1,8 +1,18 @@
 import type { Parameter, Setting } from '../../../shared/model/request.ts';
-import { mapOf, mapped, optional, required, section, shortOrLong, listOf, shown, suggest } from './shape.ts';
-import type { Shape, Spot } from './shape.ts';
-import { nearest, type Tree } from './tree.ts';
-import { firstHidden, integer, line, oneOf, settingValue, truth, truthIn, word } from './values.ts';
+import {
+  mapOf,
+  mapped,
+  optional,
+  required,
+  section,
+  shortOrLong,
+  listOf,
+  shown,
+  suggest,
+} from '../../files/shape/shape.ts';
+import type { Shape, Spot } from '../../files/shape/shape.ts';
+import { nearest, type Tree } from '../../files/shape/tree.ts';
+import { firstHidden, integer, line, oneOf, settingValue, truth, truthIn, word } from '../../files/shape/values.ts';
 
 /** With a lower-case letter first and no `_`, it cannot be `PATH`, `BASH_ENV` or `http_proxy`. */
 export const variableName = word(

@@ -1,10 +1,10 @@
 import type { Parameter, Setting } from '../../../shared/model/request.ts';
-import type { Findings } from './findings.ts';
+import type { Findings } from '../../files/shape/findings.ts';
 import type { FileTest, RecipeFile } from './recipe-file.ts';
 import { referrer } from './references.ts';
 import { settingFrom } from './settings.ts';
-import { shown, suggest } from './shape.ts';
-import type { Path } from './tree.ts';
+import { shown, suggest } from '../../files/shape/shape.ts';
+import type { Path } from '../../files/shape/tree.ts';
 
 /** Checks the entries of `tests` against the rest of the recipe, and gives their values the types of their settings. */
 export function checkedTests(recipe: RecipeFile, found: Findings): readonly FileTest[] {

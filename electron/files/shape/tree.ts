@@ -1,7 +1,7 @@
 import { isAlias, isMap, isScalar, isSeq, type Scalar } from 'yaml';
 import type { TextPosition } from '../../../shared/errors.ts';
-import { mistake, type Mistake } from '../../files/mistakes.ts';
-import type { YamlText } from '../../files/yaml-text.ts';
+import { mistake, type Mistake } from '../mistakes.ts';
+import type { YamlText } from '../yaml-text.ts';
 
 /** Most characters of a file when its aliases are written out. Ten lines of nested aliases can stand for gigabytes. */
 const largestExpanded = 256 * 1024;

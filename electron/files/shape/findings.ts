@@ -1,6 +1,6 @@
 import type { TextPosition } from '../../../shared/errors.ts';
-import { mistake, type Mistake } from '../../files/mistakes.ts';
-import type { YamlText } from '../../files/yaml-text.ts';
+import { mistake, type Mistake } from '../mistakes.ts';
+import type { YamlText } from '../yaml-text.ts';
 import { nearest, type Leaf, type Path, type Tree } from './tree.ts';
 
 /** What to tell the author. */
