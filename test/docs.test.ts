@@ -57,6 +57,21 @@ test('the README lists every page of docs/, and every picture is on a page', () 
   expect(paths.filter((path) => /^docs\/.*[^/]$/.test(path) && !isLinked(path))).toEqual([]);
 });
 
+test('the manual stays short: 15 written pages, 26,000 words, and 20 lines in the README', () => {
+  const written = paths.filter((path) => /^docs\/(?!reference\/).*\.md$/.test(path));
+  expect(written).toHaveLength(15);
+  // As `wc -w` counts.
+  expect(written.flatMap((path) => read(path).match(/\S+/g) ?? []).length).toBeLessThanOrEqual(26_000);
+  const [list = ''] =
+    /^## Manual\n\n(\|.*\n)+/m.exec(read('README.md')) ?? expect.fail('The README has no such table.');
+  expect(list.trimEnd().split('\n').length).toBeLessThanOrEqual(20);
+});
+
+test('no page of the reference is written by hand', () => {
+  const isGenerated = (path: string) => read(path).startsWith('<!-- Written by `npm run reference`');
+  expect(paths.filter((path) => /^docs\/reference\/./.test(path) && !isGenerated(path))).toEqual([]);
+});
+
 test('every source path in a Markdown file exists', () => {
   const source = /^[\w*][\w*./-]*\.(ts|mjs|svelte|pl)$|^(electron|renderer|shared|resources|test|docs)\/[\w*./-]*$/;
   // Other pages also name folders in nodes and of the user.

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { packageRoot } from '../electron/package-root.ts';
 import { checkRecipeFile } from '../electron/recipe-folders/format/check-recipe-file.ts';
-import { variablesOf } from '../electron/recipe-folders/format/variables.ts';
 import { checkDockerfile } from '../electron/recipe-folders/storage/dockerfile.ts';
 
 const read = (path: string) => readFileSync(join(packageRoot, path), 'utf8');
@@ -23,9 +22,4 @@ it('the recipe is valid whenever the page lets its reader deploy it', () => {
   expect(stages.length).toBeGreaterThan(3);
   for (const stage of stages)
     expect(checkRecipeFile([start, ...stage].join('\n'))).toMatchObject({ problems: [], warnings: [] });
-});
-
-it('the page explains every variable', () => {
-  const named = [...page.matchAll(/^\| (`.*?) \|/gm)].flatMap(([, cell = '']) => cell.match(/\w+/g) ?? []);
-  expect(named).toEqual(expect.arrayContaining(Object.values(variablesOf).flat()));
 });

@@ -12,7 +12,7 @@ import { replicaOn } from './promote-by-hand.ts';
 
 export { beyondCut } from '../../shared/verdict/beyond-cut.ts';
 
-// The engine runs commands in every node, whatever the links are. An operator could not, so actions do not either (docs/data-safety.md).
+// The engine runs commands in every node, whatever the links are. An operator could not, so actions do not either (docs/headline.md).
 
 /** The refusal of a change that a cut link prevents. @param message without a full stop @param otherwise a sentence with another way */
 export const cutError = (lab: string, message: string, otherwise = ''): LabError =>

@@ -1,4 +1,4 @@
-/** `npm run bench [-- PART…]`: sets up, builds the benchmark and runs these parts (see docs/benchmarks.md), or all. */
+/** `npm run bench [-- PART…]`: sets up, builds the benchmark and runs these parts (see test/bench/parts.ts), or all. */
 import { join } from 'node:path';
 import { fail, runInTerminal } from './say.mjs';
 import { root, setUp, setUpImages } from './setup.mjs';

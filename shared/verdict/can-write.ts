@@ -14,7 +14,7 @@ export type Writability = { readonly can: true } | ({ readonly can: false } & Ob
 
 /**
  * Whether clients can write to every database if these nodes fail at once, and nobody helps. A pause for an election or an automatic
- * promotion does not count. The headline, the margins and all forecasts come from this (docs/verdict.md).
+ * promotion does not count. The headline, the margins and all forecasts come from this (docs/headline.md).
  */
 export const canWrite = (lab: Judged, lost: readonly string[]): Writability => judgeNeeds(needsOf(lab), lost);
 

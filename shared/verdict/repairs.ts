@@ -10,7 +10,7 @@ import type { Judged } from './judged.ts';
 type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
 
 /**
- * What repairs a lab now, the one that loses least first. Nothing here erases writes without a question (docs/data-safety.md): what would
+ * What repairs a lab now, the one that loses least first. Nothing here erases writes without a question (docs/headline.md): what would
  * make a second primary has a caution and comes last, and actions compare the copies first.
  * @param actions of the recipe
  */

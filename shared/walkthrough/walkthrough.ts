@@ -8,7 +8,7 @@ import { plural } from '../text/sentences.ts';
 
 /**
  * A walkthrough: text that teaches something on a real lab, with commands to run and checks that see what was done. It is written as one
- * Markdown file (`docs/walkthroughs.md`); these are its parts after parsing. They contain no HTML, only the types below.
+ * Markdown file (`docs/writing-walkthroughs.md`); these are its parts after parsing. They contain no HTML, only the types below.
  */
 export interface Walkthrough {
   readonly title: string;

@@ -101,9 +101,11 @@ test('the manual opens with one click, shows its pictures and follows its links,
   await manual.getByRole('button', { name: 'Quorate', exact: true }).click();
   await expect(manual.getByRole('img', { name: /^A MicroOVN lab/ })).toHaveJSProperty('naturalWidth', 1440);
   await manual.getByRole('button', { name: 'Engines' }).click();
-  await manual.locator('a[title="tested-on.md#engines"]').click();
-  await expect(manual.getByRole('button', { name: 'Tested on' })).toHaveAttribute('aria-current', 'page');
-  await expect(manual.getByRole('heading', { name: 'Engines' })).toBeInViewport();
+  await manual.locator('a[title="tested-and-measured.md#never-run"]').click();
+  await expect(manual.getByRole('group', { name: 'Concepts' }).locator('[aria-current]')).toHaveText(
+    'Tested and measured',
+  );
+  await expect(manual.getByRole('heading', { name: 'Never run' })).toBeInViewport();
   await expect(page).toHaveURL(/#\/lab\/this-lab$/);
   expect(
     requests.filter((url) => !url.startsWith(new URL('assets/', page.url()).href) || !url.endsWith('.png')),

@@ -11,7 +11,14 @@ import type { ChangeList } from './hunt/change.ts';
 import { drawChanges, namedChanges, titleOf } from './hunt/draw.ts';
 import { HuntedLab, roles, usualOptions, type HuntOptions, type HuntTrial } from './hunt/try-changes.ts';
 
-/** Changes labs at random, and proves each. docs/prove.md has the variables. */
+/**
+ * Changes labs at random, and proves each. It uses one lab, which it restores and changes again after each kill.
+ * - `HUNT`: names of lists, with commas. `HUNT_COUNT`: cases for each list. The same `HUNT_SEED` and list give the same cases.
+ * - `HUNT_CHANGE`: these cases instead, as parts of titles, with ` + ` in a pair and `|` between cases.
+ * - `HUNT_KILL`: which nodes, by their role before the change: `leader`, `first`, `second`, `entry` (a load balancer).
+ * - `HUNT_CAREFUL=no` only kills nodes that the headline says can be lost. That is faster, but finds no headline that is too careful.
+ * - `HUNT_NOTICE`: seconds for which the headline must be the same after a change. `HUNT_LIMIT`: as `--limit` of a proof.
+ */
 const {
   HUNT: only = '',
   HUNT_SEED: seed = new Date().toISOString().slice(0, 10),

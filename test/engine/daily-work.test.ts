@@ -179,7 +179,7 @@ it('libpq with the addresses of all nodes finds the new primary after a kill', a
 }, 400_000);
 
 it('the example for a CI passes, and leaves no lab', async () => {
-  const page = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'daily-work.md'), 'utf8');
+  const page = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'labs.md'), 'utf8');
   const [, script = 'false'] = /```bash\n(.*?)```/s.exec(page) ?? [];
   const [name = ''] = /^ci-\d+$/m.exec(await bash(script)) ?? expect.fail('No lab was deployed.');
   expect(await must('list')).not.toContain(name);

@@ -28,7 +28,7 @@ done
 until sv status incus > /dev/null; do sleep 0.1; done
 sv -w 30 restart incus`;
 
-/** Networks for labs, as `docs/hosts.md` makes them. Their names are those of interfaces. */
+/** Networks for labs, as `docs/engines.md` makes them. Their names are those of interfaces. */
 const bridges = ['lab1', 'lab2', 'lab3', 'lab4'] as const;
 
 const project = 'tests';

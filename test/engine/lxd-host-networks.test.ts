@@ -5,7 +5,7 @@ import { packageRoot } from '../../electron/package-root.ts';
 import { LxdNodes } from './lxd-nodes.ts';
 import { until } from './until.ts';
 
-const guide = await readFile(join(packageRoot, 'docs', 'hosts.md'), 'utf8');
+const guide = await readFile(join(packageRoot, 'docs', 'engines.md'), 'utf8');
 const [, commands = ''] = /## For the administrator\n[^]*?```\n([^]*?)```/.exec(guide) ?? [];
 const needs = ['net-admin', 'net-raw', 'net-settings', 'all-files', 'other-users', 'low-ports'] as const;
 

@@ -13,7 +13,7 @@ export function commandsPage(program: Command): string {
   const link = (command: Command) => linkTo(`quorate ${command.name()}`, code(command.name()));
   return page('Commands', [
     'In a clone of the repository, type `npm run -s quorate --` instead of `quorate`. `<lab>` is required, and `[node]` is optional.',
-    'Results go to stdout, with `--json` as JSON. Progress, questions and errors go to stderr. Without a terminal, commands do not ask for confirmation, but a [recipe that you have not approved](../recipe-trust.md) needs `--yes`. See also [Exit codes and errors](exit-codes.md) and [Recipes](recipes.md).',
+    'Results go to stdout, with `--json` as JSON. Progress, questions and errors go to stderr. Without a terminal, commands do not ask for confirmation, but a [recipe that you have not approved](../what-runs.md#recipes-of-other-people) needs `--yes`. See also [Exit codes and errors](exit-codes.md) and [Recipes](recipes.md).',
     table(
       ['group', 'commands'],
       groups.map(({ title, commands }) => [linkTo(title), commands.map(link).join(', ')]),

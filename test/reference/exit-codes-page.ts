@@ -23,10 +23,13 @@ export function exitCodesPage(wireError: JsonType): string {
       ['exit code', 'meaning'],
       [
         ['0', 'The command did what was asked. `inspect` also returns 0 for a cluster that is broken.'],
-        ['1', 'It failed or was cancelled.'],
+        [
+          '1',
+          'It failed or was cancelled. Also if the lab is busy with another change, or a command needs a node that does not run, as `exec` does.',
+        ],
         [
           '2',
-          'The command line or a file has a mistake, or the state of the lab does not allow the command, e.g. `start` on a paused node, or `member remove` without a quorum.',
+          'The command line or a file has a mistake, or a change was refused before it began, e.g. `start` on a paused node, `member remove` without a quorum, or an action that would lose data.',
         ],
         ['3', 'No engine responds, or you have no permission to use it.'],
       ],
@@ -39,12 +42,16 @@ export function exitCodesPage(wireError: JsonType): string {
         ['`shell`', 'That of the shell.'],
         [
           '`drill`',
-          '0 even if writes were lost or the limit was reached: see [its JSON](../drills.md#in-a-script). 1 if a step failed, e.g. that of `--restore`.',
+          '0 even if writes were lost or the limit was reached: see [its JSON](../trials.md#drills). 1 if a step failed, e.g. that of `--restore`.',
         ],
         [
           '`experiment`',
           '1 if an acknowledged write was lost, if that is unknown, or if the lab could not be put back. 2 if the file has mistakes.',
         ],
+        ['`prove`', '1 if the headline promised too much, or no node could be tried.'],
+        ['`recipe test`', '1 if a case fails or the image does not build, 2 if the recipe has mistakes.'],
+        ['`wait`', '1 at the time limit, 2 for a condition that this lab can never fulfil.'],
+        ['`capture`', '0 at a limit, after Ctrl-C and if the reader closes the pipe. 1 if its last node has stopped.'],
         ['`trace`', '1 if the packet is not delivered.'],
         ['`logs`', 'Without `--follow`, 1 if a log could not be read.'],
         ['`validate`, `walkthrough validate`', '2 if the file has mistakes.'],

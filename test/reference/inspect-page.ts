@@ -4,7 +4,7 @@ import { code, linkTo, page, prose, table } from './markdown.ts';
 const intro = [
   '`quorate inspect LAB --json` prints one object. Later versions can add keys, but keep those that are released. A key with `?` can be missing. Texts for people, such as `message`, can change.',
   "```sh\nquorate inspect demo --json | jq -r .verdict.text\nquorate inspect demo --json | jq -r '.databases[].replicas[] | select(.answers and .leads) | .node'\n```",
-  'An object with `answers: false` has no current values, only those that this process saw earlier. Each `quorate inspect` is a new process, so for a node that was already killed or paused, keys such as `role` and `leads` are null. The [checks of walkthroughs](../writing-walkthroughs.md#conditions) use many of these keys.',
+  'An object with `answers: false` has no current values, only those that this process saw earlier. Each `quorate inspect` is a new process, so for a node that was already killed or paused, keys such as `role` and `leads` are null. The [checks of walkthroughs](conditions.md) use many of these keys.',
 ];
 
 /** A table for each kind of object. One that occurs in several places is described at the shortest path. @throws if a key has no comment */

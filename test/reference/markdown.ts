@@ -24,3 +24,7 @@ export const prose = (text: string): string =>
 /** Begins with a capital letter and ends with a full stop. */
 export const sentence = (text: string): string =>
   `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.?$/, '.')}`;
+
+/** A whole number of KiB or MiB. */
+export const size = (bytes: number): string =>
+  bytes % 2 ** 20 === 0 ? `${bytes / 2 ** 20} MiB` : `${bytes / 1024} KiB`;

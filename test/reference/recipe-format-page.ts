@@ -27,7 +27,7 @@ function rowOf([key, { shape, help, otherwise }]: readonly [string, Key<unknown>
 /** Every key of `recipe.yaml`. */
 export function recipeFormatPage(): string {
   return page('The keys of recipe.yaml', [
-    'Bold keys are required. [Your own recipes](../own-recipes.md) shows how they work together, and has the [variables](../own-recipes.md#variables) of scripts and the fields of the [status line](../own-recipes.md#the-status-line).',
+    'Bold keys are required. [Your own recipes](../own-recipes.md) shows how they work together. Another page has the [variables](recipe-scripts.md#variables) of scripts and the fields of the [status line](recipe-scripts.md#the-status-line).',
     'The file is YAML 1.2 and has at most 48 KiB. It can have anchors, aliases and `<<`. Keys at the top that begin with `x-` are skipped, so they can hold anchors. Names and ids have at most 24 lower-case letters, digits and `-`. Editors can check the file against [`recipe.schema.json`](../../resources/recipe.schema.json).',
     ...[...new Set(sectionsOf(recipeShape.section))].flatMap((section) => [
       `## ${headingOf(section)}`,

@@ -1,14 +1,15 @@
-import type { ActionInfo, RecipeInfo } from '../../shared/model/recipe.ts';
+import type { Recipe } from '../../electron/recipes/recipe.ts';
+import type { ActionInfo } from '../../shared/model/recipe.ts';
 import { memoryLimits, nodeLimitsOf, type Parameter } from '../../shared/model/request.ts';
 import { code, linkTo, page, prose, table } from './markdown.ts';
 
 /** Each recipe with its settings and actions. */
-export function recipesPage(recipes: readonly RecipeInfo[]): string {
+export function recipesPage(recipes: readonly Recipe[]): string {
   return page('Recipes', [
-    'A recipe is a kind of lab. Its settings are chosen at the deploy, with `quorate deploy RECIPE --set KEY=VALUE` or under `settings:` in a [lab file](../lab-files.md). Its actions change a running lab: `quorate do LAB ACTION [NODE] --set KEY=VALUE`. `quorate recipes NAME` prints the same in a terminal.',
+    'A recipe is a kind of lab. Its settings are chosen at the deploy, with `quorate deploy RECIPE --set KEY=VALUE` or under `settings:` in a [lab file](../labs.md#lab-files). Its actions change a running lab: `quorate do LAB ACTION [NODE] --set KEY=VALUE`. `quorate recipes NAME` prints the same in a terminal.',
     table(
       ['recipe', 'title', 'nodes', 'by default', 'memory of a node', 'nodes can be added and removed'],
-      recipes.map((recipe) => [
+      recipes.map(({ info: recipe }) => [
         linkTo(recipe.kind, code(recipe.kind)),
         recipe.title,
         `${nodeLimitsOf(recipe).min} to ${nodeLimitsOf(recipe).max}`,
@@ -21,12 +22,14 @@ export function recipesPage(recipes: readonly RecipeInfo[]): string {
   ]);
 }
 
-function section({ kind, purpose, summary, recreated, databases, parameters, flows }: RecipeInfo): string[] {
+function section({ info, logs = [] }: Recipe): string[] {
+  const { kind, purpose, summary, recreated, databases, parameters, flows } = info;
   const groups = [...new Set(flows.map(({ group }) => group))];
   return [
     `## ${kind}`,
     prose([purpose, summary, recreated].filter((text) => text !== undefined).join(' ')),
     `Ids of its databases: ${databases.map(({ id, title }) => `${code(id)} (${title})`).join(', ')}.`,
+    logs.length === 0 ? '' : `Its logs: ${logs.map(({ name }) => code(name)).join(', ')}.`,
     parameters.length === 0 ? '' : `### Settings of ${kind}`,
     table(
       ['setting', 'values', 'default', 'meaning'],

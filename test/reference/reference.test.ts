@@ -1,12 +1,17 @@
 import { expect, it } from 'vitest';
 import { quorateRecipes } from '../fakes/quorate-recipes.ts';
 import { idleProgram } from '../fakes/cli/command-line.ts';
+import { causesPage } from './causes-page.ts';
 import { commandsPage } from './commands-page.ts';
+import { conditionsPage } from './conditions-page.ts';
 import { exitCodesPage } from './exit-codes-page.ts';
 import { inspectPage } from './inspect-page.ts';
 import { readJsonTypes } from './json-type.ts';
+import { limitsPage } from './limits-page.ts';
 import { recipeFormatPage } from './recipe-format-page.ts';
+import { recipeScriptsPage } from './recipe-scripts-page.ts';
 import { recipesPage } from './recipes-page.ts';
+import { refusalsPage } from './refusals-page.ts';
 import { warningsPage } from './warnings-page.ts';
 
 const types = readJsonTypes({ Inspection: 'electron/cli/labs/inspection.ts', WireError: 'shared/errors.ts' });
@@ -16,10 +21,15 @@ const infos = quorateRecipes.values().map(({ info }) => info);
 const pages: Readonly<Record<string, () => string>> = {
   commands: () => commandsPage(idleProgram()),
   'exit-codes': () => exitCodesPage(types.WireError),
-  recipes: () => recipesPage(infos),
+  recipes: () => recipesPage(quorateRecipes.values()),
   'recipe-format': recipeFormatPage,
   inspect: () => inspectPage(types.Inspection),
   warnings: () => warningsPage(infos),
+  causes: () => causesPage(infos),
+  refusals: () => refusalsPage(infos),
+  limits: limitsPage,
+  conditions: conditionsPage,
+  'recipe-scripts': recipeScriptsPage,
 };
 
 it.each(Object.entries(pages))('docs/reference/%s.md is up to date (`npm run reference` writes it)', (name, write) =>

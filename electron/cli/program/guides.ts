@@ -130,7 +130,7 @@ export const guides: Readonly<Record<string, Guide>> = {
   },
   events: {
     notes: [
-      'With `--json`, each line is one JSON object, with the keys that containerlab uses for its events: `timestamp` (UTC), `type` (`node`, `database`, `member`, `entity`, `run`, `terminal` or `recorder`), `action` (e.g. `die` or `leader`), `actor_id` and `actor_name` (what it happened to), and `attributes` (details, all as text).',
+      'With `--json`, each line is one JSON object, with the keys that containerlab uses for its events: `timestamp` (UTC), `type` (`node`, `database`, `member`, `entity`, `link`, `run`, `terminal` or `recorder`), `action` (e.g. `die` or `leader`), `actor_id` and `actor_name` (what it happened to), and `attributes` (details, all as text).',
     ],
     examples: { 'events demo --json > events.jsonl': 'record a failover' },
   },
@@ -147,7 +147,7 @@ export const guides: Readonly<Record<string, Guide>> = {
   },
   member: {
     notes: [
-      'A stopped or killed node is removed without `--force`, unless it has data of its own, or may have. The error then says what would be lost (`docs/data-safety.md`).',
+      'A stopped or killed node is removed without `--force`, unless it has data of its own, or may have. The error then says what would be lost (`docs/headline.md`).',
     ],
     examples: { 'member add demo': 'one more node', 'member remove demo node-2': 'one less' },
   },
@@ -274,7 +274,7 @@ export const guides: Readonly<Record<string, Guide>> = {
   },
   remote: {
     notes: [
-      'An administrator of the cluster creates a project with networks for labs, and a token for it (`docs/hosts.md`). The key for the cluster is generated on this computer, in a file that only you can read.',
+      'An administrator of the cluster creates a project with networks for labs, and a token for it (`docs/engines.md`). The key for the cluster is generated on this computer, in a file that only you can read.',
     ],
     examples: { 'remote add lab TOKEN': 'once', 'deploy ovn-raft --on incus:lab': 'a lab on that cluster' },
   },

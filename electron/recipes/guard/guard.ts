@@ -24,7 +24,7 @@ const uncompared: Copies = {
 };
 
 /**
- * The one check before anything changes a primary, or erases or replaces a copy (docs/data-safety.md).
+ * The one check before anything changes a primary, or erases or replaces a copy (docs/headline.md).
  * @returns the sentences about what is lost by force, or null if nothing is
  * @throws LabError 'input/invalid' if something would be lost without consent
  */

@@ -16,7 +16,7 @@ export interface Replaced {
   readonly keeper: string | null;
 }
 
-/** Runs actions of the recipe. They may erase the clients' rows, but other data only with the user's consent (docs/data-safety.md). */
+/** Runs actions of the recipe. They may erase the clients' rows, but other data only with the user's consent (docs/headline.md). */
 export class Actions {
   constructor(
     private readonly stage: Stage,

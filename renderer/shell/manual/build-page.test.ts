@@ -7,13 +7,17 @@ test('HTML stays text, and a title ends at its colon', () => {
   expect([title, (JSON.parse(json) as Piece[])[1]]).toEqual(['Drills', { tag: 'p', children: ['A ', '<b>', '.'] }]);
 });
 
-test('a picture keeps its description, and comments and diagrams are left out', () => {
-  const { json } = buildPage('<!-- Generated -->\n\n![A lab](pictures/lab.png)\n\n```mermaid\nflowchart\n```\n');
+test('a picture keeps its description, and comments are left out', () => {
+  const { json } = buildPage('<!-- Generated -->\n\n![A lab](pictures/lab.png)');
   expect(JSON.parse(json)).toEqual([
     { tag: 'p', children: [{ tag: 'img', picture: { url: 'pictures/lab.png', alt: 'A lab' }, children: [] }] },
   ]);
 });
 
-test('a table lists the pages in its first column', () => {
-  expect(buildPage('| a | b |\n|---|---|\n| [One](one.md) | [Two](two.md) |\n').listed).toEqual(['one.md']);
+test('a bold first cell begins a group of pages, which goes on while that cell is empty', () => {
+  const rows = ['**A** | [1](1.md), [2](2.md)', '| [3](3.md)', '**B** | [4](4.md)', 'other | [5](5.md)', '| [6](6.md)'];
+  expect(buildPage(`| | page |\n|---|---|\n${rows.map((row) => `| ${row} |`).join('\n')}`).listed).toEqual([
+    { title: 'A', urls: ['1.md', '2.md', '3.md'] },
+    { title: 'B', urls: ['4.md'] },
+  ]);
 });

@@ -2,7 +2,7 @@ import type { Nodes } from 'mdast';
 import { fromMarkdown } from 'mdast-util-from-markdown';
 import { gfmFromMarkdown } from 'mdast-util-gfm';
 import { gfm } from 'micromark-extension-gfm';
-import type { BuiltPage, Piece, Section, Tag } from './tree.ts';
+import type { BuiltPage, Listed, Piece, Section, Tag } from './tree.ts';
 
 const plainTags: Readonly<Partial<Record<Nodes['type'], string>>> = {
   paragraph: 'p',
@@ -20,12 +20,23 @@ export function buildPage(markdown: string): BuiltPage {
   const pieces = piecesOf(fromMarkdown(markdown, { extensions: [gfm()], mdastExtensions: [gfmFromMarkdown()] }));
   const tags = tagsIn(pieces);
   const [title = ''] = textOf(tags.find(({ anchor }) => anchor !== undefined) ?? '').split(':');
-  const listed = inFirstCells(tags).flatMap(({ url }) => url ?? []);
-  return { title, listed, sections: sectionsOf(tags), json: JSON.stringify(pieces) };
+  return { title, listed: listedIn(tags), sections: sectionsOf(tags), json: JSON.stringify(pieces) };
 }
 
 const inFirstCells = (tags: readonly Tag[]): readonly Tag[] =>
   tagsIn(tags.flatMap(({ tag, children }) => (tag === 'tr' ? children.slice(0, 1) : [])));
+
+function listedIn(tags: readonly Tag[]): readonly Listed[] {
+  const groups: { title: string; urls: string[] }[] = [];
+  let urls: string[] | undefined;
+  for (const row of tags.filter(({ tag }) => tag === 'tr')) {
+    const [cell, inside] = tagsIn(row.children.slice(0, 1));
+    if (inside?.tag === 'strong') groups.push({ title: textOf(inside), urls: (urls = []) });
+    else if (cell?.tag === 'th' || textOf(cell ?? '') !== '') urls = undefined;
+    urls?.push(...tagsIn(row.children).flatMap(({ url }) => url ?? []));
+  }
+  return groups;
+}
 
 function sectionsOf(tags: readonly Tag[]): readonly Section[] {
   const starts = tags.flatMap((tag, at) =>
@@ -53,8 +64,7 @@ function piecesOf(node: Nodes): readonly Piece[] {
     case 'inlineCode':
       return [{ tag: 'code', children: [node.value] }];
     case 'code':
-      // Mermaid is larger than the whole app. A page with a diagram says the same in its text.
-      return node.lang === 'mermaid' ? [] : [{ tag: 'pre', children: [node.value] }];
+      return [{ tag: 'pre', children: [node.value] }];
     case 'image':
       return [{ tag: 'img', picture: { url: node.url, alt: node.alt ?? '' }, children: [] }];
     case 'link':

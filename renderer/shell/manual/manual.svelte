@@ -4,7 +4,7 @@
   import Button from '../../parts/button.svelte';
   import Dialog from '../../parts/dialog.svelte';
   import PageText from './page-text.svelte';
-  import { manualPages, pageAt } from './pages.ts';
+  import { manualGroups, pageAt } from './pages.ts';
 
   interface Props {
     /** Path of the page that is shown. */
@@ -37,8 +37,13 @@
 <Dialog open title={words.manual.title} width={1120} {onClose} focus={() => text}>
   <div class="manual">
     <nav aria-label={words.manual.pages}>
-      {#each manualPages as { path, title } (path)}
-        <button aria-current={path === page ? 'page' : undefined} onclick={() => void go(path)}>{title}</button>
+      {#each manualGroups as group (group.title)}
+        <div role="group" aria-label={group.title}>
+          <div class="caption" aria-hidden="true">{group.title}</div>
+          {#each group.pages as { path, title } (path)}
+            <button aria-current={path === page ? 'page' : undefined} onclick={() => void go(path)}>{title}</button>
+          {/each}
+        </div>
       {/each}
     </nav>
     <!-- A region that scrolls must be reachable by keyboard. -->
@@ -68,6 +73,15 @@
     padding: 8px 16px;
     border-left: 1px solid var(--line);
     outline-offset: -2px;
+  }
+  [role='group'] + [role='group'] {
+    margin-top: 12px;
+  }
+  .caption {
+    padding: 4px 8px;
+    color: var(--ink-3);
+    font-size: 12px;
+    font-weight: var(--strong);
   }
   button {
     display: block;

@@ -1,6 +1,6 @@
 import { targetOf, type BuiltPage } from './tree.ts';
 
-/** A page of the manual. `path` is from the root of the project, e.g. `docs/drills.md`. */
+/** A page of the manual. `path` is from the root of the project, e.g. `docs/trials.md`. */
 export interface ManualPage extends BuiltPage {
   readonly path: string;
 }
@@ -27,9 +27,13 @@ export function pageAt(path: string): ManualPage | undefined {
   return page === undefined ? undefined : { ...page, path };
 }
 
-const order = new Set([firstPage, ...(all.get('README.md')?.listed ?? []), ...all.keys()]);
+const pagesAt = (paths: readonly string[]) => paths.flatMap((path) => pageAt(path) ?? []);
 
-/** The guides in the order of the README's table, then the README. Links also lead to the pages of the node images and recipe folders. */
-export const manualPages = [...[...order].filter((path) => path.startsWith('docs/')), 'README.md'].flatMap(
-  (path) => pageAt(path) ?? [],
-);
+/** The groups of the README's table, with their pages. The first also has the README. Links also lead to the pages of the node images and recipe folders. */
+export const manualGroups = (all.get('README.md')?.listed ?? []).map(({ title, urls }, index) => ({
+  title,
+  pages: pagesAt(index === 0 ? ['README.md', ...urls] : urls),
+}));
+
+/** The pages of all groups. */
+export const manualPages = manualGroups.flatMap(({ pages }) => pages);

@@ -1,15 +1,17 @@
 import type { Action } from '../../lib/actions.svelte.ts';
 import { words } from '../../lib/words.ts';
+import { formerNamesOf } from './former-pages.ts';
 import type { BuiltPage } from './tree.ts';
 
-/** An entry of the palette for each heading of the manual. The first of a page is left out unless it has keys, since the page has its own entry. */
+/** An entry of the palette for each heading of the manual. The first of a page is left out unless it has keys or former names, since the page has its own entry. */
 export function sectionActions(
   pages: readonly (BuiltPage & { readonly path: string })[],
   open: (path: string, anchor: string) => void,
 ): readonly Action[] {
   return pages.flatMap(({ path, title, sections }) =>
-    sections.flatMap(({ heading, anchor, keys }, index): Action[] =>
-      index === 0 && keys === ''
+    sections.flatMap(({ heading, anchor, keys }, index): Action[] => {
+      const also = [keys, ...formerNamesOf(path, anchor)].join(' ');
+      return index === 0 && also === ''
         ? []
         : [
             {
@@ -17,11 +19,11 @@ export function sectionActions(
               id: `manual:${path}:${index}`,
               group: words.palette.groups.help,
               title: words.manual.page(index === 0 ? heading : `${title}, ${heading}`),
-              also: keys,
+              also,
               lookUp: true,
               run: () => open(path, anchor),
             },
-          ],
-    ),
+          ];
+    }),
   );
 }

@@ -20,12 +20,18 @@ export interface Section {
   readonly keys: string;
 }
 
+/** A group of a table of contents: a row whose first cell is bold, with the rows below it whose first cell is empty. */
+export interface Listed {
+  readonly title: string;
+  /** Its links as they are written, in their order. */
+  readonly urls: readonly string[];
+}
+
 /** A Markdown file as the build puts it into the page. */
 export interface BuiltPage {
   /** The first heading, up to a colon. */
   readonly title: string;
-  /** Where the first cells of its table rows link to, in their order. */
-  readonly listed: readonly string[];
+  readonly listed: readonly Listed[];
   readonly sections: readonly Section[];
   /** Its {@link Piece}s as JSON, which costs nothing until the page is opened. */
   readonly json: string;

@@ -6,7 +6,7 @@ import { linkChanges } from './link-changes.ts';
 
 const pauseNorthd = 'ovn-appctl -t ovn-northd pause';
 
-/** A change that Quorate only looks for every so many seconds, which is longer than the hunt waits (docs/ovn-checks.md). */
+/** A change that Quorate only looks for every so many seconds, which is longer than the hunt waits (docs/reference/limits.md). */
 const seenWithin =
   (seconds: number, apply: Change['apply']): Change['apply'] =>
   async (lab) => {

@@ -1,0 +1,37 @@
+/**
+ * Pages of the released manual that are now a part of another: their file, their title, and the heading that has their text. Released
+ * versions and their users name them so, and the palette still finds them by both.
+ */
+export const formerPages: readonly (readonly [file: string, title: string, now: string])[] = [
+  ['app.md', 'A tour of the screen', 'app.md#the-app'],
+  ['architecture.md', 'Architecture', 'what-runs.md#how-quorate-works'],
+  ['benchmarks.md', 'Benchmarks', 'tested-and-measured.md#benchmarks'],
+  ['capture.md', 'Packet capture', 'links-and-packets.md#capture-packets'],
+  ['daily-work.md', 'Your own tools and tests', 'labs.md#connect-a-client'],
+  ['data-safety.md', 'Actions and your data', 'headline.md#your-data'],
+  ['drills.md', 'Drills', 'trials.md#drills'],
+  ['etcd-patroni-valkey.md', 'etcd, Patroni and Valkey', 'databases.md#patroni'],
+  ['experiments.md', 'Experiments', 'trials.md#experiments'],
+  ['hosts.md', 'Labs on many machines', 'engines.md#incus-clusters'],
+  ['lab-files.md', 'Lab files', 'labs.md#lab-files'],
+  ['logs.md', 'Logs', 'app.md#logs'],
+  ['network-faults.md', 'Network faults', 'links-and-packets.md#links-and-packets'],
+  ['networks.md', 'OVN networks', 'ovn.md#logical-networks'],
+  ['ovn-checks.md', 'What Quorate checks in OVN', 'ovn.md#what-quorate-checks'],
+  ['ovn-raft.md', 'MicroOVN and OVN on Raft', 'ovn.md#microovn'],
+  ['ovn-without-raft.md', 'OVN without Raft', 'ovn.md#active-backup'],
+  ['postgres.md', 'PostgreSQL', 'databases.md#postgresql'],
+  ['prove.md', 'Prove the headline', 'trials.md#proofs'],
+  ['recipe-test.md', 'Test a recipe', 'own-recipes.md#7-test-it'],
+  ['recipe-trust.md', 'Recipes of other people', 'what-runs.md#recipes-of-other-people'],
+  ['snapshots.md', 'Snapshots', 'labs.md#snapshots'],
+  ['tested-on.md', 'Tested on', 'tested-and-measured.md#what-is-tested'],
+  ['verdict.md', 'The headline', 'headline.md#what-the-headline-says'],
+  ['virtual-machines.md', 'Virtual machines', 'engines.md#virtual-machines'],
+  ['walkthroughs.md', 'Walkthroughs', 'app.md#walkthroughs'],
+  ['what-is-real.md', 'What is real', 'what-runs.md#what-is-real'],
+];
+
+/** The former files and titles of a heading, as words for the palette. */
+export const formerNamesOf = (path: string, anchor: string): readonly string[] =>
+  formerPages.flatMap(([file, title, now]) => (`docs/${now}` === `${path}#${anchor}` ? [`docs/${file}`, title] : []));

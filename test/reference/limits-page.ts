@@ -1,0 +1,160 @@
+import { connectionLimit } from '../../electron/cli/nodes/port-pipe.ts';
+import { recordLimit } from '../../electron/labs/recorder.ts';
+import { captureLimits } from '../../shared/model/capture.ts';
+import { largestFile } from '../../shared/model/checked-file.ts';
+import { drillLimit } from '../../shared/model/drill.ts';
+import { maxStoredExperiments } from '../../shared/model/experiment.ts';
+import { maxHistoryEntries } from '../../shared/model/history.ts';
+import { mostLogLines } from '../../shared/model/logs.ts';
+import { page, size, table } from './markdown.ts';
+
+/** For each topic, what is limited and how. A number that the code exports is taken from there. */
+const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'The app': {
+    'flight recorder': `It keeps the newest ${recordLimit} events of a lab, and has lanes for the three gateways that moved last.`,
+    'command history': `It keeps the deploy and the newest ${maxHistoryEntries} changes, without the snapshots of walkthroughs.`,
+    'search in a terminal': 'It highlights up to 1000 matches.',
+    'Network view':
+      'A network with more than 600 switches and routers, or more than 800 connections, is shown as a list.',
+  },
+  'Files of users': {
+    size: `Lab files, experiments and walkthroughs have up to ${size(largestFile)}, with 40 levels of YAML. Markdown has up to 16 levels, and 1000 brackets, stars and the like in one paragraph.`,
+    encoding:
+      'UTF-8 and UTF-16, with any line ends. Windows-1252 and Latin-1 are read with a note, because they can only be guessed.',
+    'pasted text': 'Non-breaking spaces, and curly quotes around a value, count as normal ones.',
+    mistakes: 'Up to 50 are listed.',
+  },
+  'The headline': {
+    '`list`, `inspect`, `wait`':
+      'They wait up to 10 s for all checks, and longer in a large lab. If some have not ended, the headline is "Checking…".',
+    'status scripts':
+      'That of a working server runs every 2 s. After a change, it runs up to five times a second at first, and once a second for 15 s. So a new leader can show a second late, and a stopped server 2 s.',
+    'slow links':
+      "For OVSDB, a candidate is taken to wait its election timer and 500 ms. dqlite does not report its timer. Quorate's test write is small, so at a few kbit/s it succeeds while `ovn-nbctl`, which first loads the database, times out.",
+    quotes:
+      'While a server repeats an error, its warning keeps the same line for 10 minutes, or for 30 s if the wording changes.',
+    Valkey: 'An ACL that keeps Sentinel from promoting a replica is not seen.',
+  },
+  'The guard': {
+    'OVSDB without Raft':
+      'It has no log positions. If two backups differ in a row, the one whose file was written later counts as newer. After a compaction that is unknown, so each needs `force`. A row that the newer backup has deleted counts as a loss, too.',
+    'PostgreSQL timelines':
+      'Two standbys that were promoted at the same position are told apart by their first record or their length. If that record is gone and one of them has crashed, they can be taken for one.',
+    LXD: 'A stopped node that is not a member is removed without a check.',
+    'recipe folders': 'The guard cannot stop writes. The steps of the recipe have to, which `recipe test` checks.',
+    trials:
+      'A write of yours that reaches an old primary in the seconds between the check and its rejoin is erased without a question. Under a manager, what you write in the last moment before a fault, or to a primary that is cut off, is lost as in production.',
+  },
+  Trials: {
+    '`--limit`': `From ${drillLimit.least} to ${drillLimit.most} s.`,
+    results: `The last ${maxStoredExperiments} drills and ${maxStoredExperiments} experiments are kept.`,
+    'a write': 'It is unknown after 2 s, or longer on slow links. A slow script of a recipe folder gets up to 8 s.',
+    'clients of an experiment':
+      "Each writes with pauses of 200 ms, and reads all rows every 400 ms, less often as they grow. In a recipe folder, the pauses are 500 ms and 1 s, and a failed write is only refused if its output has one of the recipe's `refused` texts. Such a client cannot choose its server, so the result is unknown if the lab stays split.",
+    digest:
+      "For PostgreSQL, the roles and `pg_dump` of every database; a node that takes more than a minute counts as changed. For `ovn-active-backup`, the Northbound without northd's status columns. For a recipe folder, `canary.digest`; without it, a split is only repaired with `--force`.",
+    'other databases':
+      'The client writes to one database. For the others, a proof relies on the headline after the kill.',
+    'time of a proof':
+      'Writes only count from 4 s after a kill, with Pacemaker from 15 s. If they are predicted to stop, it waits 6 s where a person promotes, 20 s for LXD and Incus, 40 s for Pacemaker, and three election timers, but at least 10 s, for OVN on Raft.',
+    'your own faults':
+      'A node that you kill or start during a trial is not in its result, and can make it meaningless.',
+    'LXD and Incus':
+      'On a machine where the daemon cannot commit five writes a second, a drill does not start, or ends at its limit. The time of a new leader can be a quarter of a second late.',
+    'recipe tests':
+      'They try no partitions, and run actions with their default settings. On an Incus cluster, no link can be delayed, so the group `data` only gives warnings.',
+  },
+  'Faults of links': {
+    'cuts and loss': 'They need Linux 5.13 with nftables.',
+    'delay, rate, faults of an underlay':
+      "They need Linux 5.16 with nftables' egress hook, `tun`, `clsact`, `cls_bpf` and `act_mirred`, and carry about 100 Mbit/s. If only cuts work, partition an OVN lab with `--network mgmt`.",
+    'rootless engines':
+      'They may not load modules. `sudo modprobe -a nf_tables sch_ingress cls_bpf act_mirred` does it.',
+    'a start or restore':
+      'The faults that a container applies itself begin a moment after it; meanwhile a cut holds in one direction. Those with `--for` are not in a snapshot.',
+    'a failed change':
+      'It is taken back on the other nodes. One that was killed has reached some nodes, and is listed that way.',
+  },
+  Captures: {
+    containers: `Up to ${captureLimits.interfaces} interfaces at once. Quorate keeps at most 4 MiB for each, and drops the rest.`,
+    'virtual machines': 'There are no filters. Use `quorate capture LAB NODE | tcpdump -r - FILTER`.',
+    'a node that stops': 'The capture does not return to it, but the others see what they exchange with it.',
+    'an existing file':
+      'It is replaced at the end. After a failure or `kill -9`, the new packets are in `FILE.….part` beside it.',
+    'in the app': `One capture for each lab, of up to ${captureLimits.kept.bytes / 1e6} MB or ${captureLimits.kept.packets} packets.`,
+  },
+  Logs: {
+    'what is read': `The app reads the last 256 KiB of each file, and keeps ${mostLogLines} lines. The command line reads 4 MiB. With more than 32 files in a lab, both read less.`,
+    'a stopped or paused node': 'It sends the whole file, so a large one takes longer.',
+    rotation: 'Rotated files are not read, so up to a second of lines can be missing.',
+    order:
+      'LXD, Incus and Corosync log whole seconds, within which their lines are in the order of the nodes. The lines of `openattic` have no times.',
+    'an old load balancer': 'One that an earlier Quorate deployed has no log file. Use `docker logs`.',
+  },
+  'Forwarded ports': {
+    connections: `Only TCP, and at most ${connectionLimit} to one node. One more is reset, with a message.`,
+    '`all`': 'Nodes that are added later are not forwarded.',
+    'a node that is down': 'Another program can take its local port meanwhile, which `forward` reports.',
+  },
+  'Copying files': {
+    'a file at the target':
+      'It keeps its mode, owner and hard links. A program that has it open keeps the old contents. On your computer, it loses ACLs and extended attributes.',
+    'a symbolic link at the target': 'It is written through. A dangling one is refused.',
+    'a device or pipe at the target': 'It is written to at once, and never replaced.',
+    'a file that cannot be renamed':
+      'One with hard links, a mounted one like `/etc/hosts`, or one in a read-only folder is written in place after all files have arrived. If that is interrupted, it is completed, except on Windows.',
+    drafts:
+      "They are in a folder `.quorate-cp-…` beside the target. A killed node removes it with Quorate's first command after its start. A folder in memory takes no more than the node can spare.",
+    'the source':
+      'A link that you name is followed. A file that grows is copied as long as it was, and one that shrinks fails the copy. Sockets and devices in a folder are left out.',
+    'large files':
+      'As with `docker cp`, other commands for the node wait while Docker writes one, in parts of up to 1 GiB.',
+    'in the app':
+      'Up to 10000 files. It cannot see modes or links, so new files are not executable, and belong to root.',
+  },
+  OVN: {
+    northd:
+      'Only switches and their ordinary ports are compared, so a failure to write an ACL only shows in its log. A northd that may not write is reported after the next change. A proof only writes to the Northbound, so it calls a warning about northd too careful.',
+    'a bridge or ring':
+      'The active northd may reach the leader of only one database, and keeps its lock. Changes then stop taking effect, also after a loss that the headline allowed.',
+    TLS: "Handshakes are expensive, so the Northbound's leader is checked every 10 s, the Southbound's every 20, and a follower every 60. An expired client certificate on a single node is not reported.",
+    '`renew-certificate`':
+      'It issues an RSA key. A server that has loaded another kind of key offers that one until it is restarted.',
+    Pacemaker:
+      'The simulation does not find a fence device that reports a good status and then fails, or fencing levels that select nodes by pattern or attribute. While Pacemaker tries to start a failed server, a failover waits for up to 90 s. Quorate waits up to 15 s for its tools.',
+    workloads:
+      'They only get IPv4. The router of the switch gives the subnet, which is otherwise a /24. Nodes with the image of an earlier Quorate can only have them on switches without a router.',
+    'a trace through a load balancer': '`ovn-trace` picks a backend, so two traces and the real packet can differ.',
+    'a trace through a gateway':
+      'It ends at a next hop whose MAC address the router has not learned; `--send` makes it ask. At a NAT address, Quorate runs `ovn-trace` again with the translated destination.',
+    'rules in a trace':
+      '`ovn-trace` ignores an ACL or policy that it cannot parse, and Quorate prints its error. Without a trace, matches are not checked.',
+    '`trace --send`': 'It needs internal ports of Open vSwitch, and sends 15 packets in 1.5 s.',
+  },
+  PostgreSQL: {
+    'the check as a client':
+      'It does not see a locked table, a trigger, a missing right on a sequence, or a `synchronous_commit` for one session. Labs with `form=false` are not checked.',
+    disks:
+      'Free space is read every 5 s. Below 64 KiB for `base`, or 16 MiB for `pg_wal`, a standby cannot take over and a primary gets a warning. Other tablespaces are not checked.',
+    quotes: "They need Debian's log file with Debian's `log_line_prefix`, so there are none with `logging_collector`.",
+  },
+  'Incus clusters': {
+    '`quorate script`': 'It prints the commands for Docker.',
+    'exit codes of nodes': 'Incus does not record them.',
+    'virtual machines':
+      'Incus only reaches the files of a machine that runs. Start all nodes before you end the recording of a walkthrough.',
+  },
+  'What is read from a node': {
+    'a message of OVSDB': '64 MiB and 100 levels. Above that, the connection is closed.',
+    'a response of `crm_mon` or HAProxy': '4 MiB. Above that, the connection is closed.',
+    "a frame of Quorate's programs": '16 MiB. Above that, the connection is closed.',
+    'the output of a step': '16 MiB each for stdout and stderr. The rest is dropped.',
+  },
+};
+
+/** Sizes, times, and what Quorate does not see. */
+export const limitsPage = (): string =>
+  page(
+    'Limits',
+    Object.entries(limits).flatMap(([topic, rows]) => [`## ${topic}`, table(['what', 'limit'], Object.entries(rows))]),
+  );
