@@ -46,7 +46,7 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'A write of yours that reaches an old primary in the seconds between the check and its rejoin is erased without a question. Under a manager, what you write in the last moment before a fault, or to a primary that is cut off, is lost as in production.',
   },
   Trials: {
-    '`--limit`': `From ${drillLimit.least} to ${drillLimit.most} s.`,
+    '`--limit`': `From ${drillLimit.min} to ${drillLimit.max} s.`,
     results: `The last ${maxStoredExperiments} drills and ${maxStoredExperiments} experiments are kept.`,
     'a write': 'It is unknown after 2 s, or longer on slow links. A slow script of a recipe folder gets up to 8 s.',
     'clients of an experiment':
