@@ -54,7 +54,9 @@ test('carries large transfers on many connections unchanged, through one program
 
 test('lets a client go on writing after the server has ended its side', async () => {
   let received: Promise<Buffer> | undefined;
-  const { dial } = await forwarded((socket) => (received = buffer(socket.end())));
+  const { dial } = await forwarded((socket) => {
+    received = buffer(socket.end());
+  });
   const client = dial().resume();
   await once(client, 'end');
   const bytes = randomBytes(2_000_000);

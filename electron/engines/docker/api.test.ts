@@ -49,9 +49,14 @@ it('encodes the query and the body, and parses the response', async () => {
 
 it("sends the options of dockerode's calls once, and gives a deadline to those that take no signal", async () => {
   const requests: string[] = [];
-  answer = async (request, response) => {
-    requests.push(`${request.method} ${request.url} ${await text(request)}`);
-    response.end('{"Id":"c"}');
+  answer = (request, response) => {
+    text(request).then(
+      (body) => {
+        requests.push(`${request.method} ${request.url} ${body}`);
+        response.end('{"Id":"c"}');
+      },
+      (error: Error) => response.destroy(error),
+    );
   };
   await api.ask(call, (docker) => docker.createContainer({ name: 'a', Image: 'i' }));
   await api.ask(call, (docker) => docker.getContainer('c').stop({ t: 3 }));

@@ -34,7 +34,9 @@ export async function askOver(createConnection: () => Duplex, question: Question
         headers: { host: 'unix', connection: 'close', 'content-type': 'application/json' },
         createConnection,
       },
-      (response) => text(response).then(resolve, fail),
+      (response) => {
+        text(response).then(resolve, fail);
+      },
     );
     const timer = setTimeout(() => {
       fail(new LabError('source/silent', `${path}: no response within ${timeout / 1000} s.`));
