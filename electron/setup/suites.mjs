@@ -21,14 +21,16 @@ export const output = join(root, 'test', 'output');
  */
 
 const browser = ['chromium-headless-shell', 'fonts-dejavu-core'];
+const scriptCheckers = ['shellcheck', 'perl'];
 
 /** The suites of `npm test`, in the order in which they start. @returns {Suite[]} */
 export const testSuites = () => [
-  { name: 'unit', parallel: true, packages: ['qemu-utils', ...browser], run: vitest(['unit']) },
+  { name: 'unit', parallel: true, packages: ['qemu-utils', ...browser, ...scriptCheckers], run: vitest(['unit']) },
   // TypeScript 7 is seven times as fast. Version 6, which also has a `tsc`, is needed by ESLint and svelte-check.
   check('types', '../@typescript/native/bin/tsc -b'),
   check('format', 'prettier --check . --log-level warn'),
   check('lint', 'eslint . --config test/eslint.config.js --max-warnings 0'),
+  { ...ownCheck('scripts'), packages: scriptCheckers },
   check('screen types', 'svelte-check --tsconfig renderer/tsconfig.json --fail-on-warnings --output human'),
   { name: 'screens', retry: true, packages: browser, run: playwright(['screens']) },
   ...suitesOf(everyCommit, 'engine', 'end to end'),
@@ -67,6 +69,15 @@ function suitesOf(part, backendName, browserName) {
 
 function check(name, line) {
   return { name, parallel: true, run: () => ({ command: split(line) }) };
+}
+
+/** A check that is a program in `test/lint/`. @param {string} name @returns {Suite} */
+function ownCheck(name) {
+  return {
+    name,
+    parallel: true,
+    run: () => ({ command: [process.execPath, join(root, 'test', 'lint', `${name}.mjs`)] }),
+  };
 }
 
 /** @param {string[]} files all of these projects if there are none @returns {Suite['run']} */
