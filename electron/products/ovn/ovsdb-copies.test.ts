@@ -62,3 +62,14 @@ it('counts a changed row for both if a compaction hides which was written later'
   expect(await onlyOn(compacted, nb, 'a', 'b')).toContain('1 row');
   expect(await onlyOn(compacted, nb, 'b', 'a')).toContain('1 row');
 });
+
+it('lets the backup report when a late row has changed, and reads it again only then', async () => {
+  const nodes = operator({ a: [{ late: '' }], b: [{}, {}, { late: '' }] });
+  const requests: unknown[] = [];
+  const run: Operator['run'] = async ({ words }) => {
+    requests.push((JSON.parse(String(words.at(-1))) as unknown[])[1]);
+    return '[{"rows":[]}]';
+  };
+  expect(await notCopied({ ...nodes, run }, nb, 'a', 'b', { timeout: 5000 })).toBeNull();
+  expect(requests).toMatchObject([{ op: 'select' }, { op: 'wait', until: '!=', rows: [] }, { op: 'select' }]);
+});

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
 import { isCutFrom } from '../../../shared/model/database.ts';
@@ -11,6 +10,7 @@ import { isCanaryRow } from './client/rows.ts';
 import { difference, rowWords } from './observe/sync/behind.ts';
 import type { KnownRow, Rows } from './observe/sync/rows.ts';
 import { on } from '../../recipes/commands.ts';
+import { watchRow } from './watch-row.ts';
 
 /** One of OVN's databases, in a recipe where backups copy an active server. */
 export interface Database {
@@ -31,8 +31,8 @@ export const ovsdbCopies: Copies = {
   },
 };
 
-/** Milliseconds for which rows can be on their way to a backup, and between two looks at it. */
-export const catchUp = { limit: 5000, pace: 500 } as const;
+/** Milliseconds for which rows can be on their way to a backup. `held`: after its source has closed all connections. */
+export const catchUp = { limit: 5000, held: 500 } as const;
 
 /** Prints all rows in the format of a database file. `ovsdb-server` can start from it, and `ovsdb-client restore` reads it. */
 export const backupWords = ({ id }: Database, socket = `/var/run/ovn/ovn${id}_db.sock`): readonly string[] => [
@@ -94,11 +94,16 @@ export async function notCopied(
   const after = await rowsOn(operator, active, database, socket);
   const differs = (rows: Rows, uuid: string) => rows.get(uuid)?.digest !== after.get(uuid)?.digest;
   let open = [...new Map([...copy, ...after])].filter(([uuid]) => !differs(before, uuid) && differs(copy, uuid));
+  const deadline = Date.now() + timeout;
   // A row that has come and gone between the two readings is still on the backup, so that is read again, too.
-  for (let waited = 0; open.length > 0 && waited <= timeout; waited += catchUp.pace) {
-    if (waited > 0) await sleep(catchUp.pace);
+  for (let [first] = open; first !== undefined; [first] = open) {
+    const [uuid, { table }] = first;
+    const left = deadline - Date.now();
+    const changes = left > 0 ? await watchRow(operator, backup, database, { table, uuid }) : null;
     const now = await rowsOn(operator, backup, database);
-    open = open.filter(([uuid]) => differs(now, uuid));
+    open = open.filter(([one]) => differs(now, one));
+    if (changes === null) break;
+    if (differs(now, uuid)) await changes(left);
   }
   const rows = open.map(([, row]) => row);
   return rows.length === 0 ? null : `${database.short} on ${backup} lacks writes of ${active} to ${rowWords(rows)}`;

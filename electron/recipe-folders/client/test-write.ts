@@ -11,6 +11,14 @@ const stamp = '/run/quorate-stamp';
 /** Logs change whether or not a write is stored. Other file systems, such as `/run`, are empty after a start. */
 const changedFiles = `find / -xdev -path /var/log -prune -o -type f -newer ${stamp} -print -quit 2>/dev/null || true`;
 
+/** Microseconds in which a server has to write to its files. Some do that up to a second after they have responded. */
+const writeLimit = 1_200_000;
+
+/** Ends as soon as a file has changed. */
+const awaitChangedFile = `end=$((\${EPOCHREALTIME/[.,]/} + ${writeLimit}))
+until file=$(${changedFiles}); [ -n "$file" ] || [ \${EPOCHREALTIME/[.,]/} -gt $end ]; do sleep 0.05; done
+echo "$file"`;
+
 /** Finds out what becomes of a write, by making one with the recipe's canary and removing it. Each method returns null if no write works. */
 export class TestWrite {
   readonly #series = newSeries();
@@ -32,9 +40,8 @@ export class TestWrite {
 
   /** Whether it changes any file of a node. @param users those who may own the files; null for root */
   changesFile(operator: Operator, node: string, users: readonly (string | null)[]): Promise<boolean | null> {
-    const isChanged = async () => {
-      for (const user of new Set(users))
-        if ((await operator.run(scriptOn(node, changedFiles, user))) !== '') return true;
+    const isChanged = async (script: Script) => {
+      for (const user of new Set(users)) if ((await operator.run(scriptOn(node, script, user))) !== '') return true;
       return false;
     };
     return this.#withRows(operator, node, async () => {
@@ -43,10 +50,7 @@ export class TestWrite {
         // The times of files only advance with each tick of the kernel.
         await operator.run(on(node, 'sh', '-c', `touch ${stamp} && sleep 0.02`));
         if (!(await this.#write(operator, node))) return null;
-        if (await isChanged()) continue;
-        // Some servers write to their files a moment after they have responded.
-        await operator.run(on(node, 'sleep', '1.2'));
-        if (!(await isChanged())) return false;
+        if (!(await isChanged(changedFiles)) && !(await isChanged(awaitChangedFile))) return false;
       }
       return true;
     });

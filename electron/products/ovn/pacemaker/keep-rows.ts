@@ -67,5 +67,5 @@ const retries = 3;
 
 const heldCopies: Copies = {
   lacks: (operator, { database, source, keeper }) =>
-    notCopied(operator, database, source, keeper, { timeout: catchUp.pace, socket: heldSocket(database.id) }),
+    notCopied(operator, database, source, keeper, { timeout: catchUp.held, socket: heldSocket(database.id) }),
 };
