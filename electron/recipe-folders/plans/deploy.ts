@@ -52,7 +52,11 @@ export function deploySteps(file: RecipeFile, lab: Lab, image: string): readonly
     ...after,
     ...plan.prepare(open, { ...members, all: nodes }),
     ...plan.join(open, members),
-    joinedStep('healthy', nodes, { before: null, size: nodes.length }),
+    joinedStep('healthy', nodes, {
+      before: null,
+      size: nodes.length,
+      old: nodes.filter((node) => !open.includes(node)),
+    }),
   ];
 }
 

@@ -17,6 +17,9 @@ export const formTimeout = 180_000;
 /** Milliseconds for which a status line may be invalid, e.g. while its server starts. */
 const invalidTimeout = 15_000;
 
+/** Milliseconds for which a member that was set up earlier may go without replicating, after the warning about that. */
+const reconnectTimeout = 20_000;
+
 /**
  * What is missing until a database takes writes, each of these nodes leads or follows in it, and their lists of members agree. Null if nothing is.
  * @param gone nodes that none of them may list
@@ -78,17 +81,37 @@ export function roleStep(database: FileDatabase, node: string, role: 'leader' | 
 export const workingIn = (view: LabView | null, id: string): readonly string[] =>
   view?.databases.find((one) => one.id === id)?.replicas.flatMap((one) => (works(one) ? [one.node] : [])) ?? [];
 
-/** Ends a wait early if a status script keeps printing an invalid line: that is a mistake in the recipe, and no slow start. */
-function invalidStatusGuard(): (view: LabView, nodes: readonly string[]) => void {
+/**
+ * Ends a wait early if something lasts that waiting does not mend.
+ * @returns a function for each view, with what is wrong in it or null. It throws LabError 'command/failed' once that has lasted `limit` milliseconds
+ */
+function failsAfter(
+  limit: number,
+): (at: Millis, wrong: { readonly message: string; readonly fix?: string } | null) => void {
   let since: Millis | null = null;
-  return ({ databases, at }, nodes) => {
-    const invalid = databases
-      .flatMap(({ replicas }) => replicas)
-      .find(({ node, status }) => nodes.includes(node) && status?.includes(invalidLine) === true);
-    since = invalid === undefined ? null : (since ?? at);
-    if (since === null || at - since < invalidTimeout) return;
+  return (at, wrong) => {
+    since = wrong === null ? null : (since ?? at);
+    if (wrong === null || at - (since ?? at) < limit) return;
     since = null;
-    throw new LabError('command/failed', `On ${invalid?.node}, ${invalid?.status}`);
+    throw new LabError('command/failed', wrong.message, wrong.fix === undefined ? {} : { fix: wrong.fix });
+  };
+}
+
+/** A status script that keeps printing an invalid line has a mistake, and no slow start. */
+function invalidStatus({ databases }: LabView, nodes: readonly string[]) {
+  const invalid = databases
+    .flatMap(({ replicas }) => replicas)
+    .find(({ node, status }) => nodes.includes(node) && status?.includes(invalidLine) === true);
+  return invalid === undefined ? null : { message: `On ${invalid.node}, ${invalid.status}` };
+}
+
+/** A follower that runs beside a primary without replicating. */
+function notReplicating({ warnings }: LabView, nodes: readonly string[]) {
+  const warning = warnings.find(({ code, node }) => code === 'replica/not-in-sync' && nodes.includes(node ?? ''));
+  if (warning === undefined) return null;
+  return {
+    message: warning.message,
+    fix: `${warning.node} is set up, so it was left as it is. Repair its replication, or remove it.`,
   };
 }
 
@@ -96,14 +119,19 @@ function invalidStatusGuard(): (view: LabView, nodes: readonly string[]) => void
  * Waits until these nodes work in every database.
  * @param before the members that work in it are waited for, too
  * @param size of the cluster, for an exported script
+ * @param old those of the nodes that the plan has not set up. They have their data, and only need to connect
  */
 export function joinedStep(
   id: string,
   nodes: readonly string[],
-  { before, size }: { readonly before: LabView | null; readonly size: number },
+  {
+    before,
+    size,
+    old = [],
+  }: { readonly before: LabView | null; readonly size: number; readonly old?: readonly string[] },
 ): StepOf<'wait'> {
   const [one, other] = nodes;
-  const refuseInvalid = invalidStatusGuard();
+  const [refuseInvalid, refuseBroken] = [failsAfter(invalidTimeout), failsAfter(reconnectTimeout)];
   return {
     kind: 'wait',
     id,
@@ -111,7 +139,8 @@ export function joinedStep(
     timeout: formTimeout,
     unmet: (view) => {
       if (view.databases.length === 0) return 'no response yet';
-      refuseInvalid(view, nodes);
+      refuseInvalid(view.at, invalidStatus(view, nodes));
+      refuseBroken(view.at, notReplicating(view, old));
       for (const database of view.databases) {
         const missing = missingIn(database, [...new Set([...nodes, ...workingIn(before, database.id)])]);
         if (missing !== null) return missing;
