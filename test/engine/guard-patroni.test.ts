@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import type { LabView } from '../../shared/model/lab.ts';
 import { run, seen } from '../endurance/place-suite.ts';
 import { folderLab, leaderIn } from './folder-lab.ts';
 
@@ -38,4 +39,9 @@ it('does not resume Patroni beside a second primary, which it would rewind', asy
   await sql('node-2', 'SELECT pg_promote()');
   await seen(lab.name, ({ warnings }) => warnings.some(({ code }) => code === 'database/split'));
   await lab.refuses('node-2 has taken writes', 'do', 'resume');
+});
+
+it('offers to give up only the side of that split that does not hold the leader lock', async () => {
+  const fixIn = ({ warnings }: LabView) => warnings.find(({ code }) => code === 'database/split')?.fix ?? '';
+  expect(fixIn(await seen(lab.name, (view) => fixIn(view) !== ''))).toMatch(/node: `quorate do \S+ rejoin node-2`$/);
 });

@@ -55,7 +55,7 @@ export function databaseWarnings(facts: WarningFacts, lastsAny: Lasts): readonly
 }
 
 /** What it means that a database has no quorum. */
-function effectOf({ file, view }: WarningFacts): string {
+function withoutQuorumWords({ file, view }: WarningFacts): string {
   if (view.withoutQuorum === undefined) return 'Writes fail.';
   const alwaysFreezes = file.databases.some(({ id, withoutQuorum }) => id === view.id && withoutQuorum !== null);
   return `${alwaysFreezes ? '' : 'In failsafe mode, writes go on while every node responds. '}Nothing can be promoted.`;
@@ -71,7 +71,7 @@ function voteWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
     const fix = remedies(view, quorum);
     warnings.push({
       code: 'database/no-quorum',
-      message: `${short} has no quorum. ${answering} of ${voters} ${plural(answering, 'votes', 'vote')}, ${needed} are needed. ${effectOf(facts)}`,
+      message: `${short} has no quorum. ${answering} of ${voters} ${plural(answering, 'votes', 'vote')}, ${needed} are needed. ${withoutQuorumWords(facts)}`,
       ...(fix === '' ? {} : { fix }),
     });
   }
@@ -93,13 +93,20 @@ function voteWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   return warnings;
 }
 
-function roleWarnings({ lab, file, view }: WarningFacts, lasts: Lasts): readonly Warning[] {
+function roleWarnings({ lab, file, view, reports }: WarningFacts, lasts: Lasts): readonly Warning[] {
   const { state, leaders } = quorumOf(view);
   const { short, promotedBy, replicas } = view;
   const words = copyWords(view);
   if (state === 'split' && lasts('split', delays.role)) {
     const follow = file.actions.find(({ repairs }) => repairs === 'old primary')?.id;
-    const ways = follow === undefined ? [] : leaders.map((node) => quoted(lab, actionRemedy(follow, node)));
+    // A manager may already have chosen a side, and then only lets the other one follow.
+    const named = leaders.filter((node) =>
+      reports.some(({ name, report }) => name === node && report?.repair === follow),
+    );
+    const ways =
+      follow === undefined
+        ? []
+        : (named.length > 0 ? named : leaders).map((node) => quoted(lab, actionRemedy(follow, node)));
     return [
       {
         code: 'database/split',

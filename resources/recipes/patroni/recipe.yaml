@@ -80,7 +80,12 @@ databases:
       source= config={}
       [[ $server != *'"replica"'* ]] || ! [[ $(<$data/postgresql.conf) =~ primary_conninfo[^$'\n']*host=([0-9.]+) ]] || source=${BASH_REMATCH[1]}
       [ ! -s $data/patroni.dynamic.json ] || config=$(<$data/patroni.dynamic.json)
-      exec jq -nc --argjson patroni "$patroni" --argjson server "$server" --argjson config "$config" --arg source "$source" '
+      # A working Patroni demotes a primary without the leader lock by itself. The key is /service/lab/leader.
+      lock=null
+      if [[ $server != *'"replica"'* && ($patroni == null || $patroni == *'"pause": true'*) ]]; then
+        lock=$(ask-http 2379 /v3/kv/range '{"key":"L3NlcnZpY2UvbGFiL2xlYWRlcg==","serializable":true}' 2>/dev/null | jq '.kvs[0].value // "" | @base64d') || lock=null
+      fi
+      exec jq -nc --argjson lock "${lock:-null}" --arg node "$node" --argjson patroni "$patroni" --argjson server "$server" --argjson config "$config" --arg source "$source" '
         def on: . == true or . == "on" or . == "quorum";
         ($config.synchronous_mode | on) as $synchronous
         | ($patroni.sync_standby or $patroni.quorum_standby) as $confirms
@@ -91,7 +96,8 @@ databases:
         + if $server.role == "primary" then {
             role: "leader", failsafe: ($patroni.failsafe_mode_is_active and ($config.failsafe_mode | on)),
             needsFollowers: (if $synchronous and ($config.synchronous_mode_strict | on) then 1 else 0 end)}
-          + if $patroni == null then {warning: "PostgreSQL takes writes, but Patroni does not respond. Without it, the leader lock expires"}
+          + if ($lock // "") != "" and $lock != $node then {warning: "PostgreSQL takes writes, but \($lock) holds the leader lock", repair: "rejoin"}
+            elif $patroni == null then {warning: "PostgreSQL takes writes, but Patroni does not respond. Without it, the leader lock expires"}
             elif $patroni.pause then {warning: "Patroni is paused, so no standby is promoted", repair: "resume"}
             elif $withoutEtcd then {warning: "Patroni does not reach etcd"}
             else {} end
