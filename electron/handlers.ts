@@ -113,8 +113,14 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'lab.followUps': ({ lab }) => runs.followUps(lab),
       'lab.finish': ({ lab, from }) => runs.finish(lab, from),
       'lab.destroy': ({ lab, keepSnapshots }) => runs.destroy(lab, keepSnapshots),
-      'lab.act': ({ lab, action }) => actions.onLab(lab, action),
-      'node.act': ({ lab, node, action }) => actions.onNode(lab, node, action),
+      'lab.act': async ({ lab, action, force }) => {
+        if (force !== true) await runs.guardReturn(lab, action);
+        await actions.onLab(lab, action);
+      },
+      'node.act': async ({ lab, node, action, force }) => {
+        if (force !== true) await runs.guardReturn(lab, action, [node]);
+        await actions.onNode(lab, node, action);
+      },
       'node.resolve': (input) => resolveWords(parts, input),
       'upload.existing': (target, signal) => uploads.existing(target, signal),
       'upload.start': async (asked) => ({ id: await uploads.start(asked) }),
@@ -151,7 +157,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'proof.preview': ({ lab, ...asked }) => runs.previewProof(lab, asked),
       'lab.prove': ({ lab, ...asked }) => runs.prove(lab, asked),
       'snapshot.list': ({ lab }) => runs.snapshots(lab),
-      'snapshot.take': ({ lab, name }) => runs.takeSnapshot(lab, name),
+      'snapshot.take': ({ lab, name, force }) => runs.takeSnapshot(lab, name, force),
       'snapshot.restore': ({ lab, name }) => runs.restoreSnapshot(lab, name),
       'snapshot.remove': ({ lab, name }) => runs.removeSnapshot(lab, name),
       'run.cancel': ({ runId }) => runs.cancel(runId),

@@ -32,10 +32,10 @@ export async function actOnNode(
 }
 
 /**
- * Stops or starts all nodes of a lab at the same time. Starting also resumes paused nodes.
+ * Stops, starts or restarts all nodes of a lab at the same time. Starting also resumes paused nodes.
  * @throws LabError of the first node that failed, after all nodes are done
  */
-export async function actOnLab(deps: NodeActionDeps, lab: string, action: 'stop' | 'start'): Promise<void> {
+export async function actOnLab(deps: NodeActionDeps, lab: string, action: 'stop' | 'start' | 'restart'): Promise<void> {
   const { nodes } = await deps.labs.find(lab);
   const results = await Promise.allSettled(
     nodes.map((node) => act(deps, node, action === 'start' && node.state === 'paused' ? 'resume' : action)),

@@ -26,6 +26,8 @@ import { takenNames } from './engine-names.ts';
 import { refuseDuringExperiment } from '../trials/experiment/plan-experiment.ts';
 import { fittingExperiments, previewExperiment } from '../trials/experiment/preview.ts';
 import { freeNode } from './free-node.ts';
+import { guardReturn } from './guard-return.ts';
+import type { NodeAction } from '../../shared/model/node-action.ts';
 import { labScript, planDeploy } from './lab-script.ts';
 import { LiveRuns, type Prepare } from './live-runs.ts';
 import { Plans } from './plans.ts';
@@ -164,14 +166,18 @@ export class Runs extends LiveRuns {
   }
 
   /** Saves all nodes of a lab at the same moment. @throws LabError 'input/*' before anything is saved */
-  async takeSnapshot(lab: string, asked?: string): Promise<{ readonly runId: string; readonly name: string }> {
+  async takeSnapshot(
+    lab: string,
+    asked?: string,
+    force = false,
+  ): Promise<{ readonly runId: string; readonly name: string }> {
     this.refuseBusy(lab);
     const engine = await this.deps.engine.of(lab);
     await refuseDuringProof(engine, lab);
     await clearInterrupted(engine, lab);
     const name = await nameOfNew(engine, lab, asked);
     const runId = await this.#change('take-snapshot', lab, takeTitle(lab, name), (_plans, deps) =>
-      planTake(deps, lab, name),
+      planTake(deps, lab, name, force),
     );
     return { runId, name };
   }
@@ -186,6 +192,11 @@ export class Runs extends LiveRuns {
     this.refuseBusy(lab);
     const engine = await this.deps.engine.of(lab);
     await engine.snapshots.remove(await findSnapshot(engine, lab, name));
+  }
+
+  /** See {@link guardReturn}. */
+  async guardReturn(lab: string, action: NodeAction, nodes?: readonly string[]): Promise<void> {
+    await guardReturn(await this.depsOf(lab), lab, action, nodes);
   }
 
   /** Its report would show faults that no longer acted. @throws LabError 'lab/busy' while an experiment runs, in any process */

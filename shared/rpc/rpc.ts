@@ -136,8 +136,18 @@ export const callSchemas = {
   }),
   /** Also removes the lab's snapshots, unless `keepSnapshots` is set. */
   'lab.destroy': v.strictObject({ lab: v.string(), keepSnapshots: v.optional(v.boolean()) }),
-  'lab.act': v.strictObject({ lab: v.string(), action: v.picklist(['stop', 'start']) }),
-  'node.act': v.strictObject({ lab: v.string(), node: v.string(), action: v.picklist(nodeActions) }),
+  /** With `force`, here and for a node: also if a node that comes back would make the others lose writes. */
+  'lab.act': v.strictObject({
+    lab: v.string(),
+    action: v.picklist(['stop', 'start', 'restart']),
+    force: v.optional(v.boolean()),
+  }),
+  'node.act': v.strictObject({
+    lab: v.string(),
+    node: v.string(),
+    action: v.picklist(nodeActions),
+    force: v.optional(v.boolean()),
+  }),
   /** The nodes that names and roles such as `leader` mean now. With `port`, roles are those of the database that serves it. */
   'node.resolve': v.strictObject({
     lab: v.string(),
@@ -225,7 +235,7 @@ export const callSchemas = {
   /** The snapshots of one lab or of all, newest first, including those of destroyed labs. */
   'snapshot.list': v.strictObject({ lab: v.optional(v.string()) }),
   /** Saves all nodes of a lab at the same moment. The default name is the next free one, e.g. `snapshot-2`. */
-  'snapshot.take': v.strictObject({ lab: v.string(), name: v.optional(v.string()) }),
+  'snapshot.take': v.strictObject({ lab: v.string(), name: v.optional(v.string()), force: v.optional(v.boolean()) }),
   /** Restores a lab to a snapshot. Also works for destroyed labs. */
   'snapshot.restore': snapshotName,
   'snapshot.remove': snapshotName,

@@ -1,10 +1,13 @@
 import { expect, it, vi } from 'vitest';
+import type { MemberView } from '../../shared/model/lab.ts';
 import { run, seen } from '../endurance/place-suite.ts';
 import { folderLab } from './folder-lab.ts';
 
 /** Pacemaker takes the address from the backups before it demotes the active server. */
 const lab = folderLab('ovn-pacemaker', 'guard');
 vi.setConfig({ testTimeout: 480_000 });
+
+const isInStandby = ({ status }: MemberView) => status === 'standby';
 
 async function northbound() {
   const { databases } = await seen(lab.name, (view) => view.databases[1]?.clientCheck?.works === true);
@@ -29,4 +32,28 @@ it.each(['move', 'standby'])('%s keeps the writes that arrive meanwhile, also on
   const kept = (await lab.on(backup, `ovn-nbctl --db=${address} --bare --columns=name list address_set`)).split('\n');
   expect(acknowledged).toEqual(expect.arrayContaining([`${action}_local0`, `${action}_remote0`]));
   expect(acknowledged.filter((name) => !kept.includes(name))).toEqual([]);
+});
+
+it('brings no node back that a kept constraint would promote with its old rows', async () => {
+  await lab.do('do', 'unstandby', (await seen(lab.name, () => true)).members.find(isInStandby)?.name ?? '');
+  await lab.healthy();
+  const { backup: preferred } = await northbound();
+  await lab.do('do', 'move', preferred, '--set', 'keep=true');
+  await lab.healthy();
+  await lab.do('do', 'standby', preferred);
+  const { active, address } = await northbound();
+  await lab.on(active, `ovn-nbctl --db=${address} ls-add missed`);
+  const why = `cli-prefer-ovndb_servers-master, Pacemaker would promote ${preferred} at once`;
+  await lab.refuses(why, 'do', 'unstandby', preferred);
+  await lab.do('do', 'stop-cluster', preferred);
+  await lab.refuses(why, 'do', 'start-cluster', preferred);
+  await lab.refuses(why, 'finish');
+  await lab.do('kill', preferred);
+  await lab.refuses(why, 'start', preferred);
+  await lab.do('do', 'clear');
+  await lab.do('start', preferred);
+  await seen(lab.name, ({ members }) => members.some(isInStandby));
+  await lab.do('do', 'unstandby', preferred);
+  await lab.healthy();
+  expect(await lab.on(preferred, `ovn-nbctl --db=${address} ls-list`)).toContain('missed');
 });

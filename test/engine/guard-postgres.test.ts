@@ -40,3 +40,35 @@ it('lets an old primary follow without force if only the rows of a drill are los
   await lab.do('do', 'rejoin', old, '--yes');
   expect(leaderIn(await lab.healthy())).not.toBe(old);
 });
+
+it('counts the unlogged tables of a primary that is paused or shut down, but not after a crash', async () => {
+  const old = leaderIn(await lab.healthy());
+  const heir = old === 'node-3' ? 'node-2' : 'node-3';
+  await sql(old, 'CREATE UNLOGGED TABLE cache AS SELECT 1; CREATE UNLOGGED TABLE unused (a int)');
+  const why = `${old} has the only copy of the unlogged table postgres.cache\\.`;
+  for (const [fault, repair] of [
+    ['pause', 'resume'],
+    ['stop', 'start'],
+  ] as const) {
+    await lab.do(fault, old);
+    await lab.refuses(why, 'do', 'promote', heir, '--yes');
+    await lab.do(repair, old);
+    await lab.healthy();
+    expect(await sql(old, 'TABLE cache')).toBe('1');
+  }
+  await lab.do('kill', old);
+  await lab.do('do', 'promote', heir, '--yes');
+  await lab.do('do', 'rejoin', old, '--yes');
+});
+
+it('does not wake an old primary as a standby, which would empty them', async () => {
+  const old = leaderIn(await lab.healthy());
+  await sql(old, 'INSERT INTO cache VALUES (2)');
+  await lab.do('stop', old);
+  await lab.do('do', 'promote', old === 'node-3' ? 'node-2' : 'node-3', '--yes', '--set', 'force=true');
+  await lab.refuses('unlogged table postgres.cache', 'do', 'rejoin', old, '--yes');
+  await lab.refuses('unlogged table postgres.cache', 'member remove', old, '--yes');
+  await lab.do('start', old);
+  await lab.on(old, 'await-server');
+  expect(await sql(old, 'TABLE cache')).toBe('2');
+});

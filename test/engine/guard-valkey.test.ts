@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { run, seen } from '../endurance/place-suite.ts';
 import { folderLab, leaderIn } from './folder-lab.ts';
-import { startQuorate } from './quorate.ts';
+import { quorate, startQuorate } from './quorate.ts';
 
 /** Sentinel promotes by priority, so it would choose a replica without any data. The tests share one lab. */
 const lab = folderLab('valkey', 'guard');
@@ -72,4 +72,40 @@ it('refuses to restart a primary whose data is only in memory', async () => {
   await lab.refuses('only in memory', 'drill', '--fault', 'process');
   await lab.refuses('only in memory', 'experiment', 'kill-leader');
   expect(await lab.rows('node-3')).toEqual(['a']);
+});
+
+it('refuses every start of an empty primary that its replicas would copy, and a snapshot', async () => {
+  await lab.do('destroy', '--yes');
+  await run('deploy', 'valkey', '--name', lab.name, '--set', 'persistence=false', '--set', 'downAfter=60000');
+  await lab.write('node-1', 'a');
+  const why = 'Valkey on node-1 does not have its writes on disk';
+  await lab.refuses(why, 'restart', 'node-1');
+  await lab.refuses(why, 'restart');
+  await lab.refuses(why, 'snapshot take');
+  await lab.do('restart', 'node-3');
+  await lab.healthy();
+  // Without their majority, the Sentinels promote no replica, however slow the machine is.
+  for (const node of ['node-2', 'node-3']) await lab.on(node, 'systemctl stop sentinel');
+  await lab.on('node-1', 'systemctl stop valkey');
+  const emptied = `${why}.*node-2 and node-3 would lose all rows`;
+  await lab.refuses(emptied, 'do', 'start-services', 'node-1');
+  await lab.do('kill', 'node-1');
+  await lab.refuses(emptied, 'start', 'node-1');
+  await lab.refuses(emptied, 'start');
+  await lab.refuses(emptied, 'finish');
+  expect(await lab.on('node-2', 'valkey-cli DBSIZE')).toBe('1');
+  await lab.do('start', 'node-1', '--force');
+  await lab.on('node-2', 'timeout 30 sh -c \'until [ "$(valkey-cli DBSIZE)" = 0 ]; do sleep 0.2; done\'');
+});
+
+it('starts a whole lab again that has nothing left to lose', async () => {
+  await lab.do('stop');
+  await lab.do('start');
+  await lab.healthy();
+});
+
+it('does not let finish wait long for a replica that does not replicate', async () => {
+  await lab.on('node-2', 'echo "primaryauth outdated" >>/etc/valkey/valkey.conf; systemctl restart valkey');
+  const { exitCode, stderr } = await quorate('finish', lab.name);
+  expect([exitCode, stderr]).toEqual([1, expect.stringMatching(/on node-2 does not replicate[^]*left as it is/)]);
 });

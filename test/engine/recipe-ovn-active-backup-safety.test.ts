@@ -64,7 +64,7 @@ it('keeps the backup that has most, when the active server is dead', async () =>
   const remove = async (node: string) =>
     (await failureOf(lab.open, lab.open.runs.removeMember(name, node, false))).message;
   expect(await remove('node-3')).toContain(lacks);
-  expect(await remove('node-2')).toContain('node-2 may have writes that no other node has');
+  expect(await remove('node-2')).toContain('so it is unknown whether it has writes of OVN NB');
   const { steps } = await lab.flow('promote', 'node-1', { force: true });
   expect(steps[0]?.note).toContain(`Lost by force: ${lacks}`);
 });

@@ -23,7 +23,13 @@ const done: Readonly<Record<NodeAction, string>> = {
 };
 
 /** Breaks or repairs one node, or all nodes of a lab at once. */
-export async function change(cli: Cli, action: NodeAction, lab: string, word: string | undefined): Promise<void> {
+export async function change(
+  cli: Cli,
+  action: NodeAction,
+  lab: string,
+  word: string | undefined,
+  options: { readonly force?: true } = {},
+): Promise<void> {
   await needEngine(cli);
   const withHint = (error: unknown): never => {
     throw action === 'restore' && word !== undefined ? withSnapshotHint(error, lab, word) : error;
@@ -34,9 +40,13 @@ export async function change(cli: Cli, action: NodeAction, lab: string, word: st
   const found = needsStates ? (await cli.engine.list(lab)).nodes : [];
   const before = found.filter((one) => nodes.includes(one.node));
   await warnOfSecondPrimary(cli, action, lab, nodes);
-  if (node === undefined && (action === 'stop' || action === 'start'))
-    await cli.client.call('lab.act', { lab, action });
-  else await together(nodes.map((name) => cli.client.call('node.act', { lab, node: name, action }))).catch(withHint);
+  const forced = options.force === true ? { force: true } : {};
+  if (node === undefined && (action === 'stop' || action === 'start' || action === 'restart'))
+    await cli.client.call('lab.act', { lab, action, ...forced });
+  else
+    await together(nodes.map((name) => cli.client.call('node.act', { lab, node: name, action, ...forced }))).catch(
+      withHint,
+    );
   const resultOf = (name: string) =>
     unchanged(
       action,

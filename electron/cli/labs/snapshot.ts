@@ -10,11 +10,17 @@ async function findSnapshot(cli: Cli, lab: string, name: string): Promise<Snapsh
 }
 
 /** Saves a lab, and prints the snapshot. */
-export async function takeSnapshot(cli: Cli, lab: string, asked: string | undefined): Promise<void> {
+export async function takeSnapshot(
+  cli: Cli,
+  lab: string,
+  asked: string | undefined,
+  options: { readonly force?: true } = {},
+): Promise<void> {
   await needEngine(cli);
   const { runId, name } = await cli.client.call('snapshot.take', {
     lab,
     ...(asked === undefined ? {} : { name: asked }),
+    ...(options.force === true ? { force: true } : {}),
   });
   await followRun(cli, runId, { keep: false, lines: false });
   const snapshot = await findSnapshot(cli, lab, name);

@@ -1,6 +1,7 @@
 import { Option, type Command } from 'commander';
 import { drillLimit, faults } from '../../../shared/model/drill.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
+import { isWayBack } from '../../../shared/verdict/second-primary.ts';
 import { proofLimit } from '../../../shared/model/proof.ts';
 import type { DrillOptions } from '../labs/drill.ts';
 import type { ProveOptions } from '../labs/prove.ts';
@@ -21,17 +22,20 @@ const actionHelp: Readonly<Record<NodeAction, string>> = {
 
 /** Adds the commands that break and repair nodes and links. */
 export function addFaultVerbs(program: Command, runner: Runner): void {
-  for (const action of Object.keys(actionHelp) as NodeAction[])
-    program
+  for (const action of Object.keys(actionHelp) as NodeAction[]) {
+    const command = program
       .command(action === 'restore' ? 'reconnect' : action)
       .aliases(action === 'restore' ? [action] : [])
       .description(actionHelp[action])
       .argument('<lab>')
-      .argument('[node]', `${nodeHelp}; default: all nodes of the lab`)
+      .argument('[node]', `${nodeHelp}; default: all nodes of the lab`);
+    if (isWayBack(action)) command.option('--force', 'also if the other nodes would copy its empty or old data');
+    command
       .addOption(json())
-      .action((lab: string, node: string | undefined, options: Options<object>) =>
-        runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.change(cli, action, lab, node)),
+      .action((lab: string, node: string | undefined, options: Options<{ force: true }>) =>
+        runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.change(cli, action, lab, node, options)),
       );
+  }
   addLinkVerbs(program, runner);
   program
     .command('drill')

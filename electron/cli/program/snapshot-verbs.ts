@@ -9,9 +9,10 @@ export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWor
     .description('save all nodes at the same moment')
     .argument('<lab>')
     .argument('[name]', 'lower-case letters, digits and hyphens; default: snapshot-1, snapshot-2 …')
+    .option('--force', 'also if a database has its writes only in memory, which is not saved')
     .addOption(json())
-    .action((lab: string, name: string | undefined, options: Options<object>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.takeSnapshot(cli, lab, name)),
+    .action((lab: string, name: string | undefined, options: Options<{ force: true }>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.takeSnapshot(cli, lab, name, options)),
     );
   snapshot
     .command('list')

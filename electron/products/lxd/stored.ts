@@ -1,7 +1,10 @@
-import type { NodeCommand, Step } from '../../steps/step.ts';
+import type { NodeCommand, Operator, Step } from '../../steps/step.ts';
 import { listed } from '../../../shared/text/sentences.ts';
-import { on, procedureStep } from '../../recipes/commands.ts';
-import { acceptLosses, consentToRemove, giveUpStored } from '../../recipes/losses.ts';
+import { on } from '../../recipes/commands.ts';
+import type { Loss } from '../../recipes/guard/copies.ts';
+import { guardSteps, uncompared } from '../../recipes/guard/guard.ts';
+import { giveUpStored } from '../../recipes/guard/stored.ts';
+import { consentToRemove } from '../../recipes/losses.ts';
 import type { Lab } from '../../recipes/recipe.ts';
 import type { Dialect } from './dialect.ts';
 import { wouldErase } from './explain.ts';
@@ -33,16 +36,16 @@ export function keepStored(
     return giveUpStored(lab, storedKinds, consent, 'Move them to another member, or delete them.');
   const runs = found.nodes.some((one) => one.node === node && one.state === 'running');
   if (!runs && inventory === 'not a member') return [];
-  return [
-    procedureStep('stored', `Check what only ${node} has`, async (operator) => {
-      if (!runs) {
-        const unknown = `${node} is not running and no member responds, so it is unknown whether it has instances`;
-        return acceptLosses([unknown], consent, `Start ${node}.`) ?? '';
-      }
-      const { stdout } = await operator.attempt(on(node, 'sh', '-c', listStored(dialect)));
-      const names = stdout.split('\n').flatMap((path) => /[^/]+$/.exec(path) ?? []);
-      const loss = names.length === 0 ? null : `${node} has the only copy of ${listed(names)}`;
-      return acceptLosses([loss], consent, 'Copy what you need first.') ?? `${node} has no instances or volumes.`;
-    }),
-  ];
+  const stored = async (operator: Operator): Promise<Loss | null> => {
+    if (!runs)
+      return {
+        what: `${node} is not running and no member responds, so it is unknown whether it has instances`,
+        instead: `Start ${node}.`,
+      };
+    const { stdout } = await operator.attempt(on(node, 'sh', '-c', listStored(dialect)));
+    const names = stdout.split('\n').flatMap((path) => /[^/]+$/.exec(path) ?? []);
+    if (names.length === 0) return null;
+    return { what: `${node} has the only copy of ${listed(names)}`, instead: 'Copy what you need first.' };
+  };
+  return guardSteps('stored', { changes: [{ does: 'remove', node }], copies: { ...uncompared, stored }, consent });
 }

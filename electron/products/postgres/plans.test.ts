@@ -113,7 +113,7 @@ it('never removes the only primary, or a standby that commits wait for', () => {
   const remove = (present: ReturnType<typeof lab>, name: string) => () =>
     postgres.removeMember({ ...present, node: name, force: true });
   expect(remove(three, 'node-1')).toThrow('node-1 is the primary.');
-  expect(remove(three, 'node-2')()).toHaveLength(1);
+  expect(remove(three, 'node-2')().map(({ id }) => id)).toEqual(['compare', 'remove:node-2']);
   const waiting = lab(primary('node-1', [2], { synchronous: 'ANY 1 (*)' }), standby('node-2', 1));
   expect(remove(waiting, 'node-2')).toThrow('Commits wait for node-2');
 });

@@ -1,32 +1,73 @@
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { listed, plural } from '../../../shared/text/sentences.ts';
-import type { NodeCommand, Operator, Printed } from '../../steps/step.ts';
-import { asPostgres } from './commands.ts';
+import type { Loss } from '../../recipes/guard/copies.ts';
+import { fileIfReadable } from '../../recipes/losses.ts';
+import { replicaOn, responds } from '../../recipes/promote-by-hand.ts';
+import type { Operator, Printed } from '../../steps/step.ts';
+import { asPostgres, dataFolder } from './commands.ts';
 
+const tableName = "current_database() || '.' || oid::regclass";
+const unlogged = "FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r'";
 /** The size of the file needs no lock on the table. */
-const filled =
-  "SELECT current_database() || '.' || oid::regclass FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r' AND (pg_stat_file(pg_relation_filepath(oid), true)).size > 0";
+const filled = `SELECT ${tableName} ${unlogged} AND (pg_stat_file(pg_relation_filepath(oid), true)).size > 0`;
+/** The catalog is replicated, so every copy knows where such a table is stored. */
+const withFiles = `SELECT pg_relation_filepath(oid) || ' ' || ${tableName} ${unlogged}`;
 /** The limit -2 marks what an interrupted `DROP DATABASE` has left. */
 const databases = 'SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1';
 const script = `psql -XAt0c '${databases}' | xargs -0 -I{} env PGDATABASE={} psql -XAtc "$1"`;
 
-/** Unlogged tables are not replicated, and PostgreSQL empties them after a crash. */
-export const unloggedTables = {
-  /** Prints a line for each that is not empty. */
-  find: (node: string): NodeCommand => asPostgres(node, 'bash', '-o', 'pipefail', '-c', script, 'bash', filled),
-  /** A sentence without its full stop. Null if it is certain that there are none. */
-  loss(node: string, { exitCode, stdout, stderr }: Printed): string | null {
-    const tables = stdout.split('\n').filter((line) => line !== '');
-    if (tables.length === 0 && exitCode === 0) return null;
-    if (tables.length === 0) {
-      const reason = /(?:FATAL|ERROR): +(.*)/.exec(stderr)?.[1] ?? stderr.trim().split('\n')[0];
-      return `${node} may have unlogged tables, since a database cannot be searched: ${reason || `exit code ${exitCode}`}`;
-    }
-    const names = tables.length > 5 ? [...tables.slice(0, 4), `${tables.length - 4} more`] : tables;
-    return `${node} has the only copy of the unlogged ${plural(tables.length, 'table', 'tables')} ${listed(names)}`;
-  },
-  instead: 'Keep such a table with `ALTER TABLE … SET LOGGED`.',
-} as const;
+const inEachDatabase = (operator: Operator, node: string, query: string) =>
+  operator.attempt(asPostgres(node, 'bash', '-o', 'pipefail', '-c', script, 'bash', query));
+const linesOf = ({ stdout }: Printed) => stdout.split('\n').filter((line) => line !== '');
 
-/** What a running primary loses with its role, apart from commits. */
-export const unloggedLoss = async (operator: Operator, node: string): Promise<string | null> =>
-  unloggedTables.loss(node, await operator.attempt(unloggedTables.find(node)));
+/**
+ * What a primary loses with its role, apart from commits. Unlogged tables are not replicated, and PostgreSQL empties them after a crash, and when it
+ * starts as a standby. Null if it is certain that there are none.
+ */
+export async function unloggedLoss(operator: Operator, database: DatabaseView, node: string): Promise<Loss | null> {
+  const own = replicaOn(database, node);
+  if (own === undefined) return null;
+  if (!responds(database, node)) {
+    const what = await inFiles(operator, database, own);
+    return what === null
+      ? null
+      : { what, instead: `Bring ${node} back first, and save them or \`ALTER TABLE … SET LOGGED\`.` };
+  }
+  if (own.leads !== true) return null;
+  const printed = await inEachDatabase(operator, node, filled);
+  const what = onlyCopy(node, linesOf(printed)) ?? unsearched(node, printed);
+  return what === null ? null : { what, instead: 'Keep such a table with `ALTER TABLE … SET LOGGED`.' };
+}
+
+/** For a server that cannot be asked. Another one lists the tables, so that only their files are read. */
+async function inFiles(operator: Operator, database: DatabaseView, { node, kind }: Replica): Promise<string | null> {
+  const read = (path: string) => fileIfReadable(operator, node, `${dataFolder}/${path}`);
+  if (typeof (await read('standby.signal')) === 'string') return null;
+  // Only a crash leaves this file, and then no start brings the rows back.
+  if ((kind === 'gone' || kind === 'stopped') && typeof (await read('postmaster.pid')) === 'string') return null;
+  const [other] = database.replicas
+    .filter((one) => responds(database, one.node))
+    .toSorted((a, b) => Number(b.leads) - Number(a.leads));
+  if (other === undefined) return `${node} may have unlogged tables, since no server can list them`;
+  const printed = await inEachDatabase(operator, other.node, withFiles);
+  const [found, unknown]: [string[], string[]] = [[], []];
+  for (const line of linesOf(printed)) {
+    const [, path, name = ''] = /^((?:base|pg_tblspc)\/[\w/]+) (.*)/.exec(line) ?? [];
+    const content = path === undefined ? null : await read(path);
+    if (content === undefined) unknown.push(name);
+    else if (content !== null && content !== '') found.push(name);
+  }
+  return onlyCopy(node, found) ?? onlyCopy(node, unknown, 'may have') ?? unsearched(node, printed);
+}
+
+function onlyCopy(node: string, tables: readonly string[], has = 'has'): string | null {
+  if (tables.length === 0) return null;
+  const names = tables.length > 5 ? [...tables.slice(0, 4), `${tables.length - 4} more`] : tables;
+  return `${node} ${has} the only copy of the unlogged ${plural(tables.length, 'table', 'tables')} ${listed(names)}`;
+}
+
+function unsearched(node: string, { exitCode, stderr }: Printed): string | null {
+  if (exitCode === 0) return null;
+  const reason = /(?:FATAL|ERROR): +(.*)/.exec(stderr)?.[1] ?? stderr.trim().split('\n')[0];
+  return `${node} may have unlogged tables, since a database cannot be searched: ${reason || `exit code ${exitCode}`}`;
+}

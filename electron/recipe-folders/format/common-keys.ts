@@ -12,6 +12,12 @@ export const name = word('name', namePattern, nameRule);
 export const title = line(80);
 export const sentence = line(300);
 export const texts = listOf(line(200), 'a list of texts', { least: 1, most: 20 });
+/** Of a file in a node. */
+export const path = word(
+  'path',
+  /^(?:\/[\w@+-][\w.@+-]{0,99}){1,12}$/,
+  'an absolute path of one file, e.g. `/var/log/server.log`',
+);
 export const port = integer(1, 65535);
 export const nodeCount = integer(nodeLimits.min, nodeLimits.usual);
 const userName = word('user name', /^[a-z_][a-z0-9_-]{0,31}$/, 'the name of a user in the image, e.g. `nobody`');

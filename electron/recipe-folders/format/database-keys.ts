@@ -1,7 +1,7 @@
 import { raftWords, type RoleWords } from '../../../shared/model/database.ts';
-import { name, port, user } from './common-keys.ts';
+import { name, path, port, user } from './common-keys.ts';
 import type { FileDatabase } from './recipe-file.ts';
-import { mapped, optional, required, section, shortOrLong } from '../../files/shape/shape.ts';
+import { mapOf, mapped, optional, required, section, shortOrLong } from '../../files/shape/shape.ts';
 import { line, oneOf, script, truth } from '../../files/shape/values.ts';
 
 const roleWord = line(24);
@@ -81,6 +81,11 @@ export const database = section(
       script,
       null,
       'For `primary`: prints a line for each part of the data on this node that no other copy gets, e.g. `the unlogged table app.cache`. Erasing it, or a change of that primary, then needs `force`.',
+    ),
+    onDisk: optional(
+      mapOf(path, line(80), 'a map of paths', { least: 1, most: 8 }),
+      null,
+      'For `primary` whose server can start empty: files that show that it starts with its writes, each with the first words of a line, e.g. `/etc/server.conf: persist yes`. The last line with that first word counts. Otherwise a start that would empty the others, and a snapshot, need `force`.',
     ),
     indexCounts: optional(oneOf('bytes'), null, 'The unit of `index`, for saying how much a copy lacks.'),
   },

@@ -1,7 +1,7 @@
 import { memoryLimits, nodeLimits } from '../../../shared/model/request.ts';
 import { generalWords } from '../../../shared/model/role-words.ts';
 import type { Need } from '../../engines/specs.ts';
-import { name, nodeCount, port, sentence, texts, title, user } from './common-keys.ts';
+import { name, nodeCount, path, port, sentence, texts, title, user } from './common-keys.ts';
 import { database, databaseOf } from './database-keys.ts';
 import {
   effects,
@@ -110,11 +110,6 @@ const portOf = ([key, name]: readonly [string, string]): FilePort => ({
   name,
 });
 
-const path = word(
-  'path',
-  /^(?:\/[\w@+-][\w.@+-]{0,99}){1,12}$/,
-  'an absolute path of one file, e.g. `/var/log/server.log`',
-);
 const log = section('a log', {
   path: required(path, 'The file in the node. It must not be a link.'),
   user: user('the file, if nobody else may read it'),

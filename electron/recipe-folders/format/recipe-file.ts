@@ -100,6 +100,8 @@ export interface FileDatabase {
   } | null;
   /** Only for `primary`: prints a line for each part of the data on a node that no other copy gets. */
   readonly unreplicated: Script | null;
+  /** Only for `primary`: paths, each with the first words of a line that the file has if the server starts with its writes. */
+  readonly onDisk: readonly (readonly [string, string])[] | null;
   /** What the `index` of its status counts. */
   readonly indexCounts: 'bytes' | null;
   /** Only for `primary` without `promotedBy`: id of the action that promotes its node. It has `on: node`. */

@@ -69,7 +69,7 @@ function checkNames(all: readonly Parameter[], path: Path, taken: readonly Param
 
 const onlyFor = {
   majority: ['leaderless', 'forwardsWrites', 'withoutQuorum'],
-  primary: ['promotedBy', 'promote', 'unreplicated'],
+  primary: ['promotedBy', 'promote', 'unreplicated', 'onDisk'],
 } as const;
 
 function checkDatabase(database: FileDatabase, recipe: RecipeFile, found: Findings): void {

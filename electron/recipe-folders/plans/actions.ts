@@ -13,8 +13,9 @@ import { effectOf, mainDatabase, type FileAction, type FileDatabase, type Recipe
 import { withComeback } from './come-back.ts';
 import { digestOf } from './copies.ts';
 import { FileSteps } from './file-steps.ts';
-import { actionGuard } from './guarded.ts';
+import { actionGuard, startGuard } from './guarded.ts';
 import { mainIn, membersIn, withMember, type Members } from './members.ts';
+import { canStartEmpty } from './on-disk.ts';
 import { roleStep } from './waits.ts';
 
 /** The recipe's own actions, and one that starts the services of a node. */
@@ -27,7 +28,8 @@ export function actionsOf(file: RecipeFile): readonly RecipeAction[] {
 
 function actionOf(file: RecipeFile, action: FileAction): RecipeAction {
   const { id, title, help, group, whichNode, settings, needs, loses, repairs } = action;
-  const canForce = effectOf(file, action) !== 'none' && settings.every(({ key }) => key !== forceParameter.key);
+  const isGuarded = effectOf(file, action) !== 'none' || (repairs === 'server' && canStartEmpty(file));
+  const canForce = isGuarded && settings.every(({ key }) => key !== forceParameter.key);
   return {
     info: {
       id,
@@ -53,13 +55,14 @@ function planOf(file: RecipeFile, action: FileAction, asked: ActionRequest): rea
   const guard = actionGuard(file, action, asked);
   if (promoted !== undefined)
     return [...guard, ...promotionSteps(file, action, asked, promoted), roleStep(promoted, node, 'leader')];
-  if (action.repairs !== 'old primary') return [...guard, ...actionSteps(file, action, asked)];
+  const start = action.repairs === 'server' ? startGuard(file, action.id, asked) : [];
+  if (action.repairs !== 'old primary') return [...guard, ...start, ...actionSteps(file, action, asked)];
   // An old primary that is away can be compared once it is awake. Without a digest, it is not woken only to be refused.
   const isComparable = digestOf(file) !== undefined;
-  const steps = withComeback(file, asked, (awake) => [
-    ...(isComparable ? actionGuard(file, action, awake) : []),
-    ...actionSteps(file, action, awake),
-  ]);
+  const steps = withComeback(file, asked, (awake) => ({
+    guard: isComparable ? actionGuard(file, action, awake) : [],
+    steps: actionSteps(file, action, awake),
+  }));
   return [...(isComparable ? [] : guard), ...steps, roleStep(mainDatabase(file), node, 'follower')];
 }
 
@@ -136,7 +139,7 @@ function startServices(file: RecipeFile): RecipeAction {
       title: 'Start the services',
       help: 'Starts the stopped services of this node, and restarts one whose server does not respond.',
       group: 'Services',
-      parameters: [],
+      parameters: canStartEmpty(file) ? [forceParameter] : [],
       ...(file.actions.some(({ repairs }) => repairs === 'server') ? {} : { repairs: 'server' }),
     },
     hasNothingToDo: ({ view, node }) =>
@@ -159,6 +162,7 @@ function startServices(file: RecipeFile): RecipeAction {
         return down === undefined ? null : `${down.short}: ${replicaOn(down, node)?.status ?? 'no response yet'}`;
       };
       return [
+        ...startGuard(file, startServicesId, asked),
         commandsStep('start', `Start the services of ${node}`, [commands]),
         { kind: 'wait', id: 'responds', title: 'Wait until its servers respond', timeout: 60_000, unmet, script: [] },
       ];

@@ -3,29 +3,31 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { apart } from '../../recipes/bring-back.ts';
 import { commandsStep, on } from '../../recipes/commands.ts';
+import type { GuardStep } from '../../recipes/guard/guard.ts';
 import { viewOf } from '../../recipes/lab-objects.ts';
 import { replicaOn, responds } from '../../recipes/promote-by-hand.ts';
 import type { ActionRequest } from '../../recipes/recipe.ts';
-import type { Operator, Step, StepOf } from '../../steps/step.ts';
+import type { Step, StepOf } from '../../steps/step.ts';
 import { mainDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { mainIn } from './members.ts';
 
 /**
  * The steps of an action that `repairs: old primary`. Where a person promotes, a node that is away is woken for them, and stays disconnected until
  * it reports that it no longer leads.
- * @param stepsFor the steps of the action itself
+ * @param planFor the action itself, and the guard in front of it
  */
 export function withComeback(
   file: RecipeFile,
   asked: ActionRequest,
-  stepsFor: (asked: ActionRequest) => readonly Step[],
+  planFor: (asked: ActionRequest) => { readonly guard: readonly GuardStep[]; readonly steps: readonly Step[] },
 ): readonly Step[] {
   const view = viewOf(asked);
   const node = asked.node ?? '';
   const { promote, service } = mainDatabase(file);
   const isStopped = service !== null && replicaOn(mainIn(file, view), node)?.kind === 'stopped';
   const away = promote === null ? null : apart({ ...asked, node }, [mainIn(file, view)], { isDown: isStopped });
-  if (away === null) return stepsFor(asked);
+  const { guard, steps } = planFor(away === null ? asked : { ...asked, view: awake(view, node) });
+  if (away === null) return [...guard, ...steps];
   const until = (id: string, title: string, isMet: (seen: LabView) => boolean): StepOf<'wait'> => ({
     kind: 'wait',
     id,
@@ -45,10 +47,10 @@ export function withComeback(
     isFollower = main !== undefined && own?.leads === false && tallyOf(main).leaders.includes(own.sync?.node ?? '');
     return own?.role ?? '';
   };
-  const unlessFollower = (step: Step): Step =>
-    step.kind === 'procedure' && step.id === 'guard'
-      ? { ...step, run: async (operator: Operator) => (isFollower ? `${node} was not a primary.` : step.run(operator)) }
-      : step;
+  const unlessFollower = (step: GuardStep): GuardStep => ({
+    ...step,
+    run: async (operator) => (isFollower ? `${node} was not a primary.` : step.run(operator)),
+  });
   return [
     ...away.wake,
     ...(isStopped
@@ -63,7 +65,8 @@ export function withComeback(
       ...until('awake', `Wait until the server of ${node} responds`, (seen) => responds(mainIn(file, seen), node)),
       tells,
     },
-    ...stepsFor({ ...asked, view: awake(view, node) }).map(unlessFollower),
+    ...guard.map(unlessFollower),
+    ...steps,
     until(
       'demoted',
       `Wait until ${node} takes no writes`,

@@ -16,6 +16,7 @@ import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
 import { foreignText } from '../foreign-text.ts';
 import { readStatusLine } from '../observe/status-line.ts';
 import { lastLine, scriptOn } from '../run-script.ts';
+import { canStartEmpty, whyNotOnDisk } from './on-disk.ts';
 
 /** Seconds in which a follower has to get what its primary has. */
 const catchUp = 5;
@@ -34,6 +35,7 @@ export function digestOf({ canary }: RecipeFile): Digest | undefined {
 
 /** Compares the copies of a recipe folder by what its scripts say: their `index`, their digest, or a write of the canary. */
 export class FolderCopies implements Copies {
+  readonly startsEmpty?: NonNullable<Copies['startsEmpty']>;
   readonly #seconds: number;
 
   /** @param trustsConnected a follower that is connected passes if the recipe has no way to compare it */
@@ -43,6 +45,9 @@ export class FolderCopies implements Copies {
     private readonly trustsConnected = false,
   ) {
     this.#seconds = catchUp * (hasMachines(lab.request) ? 10 : 1);
+    if (canStartEmpty(file))
+      this.startsEmpty = (operator, database, node) =>
+        whyNotOnDisk(operator, this.#described(database), database, node);
   }
 
   lacks(operator: Operator, pair: Pair): Promise<string | null> {
@@ -52,7 +57,8 @@ export class FolderCopies implements Copies {
 
   async unreplicated(operator: Operator, database: DatabaseView, node: string): Promise<Loss | null> {
     const { unreplicated: script, user } = this.#described(database);
-    if (script === null) return null;
+    // A script needs its server. Erasing a copy that does not respond needs `force` anyway.
+    if (script === null || replicaOn(database, node)?.answers !== true) return null;
     const { exitCode, stdout, stderr } = await operator.attempt(scriptOn(node, script, user));
     const all = stdout.split('\n').flatMap((line) => (line.trim() === '' ? [] : foreignText(line, 80)));
     if (all.length === 0 && exitCode === 0) return null;

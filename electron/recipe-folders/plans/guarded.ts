@@ -2,17 +2,19 @@ import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { beyondCut } from '../../recipes/across-cuts.ts';
 import type { Change } from '../../recipes/guard/changes.ts';
-import { guardSteps } from '../../recipes/guard/guard.ts';
+import { guardSteps, type GuardStep } from '../../recipes/guard/guard.ts';
 import { viewOf } from '../../recipes/lab-objects.ts';
 import { consentTo, consentToRemove } from '../../recipes/losses.ts';
+import { responds } from '../../recipes/promote-by-hand.ts';
 import type { ActionRequest } from '../../recipes/recipe.ts';
 import type { Step } from '../../steps/step.ts';
 import { effectOf, type FileAction, type RecipeFile } from '../format/recipe-file.ts';
 import { FolderCopies } from './copies.ts';
+import { canStartEmpty } from './on-disk.ts';
 import { isOnlyPrimary, type Removal } from './refusals.ts';
 
 /** The guard in front of an action of the recipe. */
-export function actionGuard(file: RecipeFile, action: FileAction, asked: ActionRequest): readonly Step[] {
+export function actionGuard(file: RecipeFile, action: FileAction, asked: ActionRequest): readonly GuardStep[] {
   const isUnknown = effectOf(file, action) === 'unknown';
   const changes = viewOf(asked).databases.flatMap((database) => changesOf(file, action, asked, database));
   const chosen = action.settings.filter(({ key, default: usual }) => (asked.settings[key] ?? usual) !== usual);
@@ -51,6 +53,17 @@ function changesOf(
   // Without a primary, it is more likely the repair than a promotion, unless it admits a loss.
   if (leaders.length === 0 && action.loses === null) return [];
   return [{ does: 'promote', database, afterFaults: true }, ...sides];
+}
+
+/** The guard in front of an action that starts the servers of its node that are down. */
+export function startGuard(file: RecipeFile, action: string, asked: ActionRequest): readonly Step[] {
+  const { node } = asked;
+  if (node === null || !canStartEmpty(file)) return [];
+  const changes = viewOf(asked)
+    .databases.filter((database) => !hasVotes(database) && !responds(database, node))
+    .map((database): Change => ({ does: 'start', database, node }));
+  const guarded = { changes, copies: new FolderCopies(file, asked), consent: consentTo(action, asked) };
+  return guardSteps('guard-start', guarded, `Check that ${node} starts with its writes`);
 }
 
 /** The guard in front of removing or replacing a node, for these of its databases. */

@@ -2,7 +2,12 @@ import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { Pair } from './copies.ts';
 
 /** What a command is about to do to the copies of a database. */
-export type Change = { readonly database: DatabaseView } & (
+export type Change = DatabaseChange | NodeRemoval;
+
+/** A node goes away with what only it stores outside the databases, e.g. instances. */
+type NodeRemoval = { readonly does: 'remove'; readonly node: string };
+
+type DatabaseChange = { readonly database: DatabaseView } & (
   | {
       /** Another copy becomes the primary. */
       readonly does: 'promote';
@@ -17,6 +22,10 @@ export type Change = { readonly database: DatabaseView } & (
   | { readonly does: 'erase'; readonly node: string; readonly isNew?: boolean }
   /** The server on this node is killed. `returnsAsItWas`: it starts again before another copy has taken over, or all copies start again. */
   | { readonly does: 'crash'; readonly node: string; readonly returnsAsItWas: boolean }
+  /** The primary on this node loses its role, or has been replaced and is woken as a follower. Its commits are compared by another change. */
+  | { readonly does: 'demote'; readonly node: string }
+  /** The server on this node starts or restarts. `keepsMemory`: it is only resumed or reconnected. */
+  | { readonly does: 'start'; readonly node: string; readonly keepsMemory?: boolean }
   /** For a product that chooses the copies itself, because it stops the writes and compares again. They need not be connected then. */
   | ({ readonly does: 'replace' } & Pair)
 );

@@ -1,12 +1,14 @@
 import { assertNever } from '../../../shared/errors.ts';
 import { listed } from '../../../shared/text/sentences.ts';
-import type { Operator, Step } from '../../steps/step.ts';
+import type { Operator, StepOf } from '../../steps/step.ts';
 import { procedureStep } from '../commands.ts';
-import { acceptLosses, type Consent } from '../losses.ts';
+import type { Consent } from '../losses.ts';
+import { acceptLosses } from './accept.ts';
 import type { Change } from './changes.ts';
 import type { Copies, Loss } from './copies.ts';
 import { lossesOfErasing } from './erasing.ts';
 import { lossesOfPromotion } from './promotion.ts';
+import { lossesOfStart } from './starting.ts';
 
 /** What the guard is asked. */
 export interface Guarded {
@@ -14,11 +16,12 @@ export interface Guarded {
   /** Without them, copies cannot be compared, so none counts as current. */
   readonly copies: Copies | undefined;
   readonly consent: Consent;
-  /** A sentence that says how to keep the writes, if the product knows a better way than the guard. */
-  readonly instead?: string;
+  /** A sentence that says how to keep the writes, if the product knows a better way than the guard. A function gets the changes that lose any. */
+  readonly instead?: string | ((losing: readonly Change[]) => string | null);
 }
 
-const uncompared: Copies = {
+/** Copies that cannot be compared, so that none counts as current. */
+export const uncompared: Copies = {
   lacks: (_operator, { source, keeper }) =>
     Promise.resolve(`It is unknown whether ${keeper} has the writes of ${source}`),
 };
@@ -33,13 +36,20 @@ export async function guard(
   { changes, copies, consent, instead }: Guarded,
 ): Promise<string | null> {
   const losses: Loss[] = [];
-  for (const change of changes) losses.push(...(await lossesOf(operator, change, copies ?? uncompared)));
-  const ways = instead ?? [...new Set(losses.map((loss) => loss.instead))].join(' ');
-  return acceptLosses([...new Set(losses.map(({ what }) => what))], consent, ways);
+  const losing: Change[] = [];
+  for (const change of changes) {
+    const own = await lossesOf(operator, change, copies ?? uncompared);
+    losses.push(...own);
+    if (own.length > 0) losing.push(change);
+  }
+  return acceptLosses(losses, consent, (typeof instead === 'function' ? instead(losing) : instead) ?? null);
 }
 
+/** A step in which the guard runs. */
+export type GuardStep = StepOf<'procedure'>;
+
 /** {@link guard} as a step of a plan. None if there are no changes. */
-export function guardSteps(id: string, guarded: Guarded, title = titleOf(guarded.changes)): readonly Step[] {
+export function guardSteps(id: string, guarded: Guarded, title = titleOf(guarded.changes)): readonly GuardStep[] {
   if (guarded.changes.length === 0) return [];
   return [procedureStep(id, title, async (operator) => (await guard(operator, guarded)) ?? 'No write is at risk.')];
 }
@@ -60,6 +70,12 @@ async function lossesOf(operator: Operator, change: Change, copies: Copies): Pro
       return lossesOfPromotion(operator, change, copies);
     case 'erase':
       return lossesOfErasing(operator, change, copies);
+    case 'start':
+      return lossesOfStart(operator, change, copies);
+    case 'demote':
+      return [(await copies.unreplicated?.(operator, change.database, change.node)) ?? []].flat();
+    case 'remove':
+      return [(await copies.stored?.(operator, change.node)) ?? []].flat();
     case 'crash': {
       const { database, node, returnsAsItWas } = change;
       const unreplicated = await copies.unreplicated?.(operator, database, node);

@@ -3,6 +3,7 @@ import { listed } from '../../../shared/text/sentences.ts';
 import { followingOf, promotable } from '../../../shared/verdict/activity.ts';
 import { copyWords } from '../../../shared/verdict/copy-words.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import { returnsLeading } from '../../../shared/verdict/second-primary.ts';
 import type { Operator } from '../../steps/step.ts';
 import type { ChangeOf } from './changes.ts';
 import type { Copies, Loss } from './copies.ts';
@@ -26,9 +27,15 @@ export async function lossesOfPromotion(
   for (const one of heirs) each.push(await lossesWith(operator, change, { heir: one, near, primaries }, copies));
   const choosesWell = database.promotesInSync === true && afterFaults !== true;
   const losses = choosesWell && each.some((own) => own.length === 0) ? [] : each.flat();
-  for (const node of primaries) losses.push(...[(await copies.unreplicated?.(operator, database, node)) ?? []].flat());
+  const silent = near.filter((one) => !one.answers && wasPrimary(database, one)).map(({ node }) => node);
+  for (const node of primaries.length > 0 ? primaries : silent)
+    losses.push(...[(await copies.unreplicated?.(operator, database, node)) ?? []].flat());
   return [...losses, ...(primaries.length === 0 ? lostPrimary(database, near, heirs) : [])];
 }
+
+/** For a copy that does not respond. If Quorate has not seen its role, its followers still name it. */
+export const wasPrimary = ({ replicas }: DatabaseView, own: Replica): boolean =>
+  returnsLeading(own) ?? replicas.some(({ sync }) => sync?.node === own.node);
 
 interface Parties {
   readonly heir: Replica;

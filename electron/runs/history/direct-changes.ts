@@ -24,7 +24,7 @@ export class DirectChanges {
   }
 
   /** See {@link actOnLab}. */
-  onLab(lab: string, action: 'stop' | 'start'): Promise<void> {
+  onLab(lab: string, action: 'stop' | 'start' | 'restart'): Promise<void> {
     return this.#act(lab, `${nodeVerbs[action]} all nodes`, (deps) => actOnLab(deps, lab, action));
   }
 

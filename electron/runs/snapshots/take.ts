@@ -9,6 +9,8 @@ import { label } from '../../engines/labels.ts';
 import { refuseLacking } from '../../engines/lacks.ts';
 import { recordVolume, savedVolume } from '../../engines/snapshot-names.ts';
 import { allEnded } from '../../lib/all-ended.ts';
+import { guard, uncompared } from '../../recipes/guard/guard.ts';
+import { plainOperator } from '../../steps/plain-operator.ts';
 import type { StepOf } from '../../steps/step.ts';
 import { linksFound } from '../../engines/links.ts';
 import { labelledAddresses } from '../../nodes/addresses.ts';
@@ -23,11 +25,14 @@ import { ownerOf } from '../../engines/owner.ts';
 const timeout = 900_000;
 
 /** Saves all nodes of a lab at the same moment. @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if they cannot be paused */
-export async function planTake(deps: RunsDeps, lab: string, name: string): Promise<RunPlan> {
+export async function planTake(deps: RunsDeps, lab: string, name: string, force: boolean): Promise<RunPlan> {
   const plan = async () => {
     // Whether a chassis is connected is only known a moment after the lab is first observed.
     await deps.labs.inspect(lab, { timeout: 1500, warnings: true });
-    return [saveStep(deps, await readLab(deps, lab), name)];
+    const present = await readLab(deps, lab);
+    const step = saveStep(deps, present, name);
+    if (!force) await refuseUnsaved(deps, present, name);
+    return [step];
   };
   return {
     kind: 'take-snapshot',
@@ -37,6 +42,21 @@ export async function planTake(deps: RunsDeps, lab: string, name: string): Promi
     replan: plan,
     closeTerminals: () => 0,
   };
+}
+
+/** A restore starts every server from its files. @throws LabError 'input/invalid' if those of a primary lack its writes */
+async function refuseUnsaved({ engine }: RunsDeps, lab: LabWithRecipe, name: string): Promise<void> {
+  // The other checks of a start would write to the lab that is to be saved.
+  const startsEmpty = lab.recipe.copies?.(lab).startsEmpty;
+  if (startsEmpty === undefined) return;
+  await guard(plainOperator(engine, lab.found), {
+    changes: (lab.view?.databases ?? []).flatMap((database) =>
+      database.replicas.map(({ node }) => ({ does: 'start', database, node }) as const),
+    ),
+    copies: { ...uncompared, startsEmpty },
+    consent: { force: false, howToForce: `\`quorate snapshot take ${lab.request.name} ${name} --force\` in a shell` },
+    instead: 'A snapshot only holds files, so store the writes on disk first.',
+  });
 }
 
 /** @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if its nodes cannot be paused */

@@ -63,7 +63,8 @@ export class StepSnapshots {
     const name = this.#name(step);
     await this.refresh();
     if (this.#existing.has(name)) await client.call('snapshot.remove', { lab: shell.lab, name });
-    const { runId } = await client.call('snapshot.take', { lab: shell.lab, name });
+    // A restore checks which results of earlier steps it has brought back.
+    const { runId } = await client.call('snapshot.take', { lab: shell.lab, name, force: true });
     await waitForRun(client, runId, signal);
     // Asked only now, because observers need a moment to see what the last command undid.
     const { all } = lastingChecks(this.walkthrough().steps, step);

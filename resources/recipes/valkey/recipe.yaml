@@ -50,6 +50,9 @@ databases:
     ports: 6379
     promotedBy: { title: Sentinel, needs: sentinel }
     indexCounts: bytes
+    onDisk:
+      /etc/valkey/valkey.conf: appendonly yes
+      /var/lib/valkey/appendonlydir/appendonly.aof.manifest: file
     unreplicated: |
       [[ $(ask-valkey 6379 'INFO replication') != *slave_read_only:0* ]] || echo 'what clients have written to this writable replica'
     status: |

@@ -2,7 +2,8 @@ import { vi } from 'vitest';
 import { busyError, type OpenExperiment } from '../../../electron/trials/experiment/open-experiments.ts';
 import { recipes } from '../../../electron/products/index.ts';
 import { procedureStep } from '../../../electron/recipes/commands.ts';
-import { acceptLosses, consentTo, forceParameter } from '../../../electron/recipes/losses.ts';
+import { acceptLosses } from '../../../electron/recipes/guard/accept.ts';
+import { consentTo, forceParameter } from '../../../electron/recipes/losses.ts';
 import { recipeOf } from '../../../electron/recipes/catalogue.ts';
 import { defineRecipe, nodeAction, type NodeActionRequest, type Recipe } from '../../../electron/recipes/recipe.ts';
 import { bySeries, type Connection, type TestClient } from '../../../electron/recipes/test-client.ts';
@@ -117,11 +118,8 @@ export class ExperimentLab {
     const rejoin = (asked: NodeActionRequest) => {
       const keeper = names.find((node) => node !== asked.node && this.server(node).source === null) ?? '';
       const only = [...this.server(asked.node).rows].filter((row) => !this.server(keeper).rows.has(row));
-      acceptLosses(
-        [only.length === 0 ? null : `${asked.node} has ${only.length} rows`],
-        consentTo('rejoin', asked),
-        '',
-      );
+      const losses = only.length === 0 ? [] : [{ what: `${asked.node} has ${only.length} rows`, instead: '' }];
+      acceptLosses(losses, consentTo('rejoin', asked), null);
       this.server(asked.node).source = keeper;
     };
     return defineRecipe({

@@ -3,7 +3,10 @@ import { listed, plural } from '../../../../shared/text/sentences.ts';
 import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
 import { hostOf, labelledAddresses } from '../../../nodes/addresses.ts';
 import { procedureStep } from '../../../recipes/commands.ts';
-import { acceptLosses, consentTo } from '../../../recipes/losses.ts';
+import type { Change } from '../../../recipes/guard/changes.ts';
+import type { Copies } from '../../../recipes/guard/copies.ts';
+import { guard } from '../../../recipes/guard/guard.ts';
+import { consentTo } from '../../../recipes/losses.ts';
 import type { NodeActionRequest } from '../../../recipes/recipe.ts';
 import type { Operator, Step } from '../../../steps/step.ts';
 import { compareCopies, storedOn, type Comparison, type Copy } from '../copies/compare.ts';
@@ -15,32 +18,43 @@ import { databaseOf } from './facts.ts';
 export function compareStep(dialect: Dialect, lab: NodeActionRequest, lost: readonly string[]): Step {
   const { node } = lab;
   const consent = consentTo('recover-quorum', lab, lab.settings.containers === false ? { containers: false } : {});
+  const database = databaseOf(lab.view);
+  if (database === undefined) throw new LabError('source/silent', 'The members of the database are unknown.');
+  const others = new Set([...lost, ...lab.found.nodes.map((one) => one.node).filter((one) => one !== node)]);
+  const changes = [
+    ...[...others].map((source): Change => ({ does: 'replace', database, source, keeper: node })),
+    ...lost.map((one): Change => ({ does: 'remove', node: one })),
+  ];
   return procedureStep('compare', 'Compare the copies of the database', async (operator) => {
     const found = await compare(operator, dialect, lab);
-    const losses = typeof found === 'string' ? [found] : lossesOf(found, lab, lost);
     const better = typeof found === 'string' ? undefined : found.ahead.find((one) => !lost.includes(one));
     const instead =
       better === undefined
         ? 'To keep everything, bring back enough members for a majority.'
         : `${better} has these writes: ${quoted(lab.request.name, actionRemedy('recover-quorum', better))}.`;
-    return acceptLosses(losses, consent, instead) ?? `No other node has an acknowledged write that ${node} lacks`;
+    const gone = await guard(operator, { changes, copies: copiesOf(found, lab), consent, instead });
+    return gone ?? `No other node has an acknowledged write that ${node} lacks`;
   });
 }
 
-function lossesOf({ ahead, lacks, uncertain, tables }: Comparison, lab: NodeActionRequest, lost: readonly string[]) {
-  const { node } = lab;
-  return [
-    lacks === null
-      ? null
-      : `${listed(ahead)} ${plural(ahead.length, 'has', 'have')} acknowledged writes that ${node} lacks: ${lacks}`,
-    uncertain.length === 0
-      ? null
-      : `The database of ${listed(uncertain)} cannot be read, and can have writes that ${node} lacks`,
-    ...lost.map((one) => {
-      const stored = storedOn(tables, ({ name, address }) => (nodeAt(lab, address ?? '') ?? name) === one);
-      return stored === null ? null : `${one} has the only copy of ${stored}`;
-    }),
-  ];
+/** The logs only tell together which writes were acknowledged, so they are compared once for all pairs. */
+function copiesOf(found: Comparison | string, lab: NodeActionRequest): Copies {
+  if (typeof found === 'string') return { lacks: () => Promise.resolve(found) };
+  const { ahead, lacks, uncertain, tables } = found;
+  return {
+    lacks: async (_operator, { source, keeper }) => {
+      if (uncertain.includes(source))
+        return `The database of ${listed(uncertain)} cannot be read, and can have writes that ${keeper} lacks`;
+      if (lacks === null) return null;
+      return `${listed(ahead)} ${plural(ahead.length, 'has', 'have')} acknowledged writes that ${keeper} lacks: ${lacks}`;
+    },
+    stored: async (_operator, node) => {
+      const stored = storedOn(tables, ({ name, address }) => (nodeAt(lab, address ?? '') ?? name) === node);
+      return stored === null
+        ? null
+        : { what: `${node} has the only copy of ${stored}`, instead: `Bring ${node} back.` };
+    },
+  };
 }
 
 /** @returns a sentence if the copies cannot be compared: that proves nothing, and must not defeat `force` */

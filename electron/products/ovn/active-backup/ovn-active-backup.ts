@@ -15,7 +15,7 @@ import { ovsdbSync, syncPorts } from '../traits.ts';
 import { syncWarnings } from '../warning-codes.ts';
 import { ovnPorts } from '../traffic/ports.ts';
 import { ovnConnection } from '../connections.ts';
-import { ovsdbCopies } from '../ovsdb-copies.ts';
+import { activeBackupCopies } from './copies.ts';
 
 const northbound = {
   id: 'nb',
@@ -106,6 +106,6 @@ export const ovnActiveBackup = defineRecipe({
   removeMember: removeSteps,
   actions,
   canary,
-  copies: () => ovsdbCopies,
+  copies: () => activeBackupCopies,
   observe: observeWith((lab) => watchOvn(lab, sources)),
 });

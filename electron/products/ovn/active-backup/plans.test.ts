@@ -89,7 +89,7 @@ describe('resize', () => {
   it('removes a backup, or an old active node after another was promoted, but never the only active node', () => {
     const remove = (present: Lab, node: string) => () =>
       ovnActiveBackup.removeMember({ request, subnets, ...present, node, force: true, image: '' });
-    expect(remove(of(['active', 'backup']), 'node-2')().map(({ kind }) => kind)).toEqual(['remove-nodes']);
+    expect(remove(of(['active', 'backup']), 'node-2')().map(({ kind }) => kind)).toEqual(['procedure', 'remove-nodes']);
     expect(remove(of(['dead', 'active', 'backup'], 2), 'node-1')().at(-1)?.kind).toBe('remove-nodes');
     expect(refusal(remove(of(['active', 'backup']), 'node-1'))).toMatchObject({
       field: 'node',

@@ -5,14 +5,14 @@ import type { Step } from '../../../steps/step.ts';
 import { nodesStep } from '../../../recipes/lab-objects.ts';
 import type { Subnets } from '../../../engines/subnets.ts';
 import type { Lab } from '../../../recipes/recipe.ts';
-import { commandsStep, procedureStep } from '../../../recipes/commands.ts';
-import { acceptLosses, consentToRemove, fileIfReadable } from '../../../recipes/losses.ts';
-import { replicaOn } from '../../../recipes/promote-by-hand.ts';
-import { databases, optionsFile } from './commands.ts';
+import { commandsStep } from '../../../recipes/commands.ts';
+import { guardSteps } from '../../../recipes/guard/guard.ts';
+import { consentToRemove } from '../../../recipes/losses.ts';
+import { databases } from './commands.ts';
 import { formChain, nodeKind, type Active } from './deploy.ts';
-import { compareStep } from './actions/keep-rows.ts';
+import { activeBackupCopies } from './copies.ts';
 import { healthStep } from './health-step.ts';
-import { activeNodes, activeOf, databaseIn, places as placesOf, runningNodes, viewOf } from './server-state.ts';
+import { activeNodes, activeOf, places as placesOf, runningNodes, viewOf } from './server-state.ts';
 
 /** A new node becomes another backup. */
 export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {
@@ -63,29 +63,11 @@ export function removeSteps(lab: Removal): readonly Step[] {
 /** Makes sure that another node has every write of this one. */
 function keepWrites({ node, force, found }: Removal, view: LabView): readonly Step[] {
   if (found.nodes.some((one) => one.node === node && one.state === 'created')) return [];
-  const consent = consentToRemove(view.name, node, force);
-  return databases.flatMap((database) => {
-    const own = replicaOn(databaseIn(view, database), node);
-    const responds = (name: string) =>
-      replicaOn(databaseIn(view, database), name)?.answers === true &&
-      replicaOn(databaseIn(view, database), name)?.leads != null;
-    const [active] = activeNodes(view, database).filter((name) => name !== node);
-    const keeper = active ?? view.nodes.find(({ name }) => name !== node && responds(name))?.name;
-    if (own?.kind === 'none') return [];
-    if (active !== undefined && responds(node) && own?.leads === false) return [];
-    const id = `compare:${database.id}`;
-    if (keeper !== undefined && responds(node)) return [compareStep(id, view, [{ node, database }], keeper, consent)];
-    return procedureStep(id, `Check what only ${node} has in ${database.short}`, async (operator) => {
-      const options = await fileIfReadable(operator, node, optionsFile);
-      const wasBackup = own?.leads !== true && options?.includes(`--db-${database.id}-sync-from-addr=`) === true;
-      if (active !== undefined && wasBackup) return `${node} was a backup.`;
-      const silent = responds(node) ? 'responds on no other node' : `on ${node} does not respond`;
-      const unknown = `${database.short} ${silent}, so ${node} may have writes that no other node has`;
-      const hasData = (await fileIfReadable(operator, node, `/var/lib/ovn/ovn${database.id}_db.db`)) !== null;
-      return (
-        acceptLosses([hasData ? unknown : null], consent, 'Start the servers, so that Quorate can compare them.') ?? ''
-      );
-    });
+  const changes = view.databases.map((database) => ({ does: 'erase', database, node }) as const);
+  return guardSteps('compare', {
+    changes,
+    copies: activeBackupCopies,
+    consent: consentToRemove(view.name, node, force),
   });
 }
 

@@ -22,6 +22,8 @@ import { healthStep, promotedStep, writeSteps } from './health.ts';
 import { pacemakerNode } from './nodes.ts';
 import { prepareSteps, pushStep } from './resources.ts';
 import { readSettings, type PacemakerSettings } from './settings.ts';
+import { returnSteps } from './takeover.ts';
+import { noConsent } from '../../../recipes/losses.ts';
 import { tlsSteps } from './tls.ts';
 
 /** Sets up the cluster as in the documentation of pcs, or finishes an incomplete one. Existing configuration is kept. */
@@ -41,6 +43,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
     prepareSteps(first.node, masterIp(subnets, settings), settings, runs, runs ? lab.view : null);
   const health = healthStep(names, settings.demo);
   return [
+    ...(configured.size === 0 ? [] : returnSteps(lab.view, names, noConsent)),
     ...imageAndNetworkSteps(request, subnets, 'pacemaker', pacemakerNode(image)),
     ...(settings.balanced ? [balancerImageStep(lab)] : []),
     allNodesStep(lab, settings, places),

@@ -25,7 +25,7 @@ import { northboundClient } from '../client/test-client.ts';
 import { workloads } from '../client/workloads.ts';
 import { ovnPorts } from '../traffic/ports.ts';
 import { byProtocol } from '../connections.ts';
-import { ovsdbCopies } from '../ovsdb-copies.ts';
+import { pacemakerCopies } from './takeover.ts';
 
 const info: Omit<RecipeInfo, 'flows'> = {
   kind: 'ovn-pacemaker',
@@ -131,7 +131,7 @@ export const ovnPacemaker = defineRecipe({
   waitUntilIdle: untilEnded('pcs', 180),
   actions: pacemakerActions,
   canary,
-  copies: () => ovsdbCopies,
+  copies: ({ request }) => pacemakerCopies(request.name),
   documents: ({ request, subnets, found }) =>
     balancerDocuments(request, settingsOf(request), { mgmt: '', underlay: '', ...subnets }, found),
   observe: observeWith((lab) => watchClients(lab, hasBalancer(lab.request) ? watchBalanced : watchCluster)),

@@ -5,7 +5,7 @@ import { endChassisStep } from '../end-chassis.ts';
 import { membership } from './observe/membership.ts';
 import { refuseQuorumLoss, missingMembership, missingVoteRemoval } from '../../../recipes/database-health.ts';
 import { nodesStep, placeOf, viewOf } from '../../../recipes/lab-objects.ts';
-import { consentToRemove } from '../../../recipes/losses.ts';
+import { consentToRemove, noConsent } from '../../../recipes/losses.ts';
 import type { LabNow } from '../../../recipes/recipe.ts';
 import type { OvnLab } from '../info.ts';
 import { joinedPacketStep } from '../packet.ts';
@@ -18,6 +18,7 @@ import { healthStep, missingCopies, missingPromotion } from './health.ts';
 import { compareSteps } from './keep-rows.ts';
 import { pacemakerNode } from './nodes.ts';
 import { settingsOf } from './settings.ts';
+import { returnSteps } from './takeover.ts';
 import { refuseUnresponsive } from './unresponsive.ts';
 import { refuseAuthority, tlsSteps } from './tls.ts';
 import { bestLinked } from '../../../recipes/across-cuts.ts';
@@ -33,6 +34,8 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
   const { demo } = settings;
   const names = [...new Set([...configured, node])].toSorted();
   return [
+    // A constraint stays when its node is removed.
+    ...returnSteps(lab.view, [node], noConsent),
     nodesStep(request, [place], pacemakerNode(image)),
     ...(configured.has(node)
       ? [...shareSteps(peer, withoutFile(lab, configured)), startStep([node])]

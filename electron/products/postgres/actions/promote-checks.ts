@@ -5,18 +5,18 @@ import { listed } from '../../../../shared/text/sentences.ts';
 import type { Operator, Step } from '../../../steps/step.ts';
 import { positionText } from '../observe/wal-position.ts';
 import { procedureStep } from '../../../recipes/commands.ts';
+import type { Change } from '../../../recipes/guard/changes.ts';
 import type { Copies } from '../../../recipes/guard/copies.ts';
 import { guard } from '../../../recipes/guard/guard.ts';
-import { acceptLosses, consentTo } from '../../../recipes/losses.ts';
+import { consentTo } from '../../../recipes/losses.ts';
 import type { ActionRequest } from '../../../recipes/recipe.ts';
-import { unloggedLoss, unloggedTables } from '../unlogged.ts';
 import { asPostgres, rewindTo, startServer, stopServer } from '../commands.ts';
 import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
 import { endsBefore, forkOf, timelineOf, type Copy } from '../copies/history.ts';
-import { caughtUp } from '../copies/copies.ts';
+import { caughtUp, postgresCopies } from '../copies/copies.ts';
 import { askServer } from '../copies/read-copy.ts';
 import { hostOf } from '../server-state.ts';
-import { responds } from '../../../recipes/promote-by-hand.ts';
+import { replicaOn, responds } from '../../../recipes/promote-by-hand.ts';
 import { checkLogin, provideSlot } from './standby-steps.ts';
 
 /** Who takes part in a promotion. */
@@ -40,37 +40,48 @@ export interface Promotion {
   readonly hung: readonly string[];
   /** Paused nodes with a primary. They are killed as a whole, since nothing runs in them. */
   readonly paused: readonly string[];
+  /** The primaries that lose their role, also those that are down. */
+  readonly demoted: readonly string[];
 }
 
 /** Before anything is stopped: compares the standby with every copy that can be read. */
 export function compareStep(promotion: Promotion): Step {
-  const { asked, database, node, old, standbys, following, silent, farStandbys } = promotion;
+  const { asked, database, node, old, standbys, following, silent, farStandbys, demoted } = promotion;
+  const sources = [...old, ...standbys, ...farStandbys, ...silent];
+  const changes = [
+    ...sources.map((source): Change => ({ does: 'replace', database, source, keeper: node })),
+    ...demoted.map((one): Change => ({ does: 'demote', database, node: one })),
+  ];
+  const receives = old.length > 0 && replicaOn(database, node)?.sync?.connected === true;
   return procedureStep('compare', `Check that ${node} has every write`, async (operator) => {
-    const copies = new Map<string, Copy | null>();
-    // Primaries last, so that their standbys have nothing newer.
-    for (const other of [...silent, ...farStandbys, ...standbys, ...old])
-      copies.set(other, await readCopy(operator, database, other));
-    const [primary] = old;
-    const own = await caughtUp(operator, node, primary === undefined ? null : (copies.get(primary) ?? null));
-    const losses = new Map<string, string>();
+    const read = new Map<string, Copy | null>();
     const skipped: string[] = [];
-    for (const [other, copy] of copies) {
-      if (silent.includes(other) && isLeftBehind(copy, own)) {
-        skipped.push(other);
-        continue;
-      }
-      const loss = await lossOf(operator, other, copy, own);
-      if (loss !== null) losses.set(other, loss);
-    }
-    const ahead = [...losses.keys()].flatMap((other) => copies.get(other) ?? []);
-    const unlogged = await Promise.all(old.map((one) => unloggedLoss(operator, one)));
-    const keep = losses.size > 0 ? instead(promotion, ahead) : unloggedTables.instead;
-    const lost = acceptLosses([...losses.values(), ...unlogged], consentTo('promote', asked), keep);
+    const lacks: Copies['lacks'] = async (_operator, { source }) => {
+      const copy = await readCopy(operator, database, source);
+      read.set(source, copy);
+      // While clients write, another standby can be ahead for a moment, too.
+      const isOnItsWay = old.includes(source) || (receives && standbys.includes(source));
+      const own = await caughtUp(operator, node, isOnItsWay ? copy : null);
+      if (!silent.includes(source) || !isLeftBehind(copy, own)) return lossOf(operator, source, copy, own);
+      skipped.push(source);
+      return null;
+    };
+    const lost = await guard(operator, {
+      changes,
+      copies: { ...postgresCopies, lacks },
+      consent: consentTo('promote', asked),
+      instead: (losing) =>
+        instead(
+          promotion,
+          losing.flatMap((one) => (one.does === 'replace' ? (read.get(one.source) ?? []) : [])),
+        ),
+    });
     if (old.length > 0) await refuseReadOnly(operator, asked, node);
     for (const other of old.filter((one) => following.includes(one)))
       await checkLogin(operator, other, node, hostOf(asked, node));
-    const compared = [...copies.keys()].filter((other) => !skipped.includes(other));
-    const has = `${node} is at ${positionText(own.end)}${compared.length === 0 ? '' : `, and lacks no commit of ${listed(compared)}`}.`;
+    const compared = sources.filter((other) => !skipped.includes(other));
+    const { end } = await askServer(operator, node);
+    const has = `${node} is at ${positionText(end)}${compared.length === 0 ? '' : `, and lacks no commit of ${listed(compared)}`}.`;
     return `${lost ?? has}${skipped.length === 0 ? '' : ` Not compared, and not erased: ${listed(skipped)}.`}`;
   });
 }
@@ -90,11 +101,11 @@ async function refuseReadOnly(operator: Operator, asked: ActionRequest, node: st
 const isLeftBehind = (copy: Copy | null, own: Copy): boolean => copy === null || timelineOf(copy) < timelineOf(own);
 
 /** How to keep the writes of the copies that are ahead. */
-function instead({ asked, database, node, hung }: Promotion, ahead: readonly Copy[]): string {
+function instead({ asked, database, node, hung }: Promotion, ahead: readonly Copy[]): string | null {
   const command = (action: string, on: string) => `${quoted(asked.request.name, actionRemedy(action, on))}.`;
   const reach = ({ end }: Copy) => end ?? 0n;
   const [best] = ahead.toSorted((a, b) => Number(b.isPrimary) - Number(a.isPrimary) || Number(reach(b) - reach(a)));
-  if (best === undefined) return '';
+  if (best === undefined) return null;
   if (hung.includes(best.node))
     return `Bring back the server of ${best.node}: ${quoted(asked.request.name, { do: 'restart', nodes: [best.node] })}.`;
   if (!responds(database, best.node))
@@ -124,7 +135,7 @@ export function compareAgainStep({ asked, database, node, old, hung }: Promotion
 }
 
 /** After the promotion: removes what would keep the others from following. */
-export function unblockStep({ asked, node, standbys, following }: Promotion): Step {
+export function unblockStep({ asked, database, node, standbys, following }: Promotion): Step {
   return procedureStep('unblock', `Check that ${listed(following)} can follow`, async (operator) => {
     const done: string[] = [];
     for (const other of following) {
@@ -135,12 +146,12 @@ export function unblockStep({ asked, node, standbys, following }: Promotion): St
       const own = await askServer(operator, node);
       const fork = forkOf(copy, own);
       if (fork !== null && endsBefore(copy, fork)) continue;
-      const loss = await lossOf(operator, other, copy, own);
-      acceptLosses(
-        [loss],
-        consentTo('rejoin', { ...asked, node: other }),
-        `${node} is the primary now. Save them first.`,
-      );
+      await guard(operator, {
+        changes: [{ does: 'replace', database, source: other, keeper: node }],
+        copies: { lacks: () => lossOf(operator, other, copy, own) },
+        consent: consentTo('rejoin', { ...asked, node: other }),
+        instead: `${node} is the primary now. Save them first.`,
+      });
       for (const command of [stopServer(other), rewindTo(other, hostOf(asked, node)), startServer(other)])
         await operator.run(command);
       done.push(`${other} was ahead of ${node}, and was rewound.`);

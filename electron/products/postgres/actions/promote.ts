@@ -7,6 +7,7 @@ import { quoted } from '../../../../shared/verdict/remedy.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../steps/step.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
+import { wasPrimary } from '../../../recipes/guard/promotion.ts';
 import { forceParameter } from '../../../recipes/losses.ts';
 import { nodeAction, type NodeActionRequest } from '../../../recipes/recipe.ts';
 import {
@@ -56,7 +57,7 @@ export const promoteAction = nodeAction({
 
 function plan(asked: NodeActionRequest): readonly Step[] {
   const promotion = promotionOf(asked);
-  const { node, old, standbys, following, silent, far, farStandbys, database } = promotion;
+  const { node, old, standbys, following, silent, far, farStandbys, demoted, database } = promotion;
   const host = hostOf(asked, node);
   const rewound = old.filter((one) => following.includes(one));
   // A standby only connects to its new primary when its replay goes on.
@@ -68,7 +69,7 @@ function plan(asked: NodeActionRequest): readonly Step[] {
       far,
       quorumOf(database).leaders.filter((one) => far.includes(one)),
     ),
-    ...(old.length + standbys.length + silent.length + farStandbys.length === 0 ? [] : [compareStep(promotion)]),
+    ...(demoted.length + standbys.length + silent.length + farStandbys.length === 0 ? [] : [compareStep(promotion)]),
     ...fenceSteps(promotion),
     commandsStep('promote', `Promote ${node}`, [[promoteServer(node)]], {
       timeout: 70_000,
@@ -169,6 +170,14 @@ function promotionOf(asked: NodeActionRequest): Promotion {
     silent: names(silent),
     hung: names(silent.filter((one) => one.kind === 'unknown' && isPrimary(one))),
     paused: names(all.filter((one) => one.kind === 'frozen' && isPrimary(one))),
+    demoted: names(
+      all.filter((one) => {
+        if (responding.includes(one)) return one.leads === true;
+        // One that has ended beside a newer primary keeps its tables until it is compared. A promotion kills the others.
+        const hasEnded = one.kind === 'gone' || one.kind === 'stopped';
+        return hasEnded ? old.length === 0 && wasPrimary(database, one) : isPrimary(one);
+      }),
+    ),
   };
 }
 

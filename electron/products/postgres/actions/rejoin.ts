@@ -4,16 +4,17 @@ import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { quoted } from '../../../../shared/verdict/remedy.ts';
 import type { Operator, Step } from '../../../steps/step.ts';
 import { procedureStep } from '../../../recipes/commands.ts';
-import { acceptLosses, consentTo, forceParameter } from '../../../recipes/losses.ts';
+import { guard, guardSteps } from '../../../recipes/guard/guard.ts';
+import { consentTo, forceParameter } from '../../../recipes/losses.ts';
 import { nodeAction, type NodeActionRequest } from '../../../recipes/recipe.ts';
 import { query } from '../commands.ts';
 import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
+import { postgresCopies } from '../copies/copies.ts';
 import type { Copy } from '../copies/history.ts';
 import { askServer } from '../copies/read-copy.ts';
 import { missingStandby, status } from '../health-step.ts';
 import { databaseOf, hostOf, primaryOf } from '../server-state.ts';
-import { replicaOn } from '../../../recipes/promote-by-hand.ts';
-import { unloggedLoss } from '../unlogged.ts';
+import { replicaOn, responds } from '../../../recipes/promote-by-hand.ts';
 import { comeBack } from './come-back.ts';
 import { runningNode } from './guards.ts';
 import { byCopy, byRewind, whyNoRewind } from './replace-data.ts';
@@ -70,6 +71,8 @@ function plan(asked: NodeActionRequest): readonly Step[] {
   const byCopying = quoted(asked.request.name, { do: 'flow', flow: 'rejoin', node, settings });
   const { prepare, replace } = copies ? byCopy(node, host) : byRewind(node, host, { isStopped, byCopying });
 
+  const isAway = !responds(database, node);
+  const demotion = { does: 'demote', database, node } as const;
   // Commits that leave the same data as the primary has, e.g. those of a drill's clients. Any later commit changes their number.
   let harmless: string | null = null;
 
@@ -78,12 +81,18 @@ function plan(asked: NodeActionRequest): readonly Step[] {
     const commits = await lossOf(operator, node, copy, keeper);
     if (commits !== null && isFirst && !isStopped && (await haveSameData(digestOf, operator, [node, primary])))
       harmless = commits;
-    const loss = commits === harmless ? null : commits;
-    const unlogged = isFirst && role === 'active' ? await unloggedLoss(operator, node) : null;
     const obstacle = isFirst && !copies ? await whyNoRewind(operator, copy, keeper) : null;
-    const consent = consentTo('rejoin', asked, copies || obstacle !== null ? { how: 'copy' } : {});
     const now = back !== null && role === 'standby' ? `${node} runs again, and can only be read. ` : '';
-    const lost = acceptLosses([loss, unlogged], consent, `${now}Save them first, e.g. with \`pg_dump\` on ${node}.`);
+    const lost = await guard(operator, {
+      changes: [
+        { does: 'replace', database, source: node, keeper: primary },
+        ...(isFirst && (role === 'active' || (isAway && back === null)) ? [demotion] : []),
+      ],
+      copies: { ...postgresCopies, lacks: () => Promise.resolve(commits === harmless ? null : commits) },
+      consent: consentTo('rejoin', asked, copies || obstacle !== null ? { how: 'copy' } : {}),
+      instead: (losing) =>
+        isAway && losing.includes(demotion) ? null : `${now}Save them first, e.g. with \`pg_dump\` on ${node}.`,
+    });
     if (obstacle !== null)
       throw new LabError('input/invalid', `pg_rewind cannot repair ${node}: ${obstacle}.`, { fix: byCopying });
     return lost ?? `${primary} has ${commits === null ? 'every commit' : 'all data'} of ${node}.`;
@@ -97,6 +106,17 @@ function plan(asked: NodeActionRequest): readonly Step[] {
             compare(operator, await askServer(operator, node), true, before),
           ),
         ]
+      : []),
+    ...(back !== null && isAway
+      ? guardSteps(
+          'unlogged',
+          {
+            changes: [demotion],
+            copies: postgresCopies,
+            consent: consentTo('rejoin', asked, copies ? { how: 'copy' } : {}),
+          },
+          `Check that ${node} has no unlogged tables`,
+        )
       : []),
     ...(back?.steps ?? []),
     procedureStep('compare', `Check what only ${node} has`, async (operator) => {

@@ -44,7 +44,7 @@ async function trySnapshot(trying: Trying): Promise<void> {
   const snapshot = { lab: lab.name, name: 'test' };
   note('taking a snapshot');
   try {
-    await lab.perform((backend) => backend.call('snapshot.take', snapshot));
+    await lab.perform((backend) => backend.call('snapshot.take', { ...snapshot, force: true }));
   } catch (error) {
     if (!(error instanceof LabError) || error.code !== 'engine/refused') throw error;
     // E.g. an engine that cannot pause nodes. That says nothing about the recipe.

@@ -95,7 +95,7 @@ export class TestedLab {
   async act(action: NodeAction, nodes: readonly string[]): Promise<void> {
     const onAll = async (done: NodeAction) => {
       await Promise.all(
-        nodes.map((node) => this.backend.client.call('node.act', { lab: this.name, node, action: done })),
+        nodes.map((node) => this.backend.client.call('node.act', { lab: this.name, node, action: done, force: true })),
       );
     };
     const opposite = opposites[action];
@@ -135,7 +135,7 @@ export class TestedLab {
 
   /** Stops or starts all nodes. */
   actOnAll(action: 'stop' | 'start'): Promise<void> {
-    return this.change(() => this.backend.client.call('lab.act', { lab: this.name, action }));
+    return this.change(() => this.backend.client.call('lab.act', { lab: this.name, action, force: true }));
   }
 
   /** See {@link Backend.leave}. */

@@ -1,15 +1,17 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
-import type { Operator, Step } from '../../../../steps/step.ts';
+import type { Step } from '../../../../steps/step.ts';
 import {
   nodeAction,
   type ActionRequest,
   type NodeActionRequest,
   type RecipeAction,
 } from '../../../../recipes/recipe.ts';
-import { commandsStep, on, procedureStep } from '../../../../recipes/commands.ts';
-import { acceptLosses, consentTo, forceParameter } from '../../../../recipes/losses.ts';
-import { appctl, databaseFile, databases, keepFile, startWithSavedOptions, type OvnDatabase } from '../commands.ts';
+import { commandsStep } from '../../../../recipes/commands.ts';
+import { guardSteps } from '../../../../recipes/guard/guard.ts';
+import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
+import { appctl, databases, keepFile, startWithSavedOptions, type OvnDatabase } from '../commands.ts';
+import { activeBackupCopies } from '../copies.ts';
 import { activePlaces } from '../resize.ts';
 import { activeNodes, databaseIn, viewOf } from '../server-state.ts';
 import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
@@ -66,24 +68,13 @@ export const startServersAction = nodeAction({
   },
 });
 
-/** Without its file, a server starts with an empty database, and its backups copy that within a second. */
 function checkFilesSteps(asked: NodeActionRequest, stopped: readonly OvnDatabase[]): readonly Step[] {
   const { node } = asked;
-  const followed = stopped.flatMap((database) => {
-    const replicas = databaseIn(viewOf(asked), database)?.replicas ?? [];
-    const backups = replicas.filter(({ answers, leads, sync }) => answers && leads === false && sync?.node === node);
-    return backups.length === 0 ? [] : [{ database, backups: backups.map((backup) => backup.node) }];
-  });
-  const check = async (operator: Operator) => {
-    const losses = [];
-    for (const { database, backups } of followed) {
-      const { exitCode } = await operator.attempt(on(node, 'test', '-s', databaseFile(database)));
-      if (exitCode !== 0)
-        losses.push(`The file of ${database.short} on ${node} is gone, so ${listed(backups)} would lose all rows`);
-    }
-    return acceptLosses(losses, consentTo('start-servers', asked), 'Promote a backup instead.') ?? '';
-  };
-  return followed.length === 0 ? [] : [procedureStep('files', `Check that ${node} still has its files`, check)];
+  const changes = stopped
+    .flatMap((database) => databaseIn(viewOf(asked), database) ?? [])
+    .map((database) => ({ does: 'start', database, node }) as const);
+  const guarded = { changes, copies: activeBackupCopies, consent: consentTo('start-servers', asked) };
+  return guardSteps('files', guarded, `Check that ${node} still has its files`);
 }
 
 /** Starts northd on the node with the active Northbound. */

@@ -7,6 +7,7 @@ import { pcs } from '../commands.ts';
 import { promotedIn, missingPromotion } from '../health.ts';
 import { memberOf, nodeWords, settled, statusOf, controlNode } from './members.ts';
 import { compareSteps } from '../keep-rows.ts';
+import { returnSteps } from '../takeover.ts';
 
 /** Maintenance of a node. In standby it stays a member and votes. If its cluster is stopped, it leaves the membership. */
 export const nodeActions: readonly RecipeAction[] = [
@@ -50,15 +51,16 @@ export const nodeActions: readonly RecipeAction[] = [
     info: {
       id: 'unstandby',
       title: 'End the standby of NODE',
-      help: 'Lets the node run resources again. Its servers come back as backups. The promoted role does not move back.',
+      help: 'Lets the node run resources again. Its servers come back as backups. The promoted role does not move back. Refused if a constraint would move it, because that erases the writes that the node has missed.',
       group: 'Nodes',
-      parameters: [],
+      parameters: [forceParameter],
     },
     hasNothingToDo: (asked) => statusOf(asked.view, memberOf(asked))?.startsWith('standby') !== true,
     plan: (asked) => {
       const node = memberOf(asked);
       const by = controlNode(asked);
       return [
+        ...returnSteps(asked.view, [node], consentTo('unstandby', asked)),
         commandsStep('unstandby', `End the standby of ${node}`, [[pcs(by, 'node unstandby', node)]]),
         settled(
           by,
@@ -100,13 +102,14 @@ export const nodeActions: readonly RecipeAction[] = [
       repairs: 'server',
       help: 'Starts Corosync and Pacemaker if they were stopped. The node joins again, and its servers replicate from the promoted ones.',
       group: 'Nodes',
-      parameters: [],
+      parameters: [forceParameter],
     },
     hasNothingToDo: (asked) => statusOf(asked.view, memberOf(asked)) === 'online',
     plan: (asked) => {
       // The command runs on the node itself, because the cluster may not run anywhere else.
       const node = memberOf(asked);
       return [
+        ...returnSteps(asked.view, [node], consentTo('start-cluster', asked)),
         commandsStep('start', `Start the cluster on ${node}`, [[pcs(node, 'cluster start')]]),
         settled(
           node,

@@ -7,6 +7,7 @@ import { promotedIn, missingPromotion } from '../health.ts';
 import { unmetResponse } from '../unresponsive.ts';
 import { memberOf, settled, statusOf, controlNode } from './members.ts';
 import { compareSteps } from '../keep-rows.ts';
+import { returnSteps } from '../takeover.ts';
 
 /** Where resources run, why, and how an operator moves them. */
 export const resourceActions: readonly RecipeAction[] = [
@@ -20,7 +21,7 @@ export const resourceActions: readonly RecipeAction[] = [
         {
           key: 'keep',
           title: 'Keep the constraint',
-          help: 'As `move` did before pcs 0.11 (now `move-with-constraint`). Until the constraint is cleared, the role returns to this node whenever it can.',
+          help: 'As `move` did before pcs 0.11 (now `move-with-constraint`). Until the constraint is cleared, the role returns to this node whenever it can, without the writes that the node has missed.',
           type: 'boolean',
           default: false,
         },
@@ -94,11 +95,13 @@ export const resourceActions: readonly RecipeAction[] = [
       help: 'Clears the failures and fail counts, and lets Pacemaker check the resources again. Until then, a resource that failed to start on a node cannot run there.',
       group: 'Resources',
       on: 'lab',
-      parameters: [],
+      parameters: [forceParameter],
     },
     plan: (asked) => {
       const by = controlNode(asked);
+      const online = (asked.view?.members ?? []).filter(({ status }) => status === 'online').map(({ name }) => name);
       return [
+        ...returnSteps(asked.view, online, consentTo('cleanup', asked)),
         commandsStep('cleanup', 'Clean up all resources', [[pcs(by, 'resource cleanup')]]),
         settled(
           by,

@@ -10,6 +10,8 @@ export interface Constraint {
   readonly text: string;
   /** Created by `pcs resource move-with-constraint` or `ban`. It stays until `pcs resource clear`. */
   readonly leftByMove: boolean;
+  /** Only for a location. `on` says whether it holds for a node, and is missing for a rule that depends on more than names. */
+  readonly location?: { readonly score: number; readonly on?: (node: string) => boolean };
 }
 
 /** The configuration of a resource. */
@@ -98,9 +100,24 @@ export function readConstraint(element: Element): Constraint {
       const where = at('node') || `the nodes of a rule`;
       const subject = `${role('role') || (attribute(rule, 'role') && `${attribute(rule, 'role')} `)}${at('rsc') || at('rsc-pattern')}`;
       const text = `${subject} ${score.startsWith('-') ? 'avoids' : 'prefers'} ${where} (score ${score})`;
-      return { id, resources: [at('rsc')], text, leftByMove };
+      return { id, resources: [at('rsc')], text, leftByMove, location: locationOf(at('node'), score, rule) };
     }
     default:
       return { id, resources: [at('rsc')].filter(Boolean), text: `${element.tagName} ${id}`, leftByMove };
   }
+}
+
+/** What `INFINITY` stands for (Pacemaker Explained, "Infinity Math"). */
+const infinity = 1_000_000;
+
+function locationOf(node: string, text: string, rule: Element | null): NonNullable<Constraint['location']> {
+  // The name of an attribute can stand for any score.
+  const score = /^[+-]?\d+$/.test(text) ? Number(text) : text === '-INFINITY' ? -infinity : infinity;
+  if (node !== '') return { score, on: (one) => one === node };
+  const [only, another] = children(rule, 'expression');
+  if (only === undefined || another !== undefined || attribute(only, 'attribute') !== '#uname') return { score };
+  const [operation, value] = [attribute(only, 'operation'), attribute(only, 'value')];
+  return ['eq', 'ne'].includes(operation)
+    ? { score, on: (one) => (one === value) === (operation === 'eq') }
+    : { score };
 }

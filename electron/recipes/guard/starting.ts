@@ -1,0 +1,78 @@
+import { hasVotes, type Replica } from '../../../shared/model/database.ts';
+import { listed } from '../../../shared/text/sentences.ts';
+import { copyWords } from '../../../shared/verdict/copy-words.ts';
+import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import { returnsLeading } from '../../../shared/verdict/second-primary.ts';
+import type { Operator } from '../../steps/step.ts';
+import { replicaOn } from '../promote-by-hand.ts';
+import type { ChangeOf } from './changes.ts';
+import type { Copies, Loss } from './copies.ts';
+
+type Start = ChangeOf<'start'>;
+
+/** What is lost if a server comes back with less than the others have, and they copy it. A majority never follows such a server. */
+export async function lossesOfStart(operator: Operator, change: Start, copies: Copies): Promise<readonly Loss[]> {
+  const { database, node, keepsMemory } = change;
+  if (hasVotes(database)) return [];
+  const { leaders } = tallyOf(database);
+  const source = leaders.find((one) => one !== node);
+  const takeover = source === undefined ? null : await copies.takesOver?.(operator, { database, source, keeper: node });
+  const own = replicaOn(database, node);
+  const emptied =
+    keepsMemory === true || own === undefined
+      ? null
+      : await (leaders.includes(node)
+          ? lossOfRestart(operator, change, copies)
+          : lossOfFollowers(operator, change, own, copies));
+  return [takeover ?? [], emptied ?? []].flat();
+}
+
+async function lossOfRestart(operator: Operator, { database, node }: Start, copies: Copies): Promise<Loss | null> {
+  const why = (await copies.startsEmpty?.(operator, database, node)) ?? null;
+  if (why === null) return (await copies.unsaved?.(operator, database, node)) ?? null;
+  return { what: `${why}, so it would start again without its writes`, instead: 'Let it store them on disk first.' };
+}
+
+/** For a server that is down. Its own writes are gone already, but the others still have them. */
+async function lossOfFollowers(operator: Operator, change: Start, own: Replica, copies: Copies): Promise<Loss | null> {
+  const { database, node } = change;
+  const others = database.replicas.filter((one) => one !== own && one.kind !== 'none');
+  const followers = others.filter(({ answers, leads, sync }) => answers && leads === false && sync?.node === node);
+  const isRoleOpen =
+    returnsLeading(own) !== false &&
+    !others.some(({ answers, leads, sync }) => answers && (leads === true || sync?.node != null));
+  if (followers.length === 0 && !isRoleOpen) return null;
+  const why = (await copies.startsEmpty?.(operator, database, node)) ?? null;
+  if (why === null) return null;
+  const { backup, theActive } = copyWords(database);
+  const names = (replicas: readonly Replica[]) => listed(replicas.map((one) => one.node));
+  if (followers.length > 0)
+    return {
+      what: `${why}, so ${names(followers)} would lose all rows`,
+      instead:
+        database.promotedBy === undefined
+          ? `Promote a ${backup} instead.`
+          : `Wait until ${database.promotedBy} has promoted a ${backup}.`,
+    };
+  const holders = await withData(operator, change, others, copies);
+  if (holders.length === 0) return null;
+  return {
+    what: `${why}, so ${names(holders)} would lose all rows if it is ${theActive}`,
+    instead: `Bring ${names(holders)} back first.`,
+  };
+}
+
+/** Those of the copies that may hold writes. A server that is paused or hangs still has its memory. */
+async function withData(
+  operator: Operator,
+  { database }: Start,
+  replicas: readonly Replica[],
+  copies: Copies,
+): Promise<readonly Replica[]> {
+  const holders: Replica[] = [];
+  for (const one of replicas.filter(({ answers }) => !answers)) {
+    const hasEnded = one.kind === 'gone' || one.kind === 'stopped';
+    if (!hasEnded || (await copies.startsEmpty?.(operator, database, one.node)) == null) holders.push(one);
+  }
+  return holders;
+}
