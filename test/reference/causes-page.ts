@@ -6,7 +6,7 @@ import { namesOf, type Names } from './names.ts';
 export function causesPage(recipes: readonly RecipeInfo[]): string {
   const names = namesOf(recipes);
   return page('Causes and repairs', [
-    'A [warning](warnings.md) quotes the error behind it. It advises a repair for the causes on this page, and otherwise says that the cause is not known. Names such as `rejoin` are [actions](recipes.md): `quorate do LAB rejoin NODE`.',
+    'A [warning](warnings.md) quotes the error behind it. These are the causes that Quorate recognises in such an error, and the repairs that it advises. Names such as `rejoin` are [actions](recipes.md): `quorate do LAB rejoin NODE`.',
     ...[buttons, ovn, pacemaker, lxd, postgres, engines].flatMap((section) => section(names)),
   ]);
 }

@@ -13,9 +13,11 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'The app': {
     'flight recorder': `It keeps the newest ${recordLimit} events of a lab, and has lanes for the three gateways that moved last.`,
     'command history': `It keeps the deploy and the newest ${maxHistoryEntries} changes, without the snapshots of walkthroughs.`,
+    walkthroughs:
+      'If a terminal is busy for 8 s, **Do it for me** runs the command without it. A command that fails on its second run keeps its tick and its saved value.',
     'search in a terminal': 'It highlights up to 1000 matches.',
     'Network view':
-      'A network with more than 600 switches and routers, or more than 800 connections, is shown as a list.',
+      'A network with more than 600 switches and routers, or more than 800 connections, is shown as a list. A switch with more than 6 ports only has rows for those that are traced, selected, found or down.',
   },
   'Files of users': {
     size: `Lab files, experiments and walkthroughs have up to ${size(largestFile)}, with 40 levels of YAML. Markdown has up to 16 levels, and 1000 brackets, stars and the like in one paragraph.`,
@@ -123,7 +125,7 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     Pacemaker:
       'The simulation does not find a fence device that reports a good status and then fails, or fencing levels that select nodes by pattern or attribute. While Pacemaker tries to start a failed server, a failover waits for up to 90 s. Quorate waits up to 15 s for its tools.',
     workloads:
-      'They only get IPv4. The router of the switch gives the subnet, which is otherwise a /24. Nodes with the image of an earlier Quorate can only have them on switches without a router.',
+      'They only get IPv4, and an interface `tap-…` if Linux does not allow their name. The router of the switch gives the subnet, which is otherwise a /24. Nodes with the image of an earlier Quorate can only have them on switches without a router.',
     'a trace through a load balancer': '`ovn-trace` picks a backend, so two traces and the real packet can differ.',
     'a trace through a gateway':
       'It ends at a next hop whose MAC address the router has not learned; `--send` makes it ask. At a NAT address, Quorate runs `ovn-trace` again with the translated destination.',
@@ -148,7 +150,7 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'a message of OVSDB': '64 MiB and 100 levels. Above that, the connection is closed.',
     'a response of `crm_mon` or HAProxy': '4 MiB. Above that, the connection is closed.',
     "a frame of Quorate's programs": '16 MiB. Above that, the connection is closed.',
-    'the output of a step': '16 MiB each for stdout and stderr. The rest is dropped.',
+    'the collected output of a command': '16 MiB each for stdout and stderr. The rest is dropped.',
   },
 };
 

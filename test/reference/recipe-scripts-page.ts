@@ -149,7 +149,7 @@ const cases = [
       ],
     ],
   ),
-  'A headline counts as a claim once it has stayed the same for 3 s. The test then kills the leader, and each kind of follower. If the lab "can lose any k nodes", it also kills k and k + 1 at once. A server can go on for a while after it has lost its quorum, so unless the leader was lost, only writes in the last third of `canary.failover` count.',
+  'A headline counts as a claim once it has stayed the same for 3 s. The test then kills the leader, and each kind of follower. If the lab "can lose any k nodes", it also kills k and k + 1 at once. A server can go on for a while after it has lost its quorum, so unless the leader was lost, only writes in the last third of `canary.failover` count. The same kill in two cases runs once, and a lab that does not recover by itself is replaced, with a warning.',
   table(
     ['the headline said', 'the case', 'if'],
     [

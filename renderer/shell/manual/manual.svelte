@@ -16,12 +16,14 @@
   }
   let { page = $bindable(), anchor = $bindable(), onKeys, onClose }: Props = $props();
 
+  let pages = $state<HTMLElement | null>(null);
   let text = $state<HTMLElement | null>(null);
   const shown = $derived(pageAt(page));
 
   async function go(path: string, heading = ''): Promise<void> {
     page = path;
     await tick();
+    pages?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest' });
     text?.scrollTo({ top: 0 });
     text?.querySelector(`[data-anchor="${CSS.escape(heading)}"]`)?.scrollIntoView();
     text?.focus();
@@ -36,7 +38,7 @@
 
 <Dialog open title={words.manual.title} width={1120} {onClose} focus={() => text}>
   <div class="manual">
-    <nav aria-label={words.manual.pages}>
+    <nav bind:this={pages} aria-label={words.manual.pages}>
       {#each manualGroups as group (group.title)}
         <div role="group" aria-label={group.title}>
           <div class="caption" aria-hidden="true">{group.title}</div>
