@@ -97,6 +97,7 @@ it('can be repaired: one server keeps its rows, and the other follows it', async
   for (const node of ['node-1', 'node-2', 'node-3'])
     expect(await lab.switches(node)).toEqual(['after', 'ls0', 'written']);
   expect(await lab.roles('sb')).toEqual({ active: ['node-2'], follow: ['node-1', 'node-3'], state: 'quorum' });
+  expect((await lab.open.exec('node-1', 'pgrep', '-x', 'ovn-northd')).stdout).toBe('');
   expect((await lab.inspect()).warnings).toEqual([]);
 });
 

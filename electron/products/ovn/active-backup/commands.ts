@@ -88,6 +88,10 @@ export const startNorthd = (node: string, nb: Server, sb: Server) =>
 
 export const stopNorthd = (node: string) => on(node, ovnCtl, '--ovn-manage-ovsdb=no', 'stop_northd');
 
+/** Returns when the first program of a node (`central` in its image) has started all that it starts, and only sleeps. */
+export const awaitStart = (node: string) =>
+  on(node, 'sh', '-c', 'until pgrep -fx "sleep infinity" >/dev/null; do sleep 0.1; done');
+
 /** Creates the logical switch ls0 with a port for each of these nodes, unless they exist. Returns when northd has processed them. */
 export function logicalPorts(node: string, places: readonly Server[]): NodeCommand {
   return on(

@@ -159,6 +159,17 @@ describe('demote, repoint and mend', () => {
     expect(asked('demote', 'node-2', 'node-1').fix).toBe('Change its source instead.');
   });
 
+  it('stop the northd that an old active node is about to start', () => {
+    const split = lab(activeBackup(['active', 'active', 'backup']), undefined, 'node-2');
+    for (const steps of [plan('mend', split, 'node-2'), plan('demote', split, 'node-1', { source: 'node-2' })]) {
+      const stop = steps.filter(({ id }) => id === 'stop-northd');
+      expect(typed(stop).filter((line) => line.startsWith('node-1'))).toEqual([
+        expect.stringContaining('until pgrep'),
+        `node-1: ${ctl} --ovn-manage-ovsdb=no stop_northd`,
+      ]);
+    }
+  });
+
   it('repair a split by demoting the other server, also for its next start', () => {
     const split = of(['active', 'active', 'backup']);
     const lines = typed(plan('mend', split, 'node-2'));

@@ -1,12 +1,14 @@
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import type { NodeCommand } from '../../../../steps/step.ts';
+import type { NodeCommand, Step } from '../../../../steps/step.ts';
 import type { ActionRequest } from '../../../../recipes/recipe.ts';
-import { on } from '../../../../recipes/commands.ts';
+import { commandsStep, on } from '../../../../recipes/commands.ts';
 import {
   appctl,
+  awaitStart,
   control,
   saveOptions,
   northdOptions,
+  optionsFile,
   ovnCtl,
   remoteOf,
   serverOptions,
@@ -77,18 +79,39 @@ export function saveRoles(node: string, sources: Sources, northd: { nb: Server; 
   ]);
 }
 
-/** Running nodes with northd. */
-function northdNodes(view: LabView): readonly string[] {
+/** A node on which northd has to stop. */
+export interface NorthdNode {
+  readonly node: string;
+  /** False if it was not seen yet: a node that is starting starts it after its servers. */
+  readonly isSeen: boolean;
+}
+
+/** The running nodes that have northd, or may be about to start it. */
+function northdNodes(view: LabView, keeper: string): readonly NorthdNode[] {
+  const active = databases.flatMap((database) => (database.id === 'nb' ? activeNodes(view, database) : []));
   return view.nodes
-    .filter(({ state, services }) => state === 'running' && services.includes('northd'))
-    .map(({ name }) => name);
+    .filter(({ state }) => state === 'running')
+    .map(({ name, services }) => ({ node: name, isSeen: services.includes('northd') }))
+    .filter(({ node, isSeen }) => isSeen || (node !== keeper && active.includes(node)));
+}
+
+/** Stops northd, and starts it again where it was if the action fails. */
+export function stopNorthdStep(nodes: readonly NorthdNode[]): readonly Step[] {
+  if (nodes.length === 0) return [];
+  const start = `${ovnCtl} --ovn-manage-ovsdb=no $OVN_CTL_OPTS start_northd`;
+  const startIfSaved = `case $OVN_CTL_OPTS in *--ovn-northd-nb-db=*) ${start} ;; esac`;
+  const stop = nodes.flatMap(({ node, isSeen }) => [...(isSeen ? [] : [awaitStart(node)]), stopNorthd(node)]);
+  const undo = nodes.map(({ node, isSeen }) =>
+    on(node, 'sh', '-c', `. ${optionsFile} && ${isSeen ? start : startIfSaved}`),
+  );
+  return [commandsStep('stop-northd', 'Stop northd during the change', [stop], { undo, undoAtOnce: true })];
 }
 
 /** Starts northd on the node with the active Northbound, and stops it everywhere else on this side of a cut. */
-export function moveNorthd(view: LabView, nb: Server, sb: Server): { stop: NodeCommand[]; start: NodeCommand[] } {
+export function moveNorthd(view: LabView, nb: Server, sb: Server): { stop: NorthdNode[]; start: NodeCommand[] } {
   const far = beyondCut(view, nb.node);
-  const near = northdNodes(view).filter((node) => !far.includes(node));
-  return { stop: near.map(stopNorthd), start: [startNorthd(nb.node, nb, sb)] };
+  const stop = northdNodes(view, nb.node).filter(({ node }) => !far.includes(node));
+  return { stop, start: [startNorthd(nb.node, nb, sb)] };
 }
 
 /** The active node of each database after `changed` have become active on `place`. Null if a database has none, or more than one. */

@@ -8,7 +8,7 @@ import type { Change } from '../../../../recipes/guard/changes.ts';
 import { guard } from '../../../../recipes/guard/guard.ts';
 import type { Consent } from '../../../../recipes/losses.ts';
 import { backupWords, ovsdbCopies, rowsOn } from '../../ovsdb-copies.ts';
-import { appctl, ovnCtl, type OvnDatabase } from '../commands.ts';
+import { appctl, type OvnDatabase } from '../commands.ts';
 import { activeNodes, databaseIn } from '../server-state.ts';
 import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
 import { beyondCut } from '../../../../recipes/across-cuts.ts';
@@ -86,13 +86,4 @@ export function saveRowsStep(servers: readonly Server[], keeper: string): Step {
     }
     return sentences.join(' ') || `${keeper} has every row.`;
   });
-}
-
-/** Stops northd, and starts it again where it was if the action fails. */
-export function stopNorthdStep(stop: readonly NodeCommand[]): readonly Step[] {
-  const start = `. /etc/default/ovn-central && ${ovnCtl} --ovn-manage-ovsdb=no $OVN_CTL_OPTS start_northd`;
-  const undo = stop.map(({ node }) => on(node, 'sh', '-c', start));
-  return stop.length === 0
-    ? []
-    : [commandsStep('stop-northd', 'Stop northd during the change', [stop], { undo, undoAtOnce: true })];
 }

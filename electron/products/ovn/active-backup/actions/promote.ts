@@ -14,8 +14,8 @@ import { statusOf, missingBackup } from '../health-step.ts';
 import { activeNodes, databaseIn } from '../server-state.ts';
 import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
 import { answering, chosen, databaseParameter, placeFor } from './guards.ts';
-import { activeAfter, isBackup, saveRoles, moveNorthd, promote, follow, sourcesNow } from './change.ts';
-import { compareStep, holdWritesStep, stopNorthdStep, type Server } from './keep-rows.ts';
+import { activeAfter, isBackup, saveRoles, moveNorthd, promote, follow, sourcesNow, stopNorthdStep } from './change.ts';
+import { compareStep, holdWritesStep, type Server } from './keep-rows.ts';
 import { beyondCut, leaveSteps, refuseAlone } from '../../../../recipes/across-cuts.ts';
 import { fenceSteps, hungServers } from './fence.ts';
 

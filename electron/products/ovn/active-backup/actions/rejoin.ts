@@ -11,7 +11,15 @@ import { replicaOn, responds } from '../../../../recipes/promote-by-hand.ts';
 import { nodeAction, type NodeActionRequest } from '../../../../recipes/recipe.ts';
 import type { Step } from '../../../../steps/step.ts';
 import { isHeld, nowhere } from '../../observe/sync/held.ts';
-import { appctl, databases, optionsFile, remoteOf, startWithSavedOptions, stopNorthd } from '../commands.ts';
+import {
+  appctl,
+  awaitStart,
+  databases,
+  optionsFile,
+  remoteOf,
+  startWithSavedOptions,
+  stopNorthd,
+} from '../commands.ts';
 import type { OvnDatabase } from '../commands.ts';
 import { missingBackup, statusOf } from '../health-step.ts';
 import { activeNodes, databaseIn, viewOf } from '../server-state.ts';
@@ -69,7 +77,10 @@ function plan(asked: NodeActionRequest): readonly Step[] {
       ],
     ]),
     // Unlike in a promotion, another server is active already, so a failure must not let this one take writes again.
-    commandsStep('hold', `Refuse writes on ${node}`, [...holdWritesStep(servers).chains, [stopNorthd(node)]]),
+    commandsStep('hold', `Refuse writes on ${node}`, [
+      ...holdWritesStep(servers).chains,
+      [awaitStart(node), stopNorthd(node)],
+    ]),
     ...(away === null ? [] : [away.reconnect]),
     procedureStep('compare', `Check what only ${node} has`, async (operator) => {
       const lost = await guard(operator, {

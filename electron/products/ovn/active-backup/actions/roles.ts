@@ -13,8 +13,8 @@ import { statusOf, missingBackup } from '../health-step.ts';
 import { activeNodes, databaseIn } from '../server-state.ts';
 import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
 import { answering, chosen, databaseParameter, otherNode, placeFor } from './guards.ts';
-import { saveRoles, moveNorthd, follow, sourcesNow, activeAfter } from './change.ts';
-import { compareStep, holdWritesStep, saveRowsStep, stopNorthdStep } from './keep-rows.ts';
+import { saveRoles, moveNorthd, follow, sourcesNow, activeAfter, stopNorthdStep } from './change.ts';
+import { compareStep, holdWritesStep, saveRowsStep } from './keep-rows.ts';
 import { refuseCutSource } from '../../../../recipes/across-cuts.ts';
 import { ovsdbSync } from '../../traits.ts';
 

@@ -15,9 +15,8 @@ import { activeBackupCopies } from '../copies.ts';
 import { activePlaces } from '../resize.ts';
 import { activeNodes, databaseIn, viewOf } from '../server-state.ts';
 import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
-import { moveNorthd } from './change.ts';
+import { moveNorthd, stopNorthdStep } from './change.ts';
 import { answering } from './guards.ts';
-import { stopNorthdStep } from './keep-rows.ts';
 
 /** Nothing restarts a killed server automatically. */
 export const startServersAction = nodeAction({

@@ -9,8 +9,8 @@ import { healthStep, statusOf } from '../health-step.ts';
 import { activeNodes, databaseIn, places, viewOf } from '../server-state.ts';
 import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
 import { answering, chosen, databaseParameter, placeFor } from './guards.ts';
-import { activeAfter, follow, saveRoles, moveNorthd, sourcesNow } from './change.ts';
-import { holdWritesStep, saveRowsStep, stopNorthdStep } from './keep-rows.ts';
+import { activeAfter, follow, saveRoles, moveNorthd, sourcesNow, stopNorthdStep } from './change.ts';
+import { holdWritesStep, saveRowsStep } from './keep-rows.ts';
 import { refuseCutSource } from '../../../../recipes/across-cuts.ts';
 
 /** Restarts a backup as active although it has a source. ovn-ctl only passes `--active` on after `--`. */
