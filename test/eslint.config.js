@@ -54,6 +54,19 @@ export default tseslint.config(
     rules: { 'quorate/import-order': 'error' },
   },
   room(['shared/**/*.ts'], noNode),
+  {
+    files: ['shared/public/*.ts'],
+    rules: {
+      'no-restricted-imports': [
+        'error',
+        {
+          patterns: [
+            { regex: '^(?!\\./|\\.\\./errors\\.ts$)', message: 'What is public must not change with the model.' },
+          ],
+        },
+      ],
+    },
+  },
   { ...room(['renderer/**/*.{ts,svelte}'], noNode), ignores: ['renderer/**/*.test.ts', 'renderer/vite.config.ts'] },
   room(['electron/**/*.ts'], noDocker, noElectron),
   room(['electron/engines/docker/**/*.ts'], [['docker-modem'], 'It is not in package.json.'], noElectron),

@@ -6,7 +6,7 @@ import { dirname, join, relative, resolve, sep } from 'node:path';
  */
 const rows = [
   ['lib', 'package-root.ts'],
-  ['state', 'secrets', 'files', 'rpc'],
+  ['state', 'secrets', 'files', 'rpc', 'json'],
   ['engines', 'setup'],
   ['nodes', 'images', 'terminals'],
   ['observe', 'steps', 'links'],

@@ -5,6 +5,7 @@ import type { OpenCapture } from '../captures/open-capture.ts';
 import type { Engines, LabListing } from '../engines/engine.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
+import { jsonOf, type OutputName, type ResultFor } from './json/outputs.ts';
 import { askInWindowsConsole, isInWindowsConsole } from './process/windows-console.ts';
 
 /** What every command of the command line can use. */
@@ -36,15 +37,14 @@ export interface EngineCli extends Pick<Cli, 'engine' | 'stdin' | 'stdout' | 'st
   readonly withBackend: <T>(ask: (cli: Cli) => Promise<T>) => Promise<T>;
 }
 
-/** Prints a result: as one JSON document, or as text lines. */
-export function print(cli: Cli, value: unknown, lines: () => readonly string[]): void {
-  cli.write(
-    cli.json
-      ? `${JSON.stringify(value, null, 2)}\n`
-      : lines()
-          .map((line) => `${line}\n`)
-          .join(''),
-  );
+/** Prints a result: as one JSON document with the public keys of this output, or as text lines. */
+export function print<Name extends OutputName>(
+  cli: Cli,
+  output: Name,
+  result: ResultFor<Name>,
+  lines: () => readonly string[],
+): void {
+  cli.write((cli.json ? [jsonOf(output, result, 2)] : lines()).map((line) => `${line}\n`).join(''));
 }
 
 /** Prints a message that is not part of the result. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommanderError } from 'commander';
-import { toWireError, type WireError } from '../../shared/errors.ts';
+import { toWireError } from '../../shared/errors.ts';
 import { interruptSignal } from '../lib/interrupt.ts';
 import { packageRoot } from '../package-root.ts';
 import { errorLines } from './cli.ts';
@@ -9,6 +9,7 @@ import { exitCodeOf } from './process/exit-code.ts';
 import { guardOutput } from './process/guard-output.ts';
 import { createProgram } from './program/program.ts';
 import { withHelpOption, withOptionNames } from './program/usage.ts';
+import { jsonOf } from './json/outputs.ts';
 
 /**
  * Runs one command line and returns its exit code: 0 done, 1 failed, 2 bad input, 3 no engine; `exec` and
@@ -54,7 +55,7 @@ export async function runCli(words: readonly string[], unread: AbortSignal): Pro
     // Commander has already printed the message. `--help` and `--version` also end here, with exit code 0.
     if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? 0 : 2;
     const error = toWireError(thrown);
-    if (isJson && !printed) write(`${JSON.stringify({ error } satisfies { error: WireError })}\n`);
+    if (isJson && !printed) write(`${jsonOf('error', { error })}\n`);
     process.stderr.write(`${withOptionNames(errorLines(error).join('\n'), words)}\n`);
     return exitCodeOf(error.code);
   }

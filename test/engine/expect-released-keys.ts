@@ -1,4 +1,5 @@
 import { expect } from 'vitest';
+import { jsonOf } from '../../electron/cli/json/outputs.ts';
 import { inspectionOf } from '../../electron/cli/labs/inspection.ts';
 import { missingKeys } from '../released/missing-keys.ts';
 import { printedFor } from '../released/recordings.ts';
@@ -13,7 +14,9 @@ export async function expectReleasedKeys({ labs, name }: OpenLab): Promise<void>
     const view = await labs.inspect(name, { timeout: 60_000 });
     const released = printedFor('inspect', view.request.recipe);
     expect(released).not.toEqual([]);
-    return missingKeys(released, inspectionOf(view)).filter((line) => !passing.test(line));
+    return missingKeys(released, JSON.parse(jsonOf('inspect', inspectionOf(view)))).filter(
+      (line) => !passing.test(line),
+    );
   };
   await expect.poll(missing, { timeout: 60_000, interval: 1000 }).toEqual([]);
 }

@@ -1,26 +1,9 @@
-import { viewFields } from '../../electron/walkthroughs/checks/view-facts.ts';
-import { code, page, table } from './markdown.ts';
+import { keyTable } from './json-pages.ts';
+import type { JsonType } from './json-type.ts';
+import { page, table } from './markdown.ts';
 
-/** An entry of `viewFields`. */
-type Field = true | 'any' | readonly string[] | { readonly items: Fields } | { readonly fields: Fields };
-type Fields = Readonly<Record<string, Field | undefined>>;
-
-/** A row with the plain fields of this object, then those of the objects in it. */
-function rowsOf(path: string, fields: Fields): readonly (readonly string[])[] {
-  const plain: string[] = [];
-  const inner = Object.entries(fields).flatMap(([name, field]) => {
-    const below = path === '' ? name : `${path}.${name}`;
-    if (field === 'any') return [[code(below), 'any key']];
-    if (typeof field === 'object' && 'items' in field) return rowsOf(`${below}.*`, field.items);
-    if (typeof field === 'object' && 'fields' in field) return rowsOf(below, field.fields);
-    plain.push(code(name));
-    return [];
-  });
-  return plain.length === 0 ? inner : [[path === '' ? 'the lab' : code(path), plain.join(', ')], ...inner];
-}
-
-/** The forms of a condition, and every field that one can use. */
-export const conditionsPage = (): string =>
+/** The forms of a condition, and how its fields differ from those of `inspect`. */
+export const conditionsPage = (quorum: JsonType): string =>
   page('Conditions', [
     '[`quorate wait --for`](../labs.md#wait-for-a-state) and the [checks of walkthroughs](../writing-walkthroughs.md#checks) take one condition, without `and` or `or`. Items of a list are found by their name, id or node.',
     table(
@@ -33,6 +16,7 @@ export const conditionsPage = (): string =>
         ['`members[status=ONLINE] >= 2`', 'at least two have it'],
         ['`databases.nb.quorum.canLose = 1`', 'the database can lose one node'],
         ['`verdict.margin >= 1`', 'the whole lab can lose any node, as its [headline](../headline.md) says'],
+        ['`verdict.expendable.node-2`', 'this list of names has node-2, so the lab can lose it'],
         ['`config."cluster.max_voters" = 5`', 'the setting of the whole LXD or Incus cluster has this value'],
         ['`entities.web.state = Running`', 'the instance `web` is running'],
         ['`links = 0`', 'no link has a fault. Each item is one direction in one network'],
@@ -46,6 +30,6 @@ export const conditionsPage = (): string =>
     ),
     "Values are compared without regard to case, and a field without a value equals `none`. A value that its field never has is a mistake. For words of the products, such as a member's status, it is a warning, and so is a check that is always true.",
     '## Fields',
-    'Conditions can use these fields of [`quorate inspect --json`](inspect.md), and no others. They differ from it in three ways: each database has a `quorum`, `entities` is the list itself, and `links` has the faults of all networks.',
-    table(['of', 'fields'], rowsOf('', viewFields)),
+    'Conditions can use every key of [`quorate inspect --json`](inspect.md) apart from `repairs`, `followUps` and `recipe`. A list that is missing counts as empty. Three things differ: `entities` is the list itself, `links` has the faults of all networks, each with its `network`, and each database has a `quorum`:',
+    keyTable(quorum.keys ?? [], () => ''),
   ]);

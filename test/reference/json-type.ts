@@ -1,4 +1,4 @@
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import ts from 'typescript';
 
 /** What a JSON value can be. The members of a union are merged. */
@@ -23,33 +23,23 @@ export interface JsonKey {
   readonly comment: string;
 }
 
-const root = join(import.meta.dirname, '..', '..');
-
-/**
- * Reads exported types with the compiler. It only follows imports within the folders of these files and `shared/`, since the whole backend takes seconds.
- * @param wanted the file of each type, relative to the project
- * @throws if one has a part that is not JSON, or comes from another folder
- */
-export function readJsonTypes<Name extends string>(wanted: Readonly<Record<Name, string>>): Record<Name, JsonType> {
-  const files = Object.values<string>(wanted).map((file) => join(root, file));
-  const options: ts.CompilerOptions = {
+/** Reads types of `shared/public/` with the compiler. @throws if one has a part that is not JSON */
+export function readPublicTypes<Name extends string>(...names: readonly Name[]): Record<Name, JsonType> {
+  const file = join(import.meta.dirname, '..', '..', 'shared', 'public', 'index.ts');
+  const program = ts.createProgram([file], {
     strict: true,
     module: ts.ModuleKind.NodeNext,
     allowImportingTsExtensions: true,
     lib: ['lib.es5.d.ts'],
     types: [],
-  };
-  const host = ts.createCompilerHost(options);
-  const folders = [join(root, 'shared'), ...files.map(dirname)];
-  host.fileExists = (file) => folders.some((folder) => join(file).startsWith(folder)) && ts.sys.fileExists(file);
-  const program = ts.createProgram(files, options, host);
+  });
   const checker = program.getTypeChecker();
   const read = typeReader(checker);
-  const entries = Object.entries<string>(wanted).map(([name, file]) => {
-    const source = program.getSourceFile(join(root, file));
-    const module = source && checker.getSymbolAtLocation(source);
+  const source = program.getSourceFile(file);
+  const module = source && checker.getSymbolAtLocation(source);
+  const entries = names.map((name) => {
     const symbol = module && checker.tryGetMemberInModuleExports(name, module);
-    if (symbol === undefined) throw new Error(`${file} does not export ${name}.`);
+    if (symbol === undefined) throw new Error(`shared/public/ does not export ${name}.`);
     return [name, read([checker.getDeclaredTypeOfSymbol(symbol)], name)];
   });
   return Object.fromEntries(entries) as Record<Name, JsonType>;

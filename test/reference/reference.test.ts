@@ -5,8 +5,8 @@ import { causesPage } from './causes-page.ts';
 import { commandsPage } from './commands-page.ts';
 import { conditionsPage } from './conditions-page.ts';
 import { exitCodesPage } from './exit-codes-page.ts';
-import { inspectPage } from './inspect-page.ts';
-import { readJsonTypes } from './json-type.ts';
+import { inspectPage, jsonPage } from './json-pages.ts';
+import { readPublicTypes } from './json-type.ts';
 import { limitsPage } from './limits-page.ts';
 import { recipeFormatPage } from './recipe-format-page.ts';
 import { recipeScriptsPage } from './recipe-scripts-page.ts';
@@ -14,21 +14,22 @@ import { recipesPage } from './recipes-page.ts';
 import { refusalsPage } from './refusals-page.ts';
 import { warningsPage } from './warnings-page.ts';
 
-const types = readJsonTypes({ Inspection: 'electron/cli/labs/inspection.ts', WireError: 'shared/errors.ts' });
+const types = readPublicTypes('Outputs', 'Inspection', 'Failure', 'Quorum');
 
 const infos = quorateRecipes.values().map(({ info }) => info);
 
 const pages: Readonly<Record<string, () => string>> = {
   commands: () => commandsPage(idleProgram()),
-  'exit-codes': () => exitCodesPage(types.WireError),
+  'exit-codes': () => exitCodesPage(types.Failure),
   recipes: () => recipesPage(quorateRecipes.values()),
   'recipe-format': recipeFormatPage,
   inspect: () => inspectPage(types.Inspection),
+  json: () => jsonPage(types.Outputs, types.Inspection),
   warnings: () => warningsPage(infos),
   causes: () => causesPage(infos),
   refusals: () => refusalsPage(infos),
   limits: limitsPage,
-  conditions: conditionsPage,
+  conditions: () => conditionsPage(types.Quorum),
   'recipe-scripts': recipeScriptsPage,
 };
 

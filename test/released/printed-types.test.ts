@@ -1,19 +1,15 @@
 import { expect, it } from 'vitest';
-import { readJsonTypes, type JsonType } from '../reference/json-type.ts';
+import { readPublicTypes, type JsonType } from '../reference/json-type.ts';
 import { ofAllReleases, type Printed } from './recordings.ts';
 
 /**
  * These outputs need real nodes, so they are compared with the types that the compiler holds the code to. `stored-labs.test.ts` has the other
  * commands, and the recipe tests in `test/engine/` compare `inspect` of real labs.
  */
-const types = readJsonTypes({
-  Inspection: 'electron/cli/labs/inspection.ts',
-  DrillView: 'shared/model/drill.ts',
-  LabEvent: 'shared/model/event.ts',
-});
+const types = readPublicTypes('Inspection', 'Drill', 'LabEvent');
 const byCommand: Readonly<Record<string, JsonType>> = {
   inspect: types.Inspection,
-  drill: types.DrillView,
+  drill: types.Drill,
   deploy: types.LabEvent,
   events: types.LabEvent,
 };

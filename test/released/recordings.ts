@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 /** The released commits, oldest first. `test/fixtures/released/README.md` describes their recordings. */
 export const releases = ['6e241ea', '57292c8'] as const;
-export type Release = (typeof releases)[number];
+export type Release = (typeof releases)[number] | '19e4a0b2';
 
 export const recordingPath = (release: Release, name: string): string =>
   join(import.meta.dirname, '..', 'fixtures', 'released', release, name);

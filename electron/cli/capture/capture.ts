@@ -10,6 +10,7 @@ import { showingBuild } from '../labs/link.ts';
 import { streamOutput, type Output } from '../special-files.ts';
 import { prepareFile } from './capture-file.ts';
 import { readCapture, type CaptureOptions } from './capture-request.ts';
+import { jsonOf } from '../json/outputs.ts';
 import { namedNodes } from '../nodes/find-node.ts';
 
 export interface CaptureWords {
@@ -81,7 +82,9 @@ async function copy(
   for await (const batch of running.batches()) {
     if ((await file?.write(pcapRecords(batch))) === false) break;
     if (list === null) continue;
-    const lines = batch.map((packet) => (isJson ? JSON.stringify : lineOf)(decoder.push(packet).row));
+    const lines = batch
+      .map((packet) => decoder.push(packet).row)
+      .map((row) => (isJson ? jsonOf('packet', row) : lineOf(row)));
     if (!(await list.write(Buffer.from(printable(`${lines.join('\n')}\n`))))) break;
   }
   return decoder.conversations;

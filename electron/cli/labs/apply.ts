@@ -56,7 +56,7 @@ export async function apply(cli: Cli, path: string, options: ApplyOptions): Prom
     '';
   const changes = labChanges({ ...present, request: { ...present.request, on } }, wanted, info);
   const apart = otherVersion === undefined ? '' : ', apart from the version of its recipe';
-  print(cli, { lab, ...changes, otherVersion }, () => changeLines(lab, changes, apart));
+  print(cli, 'apply', { lab, ...changes, otherVersion }, () => changeLines(lab, changes, apart));
   if (otherVersion !== undefined)
     note(
       cli,

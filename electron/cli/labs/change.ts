@@ -52,7 +52,7 @@ export async function change(
       action,
       before.find((one) => one.node === name),
     ) ?? done[action];
-  print(cli, { lab, nodes, action }, () => nodes.map((name) => `${lab} ${name}: ${resultOf(name)}`));
+  print(cli, 'node-change', { lab, nodes, action }, () => nodes.map((name) => `${lab} ${name}: ${resultOf(name)}`));
   if (action !== 'start' && action !== 'restart') return;
   for (const { node: name } of before.filter((one) => one.state !== 'created' && isCut(one)))
     note(cli, `${name} is still disconnected: \`quorate reconnect ${lab} ${name}\` connects it.`);
@@ -80,7 +80,7 @@ export async function addMember(
   await needEngine(cli);
   const { runId, node } = await withApproval(cli, options, () => cli.client.call('member.add', { lab }));
   await followRun(cli, runId, { keep: options.keep === true, lines: false });
-  print(cli, { lab, node }, () => [`${lab} ${node}: added`]);
+  print(cli, 'member', { lab, node }, () => [`${lab} ${node}: added`]);
 }
 
 /**
@@ -98,7 +98,7 @@ export async function removeMember(
   await requireConsent(cli, options, `Remove ${node} from ${lab}? Its data is deleted.`, 'Nothing was removed.');
   const { runId } = await cli.client.call('member.remove', { lab, node, force: options.force === true });
   await followRun(cli, runId, { keep: true, lines: false });
-  print(cli, { lab, node }, () => [`${lab} ${node}: removed`]);
+  print(cli, 'member', { lab, node }, () => [`${lab} ${node}: removed`]);
 }
 
 /**

@@ -24,7 +24,7 @@ export async function destroy(cli: Cli, names: readonly string[], options: Destr
   const labs = await labSummaries(cli);
   const chosen = choose(labs, names, options);
   if (chosen.length === 0)
-    return print(cli, [], () => [labs.length === 0 ? 'There are no labs.' : 'None of the labs is yours.']);
+    return print(cli, 'destroy', [], () => [labs.length === 0 ? 'There are no labs.' : 'None of the labs is yours.']);
   const keepSnapshots = options.keepSnapshots === true;
   const snapshots = keepSnapshots ? 0 : await countSnapshots(cli, chosen);
   const withSnapshots = snapshots === 0 ? '' : ` and ${snapshots} ${snapshots === 1 ? 'snapshot' : 'snapshots'}`;
@@ -32,7 +32,7 @@ export async function destroy(cli: Cli, names: readonly string[], options: Destr
   await requireConsent(cli, options, question, 'Nothing was destroyed.');
   const results = await Promise.allSettled(chosen.map((lab) => destroyOne(cli, lab.name, keepSnapshots)));
   const receipts = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
-  print(cli, receipts, () => receipts.flatMap(({ lab, receipt }) => receiptLines(lab, receipt)));
+  print(cli, 'destroy', receipts, () => receipts.flatMap(({ lab, receipt }) => receiptLines(lab, receipt)));
   for (const result of results) if (result.status === 'rejected') throw result.reason;
   const remained = receipts.flatMap(({ receipt }) => receipt?.remained ?? []);
   if (remained.length > 0)

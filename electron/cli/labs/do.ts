@@ -30,7 +30,7 @@ export async function doAction(
 ): Promise<void> {
   await needEngine(cli);
   const flows = await actionsOf(cli, lab);
-  if (flow === undefined) return print(cli, flows, () => listLines(lab, flows));
+  if (flow === undefined) return print(cli, 'actions', flows, () => listLines(lab, flows));
   const info = flows.find(({ id }) => id === flow);
   if (info === undefined) throw unknownAction(lab, flow, flows);
   // The backend refuses any node for an action of the whole lab.
@@ -41,7 +41,7 @@ export async function doAction(
   const asked = { lab, flow, ...(node === undefined ? {} : { node }), settings };
   const { runId } = await cli.client.call('lab.flow', asked);
   const run = await followRun(cli, runId, { keep: options.keep === true, lines: false });
-  print(cli, run, () => transcript(run));
+  print(cli, 'do', run, () => transcript(run));
 }
 
 /** The actions of a lab's recipe. @throws LabError 'input/unknown' | 'source/unreadable' */

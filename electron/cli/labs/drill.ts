@@ -32,7 +32,7 @@ export async function drill(cli: Cli, lab: string, options: DrillOptions): Promi
   await needEngine(cli);
   const { fault, target, restore = false, force = false } = options;
   const { runId } = await cli.client.call('lab.drill', { lab, fault, target, limit, restore, force });
-  const printResult = (measured: DrillView) => print(cli, measured, () => drillLines(measured));
+  const printResult = (measured: DrillView) => print(cli, 'drill', measured, () => drillLines(measured));
   // The result is valid even if the node could not be brought back.
   const failed = ({ drill: measured }: RunView) => {
     if (measured !== undefined && measured.outcome !== null) printResult(measured);

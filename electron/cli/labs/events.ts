@@ -1,6 +1,7 @@
 import { fromWireError, type WireError } from '../../../shared/errors.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import { needEngine, type Cli } from '../cli.ts';
+import { jsonOf } from '../json/outputs.ts';
 
 /**
  * Prints the events of a lab, one per line, until Ctrl-C or until the lab is gone. Events are only recorded
@@ -24,5 +25,5 @@ export async function events(cli: Cli, lab: string): Promise<void> {
 function write(cli: Cli, event: LabEvent): void {
   const attributes = Object.entries(event.attributes).map(([name, value]) => `${name}=${value}`);
   const line = [event.timestamp, event.type, event.action, event.actor_name, ...attributes].join(' ');
-  cli.write(`${cli.json ? JSON.stringify(event) : line}\n`);
+  cli.write(`${cli.json ? jsonOf('event', event) : line}\n`);
 }

@@ -39,11 +39,11 @@ export async function experiment(
   const { problems, title } = preview;
   if (problems.length > 0) {
     for (const line of problemLines(basename(name ?? preview.name), problems, [])) note(cli, line);
-    if (cli.json) print(cli, preview, () => []);
+    if (cli.json) print(cli, 'experiment-preview', preview, () => []);
     return 2;
   }
   if (options.dryRun === true) {
-    print(cli, preview, () => scheduleLines(preview));
+    print(cli, 'experiment-preview', preview, () => scheduleLines(preview));
     return 0;
   }
   for (const line of scheduleLines(preview)) note(cli, line);
@@ -80,7 +80,7 @@ async function sourceOf(name: string | undefined, seed: string | undefined): Pro
 async function list(cli: Cli, lab: string | undefined): Promise<number> {
   if (lab !== undefined) await needEngine(cli);
   const cards = await cli.client.call('experiment.list', lab === undefined ? {} : { lab });
-  print(cli, cards, () =>
+  print(cli, 'experiments', cards, () =>
     table([['NAME', 'WHAT IT DOES'], ...cards.map(({ name, description }) => [name, description])]),
   );
   return 0;

@@ -16,7 +16,7 @@ export async function exportLab(cli: Cli, lab: string): Promise<void> {
   // Its name means nothing to a deploy, unless it is added.
   const folder = card?.version?.origin === 'folder' ? card.version.folder : undefined;
   const file = { ...own, recipe: folder ?? own.recipe };
-  print(cli, file, () => [labFileText(file).replace(/\n$/, '')]);
+  print(cli, 'export', file, () => [labFileText(file).replace(/\n$/, '')]);
   const hasSame = folder !== undefined && versionIn(recipes, folder) === present.request.recipeVersion;
   if (changed !== undefined && !hasSame) note(cli, `warning: ${changed} A lab from this file does not get it.`);
   try {

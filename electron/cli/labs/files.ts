@@ -22,7 +22,7 @@ export async function files(cli: Cli, lab: string, name: string | undefined, opt
     .filter((one) => node === undefined || one.node === node);
   if (chosen.length === 0) throw none(lab, all, name, node);
   const single = name !== undefined || node !== undefined;
-  print(cli, chosen, () => (single ? chosen.map(({ text }) => text.trimEnd()) : stream(chosen)));
+  print(cli, 'files', chosen, () => (single ? chosen.map(({ text }) => text.trimEnd()) : stream(chosen)));
 }
 
 function stream(documents: readonly LabDocument[]): readonly string[] {

@@ -2,6 +2,7 @@ import { LabError, fromWireError, type WireError } from '../../../shared/errors.
 import type { LabEvent } from '../../../shared/model/event.ts';
 import type { RunKind, RunView, StepView } from '../../../shared/model/run.ts';
 import { note, type Cli } from '../cli.ts';
+import { jsonOf } from '../json/outputs.ts';
 
 /** Whether the run has ended. A failed run has not: the user still chooses whether to undo it. */
 const isOver = (run: RunView) => run.state !== 'running' && run.state !== 'undoing' && run.state !== 'failed';
@@ -133,7 +134,7 @@ function jsonLines(cli: Cli): Reporter {
   const write = (run: RunView, action: string, at: number | null, attributes: LabEvent['attributes']) => {
     const timestamp = new Date(at ?? Date.now()).toISOString();
     const event: LabEvent = { timestamp, type: 'run', action, actor_id: run.id, actor_name: run.title, attributes };
-    cli.write(`${JSON.stringify(event)}\n`);
+    cli.write(`${jsonOf('event', event)}\n`);
   };
   return (run, cause) => {
     if (state === null) write(run, 'start', run.startedAt, { lab: run.lab, kind: run.kind });

@@ -27,7 +27,7 @@ export async function inspect(cli: Cli, lab: string): Promise<void> {
   const view = await cli.client.call('lab.inspect', { lab }, cli.signal);
   const followUps = view.request.then === undefined ? [] : await cli.client.call('lab.followUps', { lab }, cli.signal);
   const inspection = inspectionOf(view, followUps, await recipeOfLab(cli, view));
-  print(cli, inspection, () => [...viewLines(inspection), ...followUpLines(lab, followUps)]);
+  print(cli, 'inspect', inspection, () => [...viewLines(inspection), ...followUpLines(lab, followUps)]);
 }
 
 /** The call also asks the engine for the recipe's image, which a lab of a built-in recipe need not wait for. */

@@ -4,7 +4,7 @@ import { headlineOf, type Headline } from './headline.ts';
 import type { LabRecipe } from '../../../shared/rpc/rpc.ts';
 import { inspectedRecipe, type InspectedRecipe } from './recipe-lines.ts';
 
-/** What `inspect --json` prints. Its comments, and those of its parts, are the text of `docs/reference/inspect.md`. */
+/** What `inspect` knows of a lab. `json/labs.ts` says what of it is published. */
 export interface Inspection extends LabView, Headline {
   /** The actions in `then:` of the lab file, and whether they have run. Missing if there are none. */
   readonly followUps?: readonly FollowUp[];

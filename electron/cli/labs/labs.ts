@@ -34,7 +34,7 @@ async function viewOf(cli: Cli, lab: string): Promise<LabView | null> {
 export async function list(cli: Cli): Promise<void> {
   const found = await labSummaries(cli);
   const labs = await Promise.all(found.map((lab) => observed(cli, lab)));
-  print(cli, labs, () => {
+  print(cli, 'list', labs, () => {
     if (labs.length === 0) return ['There are no labs. `quorate recipes` lists what you can deploy.'];
     const hasOthers = labs.some((lab) => foreignOwner(lab) !== null);
     const hasPlaces = labs.some(({ place }) => place !== undefined);

@@ -20,7 +20,7 @@ export async function printForecast(
           planPartition(view, input.partition).links.map((link) => ({ ...link, network: input.network })),
           'partition',
         );
-  print(cli, { lab, title, forecast }, () => [
+  print(cli, 'forecast', { lab, title, forecast }, () => [
     `${lab}: ${title}`,
     ...forecast.map((sentence) => `  ${sentence}.`),
     'This is a forecast. Nothing was changed.',

@@ -28,7 +28,7 @@ export async function link(
   if (options.forecast === true) return printForecast(cli, input);
   const { links: faults } = await showingBuild(cli, () => cli.client.call('links.set', input, cli.signal));
   const time = input.seconds === undefined ? '' : `, for ${input.seconds} s`;
-  print(cli, { lab, links, faults }, () => links.map((one) => `${lab} ${linkWords(one)}${time}`));
+  print(cli, 'link', { lab, links, faults }, () => links.map((one) => `${lab} ${linkWords(one)}${time}`));
 }
 
 /** Splits a lab. @param sides e.g. `node-1` and `node-2,node-3` */
@@ -47,11 +47,11 @@ export async function partition(
 export async function heal(cli: Cli, lab: string): Promise<void> {
   await needEngine(cli);
   const { links: faults, ...change } = await cli.client.call('links.heal', { lab }, cli.signal);
-  print(cli, { lab, ...change, faults }, () => [`${lab}: all links are normal`]);
+  print(cli, 'partition', { lab, ...change, faults }, () => [`${lab}: all links are normal`]);
 }
 
 function printChange(cli: Cli, lab: string, { links: faults, ...change }: LinksChanged): void {
-  print(cli, { lab, ...change, faults }, () => [`${lab}: ${change.title}`, ...linkLines(faults)]);
+  print(cli, 'partition', { lab, ...change, faults }, () => [`${lab}: ${change.title}`, ...linkLines(faults)]);
 }
 
 const networkOf = ({ network }: { readonly network?: string }) => (network === undefined ? {} : { network });

@@ -26,7 +26,7 @@ export async function trace(
     cli.signal,
   );
   const { simulation, hops, headline, sent } = result;
-  print(cli, result, () => [
+  print(cli, 'trace', result, () => [
     ...(options.verbose && simulation !== null ? [`${simulation.node}$ ${simulation.command}`, simulation.output] : []),
     ...table(hops.map((hop) => [marks[hop.state], hop.name, kindOf(hop), hop.text])),
     `${headline} (simulated).`,
@@ -56,5 +56,5 @@ export async function graph(cli: Cli, lab: string, format: string): Promise<void
   const network = await cli.client.call('network.inspect', { lab }, cli.signal);
   if (!network.northbound.answers) note(cli, 'The Northbound has no quorum, so this may be out of date.');
   const drawn = graphOf(network);
-  print(cli, { ...drawn, network }, () => [format === 'mermaid' ? mermaidOf(drawn) : dotOf(drawn)]);
+  print(cli, 'graph', { ...drawn, network }, () => [format === 'mermaid' ? mermaidOf(drawn) : dotOf(drawn)]);
 }

@@ -28,7 +28,7 @@ export async function prove(cli: Cli, lab: string, nodes: readonly string[], opt
   for (const paragraph of proofNotice(preview)) note(cli, paragraph);
   await requireConsent(cli, options, `Prove "${preview.headline}" on ${lab}?`, 'Nothing was changed.');
   const { runId } = await cli.client.call('lab.prove', { ...asked, limit });
-  const printResult = (proof: ProofView) => print(cli, proof, () => proofLines(proof));
+  const printResult = (proof: ProofView) => print(cli, 'prove', proof, () => proofLines(proof));
   const failed = ({ proof }: RunView) => {
     if (proof !== undefined && proof.trials.length + proof.restarted.length + proof.restores.length > 0)
       printResult(proof);

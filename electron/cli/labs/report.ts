@@ -27,12 +27,12 @@ export async function report(cli: Cli, ids: readonly string[], options: ReportOp
     only === undefined
       ? await firstValue(cli, 'experiments', {}, { what: 'the experiments' })
       : reports.flatMap((one) => experimentFigures(one) ?? []);
-  print(cli, all, () => (all.length === 0 ? ['No experiment has run yet.'] : comparisonLines(all)));
+  print(cli, 'reports', all, () => (all.length === 0 ? ['No experiment has run yet.'] : comparisonLines(all)));
 }
 
 /** Prints a report, and saves it if that is wanted. @throws LabError 'input/invalid' if the file cannot be written */
 export async function showReport(cli: Cli, view: ExperimentView, { html }: ReportOptions): Promise<void> {
-  print(cli, view, () => reportLines(view));
+  print(cli, 'experiment', view, () => reportLines(view));
   if (html === undefined) return;
   await replaceFile(html, reportHtml(view)).catch((error: unknown) => {
     throw cannotWrite(html, toWireError(error).message, `\`quorate report ${view.id} --html FILE\``);

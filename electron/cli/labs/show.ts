@@ -13,10 +13,10 @@ const more = '`quorate recipes NAME` explains the settings and actions of a reci
 /** Prints the recipes with their settings, or one with the help of each. @throws LabError 'input/unknown' */
 export async function recipes(cli: Cli, name?: string): Promise<void> {
   const cards = await cli.client.call('recipe.list', {});
-  if (name === undefined) return print(cli, cards, () => [...cards.flatMap(recipeLines), '', more]);
+  if (name === undefined) return print(cli, 'recipes', cards, () => [...cards.flatMap(recipeLines), '', more]);
   const { kind } = findRecipe(name, cli).info;
   for (const card of cards.filter((one) => one.kind === kind))
-    print(cli, card, () => [
+    print(cli, 'recipe', card, () => [
       ...recipeLines({ ...card, parameters: [], flows: [] }),
       ...(card.parameters.length === 0 ? [] : ['', `Settings (\`quorate deploy ${kind}\`):`]),
       ...card.parameters.flatMap((one) => [...parameterLines([one]), `      ${one.help}`]),
@@ -37,7 +37,7 @@ export async function script(cli: Cli, target: string): Promise<void> {
   );
   if (review?.approved === false)
     note(cli, `warning: You have not approved ${review.name}. Read the script before you run it.`);
-  print(cli, result, () => [result.script.trimEnd()]);
+  print(cli, 'script', result, () => [result.script.trimEnd()]);
 }
 
 function recipeLines(card: RecipeCard): string[] {

@@ -1,3 +1,4 @@
+import { LabError } from '../../../shared/errors.ts';
 import { diskSize } from '../../../shared/text/disk-size.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
 import { requireConsent, needEngine, note, print, table, type Cli } from '../cli.ts';
@@ -24,13 +25,14 @@ export async function takeSnapshot(
   });
   await followRun(cli, runId, { keep: false, lines: false });
   const snapshot = await findSnapshot(cli, lab, name);
-  print(cli, snapshot, () => [`${lab}: saved as ${name}, ${diskSize(snapshot?.bytes ?? null)}`]);
+  if (snapshot === undefined) throw new LabError('engine/not-found', `${name} was saved, but has been removed since.`);
+  print(cli, 'snapshot', snapshot, () => [`${lab}: saved as ${name}, ${diskSize(snapshot.bytes)}`]);
 }
 
 export async function listSnapshots(cli: Cli, lab: string | undefined): Promise<void> {
   await needEngine(cli);
   const snapshots = await cli.client.call('snapshot.list', lab === undefined ? {} : { lab });
-  print(cli, snapshots, () => {
+  print(cli, 'snapshots', snapshots, () => {
     if (snapshots.length === 0)
       return [`There are no snapshots. \`quorate snapshot take ${lab ?? 'LAB'}\` saves a lab.`];
     const rows = snapshots.map((one) => [
@@ -60,7 +62,7 @@ export async function restoreSnapshot(cli: Cli, lab: string, name: string, optio
   }
   const { runId } = await withApproval(cli, options, () => cli.client.call('snapshot.restore', { lab, name }));
   await followRun(cli, runId, { keep: true, lines: false });
-  print(cli, { lab, snapshot: name }, () => [`${lab}: restored to ${name}`]);
+  print(cli, 'snapshot-change', { lab, snapshot: name }, () => [`${lab}: restored to ${name}`]);
 }
 
 export async function removeSnapshot(
@@ -72,6 +74,6 @@ export async function removeSnapshot(
   await needEngine(cli);
   await requireConsent(cli, options, `Remove the snapshot ${name} of ${lab}?`, 'Nothing was removed.');
   await cli.client.call('snapshot.remove', { lab, name });
-  print(cli, { lab, snapshot: name }, () => [`${lab}: snapshot ${name} removed`]);
+  print(cli, 'snapshot-change', { lab, snapshot: name }, () => [`${lab}: snapshot ${name} removed`]);
   if (!cli.json) note(cli, `${lab} itself was not changed.`);
 }

@@ -24,7 +24,7 @@ export async function validate(cli: Cli, name: string): Promise<number> {
   const { kind, problems, warnings = [], notes } = checked;
   const file = basename(path);
   if (!cli.json) for (const one of notes) note(cli, `${file}: ${one}`);
-  print(cli, { file: path, kind, problems, warnings, notes }, () => [
+  print(cli, 'validate', { file: path, kind, problems, warnings, notes }, () => [
     ...problemLines(file, problems, warnings),
     ...(problems.length > 0 ? [] : [`${file}: ${summaryOf(cli, checked)}`]),
   ]);

@@ -16,6 +16,7 @@ function viewOf(database: DatabaseView, more: object = {}) {
     name: 'a',
     request: { recipe: 'ovn-raft' },
     observed: true,
+    networks: [],
     logical: {},
     warnings: [],
     at: 0,

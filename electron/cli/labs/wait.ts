@@ -56,7 +56,7 @@ export async function wait(cli: Cli, lab: string, options: WaitOptions): Promise
     );
   const seconds = Math.round((performance.now() - began) / 100) / 10;
   const result = { lab, for: goal.text, seconds, ...(view === null ? {} : { verdict: summaryOf(view) }) };
-  print(cli, result, () => [`${lab}: ${goal.text}, after ${seconds} s`]);
+  print(cli, 'wait', result, () => [`${lab}: ${goal.text}, after ${seconds} s`]);
 }
 
 /** The view that has reached the goal. Null if only one look was wanted, and it has not. */

@@ -27,7 +27,7 @@ export async function doctor(cli: Cli, options: { readonly clean?: true; readonl
   const snapshots = ready ? await cli.client.call('snapshot.list', {}) : [];
   const kernels = await tryKernels(cli, places, options.links === true);
   const more = { ...(others.length === 0 ? {} : { places }), ...(options.clean ? { removed, forgotten } : {}) };
-  print(cli, { engine: health, images, oldImages, snapshots, kernels, ...more }, () => [
+  print(cli, 'doctor', { engine: health, images, oldImages, snapshots, kernels, ...more }, () => [
     ...healthLines(health),
     ...others.flatMap(placeLines),
     ...kernels.flatMap(kernelLines),

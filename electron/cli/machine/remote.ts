@@ -19,7 +19,7 @@ export async function addRemoteVerb(
 ): Promise<void> {
   const asked = { name, token, ...(project === undefined ? {} : { project }) };
   const { remote, health } = await addRemote(new Remotes(thisHost()), asked);
-  print(cli, infoOf(remote, health), () => [placeOf(remote)]);
+  print(cli, 'remote', infoOf(remote, health), () => [placeOf(remote)]);
   note(cli, health.message);
   for (const { message, why, fix } of health.notes ?? [])
     note(cli, [message, why, ...(fix === '' ? [] : [`fix: ${fix}`])].join('\n  '));
@@ -31,7 +31,9 @@ export async function listRemotes(cli: Cli): Promise<void> {
   const remotes = await new Remotes(thisHost()).list();
   const all = await Promise.all(remotes.map(async (remote) => infoOf(remote, await remoteHealth(remote))));
   const rows = all.map(({ place, project, addresses, message }) => [place, project, addresses[0] ?? '', message]);
-  print(cli, all, () => (rows.length === 0 ? [] : table([['ENGINE', 'PROJECT', 'ADDRESS', 'STATE'], ...rows])));
+  print(cli, 'remotes', all, () =>
+    rows.length === 0 ? [] : table([['ENGINE', 'PROJECT', 'ADDRESS', 'STATE'], ...rows]),
+  );
   if (rows.length === 0) note(cli, 'There are no remotes. Add one: quorate remote add NAME TOKEN');
 }
 
@@ -53,7 +55,7 @@ export async function removeRemoteVerb(cli: Cli, name: string, options: { readon
   const failure = await removeRemote(remotes, remote);
   // Otherwise its labs would be shown as unreachable from now on.
   await new LabStore(join(stateFolder(thisHost()), 'engines')).forget(placeOf(remote));
-  print(cli, { removed: name }, () => [`removed ${name}`]);
+  print(cli, 'removed', { removed: name }, () => [`removed ${name}`]);
   if (failure === null) return;
   note(cli, `The cluster still has the certificate: ${failure}`);
   note(cli, `  fix: an administrator can remove it: incus config trust remove ${fingerprintOf(remote).slice(0, 12)}`);

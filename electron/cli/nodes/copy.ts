@@ -11,6 +11,7 @@ import { copyOut } from './copy-out.ts';
 import { readCopy, type Copy } from './copy-places.ts';
 import { LocalSource, type CopyRemarks } from './copy-source.ts';
 import { LocalTarget } from './copy-target.ts';
+import { jsonOf } from '../json/outputs.ts';
 import { runningNode } from './find-node.ts';
 
 export interface CopyOptions {
@@ -50,7 +51,7 @@ export async function copy(cli: CopyCli, lab: string, from: string, to: string, 
   }
   if (skipped.length > 0)
     throw new LabError('command/failed', 'Not everything was copied.', { detail: skipped.join('\n') });
-  if (options.json === true) cli.stdout.write(`${JSON.stringify({ lab, from, to }, null, 2)}\n`);
+  if (options.json === true) cli.stdout.write(`${jsonOf('cp', { lab, from, to }, 2)}\n`);
   return 0;
 }
 

@@ -7,6 +7,7 @@ import { followLeader, type LeaderRoute } from './forward-leader.ts';
 import { allWord, mapPorts, readPorts, type Mapping } from './forward-target.ts';
 import { LocalPort } from './local-port.ts';
 import { NodePipes } from './node-pipes.ts';
+import { jsonOf } from '../json/outputs.ts';
 import { namedNodes } from './find-node.ts';
 
 /** Milliseconds for which the same message about a connection is not repeated. A pool tries again many times a second. */
@@ -82,12 +83,12 @@ function announce(cli: Cli, lab: string, target: string, all: readonly Forward[]
   const [only] = forwards;
   if (only !== undefined && forwards.length === 1 && target !== allWord) {
     const { address, port } = only;
-    cli.write(`${cli.json ? JSON.stringify({ lab, ...only }) : address}\n`);
+    cli.write(`${cli.json ? jsonOf('forward', { lab, ...only }) : address}\n`);
     note(cli, `${address} leads to port ${port} of ${target}, until Ctrl-C.`);
     return;
   }
   const lines = table(forwards.map(({ node, port, address }) => [address, node, String(port)]));
-  cli.write(`${cli.json ? JSON.stringify({ lab, forwards }) : lines.join('\n')}\n`);
+  cli.write(`${cli.json ? jsonOf('forwards', { lab, forwards }) : lines.join('\n')}\n`);
   note(cli, 'These addresses lead to the ports of the nodes, until Ctrl-C.');
 }
 

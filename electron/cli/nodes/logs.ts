@@ -3,6 +3,7 @@ import { fromWireError, LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/lab.ts';
 import { filterLogs, type LogBatch, type LogLevel, type LogLine } from '../../../shared/model/logs.ts';
 import { needEngine, note, type Cli } from '../cli.ts';
+import { jsonOf } from '../json/outputs.ts';
 import { namedNode } from './find-node.ts';
 
 export interface LogsOptions {
@@ -38,7 +39,7 @@ export async function logs(cli: Cli, lab: string, word: string | undefined, opti
     noted = texts;
     const width = file === null ? Math.max(...files.map(({ length }) => length)) : 0;
     const shown = filterLogs(lines, { file, level, since });
-    cli.write(shown.map((line) => `${cli.json ? JSON.stringify(line) : textOf(line, width)}\n`).join(''));
+    cli.write(shown.map((line) => `${cli.json ? jsonOf('log', line) : textOf(line, width)}\n`).join(''));
   };
   let undo = () => {};
   try {

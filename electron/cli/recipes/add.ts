@@ -9,7 +9,7 @@ export async function addRecipe(cli: Cli, folder: string, options: ApprovalOptio
   const seen = await lookAt(cli, resolve(folder));
   const { name, hash, privileges } = await approve(cli, seen, options, true);
   const { replaces } = seen;
-  print(cli, { added: name, hash, ...(replaces === undefined ? {} : { replaces }) }, () => [name]);
+  print(cli, 'recipe-add', { added: name, hash, ...(replaces === undefined ? {} : { replaces }) }, () => [name]);
   if (cli.json) return;
   if (replaces !== undefined) note(cli, `It replaces version ${shortHash(replaces)} for new labs.`);
   const where = privileges.some(({ level, allowed }) => level === 'host' && !allowed) ? ' --on vm' : '';
@@ -20,5 +20,5 @@ export async function addRecipe(cli: Cli, folder: string, options: ApprovalOptio
 export async function showRecipe(cli: Cli, target: string): Promise<void> {
   const review = await lookAt(cli, target);
   const state = review.origin === 'shipped' ? 'part of Quorate' : review.approved ? 'approved' : 'not approved';
-  print(cli, review, () => [...reviewLines(review, 'all'), `It is ${state}.`]);
+  print(cli, 'recipe-show', review, () => [...reviewLines(review, 'all'), `It is ${state}.`]);
 }

@@ -9,7 +9,7 @@ export async function newRecipe(cli: Cli, path: string): Promise<void> {
   const reserved = cards.filter(({ version }) => version?.origin !== 'added').map(({ kind }) => kind);
   const written = await writeNewRecipe(path, reserved);
   const folder = shellLine([asTyped(written.folder)]);
-  print(cli, written, () => [
+  print(cli, 'recipe-new', written, () => [
     `Wrote ${written.files.join(' and ')} to ${folder}. The recipe works as it is: replace its commands with those of your product.`,
     '',
     ...table([

@@ -58,7 +58,7 @@ export async function testRecipe(cli: Cli, target: string, options: RecipeTestOp
     onProgress: (id, words) => progress.doing(id, words),
     onCase: (result) => progress.ended(result),
   }).finally(() => progress.close());
-  print(cli, { recipe: name, hash, ...report }, () => reportLines(recipe, report));
+  print(cli, 'recipe-test', { recipe: name, hash, ...report }, () => reportLines(recipe, report));
   if (report.cases.some((one) => one.result === 'failed')) noteLoad(cli);
   const result = resultToKeep(report, Date.now());
   if (result !== null) await cli.client.call('recipe.keepTest', { hash, result });
@@ -102,7 +102,7 @@ function readReviewed({ name, files }: RecipeReview) {
 function listCases(cli: Cli, plan: TestPlan): 0 {
   const cases = casesOf(plan).map(({ id, title, quick }) => ({ id, title, quick: quick === true }));
   const rows = cases.map(({ id, title, quick }) => [id, quick ? 'yes' : '', title]);
-  print(cli, cases, () => table([['CASE', 'QUICK', 'TITLE'], ...rows]));
+  print(cli, 'recipe-cases', cases, () => table([['CASE', 'QUICK', 'TITLE'], ...rows]));
   return 0;
 }
 

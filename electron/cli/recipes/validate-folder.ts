@@ -21,7 +21,7 @@ export async function validateFolder(cli: Cli, folder: string): Promise<number> 
     warnings.length === 0
       ? 'No mistakes.'
       : `It can be used, but look at the ${plural(warnings.length, 'warning', 'warnings')}.`;
-  print(cli, { file: folder, kind: 'recipe', problems, warnings, notes: [] }, () => [
+  print(cli, 'validate', { file: folder, kind: 'recipe', problems, warnings, notes: [] }, () => [
     ...files.flatMap((file) => problemLines(join(folder, file), of(file, problems), of(file, warnings))),
     ...(review === null ? [] : [`${folder}: recipe "${review.name}". ${result}`]),
   ]);

@@ -27,7 +27,9 @@ export async function runWalkthroughFile(cli: Cli, name: string, options: RunOpt
   const recipes = beside(cli.recipes, resolve(dirname(path)));
   const { walkthrough, problems, warnings } = readWalkthrough(await textOf(path), recipes);
   if (walkthrough === null) {
-    print(cli, { file: path, problems, warnings }, () => problemLines(file, problems, warnings));
+    print(cli, 'walkthrough-mistakes', { file: path, problems, warnings }, () =>
+      problemLines(file, problems, warnings),
+    );
     return 2;
   }
   for (const line of problemLines(file, [], warnings)) note(cli, line);
@@ -47,7 +49,7 @@ export async function runWalkthroughFile(cli: Cli, name: string, options: RunOpt
       if (!cli.json) cli.write(`${reportLines(file, report).join('\n')}\n`);
     },
   });
-  if (cli.json) print(cli, { file: path, steps }, () => []);
+  if (cli.json) print(cli, 'walkthrough-run', { file: path, steps }, () => []);
   return steps.some(({ faults }) => faults.length > 0) ? 1 : 0;
 }
 

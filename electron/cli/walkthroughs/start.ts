@@ -11,7 +11,7 @@ import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 export async function listWalkthroughs(cli: Cli): Promise<void> {
   await cli.client.call('engine.look', {});
   const cards = await firstValue(cli, 'walkthroughs', {}, { what: 'the list of walkthroughs' });
-  print(cli, cards, () =>
+  print(cli, 'walkthroughs', cards, () =>
     table([
       ['NAME', 'MINUTES', 'RECIPE', 'DONE', 'LAB', 'TITLE'],
       ...cards.map(({ name, title, minutes, needs, steps, progress }) => [
@@ -46,7 +46,7 @@ export async function startWalkthrough(
     },
   );
   if (view?.error) throw fromWireError(view.error);
-  print(cli, { lab, step: view?.step.title ?? null }, () => [lab]);
+  print(cli, 'walkthrough-start', { lab, step: view?.step.title ?? null }, () => [lab]);
   if (!cli.json) note(cli, `Open ${lab} in the app to continue with "${view?.step.title ?? ''}".`);
 }
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';
 import type { LabView, MemberView, NodeView } from '../../../shared/model/lab.ts';
 import { askCommand, askView } from './ask-view.ts';
-import { allFields, type Fields } from '../parsing/check-fields.ts';
+import { allFields, type Fields } from './view-facts.ts';
 import { readCondition } from './conditions.ts';
 import { replicationOf } from '../../../test/fakes/shared/traits.ts';
 
@@ -147,10 +147,30 @@ it.each([
   expect(ask(`databases.db.${condition}`, of)).toBe(`open: ${message}`);
 });
 
+it.each([
+  ['verdict.expendable.node-3', 'done: '],
+  ['not verdict.expendable.node-3', 'open: node-3 is still among the expendable nodes.'],
+  ['verdict.expendable.node-9', 'open: The lab cannot lose node-9.'],
+  ['databases.nb.replicas.node-1.index > 100', 'open: The index of OVN NB on node-1 is 7.'],
+  ['databases.nb.replicas.node-1.cutFrom = 0', 'done: '],
+  ['nodes[outside=none] = 3', 'done: '],
+  ['nodes.node-1.usage.memoryMiB < 100', 'open: "usage.memoryMiB" of node-1 has no value.'],
+])('answers "%s" from the keys of inspect', (condition, answer) => {
+  const database = cluster(['up', 'up', 'up']);
+  const replicas = database.replicas.map((replica) => ({ ...replica, index: 7 }));
+  const nodes = ['node-1', 'node-2', 'node-3'].map((name) => node(name));
+  const healthy = { ...view, nodes, networks: [], warnings: [], databases: [{ ...database, replicas }] };
+  expect(ask(condition, healthy as unknown as LabView)).toBe(answer);
+});
+
+it('does not see a field of the model that is not public', () => {
+  expect(ask('internal', { ...view, internal: true } as LabView)).toBe('open: "internal" of the lab has no value.');
+});
+
 /** Every field that a condition can name, with `*` for the items of lists. */
 function pathsOf(fields: Fields): readonly string[] {
   return Object.entries(fields).flatMap(([key, field]) => {
-    if (typeof field !== 'object' || Array.isArray(field)) return [field === 'any' ? `${key}.x` : key];
+    if (typeof field !== 'object') return [field === 'any' ? `${key}.x` : key];
     if ('items' in field) return [key, ...pathsOf(field.items).map((path) => `${key}.*.${path}`)];
     return 'fields' in field ? pathsOf(field.fields).map((path) => `${key}.${path}`) : [];
   });
@@ -159,7 +179,7 @@ function pathsOf(fields: Fields): readonly string[] {
 it('has a sentence for every field', () => {
   const whole = { ...view, databases: [cluster(['up', 'up', 'up'])], nodes: view.nodes.slice(0, 2) };
   const answers = pathsOf(allFields).map((path) => [path, ask(`${path} = 77`, whole)] as const);
-  const clumsy = /undefined|null|true|false|object Object|expected|\bitems?\b| {2}/;
+  const clumsy = /undefined|null|(?<!" of .* is )(?:true|false)|object Object|expected|\bitems?\b| {2}/;
   expect(answers.length).toBeGreaterThan(70);
   expect(answers.filter(([, answer]) => !/^open: .{8,}\.$/.test(answer) || clumsy.test(answer))).toEqual([]);
 });

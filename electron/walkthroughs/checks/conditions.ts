@@ -1,5 +1,5 @@
 import { hasThousands } from '../../../shared/amounts/read-amount.ts';
-import { viewFields } from './view-facts.ts';
+import { allFields } from './view-facts.ts';
 
 /** What a check asks: a part of the lab's view, or whether a command succeeds. */
 export type Condition = ViewCondition | { readonly kind: 'command'; readonly node: string; readonly command: string };
@@ -45,8 +45,7 @@ export function readCondition(text: string): Condition | string {
   const written = /^[!=<>~≠≤≥]+/.exec(left)?.[0] ?? '';
   const operator = operators.find((one) => one === (written === '==' ? '=' : written));
   if (joined.test(` ${left}`) && written === '') return oneEach;
-  if (written === '' && !Object.hasOwn(viewFields, path[0]?.name ?? ''))
-    return `"${rest}" is not a condition. ${forms}`;
+  if (written === '' && !Object.hasOwn(allFields, path[0]?.name ?? '')) return `"${rest}" is not a condition. ${forms}`;
   if (operator === undefined) return `"${written || left}" is not an operator. Available: ${operators.join(' ')}`;
   if (not !== null) return '`not` cannot be combined with a comparison. Use `!=`.';
   const given = left.slice(written.length).trim();

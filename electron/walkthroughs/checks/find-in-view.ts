@@ -1,5 +1,6 @@
+import type { LabFacts } from '../../../shared/public/index.ts';
 import type { Segment } from './conditions.ts';
-import type { ViewFacts } from './view-facts.ts';
+import { isListAt } from './view-facts.ts';
 
 /** An item of a list in a view, e.g. a member. */
 export type Item = Readonly<Record<string, unknown>>;
@@ -40,7 +41,7 @@ export interface Silent extends Reached {
 export type FoundInView = { readonly kind: 'values'; readonly values: readonly Value[] } | Missing | Silent;
 
 /** Follows the path of a condition. */
-export function findIn(view: ViewFacts, path: readonly Segment[]): FoundInView {
+export function findIn(view: LabFacts, path: readonly Segment[]): FoundInView {
   return follow(view as unknown as Item, path, { field: '', owners: [] });
 }
 
@@ -56,7 +57,7 @@ export const passes = (item: Item, where: Segment['where']): boolean =>
   where.every(({ key, value }) => equals(item[key] ?? 'none', value));
 
 /** Fields that stay true while their item is silent: its identity, and what the engine knows. */
-const lasting: readonly string[] = ['answers', 'kind', 'state', 'node', 'name'];
+const lasting: readonly string[] = 'answers asking source observedAt kind state node name cut cutFrom'.split(' ');
 
 function follow(item: Item, [segment, ...path]: readonly Segment[], before: Reached): FoundInView {
   if (segment === undefined) return one({ ...before, value: true, isItem: true });
@@ -66,8 +67,9 @@ function follow(item: Item, [segment, ...path]: readonly Segment[], before: Reac
   if (item['state'] === 'unknown' && 'voters' in item && name !== 'state')
     return { ...before, kind: 'silent', asking: false };
   const at = { ...before, field: before.field === '' ? name : `${before.field}.${name}` };
-  const next = Object.hasOwn(item, name) ? item[name] : undefined;
-  if (Array.isArray(next)) return followList(next as Item[], where, path, at);
+  // JSON leaves out some lists while they are empty.
+  const next = Object.hasOwn(item, name) ? item[name] : isListAt(at.field) ? [] : undefined;
+  if (Array.isArray(next)) return followList(next.map(asItem), where, path, at);
   if (typeof next === 'object' && next !== null)
     return path.length === 0 ? one({ ...at, value: true }) : follow(next as Item, path, at);
   // E.g. a primary has no `sync`, and so no `sync.lag`.
@@ -89,5 +91,7 @@ function followList(
   const other = found.find(({ kind }) => kind !== 'values');
   return other ?? { kind: 'values', values: found.flatMap((each) => (each.kind === 'values' ? each.values : [])) };
 }
+
+const asItem = (item: unknown): Item => (typeof item === 'string' ? { name: item, isText: true } : (item as Item));
 
 const one = (value: Value): FoundInView => ({ kind: 'values', values: [value] });

@@ -24,6 +24,7 @@ function viewOf(...database: Parameters<typeof cluster>): LabView {
   return {
     observed: true,
     nodes,
+    networks: [],
     logical: {},
     entities: null,
     databases: [cluster(...database)],

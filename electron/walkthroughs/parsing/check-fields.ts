@@ -3,21 +3,22 @@ import { didYouMean } from '../../lib/did-you-mean.ts';
 import { readCondition, type ViewCondition } from '../checks/conditions.ts';
 import { isAside } from './node-names.ts';
 import type { Reading } from './reading.ts';
-import { viewFields } from '../checks/view-facts.ts';
-
-/** A field of `viewFields`, without its precise type. */
-export type Field =
-  true | 'any' | readonly [yes: string, no: string] | { readonly items: Fields } | { readonly fields: Fields };
-export type Fields = Readonly<Record<string, Field | undefined>>;
+import { allFields, type Field, type Fields } from '../checks/view-facts.ts';
 
 /** What is known about a lab before it exists. */
 export type Lab = Pick<Reading, 'nodes' | 'recipe' | 'recipes'>;
 
-/** `viewFields`, for code that follows any path. */
-export const allFields = viewFields as Fields;
+/** Keys of `inspect` that do not follow from the state of a lab alone. */
+const notInConditions = ['repairs', 'followUps', 'recipe'];
 
 /** Finds fields that do not exist, and nodes, databases and warnings that the lab does not have. Returns a message and a fix, or null. */
 export function whyNoField({ path, compare }: ViewCondition, lab: Lab): readonly [string, string] | null {
+  const root = path[0]?.name ?? '';
+  if (notInConditions.includes(root))
+    return [
+      `Conditions cannot use "${root}".`,
+      'Ask for the state of the lab, e.g. `verdict.healthy` or `warnings = 0`.',
+    ];
   let fields: Fields | null = allFields;
   let list: string | null = null;
   for (const { name, where } of path) {
@@ -57,13 +58,25 @@ function whyNoItem(list: string, name: string, fields: Fields, lab: Lab): readon
   return known === null || known.includes(name) ? null : unknownName(name, known, `"${list}" has no`);
 }
 
+/** Other fields, such as `name` and `networks`, begin too much code that is no condition. */
+const tellingFields = [
+  'verdict',
+  'nodes',
+  'tunnels',
+  'links',
+  'members',
+  'databases',
+  'logical',
+  'entities',
+  'warnings',
+];
+
 /** Whether a piece of code is meant as a condition, even if it has a mistake. A file such as `config.yaml` is not. */
 export function looksLikeCondition(text: string): boolean {
   if (/^(?:node-?\d+|\$\w+)\$ /.test(text)) return true;
   const [, root = '', rest = ''] = /^(?:not\s+|!)?([A-Za-z]{4,})([.[]\S.*|\s*[!=<>]=?\s*\d+)$/s.exec(text.trim()) ?? [];
-  const lists = Object.keys(allFields).filter((name) => !['config', 'state', 'request'].includes(name));
   if (root === 'config' || root === 'request') return /\s[!=<>]/.test(rest) && typeof readCondition(text) !== 'string';
-  return didYouMean(root, lists) !== null && !/^\.(?:md|txt|ya?ml|json|sh|conf|py|js|ts|csv|log)$/.test(rest);
+  return didYouMean(root, tellingFields) !== null && !/^\.(?:md|txt|ya?ml|json|sh|conf|py|js|ts|csv|log)$/.test(rest);
 }
 
 /** What the items of a list can be called, if that is known before there is a lab. */

@@ -1,9 +1,7 @@
-import type { ReplicaKind } from '../../../shared/model/database.ts';
-import type { LabState, NodeState, TunnelView } from '../../../shared/model/lab.ts';
-import type { QuorumState } from '../../../shared/model/quorum.ts';
-import type { Mark } from '../../../shared/verdict/judged.ts';
+import type { LabState, Mark, NodeState, Quorum, ReplicaKind, Tunnel } from '../../../shared/public/index.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
-import { allFields, unknownName, warningCodes, type Field, type Fields, type Lab } from './check-fields.ts';
+import { unknownName, warningCodes, type Lab } from './check-fields.ts';
+import { allFields, type Field, type Fields } from '../checks/view-facts.ts';
 import type { Operator, ViewCondition } from '../checks/conditions.ts';
 import { isAside, whyNoNode } from './node-names.ts';
 import type { Why } from './problems.ts';
@@ -16,24 +14,18 @@ const every =
     values;
 
 /** What a field can contain, by the name of its list or parent and its own. Other fields contain any text. */
-const values: Readonly<Record<string, readonly string[] | 'number' | 'node' | 'database' | undefined>> = {
+const values: Readonly<Record<string, readonly string[] | 'node' | 'database' | undefined>> = {
   '.state': every<LabState>()('forming', 'complete', 'incomplete', 'unknown'),
   'nodes.state': every<NodeState>()('created', 'running', 'paused', 'stopped', 'gone', 'unreachable'),
   'verdict.mark': every<Mark>()('ok', 'warn', 'danger', 'run', 'todo', 'stopped'),
-  'tunnels.state': every<TunnelView['state']>()('up', 'half', 'down', 'unknown'),
-  'quorum.state': every<QuorumState>()('quorum', 'no-leader', 'lost', 'split', 'unknown'),
+  'tunnels.state': every<Tunnel['state']>()('up', 'half', 'down', 'unknown'),
+  'quorum.state': every<Quorum['state']>()('quorum', 'no-leader', 'lost', 'split', 'unknown'),
   'replicas.kind': every<ReplicaKind>()(
     ...(['leader', 'voter', 'candidate', 'joining', 'active', 'standby', 'spare'] as const),
     ...(['frozen', 'unknown', 'gone', 'stopped', 'none'] as const),
   ),
   ...all('database', 'databases.id warnings.database'),
   ...all('node', 'nodes.name sync.node'),
-  ...all('number', 'sync.behind lag.bytes verdict.margin links.port links.loss links.delayMs links.rateKbit'),
-  ...all('number', 'request.nodes request.memoryMiB nodes.exitCode databases.electionTimer replicas.term'),
-  ...all(
-    'number',
-    'quorum.voters quorum.needed quorum.answering quorum.canLose quorum.term switches.ports routers.ports',
-  ),
   ...all(
     'node',
     'quorum.leader replicas.leader replicas.node ports.node tunnels.from tunnels.to links.from links.to on.node warnings.node',
@@ -78,8 +70,7 @@ function follow({ path, compare }: ViewCondition) {
     if (end === 'list') end = 'item';
     else if (end !== 'any') {
       [field, key] = [fields[name], `${parent}.${name}`];
-      const inner =
-        typeof field === 'object' && !Array.isArray(field) ? (field as { items?: Fields; fields?: Fields }) : null;
+      const inner = typeof field === 'object' ? (field as { items?: Fields; fields?: Fields }) : null;
       end = field === 'any' ? 'any' : inner === null ? 'value' : inner.items ? 'list' : 'item';
       [fields, parent] = [inner?.items ?? inner?.fields ?? {}, name];
       for (const one of where)
@@ -125,8 +116,6 @@ export function whyNeverTrue(condition: ViewCondition, lab: Lab): Why | null {
   if (setting !== undefined && lab.recipe?.parameters.some((one) => one.key === setting) === false)
     return [`${lab.recipe.title} has no setting "${setting}".`];
   if (key === 'nodes.answers' && end === 'item' && compare !== null) return answersIsThere;
-  if (key === 'nodes.services' && compare !== null && !/^\d+$/.test(compare.value))
-    return ['"services" is a list, so it can only be compared with a number of items.'];
   if (end === 'item' && compare !== null && !['true', 'false', 'none'].includes(compare.value))
     return [`"${name}" has no value of its own.`, `Compare one of its fields: ${Object.keys(fields).join(', ')}.`];
   return comparisons.map((one) => whyNoValue(one, lab)).find((why) => why !== null) ?? null;
@@ -134,7 +123,10 @@ export function whyNeverTrue(condition: ViewCondition, lab: Lab): Why | null {
 
 function whyNoValue({ key, field, operator, value }: Comparison, lab: Lab): Why | null {
   const name = key.slice(key.indexOf('.') + 1);
-  const kind = Array.isArray(field) ? ['true', 'false'] : valuesOf(key, lab);
+  if (field === 'flag' && value.toLowerCase() === 'false')
+    return [`"${name}" is true or missing, so it is never false.`, 'Compare it with `none`.'];
+  const kind =
+    field === 'boolean' || field === 'flag' ? ['true', 'false'] : field === 'number' ? field : valuesOf(key, lab);
   const known = kind === 'database' ? lab.recipe?.databases.map(({ id }) => id) : kind;
   if (known === 'number')
     return value === 'none' || /^-?\d+(?:\.\d+)?$/.test(value)

@@ -1,4 +1,5 @@
-import { hasVotes, type Replica } from '../../../../shared/model/database.ts';
+import { hasVotes } from '../../../../shared/model/database.ts';
+import type { Replica } from '../../../../shared/public/index.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import type { Value } from '../find-in-view.ts';
 import { counted, databaseAt, databaseName, roleWords, subjectOf, type Database } from './subjects.ts';

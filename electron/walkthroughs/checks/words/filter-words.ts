@@ -1,19 +1,29 @@
 import { listed, plural } from '../../../../shared/text/sentences.ts';
-import { allFields, type Field } from '../../parsing/check-fields.ts';
 import type { Segment } from '../conditions.ts';
 
-/** E.g. `still votes`, `are down`. Null if this is no yes-or-no field, or its value is not known. @param count of the subjects */
+const responds = ['responds', 'does not respond'] as const;
+
+/** What the two values of a yes-or-no field mean. */
+const meanings: Readonly<Record<string, readonly [yes: string, no: string]>> = {
+  'verdict.healthy': ['is healthy', 'is not healthy'],
+  'nodes.cut': ['is disconnected from its networks', 'is connected to its networks'],
+  'nodes.answers.answers': responds,
+  'members.answers': responds,
+  'databases.replicas.answers': responds,
+  'databases.replicas.connected': ['is connected to a majority', 'is not connected to a majority'],
+  'databases.replicas.leads': ['leads', 'does not lead'],
+  'databases.replicas.votes': ['votes', 'does not vote'],
+  'databases.replicas.sync.connected': ['is connected to its source', 'is not connected to its source'],
+  'logical.ports.up': ['is up', 'is down'],
+  'entities.pending': ['is pending', 'is not pending'],
+};
+
+/** E.g. `still votes`, `are down`. Null if this field has no such words, or its value is not known. @param count of the subjects */
 export function flagWords(field: string, value: unknown, count: number, still = ''): string | null {
-  const meanings = field.split('.').reduce<Field | undefined>(inside, { fields: allFields });
-  if (!Array.isArray(meanings) || typeof value !== 'boolean') return null;
-  const one = String(meanings[value ? 0 : 1]);
+  const one = typeof value === 'boolean' ? meanings[field]?.[value ? 0 : 1] : undefined;
+  if (one === undefined) return null;
   const many = one.replace(/^\w+/, (verb) => ({ is: 'are', does: 'do' })[verb] ?? verb.slice(0, -1));
   return plural(count, one, many).replace(/^(?:is |are )?/, (be) => `${be}${still}`);
-}
-
-function inside(field: Field | undefined, key: string): Field | undefined {
-  if (typeof field !== 'object') return undefined;
-  return 'items' in field ? field.items[key] : 'fields' in field ? field.fields[key] : undefined;
 }
 
 /** Kinds of replicas that are nouns. */

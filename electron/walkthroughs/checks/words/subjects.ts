@@ -1,8 +1,8 @@
+import type { LabFacts } from '../../../../shared/public/index.ts';
 import { hasVotes } from '../../../../shared/model/database.ts';
 import { namesOf, type Item, type Reached } from '../find-in-view.ts';
-import type { ViewFacts } from '../view-facts.ts';
 
-export type Database = ViewFacts['databases'][number];
+export type Database = LabFacts['databases'][number];
 
 /** The database that a place belongs to. Only for fields below `databases`. */
 export const databaseAt = ({ owners }: Reached): Database => owners[0] as unknown as Database;
@@ -43,9 +43,17 @@ export const nouns: Readonly<Record<string, readonly [one: string, many: string]
   'entities.on': ['node', 'nodes'],
   'entities.facts': ['detail', 'details'],
   warnings: ['warning', 'warnings'],
+  'verdict.expendable': ['expendable node', 'expendable nodes'],
+  'nodes.addresses': ['address', 'addresses'],
+  networks: ['network', 'networks'],
+  'logical.gateways': ['gateway', 'gateways'],
 };
 
-export const nounOf = (list: string) => nouns[list] ?? (['item', 'items'] as const);
+/** One and several items of a list. One without nouns of its own is called by its key. */
+export function nounOf(list: string): readonly [one: string, many: string] {
+  const key = list.split('.').at(-1) ?? '';
+  return nouns[list] ?? [`entry in "${key}"`, `entries in "${key}"`];
+}
 
 /** The item that has a field, as the subject of a sentence, e.g. `the logical port vm1`. */
 export function subjectOf(place: Reached): string {
@@ -55,12 +63,14 @@ export function subjectOf(place: Reached): string {
   if (first === undefined) return 'the lab';
   if (part === 'databases') {
     const name = databaseName(databaseAt(place));
-    if (second === undefined) return name;
+    if (second === undefined || list !== 'replicas') return name;
     return name.startsWith('the ') ? `the server on ${nameOf(second)}` : `${name} on ${nameOf(second)}`;
   }
   if (part === 'tunnels' || part === 'links')
     return `the ${part.slice(0, -1)} from ${String(first['from'])} to ${String(first['to'])}`;
   if (part === 'logical') return `the ${nounOf(`logical.${list}`)[0]} ${nameOf(first)}`;
+  if (part === 'networks') return `the network ${String(first['role'])}`;
+  if (part === 'connections') return `the connection to ${String(first['title'])}`;
   if (part === 'entities') return `the ${String(first['kind'])} ${nameOf(first)}`;
   return part === 'warnings' ? `the warning ${String(first['code'])}` : nameOf(first);
 }

@@ -54,7 +54,17 @@ const fieldWords: Readonly<Record<string, FieldWords>> = {
   'entities.facts.value': fact,
 };
 
-const labels: Readonly<Record<string, string>> = { encapType: 'tunnel type', encapIp: 'tunnel address' };
+/** Keys that read as nouns. The others are quoted as they are. */
+const labels: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(
+    'name node address role status message type network port loss hostname index leader'
+      .split(' ')
+      .map((key) => [key, key]),
+  ),
+  exitCode: 'exit code',
+  encapType: 'tunnel type',
+  encapIp: 'tunnel address',
+};
 
 /** For a yes or no, a setting, and a field whose name says what it is. */
 function plainWords(seen: Value, still: string): string {
@@ -63,10 +73,11 @@ function plainWords(seen: Value, still: string): string {
   if (setting !== undefined) return `${setting} is ${value === null ? 'not set' : `${still}${String(value)}`}`;
   const flag = flagWords(field, value, 1, still);
   if (flag !== null) return `${subjectOf(seen)} ${flag}`;
-  const key = field.split('.').at(-1) ?? '';
-  const label = labels[key] ?? key.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
-  const shown = value === null || value === '' ? 'not known yet' : `${still}${String(value)}`;
-  return `the ${label} of ${subjectOf(seen)} is ${shown}`;
+  const key = seen.owners.length === 0 ? field : field.replace(/^(?:databases\.replicas|logical\.\w+|\w+)\./, '');
+  const shown = value === null || value === '' ? null : `${still}${String(value)}`;
+  const label = labels[key];
+  if (label !== undefined) return `the ${label} of ${subjectOf(seen)} is ${shown ?? 'not known yet'}`;
+  return `"${key}" of ${subjectOf(seen)} ${shown === null ? 'has no value' : `is ${shown}`}`;
 }
 
 /** E.g. `1 of 3 members votes`. */
@@ -85,6 +96,8 @@ function listWords(seen: Value, { all, kept, where }: NonNullable<Value['list']>
 /** An item that should not exist. */
 function itemWords(seen: Value, still: string): string {
   const { field, owners } = seen;
+  const item = owners.at(-1);
+  if (item?.['isText'] === true) return `${nameOf(item)} is ${still}among the ${nounOf(field)[1]}`;
   if (field === 'members') return `${subjectOf(seen)} is ${still}a member`;
   if (field === 'warnings') return String(owners[0]?.['message']).replace(/\.$/, '');
   if (field === 'entities.on') return `${subjectOf(seen)} is ${still}on ${nameOf(owners[1])}`;

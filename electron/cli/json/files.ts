@@ -1,0 +1,81 @@
+import type { FolderProblem } from '../../../shared/model/recipe-folder.ts';
+import type { RequestInput } from '../../../shared/model/request.ts';
+import type * as Json from '../../../shared/public/index.ts';
+import type { LabNeeds, Problem, WalkthroughCard } from '../../../shared/walkthrough/walkthrough.ts';
+import type { Keys } from '../../json/keys.ts';
+import { nextActionKeys } from '../../json/lab.ts';
+import type { LabChanges } from '../../requests/lab-changes.ts';
+
+/** A file or the folder of a recipe, with its mistakes. */
+export type ValidatedFile = Pick<Json.CheckedFile, 'file' | 'kind' | 'notes'> &
+  Readonly<Record<'problems' | 'warnings', readonly (Problem | FolderProblem)[]>>;
+
+/** How a lab file differs from its lab, also in the version of its recipe. */
+export type AppliedFile = LabChanges & { readonly lab: string; readonly otherVersion: string | undefined };
+
+/** A mistake in a file. */
+export const problemKeys: Keys<Problem, Json.Problem> = {
+  line: 'number',
+  column: 'number',
+  message: 'text',
+  fix: 'text',
+};
+
+/** A mistake that can name its file. */
+export const fileProblemKeys: Keys<Problem | FolderProblem, Json.FileProblem> = { file: 'text', ...problemKeys };
+
+const needsKeys: Keys<LabNeeds, Json.WalkthroughCard['needs']> = {
+  recipe: 'text',
+  recipeVersion: 'text',
+  nodes: 'value',
+  memoryMiB: 'value',
+  settings: 'any',
+  on: 'text',
+  then: [{ do: 'text', on: 'text', with: 'any' }],
+};
+
+/** A lab file. */
+export const labFileKeys: Keys<RequestInput, Json.LabFile> = {
+  recipe: 'text',
+  recipeVersion: 'text',
+  name: 'text',
+  nodes: 'value',
+  memoryMiB: 'value',
+  settings: 'any',
+  on: 'text',
+  vm: 'boolean',
+  then: [{ do: 'text', on: 'text', with: 'any' }],
+};
+
+/** A walkthrough in a list. */
+export const walkthroughCardKeys: Keys<WalkthroughCard, Json.WalkthroughCard> = {
+  name: 'text',
+  title: 'text',
+  summary: 'text',
+  minutes: 'number',
+  needs: needsKeys,
+  recipeTitle: 'text',
+  group: 'text',
+  steps: ['text'],
+  shipped: 'boolean',
+  progress: { lab: 'text', done: 'number', at: 'number' },
+};
+
+/** What `validate` prints. */
+export const checkedFileKeys: Keys<ValidatedFile, Json.CheckedFile> = {
+  file: 'text',
+  kind: 'text',
+  problems: [fileProblemKeys],
+  warnings: [fileProblemKeys],
+  notes: ['text'],
+};
+
+/** What `apply` prints. */
+export const labChangesKeys: Keys<AppliedFile, Json.LabChanges> = {
+  lab: 'text',
+  needsReplace: [{ key: 'text', lab: 'value', file: 'value' }],
+  add: 'number',
+  remove: ['text'],
+  actions: [nextActionKeys],
+  otherVersion: 'text',
+};

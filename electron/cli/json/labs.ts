@@ -1,0 +1,60 @@
+import type { LabSummary } from '../../../shared/model/lab.ts';
+import type { RecipeVersion } from '../../../shared/model/recipe-folder.ts';
+import type { Snapshot } from '../../../shared/model/snapshot.ts';
+import type * as Json from '../../../shared/public/index.ts';
+import type { VerdictSummary } from '../../../shared/verdict/summary.ts';
+import { remedyKeys, warningKeys } from '../../json/advice.ts';
+import { databaseKeys, observedKeys } from '../../json/database.ts';
+import type { Keys } from '../../json/keys.ts';
+import { entityKeys, labKeys, nextActionKeys, verdictKeys } from '../../json/lab.ts';
+import type { Inspection } from '../labs/inspection.ts';
+
+/** A lab with what only its nodes know. */
+export type ListedLab = LabSummary & { readonly verdict: VerdictSummary };
+
+/** A version of a recipe that is a folder. */
+export const recipeVersionKeys: Keys<RecipeVersion, Json.RecipeVersion> = {
+  hash: 'text',
+  origin: 'text',
+  folder: 'text',
+  test: { passed: 'boolean', scope: 'text', endedAt: 'number', cases: 'number', failed: ['text'], warnings: ['text'] },
+};
+
+/** What `inspect` prints. */
+export const inspectionKeys: Keys<Inspection, Json.Inspection> = {
+  ...labKeys,
+  entities: { entities: [entityKeys], replicated: 'flag', ...observedKeys },
+  repairs: [{ command: 'text', remedy: remedyKeys }],
+  followUps: [{ ...nextActionKeys, title: 'text', state: 'text' }],
+  recipe: { version: recipeVersionKeys, problem: 'text', changed: 'text' },
+};
+
+/** A lab in `list`. */
+export const labSummaryKeys: Keys<ListedLab, Json.LabSummary> = {
+  name: 'text',
+  recipe: 'text',
+  recipeTitle: 'text',
+  createdAt: 'number',
+  nodes: [{ name: 'text', state: 'text', cut: 'boolean', aside: 'text', entry: 'flag', outside: 'flag', host: 'text' }],
+  databases: [databaseKeys],
+  state: 'text',
+  runId: 'text',
+  owner: { name: 'text', isYou: 'boolean' },
+  warnings: [warningKeys],
+  place: 'text',
+  verdict: verdictKeys,
+};
+
+/** A snapshot. */
+export const snapshotKeys: Keys<Snapshot, Json.Snapshot> = {
+  lab: 'text',
+  name: 'text',
+  takenAt: 'number',
+  recipe: 'text',
+  recipeTitle: 'text',
+  nodes: [{ name: 'text', state: 'text', cut: 'boolean' }],
+  bytes: 'number',
+  complete: 'boolean',
+  restoring: 'flag',
+  proof: 'flag',
+};

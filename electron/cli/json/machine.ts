@@ -1,0 +1,55 @@
+import type { EngineHealth, PlaceInfo } from '../../../shared/model/engine.ts';
+import type { KernelCheck } from '../../../shared/model/link.ts';
+import type { ImageState, OldImage, RemovedImage } from '../../../shared/model/recipe.ts';
+import type { Snapshot } from '../../../shared/model/snapshot.ts';
+import type * as Json from '../../../shared/public/index.ts';
+import type { Keys } from '../../json/keys.ts';
+import { snapshotKeys } from './labs.ts';
+
+/** What `doctor` has found. */
+export interface Diagnosis {
+  readonly engine: EngineHealth;
+  readonly images: readonly { readonly recipe: string; readonly image: ImageState }[];
+  readonly oldImages: readonly OldImage[];
+  readonly snapshots: readonly Snapshot[];
+  readonly kernels: readonly { readonly place: string; readonly checks: readonly KernelCheck[] | null }[];
+  readonly places?: readonly PlaceInfo[];
+  readonly removed?: readonly RemovedImage[];
+  readonly forgotten?: readonly string[];
+}
+
+const engineHealthKeys: Keys<EngineHealth, Json.EngineHealth> = {
+  state: 'text',
+  engine: 'text',
+  version: 'text',
+  apiVersion: 'text',
+  cores: 'number',
+  memoryMiB: 'number',
+  appArmor: 'flag',
+  tried: ['text'],
+  message: 'text',
+  fix: 'text',
+  notes: [{ message: 'text', why: 'text', fix: 'text' }],
+};
+
+/** What `doctor` prints. */
+export const diagnosisKeys: Keys<Diagnosis, Json.Diagnosis> = {
+  engine: engineHealthKeys,
+  images: [{ recipe: 'text', image: 'text' }],
+  oldImages: [{ tag: 'text', usedBy: ['text'] }],
+  snapshots: [snapshotKeys],
+  kernels: [{ place: 'text', checks: [{ ability: 'text', works: 'boolean', why: 'text' }] }],
+  places: [{ name: 'text', title: 'text', isDefault: 'boolean', health: engineHealthKeys }],
+  removed: [{ tag: 'text', why: 'text' }],
+  forgotten: ['text'],
+};
+
+/** An Incus cluster. */
+export const remoteKeys: Keys<Json.Remote, Json.Remote> = {
+  name: 'text',
+  place: 'text',
+  project: 'text',
+  addresses: ['text'],
+  state: 'text',
+  message: 'text',
+};

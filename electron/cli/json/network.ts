@@ -1,0 +1,144 @@
+import type { Graph } from '../../../shared/network/graph-text.ts';
+import type {
+  ChassisPlace,
+  LogicalNetwork,
+  LogicalRouter,
+  LogicalSwitch,
+  NetworkSource,
+} from '../../../shared/network/network.ts';
+import type { Trace } from '../../../shared/network/trace.ts';
+import type * as Json from '../../../shared/public/index.ts';
+import type { Keys } from '../../json/keys.ts';
+
+/** A graph with the network that it shows. */
+export type DrawnNetwork = Graph & { readonly network: LogicalNetwork };
+
+/** What `trace` prints. */
+export const traceKeys: Keys<Trace, Json.Trace> = {
+  from: 'text',
+  to: 'text',
+  source: 'text',
+  destination: 'text',
+  protocol: 'text',
+  port: 'number',
+  delivered: 'boolean',
+  headline: 'text',
+  hops: [
+    {
+      kind: 'text',
+      id: 'text',
+      name: 'text',
+      node: 'text',
+      inPort: 'text',
+      outPort: 'text',
+      state: 'text',
+      text: 'text',
+      stage: 'text',
+      matched: ['text'],
+      unparsed: [{ id: 'text', text: 'text' }],
+    },
+  ],
+  simulation: { command: 'text', node: 'text', output: 'text' },
+  at: 'number',
+  sent: { arrived: 'boolean', agrees: 'boolean', text: 'text' },
+};
+
+const chassisPlaceKeys: Keys<ChassisPlace, Json.ChassisPlace> = { chassis: 'text', node: 'text', runs: 'boolean' };
+
+const networkSourceKeys: Keys<NetworkSource, Json.NetworkSource> = { answers: 'boolean', node: 'text', socket: 'text' };
+
+const logicalSwitchKeys: Keys<LogicalSwitch, Json.LogicalSwitch> = {
+  id: 'text',
+  name: 'text',
+  subnets: ['text'],
+  ports: [
+    {
+      id: 'text',
+      name: 'text',
+      type: 'text',
+      addresses: ['text'],
+      mac: 'text',
+      ips: ['text'],
+      portSecurity: ['text'],
+      options: 'any',
+      peer: 'text',
+      boundTo: chassisPlaceKeys,
+      state: 'text',
+    },
+  ],
+  acls: ['text'],
+  loadBalancers: ['text'],
+};
+
+const logicalRouterKeys: Keys<LogicalRouter, Json.LogicalRouter> = {
+  id: 'text',
+  name: 'text',
+  enabled: 'boolean',
+  pinnedTo: chassisPlaceKeys,
+  ports: [
+    {
+      id: 'text',
+      name: 'text',
+      enabled: 'boolean',
+      mac: 'text',
+      networks: ['text'],
+      peer: 'text',
+      gateways: [{ ...chassisPlaceKeys, priority: 'number', bfd: 'text' }],
+      activeOn: chassisPlaceKeys,
+    },
+  ],
+  routes: [
+    { id: 'text', kind: 'text', prefix: 'text', nextHop: 'text', port: 'text', bySource: 'boolean', table: 'text' },
+  ],
+  policies: [{ id: 'text', priority: 'number', match: 'text', action: 'text', nextHops: ['text'] }],
+  nat: [{ id: 'text', type: 'text', logicalIp: 'text', externalIp: 'text', logicalPort: 'text' }],
+  loadBalancers: ['text'],
+};
+
+const logicalNetworkKeys: Keys<LogicalNetwork, Json.LogicalNetwork> = {
+  switches: [logicalSwitchKeys],
+  routers: [logicalRouterKeys],
+  portGroups: [{ id: 'text', name: 'text', ports: ['text'], acls: ['text'] }],
+  addressSets: [{ id: 'text', name: 'text', addresses: ['text'] }],
+  acls: [
+    {
+      id: 'text',
+      name: 'text',
+      direction: 'text',
+      priority: 'number',
+      tier: 'number',
+      afterLb: 'boolean',
+      match: 'text',
+      action: 'text',
+    },
+  ],
+  loadBalancers: [{ id: 'text', name: 'text', protocol: 'text', vips: [{ vip: 'text', backends: ['text'] }] }],
+  northbound: networkSourceKeys,
+  southbound: networkSourceKeys,
+};
+
+/** What `graph` prints. */
+export const graphKeys: Keys<DrawnNetwork, Json.Graph> = {
+  boxes: [
+    {
+      id: 'text',
+      kind: 'text',
+      name: 'text',
+      subnets: ['text'],
+      faults: ['text'],
+      ports: [{ addresses: ['text'], node: 'text', name: 'text', state: 'text', type: 'text' }],
+    },
+  ],
+  connections: [
+    {
+      from: 'text',
+      to: 'text',
+      fromPort: 'text',
+      toPort: 'text',
+      addresses: ['text'],
+      gateway: 'text',
+      faults: ['text'],
+    },
+  ],
+  network: logicalNetworkKeys,
+};

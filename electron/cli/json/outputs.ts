@@ -1,0 +1,184 @@
+import type { WireError } from '../../../shared/errors.ts';
+import type { PacketRow } from '../../../shared/model/capture.ts';
+import type { DrillView } from '../../../shared/model/drill.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
+import type {
+  ExperimentCard,
+  ExperimentPreview,
+  ExperimentReport,
+  ExperimentView,
+  StoredExperiment,
+} from '../../../shared/model/experiment.ts';
+import type { LabLink, LinkInput, LinksChanged } from '../../../shared/model/link.ts';
+import type { LogLine } from '../../../shared/model/logs.ts';
+import type { ProofView } from '../../../shared/model/proof.ts';
+import type { RecipeReview } from '../../../shared/model/recipe-folder.ts';
+import type { ActionInfo, LabDocument } from '../../../shared/model/recipe.ts';
+import type { RequestInput } from '../../../shared/model/request.ts';
+import type { Receipt, RunView } from '../../../shared/model/run.ts';
+import type { Snapshot } from '../../../shared/model/snapshot.ts';
+import type { Trace } from '../../../shared/network/trace.ts';
+import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
+import type { WalkthroughCard } from '../../../shared/walkthrough/walkthrough.ts';
+import type * as Json from '../../../shared/public/index.ts';
+import { publish, type Keys } from '../../json/keys.ts';
+import { labLinkKeys, verdictKeys } from '../../json/lab.ts';
+import type { Inspection } from '../labs/inspection.ts';
+import {
+  checkedFileKeys,
+  fileProblemKeys,
+  labChangesKeys,
+  labFileKeys,
+  walkthroughCardKeys,
+  type AppliedFile,
+  type ValidatedFile,
+} from './files.ts';
+import { inspectionKeys, labSummaryKeys, snapshotKeys, type ListedLab } from './labs.ts';
+import { diagnosisKeys, remoteKeys, type Diagnosis } from './machine.ts';
+import { graphKeys, traceKeys, type DrawnNetwork } from './network.ts';
+import { actionKeys, recipeKeys, recipeReviewKeys } from './recipes.ts';
+import { failureKeys, labEventKeys, receiptKeys, runKeys } from './runs.ts';
+import {
+  drillKeys,
+  experimentCardKeys,
+  experimentFiguresKeys,
+  experimentPreviewKeys,
+  experimentReportKeys,
+  proofKeys,
+  testReportKeys,
+  type TestedRecipe,
+} from './trials.ts';
+
+/** The outputs that contain parts of the model. A command writes the others in their public form. */
+interface Models {
+  readonly inspect: Inspection;
+  readonly list: readonly ListedLab[];
+  readonly recipes: readonly RecipeCard[];
+  readonly recipe: RecipeCard;
+  readonly destroy: readonly { readonly lab: string; readonly receipt: Receipt | null }[];
+  readonly snapshot: Snapshot;
+  readonly snapshots: readonly Snapshot[];
+  readonly log: LogLine;
+  readonly event: LabEvent;
+  readonly packet: PacketRow;
+  readonly actions: readonly ActionInfo[];
+  readonly do: RunView;
+  readonly trace: Trace;
+  readonly graph: DrawnNetwork;
+  readonly link: { readonly lab: string; readonly links: readonly LinkInput[]; readonly faults: readonly LabLink[] };
+  readonly partition: Omit<LinksChanged, 'links'> & { readonly lab: string; readonly faults: readonly LabLink[] };
+  readonly drill: DrillView;
+  readonly prove: ProofView;
+  readonly experiments: readonly ExperimentCard[];
+  readonly 'experiment-preview': ExperimentPreview;
+  readonly experiment: ExperimentView | ExperimentReport;
+  readonly reports: readonly StoredExperiment[];
+  readonly 'recipe-show': RecipeReview;
+  readonly 'recipe-test': TestedRecipe;
+  readonly walkthroughs: readonly WalkthroughCard[];
+  readonly 'walkthrough-mistakes': Omit<ValidatedFile, 'kind' | 'notes'>;
+  readonly validate: ValidatedFile;
+  readonly export: RequestInput;
+  readonly apply: AppliedFile;
+  readonly files: readonly LabDocument[];
+  readonly doctor: Diagnosis;
+  readonly error: { readonly error: WireError };
+}
+
+/** The name of something that commands print with `--json`. */
+export type OutputName = keyof Json.Outputs;
+
+/** What a command has, from which an output is made. */
+export type ResultFor<Name extends OutputName> = Name extends keyof Models ? Models[Name] : Json.Outputs[Name];
+
+/** The keys of everything that commands print. */
+export const outputKeys: { readonly [Name in OutputName]: Keys<ResultFor<Name>, Json.Outputs[Name]> } = {
+  inspect: inspectionKeys,
+  list: [labSummaryKeys],
+  recipes: [recipeKeys],
+  recipe: recipeKeys,
+  wait: { lab: 'text', for: 'text', seconds: 'number', verdict: verdictKeys },
+  destroy: [{ lab: 'text', receipt: receiptKeys }],
+  snapshot: snapshotKeys,
+  snapshots: [snapshotKeys],
+  'snapshot-change': { lab: 'text', snapshot: 'text' },
+  cp: { lab: 'text', from: 'text', to: 'text' },
+  forward: { node: 'text', port: 'number', address: 'text', lab: 'text' },
+  forwards: { lab: 'text', forwards: [{ node: 'text', port: 'number', address: 'text' }] },
+  log: { at: 'number', untimed: 'flag', node: 'text', file: 'text', level: 'text', text: 'text' },
+  event: labEventKeys,
+  packet: {
+    number: 'number',
+    micros: 'number',
+    network: 'text',
+    from: 'text',
+    to: 'text',
+    service: 'text',
+    bytes: 'number',
+    text: 'text',
+  },
+  actions: [actionKeys],
+  do: runKeys,
+  member: { lab: 'text', node: 'text' },
+  trace: traceKeys,
+  graph: graphKeys,
+  'node-change': { lab: 'text', nodes: ['text'], action: 'text' },
+  link: {
+    lab: 'text',
+    links: [
+      {
+        port: 'number',
+        from: 'text',
+        to: 'text',
+        delayMs: 'number',
+        loss: 'number',
+        jitterMs: 'number',
+        rateKbit: 'number',
+      },
+    ],
+    faults: [labLinkKeys],
+  },
+  partition: { lab: 'text', title: 'text', startedAt: 'number', endedAt: 'number', faults: [labLinkKeys] },
+  forecast: { lab: 'text', title: 'text', forecast: ['text'] },
+  drill: drillKeys,
+  prove: proofKeys,
+  experiments: [experimentCardKeys],
+  'experiment-preview': experimentPreviewKeys,
+  experiment: experimentReportKeys,
+  reports: [experimentFiguresKeys],
+  'recipe-new': { name: 'text', folder: 'text', files: ['text'] },
+  'recipe-show': recipeReviewKeys,
+  'recipe-add': { added: 'text', hash: 'text', replaces: 'text' },
+  'recipe-test': testReportKeys,
+  'recipe-cases': [{ id: 'text', title: 'text', quick: 'boolean' }],
+  removed: { removed: 'text' },
+  walkthroughs: [walkthroughCardKeys],
+  'walkthrough-start': { lab: 'text', step: 'text' },
+  'walkthrough-run': {
+    file: 'text',
+    steps: [
+      {
+        step: 'text',
+        commands: 'number',
+        checks: 'number',
+        seconds: 'number',
+        faults: [{ line: 'number', message: 'text' }],
+      },
+    ],
+  },
+  'walkthrough-mistakes': { file: 'text', problems: [fileProblemKeys], warnings: [fileProblemKeys] },
+  validate: checkedFileKeys,
+  export: labFileKeys,
+  apply: labChangesKeys,
+  script: { script: 'text' },
+  files: [{ name: 'text', node: 'text', text: 'text', note: 'text', setting: 'text' }],
+  doctor: diagnosisKeys,
+  remote: remoteKeys,
+  remotes: [remoteKeys],
+  error: { error: failureKeys },
+};
+
+/** The text of an output. It is the only way from the model to the JSON on stdout. @param indent without it, the text is one line */
+export function jsonOf<Name extends OutputName>(name: Name, result: ResultFor<Name>, indent?: number): string {
+  return JSON.stringify(publish<ResultFor<Name>, Json.Outputs[Name]>(outputKeys[name], result), null, indent);
+}

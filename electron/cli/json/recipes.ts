@@ -1,0 +1,86 @@
+import type { RecipeReview } from '../../../shared/model/recipe-folder.ts';
+import type { ActionInfo, Where } from '../../../shared/model/recipe.ts';
+import type { Parameter } from '../../../shared/model/request.ts';
+import type * as Json from '../../../shared/public/index.ts';
+import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
+import { databaseInfoKeys } from '../../json/database.ts';
+import type { Keys } from '../../json/keys.ts';
+import { recipeVersionKeys } from './labs.ts';
+import { failureKeys } from './runs.ts';
+
+const parameterKeys: Keys<Parameter, Json.Parameter> = {
+  key: 'text',
+  title: 'text',
+  help: 'text',
+  type: 'text',
+  default: 'value',
+  min: 'number',
+  max: 'number',
+  unit: 'text',
+  choices: [{ value: 'text', title: 'text' }],
+  lines: 'flag',
+  required: 'flag',
+  rare: 'flag',
+};
+
+const whereKeys: Keys<Where, Json.Where> = { setting: 'text', is: 'value' };
+
+/** An action of a recipe. */
+export const actionKeys: Keys<ActionInfo, Json.Action> = {
+  id: 'text',
+  title: 'text',
+  help: 'text',
+  group: 'text',
+  on: 'text',
+  whichNode: 'text',
+  repairs: 'text',
+  promotes: { ends: ['text'], also: 'text' },
+  splits: 'flag',
+  parameters: [parameterKeys],
+  loses: 'text',
+  where: whereKeys,
+};
+
+/** A recipe with its settings and actions. */
+export const recipeKeys: Keys<RecipeCard, Json.Recipe> = {
+  kind: 'text',
+  title: 'text',
+  purpose: 'text',
+  recreated: 'text',
+  summary: 'text',
+  defaultNodes: 'number',
+  maxNodes: 'number',
+  tunnels: 'boolean',
+  objects: 'boolean',
+  memoryMiB: 'number',
+  databases: [databaseInfoKeys],
+  warnings: 'any',
+  parameters: [parameterKeys],
+  console: ['text'],
+  asideConsole: 'any',
+  connections: [{ title: 'text', port: 'value', commands: ['text'], where: whereKeys }],
+  entryRole: 'text',
+  privileges: [{ text: 'text', overHost: 'flag', with: 'text' }],
+  canResize: 'boolean',
+  hasNetwork: 'flag',
+  flows: [actionKeys],
+  documents: { title: 'text', help: 'text', none: 'text', where: whereKeys },
+  image: 'text',
+  imageError: failureKeys,
+  drills: { database: 'text' },
+  version: recipeVersionKeys,
+};
+
+/** What `recipe show` prints. */
+export const recipeReviewKeys: Keys<RecipeReview, Json.RecipeReview> = {
+  ...recipeVersionKeys,
+  name: 'text',
+  title: 'text',
+  summary: 'text',
+  approved: 'boolean',
+  files: [{ path: 'text', bytes: 'number', text: 'text', change: 'text', difference: ['text'] }],
+  partial: 'flag',
+  privileges: [{ need: 'text', text: 'text', reason: 'text', level: 'text', allowed: 'flag', isNew: 'flag' }],
+  earlier: { hash: 'text', removedFiles: ['text'] },
+  replaces: 'text',
+};

@@ -1,0 +1,79 @@
+import type { WireError } from '../../../shared/errors.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
+import type { Receipt, RunView } from '../../../shared/model/run.ts';
+import type * as Json from '../../../shared/public/index.ts';
+import type { Keys } from '../../json/keys.ts';
+
+/** An error. */
+export const failureKeys: Keys<WireError, Json.Failure> = {
+  code: 'text',
+  message: 'text',
+  fix: 'text',
+  field: 'text',
+  at: { line: 'number', column: 'number' },
+  detail: 'text',
+  // A getter, since an error can contain others.
+  get others() {
+    return [failureKeys] as const;
+  },
+  recipeVersion: 'text',
+};
+
+/** What a destroy has removed. */
+export const receiptKeys: Keys<Receipt, Json.Receipt> = {
+  removed: [{ kind: 'text', name: 'text' }],
+  remained: [{ kind: 'text', name: 'text', why: 'text' }],
+  keptSnapshots: ['text'],
+  closedTerminals: 'number',
+  ms: 'number',
+};
+
+/** A run with its steps. */
+export const runKeys: Keys<RunView, Json.Run> = {
+  id: 'text',
+  lab: 'text',
+  kind: 'text',
+  title: 'text',
+  state: 'text',
+  startedAt: 'number',
+  endedAt: 'number',
+  steps: [
+    {
+      id: 'text',
+      title: 'text',
+      on: 'text',
+      state: 'text',
+      startedAt: 'number',
+      endedAt: 'number',
+      commands: [
+        {
+          on: 'text',
+          line: 'text',
+          state: 'text',
+          startedAt: 'number',
+          endedAt: 'number',
+          exitCode: 'number',
+          output: 'text',
+          hasSecret: 'boolean',
+        },
+      ],
+      note: 'text',
+      hasResult: 'flag',
+      error: failureKeys,
+    },
+  ],
+  addsSteps: 'flag',
+  error: failureKeys,
+  made: { containers: 'number', networks: 'number' },
+  receipt: receiptKeys,
+};
+
+/** An event. */
+export const labEventKeys: Keys<LabEvent, Json.LabEvent> = {
+  timestamp: 'text',
+  type: 'text',
+  action: 'text',
+  actor_id: 'text',
+  actor_name: 'text',
+  attributes: 'any',
+};

@@ -1,0 +1,184 @@
+import type { DrillView, Tick } from '../../../shared/model/drill.ts';
+import type {
+  ClientSummary,
+  ExperimentCard,
+  ExperimentPreview,
+  ExperimentReport,
+  ExperimentView,
+  StoredExperiment,
+} from '../../../shared/model/experiment.ts';
+import type { ProofView } from '../../../shared/model/proof.ts';
+import type * as Json from '../../../shared/public/index.ts';
+import type { Keys } from '../../json/keys.ts';
+import type { TestReport } from '../../trials/recipe-test/report.ts';
+import { problemKeys } from './files.ts';
+
+/** The report of a test, with the name and version of its recipe. */
+export type TestedRecipe = TestReport & { readonly recipe: string; readonly hash: string };
+
+const tickKeys: Keys<Tick, Json.Tick> = { ms: 'number', took: 'number', ok: 'boolean' };
+
+/** The result of a drill. */
+export const drillKeys: Keys<DrillView, Json.Drill> = {
+  lab: 'text',
+  recipe: 'text',
+  way: 'text',
+  fault: 'text',
+  target: { asked: 'text', node: 'text', led: 'boolean' },
+  database: 'text',
+  at: 'number',
+  outcome: 'text',
+  stoppedAt: 'number',
+  laps: [{ id: 'text', title: 'text', ms: 'number' }],
+  writes: {
+    attempted: 'number',
+    acknowledged: 'number',
+    failed: 'number',
+    lost: [{ n: 'number', ms: 'number', node: 'text' }],
+    checkedAt: 'number',
+    unacknowledged: 'number',
+    longestGap: 'number',
+    why: 'text',
+  },
+  clients: [{ node: 'text', acknowledged: 'number', refused: 'number', unknown: 'number', lost: 'number' }],
+  reads: [{ node: 'text', state: 'text' }],
+  canary: { from: 'text', every: 'number', ticks: [tickKeys] },
+  path: { from: 'text', to: 'text', sent: 'number', answered: 'number', gap: 'number', ticks: [tickKeys] },
+  left: 'text',
+  restored: 'boolean',
+  restoredAt: 'number',
+  remedy: [{ on: 'text', line: 'text' }],
+};
+
+/** The result of a proof. */
+export const proofKeys: Keys<ProofView, Json.Proof> = {
+  lab: 'text',
+  headline: 'text',
+  database: 'text',
+  nodes: ['text'],
+  skipped: [{ node: 'text', why: 'text' }],
+  current: 'text',
+  trials: [
+    {
+      node: 'text',
+      headline: 'text',
+      predicted: 'boolean',
+      reason: 'text',
+      maybe: 'flag',
+      happened: 'text',
+      judgement: 'text',
+      secondsWithoutWrites: 'number',
+      from: 'text',
+      why: 'text',
+    },
+  ],
+  judgement: 'text',
+  restarted: ['text'],
+  restores: ['text'],
+  changes: ['text'],
+};
+
+/** An experiment in a list. */
+export const experimentCardKeys: Keys<ExperimentCard, Json.ExperimentCard> = {
+  name: 'text',
+  title: 'text',
+  description: 'text',
+};
+
+/** The schedule of an experiment. */
+export const experimentPreviewKeys: Keys<ExperimentPreview, Json.ExperimentPreview> = {
+  ...experimentCardKeys,
+  steps: ['text'],
+  waits: 'number',
+  mayErase: 'boolean',
+  problems: [problemKeys],
+};
+
+const writeCountsKeys: Keys<Pick<ClientSummary, keyof Json.WriteCounts>, Json.WriteCounts> = {
+  acknowledged: 'number',
+  refused: 'number',
+  unknown: 'number',
+  lost: 'number',
+};
+
+const experimentSubjectKeys: Keys<Pick<ExperimentView, keyof Json.ExperimentSubject>, Json.ExperimentSubject> = {
+  id: 'text',
+  lab: 'text',
+  recipe: 'text',
+  settings: ['text'],
+  name: 'text',
+  title: 'text',
+  seed: 'number',
+  duration: 'number',
+  complete: 'boolean',
+};
+
+/** The result of an experiment. */
+export const experimentReportKeys: Keys<ExperimentView | ExperimentReport, Json.ExperimentReport> = {
+  ...experimentSubjectKeys,
+  description: 'text',
+  database: 'text',
+  at: 'number',
+  verdict: 'text',
+  why: 'text',
+  faults: [{ kind: 'text', title: 'text', nodes: ['text'], from: 'number', inPlace: 'number', to: 'number' }],
+  writes: { ...writeCountsKeys, unknownPresent: 'number', refusedPresent: 'number' },
+  lost: [{ node: 'text', count: 'number', first: 'number', last: 'number', from: 'number', to: 'number' }],
+  gaps: [{ from: 'number', to: 'number' }],
+  clients: [
+    {
+      ...writeCountsKeys,
+      node: 'text',
+      server: 'text',
+      latency: { median: 'number', p99: 'number', max: 'number' },
+      why: 'text',
+      reads: 'number',
+      failedReads: 'number',
+      staleReads: 'number',
+      maxAge: 'number',
+    },
+  ],
+  readFrom: ['text'],
+  points: [{ node: 'text', ms: 'number', took: 'number', result: 'text' }],
+  stale: [{ node: 'text', ms: 'number', age: 'number' }],
+  left: ['text'],
+  history: [
+    {
+      node: 'text',
+      writes: [{ n: 'number', ms: 'number', took: 'number', result: 'text' }],
+      reads: [{ ms: 'number', took: 'number', has: 'any' }],
+    },
+  ],
+};
+
+/** An experiment in a comparison. */
+export const experimentFiguresKeys: Keys<StoredExperiment, Json.ExperimentFigures> = {
+  ...experimentSubjectKeys,
+  ...writeCountsKeys,
+  at: 'number',
+  verdict: 'text',
+  staleReads: 'number',
+  maxAge: 'number',
+  withoutWrites: 'number',
+  longestGap: 'number',
+  latency: 'number',
+};
+
+/** The result of a recipe test. */
+export const testReportKeys: Keys<TestedRecipe, Json.TestReport> = {
+  recipe: 'text',
+  hash: 'text',
+  scope: 'text',
+  passed: 'boolean',
+  seconds: 'number',
+  cases: [
+    {
+      id: 'text',
+      title: 'text',
+      result: 'text',
+      seconds: 'number',
+      checks: [{ what: 'text', claimed: 'text', happened: 'text', result: 'text', details: ['text'] }],
+    },
+  ],
+  kept: ['text'],
+};

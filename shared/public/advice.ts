@@ -1,0 +1,90 @@
+import type { Millis, Setting } from './common.ts';
+
+/** How to solve a problem. Part of warnings and impairments. */
+export interface Advice {
+  /** How to solve it, in sentences. Commands are in backticks. */
+  readonly fix?: string;
+  /** What of `fix` can be done right now, the one that loses least first. Later steps are only in `fix`. */
+  readonly remedies?: readonly Remedy[];
+  /** The error that shows the cause. */
+  readonly quote?: Quote;
+}
+
+/** Something that helps a lab. The app shows it as a button, and the command line as a command. */
+export type Remedy =
+  | {
+      /** What to do. `restore` is `quorate reconnect`, `flow` an action of the recipe, and `type` a command of the product. */
+      readonly do: 'start' | 'resume' | 'restore' | 'restart' | 'kill';
+      /** The nodes to start, resume, reconnect, restart or kill. */
+      readonly nodes: readonly string[];
+      /** What the user has to know before, in whole sentences. The app then asks first. */
+      readonly caution?: string;
+    }
+  | {
+      readonly do: 'flow';
+      /** The action of the recipe. */
+      readonly flow: string;
+      /** The node that it is for. */
+      readonly node?: string;
+      /** The settings of the action. */
+      readonly settings?: Readonly<Record<string, Setting>>;
+      /** Set if it brings back an old primary that is away: the product's word for its new role, e.g. `standby`. */
+      readonly backAs?: string;
+      /** What the user has to know before, in whole sentences. The app then asks first. */
+      readonly caution?: string;
+    }
+  | {
+      readonly do: 'type';
+      /** A command of the product. Without a node, any member can run it. */
+      readonly command: string;
+      readonly node?: string;
+    }
+  | {
+      readonly do: 'finish';
+      /** The action after the deploy to continue with, counted from 1. */
+      readonly from?: number;
+    }
+  | { readonly do: 'add-member' }
+  | { readonly do: 'heal' }
+  | {
+      readonly do: 'remove-member';
+      readonly node: string;
+      /** Removes the member even if it does not respond. */
+      readonly force?: true;
+    }
+  | {
+      readonly do: 'snapshots';
+      /** The snapshot to remove. Without it, they are listed. */
+      readonly remove?: string;
+    };
+
+/** An error in the software's own words: what a client got, or what a server logged. */
+export interface Quote {
+  /** The node of the client, or of the log. */
+  readonly node: string;
+  /** Unchanged, without the time of a log line. */
+  readonly text: string;
+  /** Where it stands in the lab's logs. Missing if a client got it. */
+  readonly log?: {
+    /** The name that the recipe gives the log, e.g. `ovn-northd`. */
+    readonly file: string;
+    /** The time of the line. */
+    readonly at: Millis;
+  };
+}
+
+/** A warning for the user. */
+export interface Warning extends Advice {
+  /** Names the cause, for scripts, e.g. `database/no-quorum`. */
+  readonly code: string;
+  /** What was observed. */
+  readonly message: string;
+  /** The node that it is about. */
+  readonly node?: string;
+  /** Id of the database that it is about. */
+  readonly database?: string;
+  /** It is about a part of the setup that is missing, so it is left out while the cluster is being formed. */
+  readonly unfinished?: true;
+  /** A bad link could be the cause: one from `node` to these nodes, or if there are none, to a leader. It is left out while that link is cut. */
+  readonly peers?: readonly string[];
+}

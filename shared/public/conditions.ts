@@ -1,0 +1,38 @@
+import type { Database } from './database.ts';
+import type { Lab } from './inspection.ts';
+import type { Entity } from './lab.ts';
+import type { LabLink } from './link.ts';
+
+/**
+ * What the conditions of walkthroughs and of `quorate wait` are about: the lab as `inspect` prints it, with three simplifications. Each
+ * database has its `quorum`, `entities` is the list itself, and `links` has the faults of all networks.
+ */
+export interface LabFacts extends Omit<Lab, 'databases' | 'entities'> {
+  readonly databases: readonly (Database & { readonly quorum: Quorum })[];
+  readonly entities: readonly Entity[];
+  readonly links: readonly LabLink[];
+}
+
+/** The quorum of one database, calculated from the responses of its replicas. */
+export interface Quorum {
+  /** Without votes, `quorum` means that one copy is active, `no-leader` that none is, and `split` that several are. */
+  readonly state: 'quorum' | 'no-leader' | 'lost' | 'split' | 'unknown';
+  /** Whether the database has votes. If not, `voters` and `needed` are 0. */
+  readonly votes: boolean;
+  /** Number of servers with a vote. 0 while unknown. */
+  readonly voters: number;
+  /** Number of votes that make a majority. */
+  readonly needed: number;
+  /** Number of voters that respond, are connected to each other, and are not impaired. */
+  readonly answering: number;
+  /** How many nodes this database can lose, whichever they are, and keep its quorum and its writes. */
+  readonly canLose: number;
+  /** If several nodes claim to lead, the one with the newest term. */
+  readonly leader: string | null;
+  /** The nodes that accept writes: the leader, or all active copies. */
+  readonly leaders: readonly string[];
+  /** The nodes with a vote, or without votes those with a copy. */
+  readonly members: readonly string[];
+  /** The newest term of all voters. */
+  readonly term: number | null;
+}

@@ -1,0 +1,168 @@
+import type { Replica } from './replica.ts';
+
+/** What is known of a database before it runs. The membership of a cluster counts as one if it has votes. */
+export interface DatabaseInfo {
+  /** How it replicates, for scripts, e.g. `dqlite`. Quorate itself decides by `traits`. */
+  readonly protocol: string;
+  readonly traits: Traits;
+  /** E.g. `cluster`, `nb`, `sb`. Databases have the same order everywhere. */
+  readonly id: string;
+  /** E.g. `OVN Northbound`. */
+  readonly title: string;
+  /** Short name on cards, e.g. `OVN NB`. */
+  readonly short: string;
+  /** Without them, a fault of a single port does not count. */
+  readonly ports?: Ports;
+}
+
+/** How the copies of a database agree, and what its users call things. */
+export interface Traits {
+  /** `majority`: voters elect a leader. `promotion`: one copy takes the writes, and an operator or a cluster manager promotes another. */
+  readonly decides: 'majority' | 'promotion';
+  /** Shown beside the title, e.g. `dqlite`, `streaming`. */
+  readonly label: string;
+  readonly words: RoleWords;
+  /**
+   * Every server reports the list of voters (`servers`), so the quorum is unknown without one, and a listed server that no node runs any
+   * more is reported. Otherwise the replicas that vote are counted while there is no list.
+   */
+  readonly listsVoters?: true;
+  /** Every voter of the majority takes writes, and none leads. A `candidate` is outside the group. */
+  readonly leaderless?: true;
+  /** The voters are configured before the first election. Otherwise a second voter proves that there was a leader. */
+  readonly startsWithAllVoters?: true;
+  /** Every server takes the writes of clients and passes them to the leader. So clients can write as long as they can use any one. */
+  readonly forwardsWrites?: true;
+  /** The product decides which members vote, so a new member may get no vote. */
+  readonly assignsVotes?: true;
+  /** A group only forms if each member reaches every other one. Otherwise it is enough that all reach the leader. */
+  readonly needsAllLinks?: true;
+  /** Milliseconds, of which a random part is added to the election timer. A candidate starts again if the votes take longer. */
+  readonly electionSpread?: number;
+  /** For the membership of a cluster: the program that acts on its quorum, e.g. `Pacemaker`. */
+  readonly manager?: string;
+  /** Where `sync.behind` or `sync.lag` of a replica comes from, e.g. `compared row by row`. */
+  readonly lagSource?: string;
+}
+
+/** The words of a product, as they stand in the middle of a sentence. */
+export interface RoleWords {
+  /** The copy that takes the writes: `leader`, `primary`, `active`. */
+  readonly leader: string;
+  /** The plural of `leader`. Missing if that is an adjective. */
+  readonly leaders?: string;
+  /** Any other copy: `follower`, `standby`, `backup`. Its plural ends with an s. */
+  readonly follower: string;
+  /** What counts the leaders: `term`, `timeline`. */
+  readonly term: string;
+  /** The same with its preposition: `in term`, `on timeline`. */
+  readonly inTerm: string;
+  /** The heading for `serverId`, e.g. `Server ID`. */
+  readonly id: string;
+}
+
+/** Where the servers of a database listen, on the first network of the lab. */
+export interface Ports {
+  /** For elections and replication. The port in the `address` of a voter replaces it. */
+  readonly peers: number;
+  /** For clients. Missing if it has none. */
+  readonly clients?: number;
+  /** The role of the network that clients use instead, in labs that have it. */
+  readonly clientNetwork?: string;
+}
+
+/** A replicated database, as its servers report it. */
+export interface Database extends DatabaseInfo {
+  /** In milliseconds. Null while unknown. */
+  readonly electionTimer: number | null;
+  /** Number of votes needed, if the software needs other than a majority (`two_node` of Corosync). */
+  readonly needed?: number;
+  /**
+   * What the cluster manager does without a quorum, if clients can still write then. `continues`: everything as
+   * before. `freezes`: it keeps what runs, but promotes no other copy. Missing if it stops the databases.
+   */
+  readonly withoutQuorum?: 'continues' | 'freezes';
+  /** The program that promotes copies in a database without votes, e.g. `Pacemaker`. Missing if an operator does. */
+  readonly promotedBy?: string;
+  /** Ids of the databases whose quorum that program needs in order to promote. Missing if it needs all that have votes. */
+  readonly promotionNeeds?: readonly string[];
+  /** That program only promotes a backup that is in sync. Otherwise it may choose any that runs. */
+  readonly promotesInSync?: true;
+  /** What that program says it would do without some nodes. A failure also holds for every larger set. Missing if it was not asked. */
+  readonly predictions?: readonly Prediction[];
+  /** The programs that its changes need in order to take effect. Missing if there are none. */
+  readonly parts?: readonly NeededPart[];
+  /** How many backups have to confirm a commit. Missing if none has to. */
+  readonly needsFollowers?: NeededFollowers;
+  /** The last write that was tried as a client, without committing it. Missing if there was none to the present leader. */
+  readonly clientCheck?: ClientCheck;
+  /** Why clients cannot write. Missing if they can, and if that is unknown. */
+  readonly outage?: Outage;
+  /**
+   * Standbys without which commits would wait forever, because synchronous replication needs them. Missing if
+   * there are none.
+   */
+  readonly commitsNeed?: readonly string[];
+  /** The commands that show a replication link at each of its ends. Missing in databases with votes. */
+  readonly linkCommands?: {
+    /** For the node that sends. */
+    readonly source?: string;
+    /** For the node that receives. */
+    readonly standby: string;
+  };
+  /** When the last leader disappeared. Missing while there is a leader, and if none was ever seen. */
+  readonly leaderlessSince?: number;
+  readonly replicas: readonly Replica[];
+}
+
+/** Why clients cannot write to a database though one copy is active. */
+export interface Outage {
+  /** The reason, without a full stop, e.g. `VirtualIP is on no node`. */
+  readonly why: string;
+  /** Only some writes fail. */
+  readonly partly?: true;
+  /** A run is still setting up what clients connect to: they could never write so far. */
+  readonly initial?: true;
+}
+
+/** A write that was tried on the way that clients take. */
+export interface ClientCheck {
+  /** The node of the client. */
+  readonly from: string;
+  /** What it connected to, e.g. `tcp:172.28.31.11:6641`. */
+  readonly address: string;
+  /** Whether the server would have committed it. */
+  readonly works: boolean;
+}
+
+/** A program without a copy of the database that its changes need in order to take effect. One working instance is enough. */
+export interface NeededPart {
+  /** E.g. `northd`. */
+  readonly name: string;
+  /** The nodes on which it works, or would take over without anybody's help. */
+  readonly nodes: readonly string[];
+  /** Why it does not work on the other nodes, without a full stop, e.g. `northd is paused on node-2 and node-3`. */
+  readonly why?: string;
+  /** Not every node has responded yet, so `nodes` can still grow. */
+  readonly asking?: true;
+  /** It has never worked so far, because a run is still setting it up. */
+  readonly initial?: true;
+}
+
+/** What the cluster's own manager says it would do without some nodes. */
+export interface Prediction {
+  /** Usually one node. */
+  readonly without: readonly string[];
+  /** Why clients could not write then, without a full stop, e.g. `Pacemaker would promote no copy: fencing is not configured`. Missing if they could. */
+  readonly fails?: string;
+  /** The node whose copy would take the writes. Missing if the manager does not say. */
+  readonly active?: string;
+}
+
+/** The backups that have to confirm a commit. */
+export interface NeededFollowers {
+  /** With fewer than these, writes fail or wait. */
+  readonly count: number;
+  /** The nodes that can confirm now. Missing if every backup that is in sync can. */
+  readonly among?: readonly string[];
+}

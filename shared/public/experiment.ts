@@ -1,0 +1,170 @@
+import type { Millis } from './common.ts';
+import type { Problem } from './files.ts';
+
+/** An experiment that is part of Quorate. */
+export interface ExperimentCard {
+  readonly name: string;
+  readonly title: string;
+  readonly description: string;
+}
+
+/** What an experiment would do in a lab. */
+export interface ExperimentPreview extends ExperimentCard {
+  /** The schedule in words, e.g. `Isolate the leader`, `Wait 10 s`. */
+  readonly steps: readonly string[];
+  /** The sum of its waits, in ms. */
+  readonly waits: number;
+  /** Whether it can make one node's data replace another's. Only then does `--force` matter. */
+  readonly mayErase: boolean;
+  /** All mistakes of the file, also those that depend on the lab. It can only be started without any. */
+  readonly problems: readonly Problem[];
+}
+
+/** Which experiment ran on which lab. */
+export interface ExperimentSubject {
+  /** What `quorate report` takes. */
+  readonly id: string;
+  readonly lab: string;
+  readonly recipe: string;
+  /** The lab's settings that differ from the recipe's defaults, e.g. `synchronous=true`, and `bad links` if it had any before. */
+  readonly settings: readonly string[];
+  readonly name: string;
+  readonly title: string;
+  /** Only if the faults were drawn at random. */
+  readonly seed?: number;
+  /** How long the clients wrote, in ms. */
+  readonly duration: number;
+  /** False if the schedule has not run to its end, because it was cancelled or a step failed. */
+  readonly complete: boolean;
+}
+
+/** Numbers of writes, by what their clients were told. */
+export interface WriteCounts {
+  readonly acknowledged: number;
+  /** Not sent, or the server said no. */
+  readonly refused: number;
+  /** Without an answer in time, so they can exist or not. */
+  readonly unknown: number;
+  /** Acknowledged, and missing at the end. Null if that could not be checked. */
+  readonly lost: number | null;
+}
+
+/** `kept`: no acknowledged write was lost. `unknown`: none was acknowledged, or the final read failed. */
+export type ExperimentVerdict = 'kept' | 'lost' | 'unknown';
+
+/** The result of an experiment. All other times than `at` are milliseconds since `at`. */
+export interface ExperimentReport extends ExperimentSubject {
+  readonly description: string;
+  /** Title of the database that was written to. */
+  readonly database: string;
+  /** When the clients began to write. */
+  readonly at: Millis | null;
+  readonly verdict: ExperimentVerdict | null;
+  /** Why the verdict is `unknown`. */
+  readonly why: string | null;
+  readonly faults: readonly FaultSpan[];
+  readonly writes: WriteCounts & {
+    /** How many of the unknown writes exist. Null like `lost`. */
+    readonly unknownPresent: number | null;
+    /** The same for the refused ones. */
+    readonly refusedPresent: number | null;
+  };
+  /** The lost writes, in runs without a lasting write between them. */
+  readonly lost: readonly {
+    /** The node of their client. */
+    readonly node: string;
+    readonly count: number;
+    /** The number of the first write. */
+    readonly first: number;
+    readonly last: number;
+    /** When the first one was acknowledged. */
+    readonly from: number;
+    readonly to: number;
+  }[];
+  /** The times of more than a second in which no client had a write acknowledged that was not lost later. */
+  readonly gaps: readonly { readonly from: number; readonly to: number }[];
+  readonly clients: readonly ClientSummary[];
+  /** The nodes whose servers were read at the end. */
+  readonly readFrom: readonly string[];
+  /** The writes of the plot. In long experiments, each stands for its close neighbours with the same result, and is the slowest of them. */
+  readonly points: readonly {
+    readonly node: string;
+    /** When it was sent. */
+    readonly ms: number;
+    readonly took: number;
+    readonly result: 'acknowledged' | 'refused' | 'unknown' | 'lost';
+  }[];
+  /** The stale reads, thinned out like `points`. */
+  readonly stale: readonly { readonly node: string; readonly ms: number; readonly age: number }[];
+  /** What could not be put back or removed, a sentence for each. */
+  readonly left: readonly string[];
+  /** Missing if the report could not be stored. */
+  readonly history?: readonly ClientHistory[];
+}
+
+/** A fault, and how long it lasted. */
+export interface FaultSpan {
+  /** `links`: a bad link or a partition. `node`: killed, stopped, paused or disconnected. `action`: one of the recipe, e.g. a promotion. */
+  readonly kind: 'links' | 'node' | 'action';
+  /** E.g. `Isolate node-1`. */
+  readonly title: string;
+  readonly nodes: readonly string[];
+  /** When its first command was started. */
+  readonly from: number;
+  /** When its last command had returned. It took effect in between. */
+  readonly inPlace: number | null;
+  /** When it was ended. Null if it was not. */
+  readonly to: number | null;
+}
+
+/** What the client on one node has seen. */
+export interface ClientSummary extends WriteCounts {
+  readonly node: string;
+  /** The address that it uses, e.g. `tcp:172.28.31.11:6641`. */
+  readonly server: string;
+  /** Of its acknowledged writes, in ms. Null if there were none. */
+  readonly latency: { readonly median: number; readonly p99: number; readonly max: number } | null;
+  /** The message of its last write that was not acknowledged. */
+  readonly why: string | null;
+  /** Number of reads that were answered. */
+  readonly reads: number;
+  readonly failedReads: number;
+  /** Reads that lacked a lasting write which was acknowledged before they began. Null like `lost`. */
+  readonly staleReads: number | null;
+  /** The age of the stalest read: how long before it the oldest write that it lacked was acknowledged. Null if none was stale. */
+  readonly maxAge: number | null;
+}
+
+/** Every write and read of the client on one node. */
+export interface ClientHistory {
+  readonly node: string;
+  /** In the order of their numbers, which begin with 1. */
+  readonly writes: readonly {
+    readonly n: number;
+    readonly ms: number;
+    readonly took: number;
+    readonly result: 'acknowledged' | 'refused' | 'unknown';
+  }[];
+  readonly reads: readonly {
+    readonly ms: number;
+    readonly took: number;
+    /** For each client's node, the numbers of its writes that were there, as ranges `[first, last]`. Null if the read failed. */
+    readonly has: Readonly<Record<string, readonly (readonly number[])[]>> | null;
+  }[];
+}
+
+/** The figures of an experiment that are compared with others. */
+export interface ExperimentFigures extends ExperimentSubject, WriteCounts {
+  /** When the clients began to write. */
+  readonly at: Millis;
+  readonly verdict: ExperimentVerdict;
+  /** Of all clients. */
+  readonly staleReads: number | null;
+  /** The age of the stalest read, in ms. */
+  readonly maxAge: number | null;
+  /** The sum of the times without writes, in ms. */
+  readonly withoutWrites: number;
+  readonly longestGap: number;
+  /** The median latency of the client with most acknowledged writes. */
+  readonly latency: number | null;
+}

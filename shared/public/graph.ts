@@ -1,0 +1,227 @@
+/** The switches and routers with their connections. */
+export interface Graph {
+  readonly boxes: readonly {
+    readonly id: string;
+    readonly kind: 'switch' | 'router';
+    readonly name: string;
+    readonly subnets: readonly string[];
+    /** Why a router passes no packets, e.g. `disabled`, `node-2 down`. */
+    readonly faults: readonly string[];
+    /** Without those that are drawn as a connection. */
+    readonly ports: readonly GraphPort[];
+  }[];
+  readonly connections: readonly {
+    /** Ids of boxes. */
+    readonly from: string;
+    readonly to: string;
+    readonly fromPort: string;
+    readonly toPort: string;
+    readonly addresses: readonly string[];
+    /** The node of its gateway, if it is a distributed gateway port. */
+    readonly gateway: string | null;
+    /** E.g. `edge-db disabled`, `no gateway`. */
+    readonly faults: readonly string[];
+  }[];
+  readonly network: LogicalNetwork;
+}
+
+/** A port that is not drawn as a connection. */
+export interface GraphPort extends Pick<SwitchPort, 'name' | 'type' | 'state'> {
+  readonly addresses: readonly string[];
+  readonly node: string | null;
+}
+
+/**
+ * Everything that a user has built in OVN's Northbound (ovn-nb(5)), with the places that the Southbound reports. An `id` is the UUID of the
+ * Northbound row: the names of switches and routers can be empty, and need not be unique. All lists are sorted by name, unless they say otherwise.
+ */
+export interface LogicalNetwork {
+  readonly switches: readonly LogicalSwitch[];
+  readonly routers: readonly LogicalRouter[];
+  readonly portGroups: readonly PortGroup[];
+  readonly addressSets: readonly AddressSet[];
+  /** Highest priority first. */
+  readonly acls: readonly Acl[];
+  readonly loadBalancers: readonly LoadBalancer[];
+  readonly northbound: NetworkSource;
+  readonly southbound: NetworkSource;
+}
+
+/** The server from which a database is read. */
+export interface NetworkSource {
+  /** False: the rows are the last known ones, and may be out of date. */
+  readonly answers: boolean;
+  /** Null before any server has responded. */
+  readonly node: string | null;
+  /** Absolute path of its unix socket in the node. */
+  readonly socket: string;
+}
+
+/** A chassis, and the node of the lab that it is. */
+export interface ChassisPlace {
+  readonly chassis: string;
+  /** Null if no node has registered a chassis of this name. */
+  readonly node: string | null;
+  /** False if the node is stopped, paused or unreachable, or if there is no such node. */
+  readonly runs: boolean;
+}
+
+/** A row of `Logical_Switch`. */
+export interface LogicalSwitch {
+  readonly id: string;
+  readonly name: string;
+  /** From `other_config:subnet`, otherwise those of the router ports that it is connected to, e.g. `10.1.0.0/24`. */
+  readonly subnets: readonly string[];
+  readonly ports: readonly SwitchPort[];
+  /** Ids of its own ACLs and of those of each port group with a port on it: OVN applies both to the whole switch. Highest priority first. */
+  readonly acls: readonly string[];
+  /** Ids, including those of its groups of load balancers. */
+  readonly loadBalancers: readonly string[];
+}
+
+/**
+ * `down`: it is bound, but ovn-controller has not installed its flows. `node-down`: both databases still say that it is bound, but its node does
+ * not run. `unknown`: the Southbound does not respond.
+ */
+export type PortState = 'up' | 'down' | 'node-down' | 'unbound' | 'disabled' | 'unknown';
+
+/** A row of `Logical_Switch_Port`, with its binding. */
+export interface SwitchPort {
+  readonly id: string;
+  readonly name: string;
+  /** As in OVN: empty for the port of a workload, otherwise e.g. `router`, `localnet`. */
+  readonly type: string;
+  /** As written, e.g. `02:00:00:00:00:01 10.0.0.1`, `dynamic`, `router`, `unknown`. */
+  readonly addresses: readonly string[];
+  /** The first one of `addresses`, or the dynamic one. */
+  readonly mac: string | null;
+  /** All IP addresses, including the dynamic ones, without prefix length. */
+  readonly ips: readonly string[];
+  readonly portSecurity: readonly string[];
+  readonly options: Readonly<Record<string, string>>;
+  /** Name of the router port or switch port that it is connected to. That port may not exist. */
+  readonly peer: string | null;
+  readonly boundTo: ChassisPlace | null;
+  /** Null for an enabled port that no single chassis binds, e.g. of the type `router` or `localnet`. */
+  readonly state: PortState | null;
+}
+
+/** A row of `Logical_Router`. */
+export interface LogicalRouter {
+  readonly id: string;
+  readonly name: string;
+  readonly enabled: boolean;
+  /** Set for a gateway router, which exists on one chassis only (`options:chassis`). */
+  readonly pinnedTo: ChassisPlace | null;
+  readonly ports: readonly RouterPort[];
+  /** The connected ones first, then the static ones by prefix. */
+  readonly routes: readonly Route[];
+  /** Highest priority first. */
+  readonly policies: readonly RouterPolicy[];
+  readonly nat: readonly NatRule[];
+  /** Ids, including those of its groups of load balancers. */
+  readonly loadBalancers: readonly string[];
+}
+
+/** A row of `Logical_Router_Port`. */
+export interface RouterPort {
+  readonly id: string;
+  readonly name: string;
+  readonly enabled: boolean;
+  readonly mac: string;
+  /** Addresses with prefix length, e.g. `10.1.0.1/24`. */
+  readonly networks: readonly string[];
+  /** Name of the port of another router that it is connected to. A connection to a switch is in `peer` of its port. */
+  readonly peer: string | null;
+  /** Its gateway chassis or HA chassis, highest priority first. Empty unless it is a distributed gateway port. */
+  readonly gateways: readonly GatewayChassis[];
+  /** The chassis that has claimed the gateway. It stays after its node has died, until another one takes over. */
+  readonly activeOn: ChassisPlace | null;
+}
+
+/** A chassis that can be the gateway of a port. */
+export interface GatewayChassis extends ChassisPlace {
+  readonly priority: number;
+  /** `up` if any other chassis has a working BFD session with it. Null if none that responds has a session. */
+  readonly bfd: 'up' | 'down' | null;
+}
+
+/** A connected or static route. */
+export interface Route {
+  /** Of the static route, or of the router port for a connected one. */
+  readonly id: string;
+  readonly kind: 'connected' | 'static';
+  readonly prefix: string;
+  /** An address, or `discard`. Null if there is none. */
+  readonly nextHop: string | null;
+  readonly port: string | null;
+  /** `policy` is `src-ip`: the prefix matches the source of a packet. */
+  readonly bySource: boolean;
+  /** Empty for the main table. */
+  readonly table: string;
+}
+
+/** A row of `Logical_Router_Policy`. */
+export interface RouterPolicy {
+  readonly id: string;
+  readonly priority: number;
+  readonly match: string;
+  /** `allow`, `drop`, `reroute`, `jump` */
+  readonly action: string;
+  readonly nextHops: readonly string[];
+}
+
+/** A row of `NAT`. */
+export interface NatRule {
+  readonly id: string;
+  /** `snat`, `dnat`, `dnat_and_snat` */
+  readonly type: string;
+  /** An address, or for `snat` also a subnet. */
+  readonly logicalIp: string;
+  readonly externalIp: string;
+  readonly logicalPort: string | null;
+}
+
+/** A row of `ACL`. */
+export interface Acl {
+  readonly id: string;
+  /** Empty if it has none. */
+  readonly name: string;
+  /** `from-lport`, `to-lport` */
+  readonly direction: string;
+  readonly priority: number;
+  /** Lower tiers are evaluated first. */
+  readonly tier: number;
+  /** A `from-lport` ACL with `options:apply-after-lb`. It is evaluated after all others of that direction. */
+  readonly afterLb: boolean;
+  readonly match: string;
+  /** `allow`, `allow-related`, `allow-stateless`, `drop`, `reject`, `pass` */
+  readonly action: string;
+}
+
+/** A row of `Port_Group`. */
+export interface PortGroup {
+  readonly id: string;
+  readonly name: string;
+  /** Names. */
+  readonly ports: readonly string[];
+  /** Ids. */
+  readonly acls: readonly string[];
+}
+
+/** A row of `Address_Set`. */
+export interface AddressSet {
+  readonly id: string;
+  readonly name: string;
+  readonly addresses: readonly string[];
+}
+
+/** A row of `Load_Balancer`. */
+export interface LoadBalancer {
+  readonly id: string;
+  readonly name: string;
+  /** `tcp`, `udp`, `sctp`. It only matters for a virtual address with a port. */
+  readonly protocol: string;
+  /** As written, e.g. `10.96.0.10:80` with the backends `10.1.0.11:8080` and `10.1.0.12:8080`. */
+  readonly vips: readonly { readonly vip: string; readonly backends: readonly string[] }[];
+}

@@ -1,0 +1,23 @@
+/** The JSON that Quorate promises to scripts. It imports nothing of the model, so that the model can change. */
+export type * from './advice.ts';
+export type * from './common.ts';
+export type * from './conditions.ts';
+export type * from './database.ts';
+export type * from './drill.ts';
+export type * from './error.ts';
+export type * from './experiment.ts';
+export type * from './files.ts';
+export type * from './graph.ts';
+export type * from './inspection.ts';
+export type * from './lab.ts';
+export type * from './link.ts';
+export type * from './machine.ts';
+export type * from './outputs.ts';
+export type * from './proof.ts';
+export type * from './recipe.ts';
+export type * from './recipe-folder.ts';
+export type * from './replica.ts';
+export type * from './run.ts';
+export type * from './snapshot.ts';
+export type * from './streams.ts';
+export type * from './trace.ts';

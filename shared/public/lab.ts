@@ -1,0 +1,260 @@
+import type { Millis, Observed } from './common.ts';
+import type { LinkState } from './link.ts';
+
+/**
+ * `forming`: a run of this backend is changing the lab. `complete`: every node is a member, or the lab was
+ * deployed without a cluster. `incomplete`: a run was interrupted or has failed; the lab can be finished or
+ * destroyed. `unknown`: not observed yet.
+ */
+export type LabState = 'forming' | 'complete' | 'incomplete' | 'unknown';
+
+/**
+ * The state of a node according to the engine. `gone`: it does not exist any more. `unreachable`: the engine
+ * or the host of the node does not respond.
+ */
+export type NodeState = 'created' | 'running' | 'paused' | 'stopped' | 'gone' | 'unreachable';
+
+/** A container or virtual machine. */
+export interface Node {
+  /** Short name and host name, e.g. `node-1`. */
+  readonly name: string;
+  /** The role of a node that is not meant to be a member of the cluster, e.g. `balancer`. Missing for members. */
+  readonly aside?: string;
+  /** All clients connect through this node, so the cluster cannot lose it. */
+  readonly entry?: true;
+  /** It belongs to the cluster even without a database server, e.g. as a chassis. */
+  readonly client?: true;
+  /** The product reports that this node is not a member: it has not joined yet, or was removed. */
+  readonly outside?: true;
+  /** A step of its setup is known to be missing. `quorate finish` completes it. */
+  readonly unfinished?: true;
+  /** Engine id of the container. */
+  readonly id: string;
+  /** The machine of a cluster that the node runs on, e.g. `m2`. Missing if the engine is a single machine. */
+  readonly host?: string;
+  readonly state: NodeState;
+  /** When this state began. Null if the engine does not report it. */
+  readonly since: Millis | null;
+  /** Exit code of the last run. Null if the node has never ended. */
+  readonly exitCode: number | null;
+  /** How the node ended, e.g. `killed`, `stopped`, `out of memory`. Null unless this process saw it end, so `quorate inspect` usually has only `exitCode`. */
+  readonly ended: string | null;
+  /** Whether the node is disconnected from a network. */
+  readonly cut: boolean;
+  /** One for each of its networks. */
+  readonly addresses: readonly NodeAddress[];
+  /** Services as the product lists them, e.g. `central`, `chassis`, `switch`. If it has no such list, those that respond, and `chassis` while the Southbound has one. So a node that is down can have all, some or none. */
+  readonly services: readonly string[];
+  /** Null while it is not measured. */
+  readonly usage: NodeUsage | null;
+  /** Its memory limit, according to the engine. */
+  readonly memoryLimitMiB: number;
+  /** Whether the node responds to its observers. */
+  readonly answers: Observed;
+}
+
+/** The address of a node in one network. */
+export interface NodeAddress {
+  /** Full engine name of the network, e.g. `microovn-1-mgmt`. */
+  readonly network: string;
+  /** IPv4 address without prefix length, from the labels of the node. Also set while the node is disconnected. */
+  readonly address: string;
+  /** False while the node is disconnected from this network. */
+  readonly connected: boolean;
+}
+
+/** What a node uses of the machine. */
+export interface NodeUsage {
+  /** Percent of one core. */
+  readonly cpuPercent: number;
+  /** Memory in use. */
+  readonly memoryMiB: number;
+  /** When it was measured. */
+  readonly observedAt: Millis;
+}
+
+/** A network of the engine. */
+export interface Network {
+  /** Name in the engine, e.g. `microovn-1-mgmt`. */
+  readonly name: string;
+  /** Engine id of the network. */
+  readonly id: string;
+  /** E.g. `mgmt` for databases and daemons, `underlay` for tunnels. */
+  readonly role: string;
+  /** Its name in the app. */
+  readonly title: string;
+  /** CIDR, e.g. `172.28.31.0/24`. */
+  readonly subnet: string;
+  /** The faults of links that act now. Missing if there are none. */
+  readonly links?: readonly LinkState[];
+}
+
+/** A tunnel between two nodes. */
+export interface Tunnel {
+  /** The node at one end. */
+  readonly from: string;
+  /** The node at the other end. */
+  readonly to: string;
+  /** E.g. `geneve`. */
+  readonly type: string;
+  /**
+   * `up`: packets cross it in both directions. `down`: they do not, or one end is not running or is disconnected. `half`: only one end has
+   * it. `unknown`: not tested yet, or one end does not respond.
+   */
+  readonly state: 'up' | 'half' | 'down' | 'unknown';
+}
+
+/** A member of the cluster, as the product reports it. */
+export interface Member extends Observed {
+  /** Its name in the cluster. */
+  readonly name: string;
+  /**
+   * Short name of its node, if that is different from `name`. Users can choose any member names when they form
+   * a cluster by hand.
+   */
+  readonly node?: string;
+  /** As printed, usually with a port. */
+  readonly address: string;
+  /** As printed, e.g. `voter`, `stand-by`, `spare`. `PENDING` while it has none, and so does not count as a member. */
+  readonly role: string;
+  /** As printed, e.g. `ONLINE`, `UNREACHABLE`. Null if the product only knows it after asking all members. */
+  readonly status: string | null;
+  /** The status is only bad because the product has not checked yet, e.g. right after all nodes were paused for a snapshot. */
+  readonly outdated?: true;
+  /** Its join has begun, but has not ended. */
+  readonly joining?: true;
+  /** The product's description of the status, e.g. LXD's `Fully operational`. Missing if there is none. */
+  readonly message?: string;
+  /** Its location, by which the product spreads the votes, e.g. `rack-1`. Missing if the product has no such thing. */
+  readonly failureDomain?: string;
+  /** Further details, e.g. `Architecture`: `x86_64`. */
+  readonly facts?: readonly Fact[];
+}
+
+/** A detail, as the product reports it. */
+export interface Fact {
+  /** E.g. `Failure domain`. */
+  readonly label: string;
+  /** E.g. `rack-1`. */
+  readonly value: string;
+  /** It says why an object is where it is, or what went wrong. `quorate inspect` prints such facts. */
+  readonly explains?: true;
+}
+
+/** All entities of a product. */
+export interface Entities extends Observed {
+  readonly entities: readonly Entity[];
+  /** Set if they are the contents of a replicated database, and so have no node of their own. */
+  readonly replicated?: true;
+}
+
+/** An object that a product has on its members: an instance, storage pool, network, image or volume. */
+export interface Entity {
+  /** The product's name for this kind, e.g. `instance`, `storage pool`. */
+  readonly kind: string;
+  /** Its name in the product. */
+  readonly name: string;
+  /** As printed, e.g. `Running`, `Created`, `Pending`. Null if it has no state. */
+  readonly state: string | null;
+  /** Whether the product reports it as defined but not created yet. */
+  readonly pending: boolean;
+  /** The nodes that have it. Each has a state if the product reports one per node. */
+  readonly on: readonly EntityPlace[];
+  /** Further details. */
+  readonly facts: readonly Fact[];
+  /** The command that shows it on a node, e.g. `lxc storage show local`. */
+  readonly command?: string;
+}
+
+/** A node that has an entity. */
+export interface EntityPlace {
+  /** Short name of the node. */
+  readonly node: string;
+  /** As printed. Null if the product reports none per node. */
+  readonly state: string | null;
+  /** The product names this node, but the node does not have the entity, e.g. an address that no interface has. */
+  readonly absent?: true;
+}
+
+/** How a program on the user's computer connects to the lab. The commands contain no secret, but may fetch one from a node. */
+export interface LabConnection {
+  /** What it connects to, e.g. `OVN Northbound`. */
+  readonly title: string;
+  /** The TCP port in the nodes. */
+  readonly port: number;
+  /** The command that makes the port reachable on 127.0.0.1. It runs until Ctrl+C. */
+  readonly forward: string;
+  /** Lines for a POSIX shell, which use that port. */
+  readonly commands: readonly string[];
+}
+
+/** The logical network of OVN. */
+export interface Logical {
+  readonly switches: readonly LogicalDevice[];
+  readonly routers: readonly LogicalDevice[];
+  /** The ports of the switches and routers. */
+  readonly ports: readonly LogicalPort[];
+  /** The chassis in the Southbound. */
+  readonly chassis: readonly Chassis[];
+  /** The distributed gateway ports. Missing if there are none. */
+  readonly gateways?: readonly Gateway[];
+  /** Whether the Northbound responds. */
+  readonly nb: Observed;
+  /** Whether the Southbound responds. */
+  readonly sb: Observed;
+}
+
+/** A logical switch or router. */
+export interface LogicalDevice {
+  /** Its name in OVN. */
+  readonly name: string;
+  /** Number of its ports. */
+  readonly ports: number;
+}
+
+/** A port of a logical switch or router. */
+export interface LogicalPort {
+  /** Name of the port in OVN. */
+  readonly name: string;
+  /** Logical switch or router it belongs to. */
+  readonly parent: string;
+  /** Type in OVN, e.g. `router`, `localnet`. */
+  readonly type: string;
+  /** As in the Northbound, e.g. `0a:00:00:00:00:01 10.0.0.2`. */
+  readonly addresses: readonly string[];
+  /** The addresses that OVN has chosen for `dynamic`, e.g. `0a:00:00:00:00:01 10.0.0.2`. */
+  readonly dynamic?: string;
+  /**
+   * The router port that a switch port of type `router` is connected to (ovn-nb(5), `options:router-port`).
+   * Missing for other types.
+   */
+  readonly peer?: string;
+  /** The node that the port is bound to, or null. */
+  readonly node: string | null;
+  /** Whether OVN reports it as up. Null if it reports nothing. */
+  readonly up: boolean | null;
+}
+
+/** A chassis in the Southbound. */
+export interface Chassis {
+  /** Its system id. */
+  readonly name: string;
+  /** Host name of its node. */
+  readonly hostname: string;
+  /** E.g. `geneve`. */
+  readonly encapType: string;
+  /** The address at which its tunnels end. */
+  readonly encapIp: string;
+  /** Its ovn-controller says that it is connected to the Southbound, and its bridge responds. */
+  readonly connected?: true;
+}
+
+/** A distributed gateway port. */
+export interface Gateway {
+  /** Name of the router port. */
+  readonly port: string;
+  /** The running node that has claimed it, if any. */
+  readonly node: string | null;
+  /** Its other chassis that run, highest priority first. */
+  readonly standby: readonly string[];
+}

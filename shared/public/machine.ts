@@ -1,0 +1,99 @@
+import type { ImageState } from './recipe.ts';
+import type { Snapshot } from './snapshot.ts';
+
+/** The state of the container engine. Each failure has a reason and a fix. */
+export interface EngineHealth {
+  /**
+   * `looking`: the first search is running. `missing`: no socket found. `denied`: no permission. `stopped`: the
+   * socket exists, but nothing responds.
+   */
+  readonly state: 'looking' | 'ready' | 'missing' | 'denied' | 'stopped';
+  /** `docker` or `podman`. Null if none was found. */
+  readonly engine: string | null;
+  readonly version: string | null;
+  readonly apiVersion: string | null;
+  readonly cores: number | null;
+  readonly memoryMiB: number | null;
+  /** Set if the engine runs containers with an AppArmor profile. The privileges of a recipe list the exceptions. */
+  readonly appArmor?: true;
+  /** What was tried, one line each, e.g. `/var/run/docker.sock: no such file`. */
+  readonly tried: readonly string[];
+  readonly message: string;
+  /** A command that fixes the problem. Empty if there is none. */
+  readonly fix: string;
+  /** Known problems for labs although the engine responds. Missing if there are none. */
+  readonly notes?: readonly EngineNote[];
+}
+
+/** A known problem of an engine. */
+export interface EngineNote {
+  readonly message: string;
+  readonly why: string;
+  /** A command that fixes the problem. Empty if there is none. */
+  readonly fix: string;
+}
+
+/** Somewhere labs can run. */
+export interface EnginePlace {
+  /** What `--on` takes, e.g. `docker`, `podman` or the name of a Docker context. */
+  readonly name: string;
+  /** For people, e.g. `Docker`. */
+  readonly title: string;
+  /** Whether labs run there if nothing else is chosen. */
+  readonly isDefault: boolean;
+  /** Only if it was asked for. */
+  readonly health?: EngineHealth;
+}
+
+/** A node image from another version of Quorate, e.g. `quorate/ovn:3f2a9c81`, and the containers that use it. */
+export interface OldImage {
+  readonly tag: string;
+  readonly usedBy: readonly string[];
+}
+
+/** The result of removing an old image. */
+export interface RemovedImage {
+  readonly tag: string;
+  /** Why it could not be removed. Empty if it was removed. */
+  readonly why: string;
+}
+
+/** What the kernel of an engine can do for faults of links and captures. */
+export interface Kernel {
+  /** What `--on` takes. */
+  readonly place: string;
+  /** Null if nothing was tried, because the image for it is not built. */
+  readonly checks: readonly KernelCheck[] | null;
+}
+
+/** The result of a real try. `drop` is needed for cuts and loss, `delay` also for rates and all faults of an underlay. */
+export interface KernelCheck {
+  readonly ability: 'drop' | 'delay' | 'capture';
+  readonly works: boolean;
+  /** What the program said if it does not work. */
+  readonly why?: string;
+}
+
+/** Whether labs can run on this machine. */
+export interface Diagnosis {
+  readonly engine: EngineHealth;
+  readonly images: readonly { readonly recipe: string; readonly image: ImageState }[];
+  readonly oldImages: readonly OldImage[];
+  readonly snapshots: readonly Snapshot[];
+  readonly kernels: readonly Kernel[];
+  /** Missing if there is only one. */
+  readonly places?: readonly EnginePlace[];
+  /** With `--clean`. */
+  readonly removed?: readonly RemovedImage[];
+  /** With `--clean`: the labs whose engine no longer exists. */
+  readonly forgotten?: readonly string[];
+}
+
+/** An Incus cluster that labs can run on. */
+export interface Remote extends Pick<EngineHealth, 'state' | 'message'> {
+  readonly name: string;
+  /** What `--on` takes, e.g. `incus:lab`. */
+  readonly place: string;
+  readonly project: string;
+  readonly addresses: readonly string[];
+}

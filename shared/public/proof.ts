@@ -1,0 +1,62 @@
+/** The result of a proof. */
+export interface Proof {
+  readonly lab: string;
+  /** The headline with which it began. */
+  readonly headline: string;
+  /** Title of the database that the test client writes to. */
+  readonly database: string;
+  /** The nodes to kill, in this order. */
+  readonly nodes: readonly string[];
+  readonly skipped: readonly SkippedNode[];
+  /** The node that is being tried or brought back. */
+  readonly current: string | null;
+  readonly trials: readonly TrialResult[];
+  /** The worst judgement of the trials. Null until all have ended, and if there were none. */
+  readonly judgement: Judgement | null;
+  /** Nodes that were killed and started again. */
+  readonly restarted: readonly string[];
+  /** Why the snapshot was restored, a sentence for each time. That restarts all nodes. */
+  readonly restores: readonly string[];
+  /** What is seen to differ from the beginning, a sentence each. Null until the lab is back. */
+  readonly changes: readonly string[] | null;
+}
+
+/** One node that was killed, or was about to be. */
+export interface TrialResult {
+  readonly node: string;
+  /** The headline just before the kill. It can differ from the one with which the proof began. */
+  readonly headline: string;
+  /** Whether this headline said that clients can write without the node. For `no-first-write`: that they can write with it. */
+  readonly predicted: boolean;
+  /** Why not, without a full stop. Null if `predicted`. */
+  readonly reason: string | null;
+  /** The reason depends on which copy takes over, so writes that go on do not refute it. */
+  readonly maybe?: true;
+  readonly happened: Happened;
+  readonly judgement: Judgement;
+  /** The longest time without an acknowledged write, in steps of 0.1. 0 if none failed or waited. If they did not work again, how long that was watched. */
+  readonly secondsWithoutWrites: number;
+  /** The node of the test client. */
+  readonly from: string;
+  /** The client's last error, the number of lost writes, or the red headline. Null for `writes`. */
+  readonly why: string | null;
+}
+
+/**
+ * `writes`: writes worked after the kill, and the earlier ones were still there.
+ * `no-writes`: they did not work again in time.
+ * `lost-writes`: they worked, but earlier ones were gone.
+ * `other-outage`: they worked, but the headline stayed red for something that the test client does not use, e.g. another database.
+ * `no-first-write`: they failed before the kill, so the node was not killed.
+ */
+export type Happened = 'writes' | 'no-writes' | 'lost-writes' | 'other-outage' | 'no-first-write';
+
+/** `too-much`: the headline promised more than the lab did. `too-careful`: less. */
+export type Judgement = 'right' | 'too-much' | 'too-careful';
+
+/** A node that is not killed. */
+export interface SkippedNode {
+  readonly node: string;
+  /** Without a full stop, e.g. `it is paused`. */
+  readonly why: string;
+}

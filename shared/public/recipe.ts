@@ -1,0 +1,174 @@
+import type { Setting } from './common.ts';
+import type { DatabaseInfo } from './database.ts';
+import type { Failure } from './error.ts';
+import type { RecipeVersion } from './recipe-folder.ts';
+
+/** A kind of lab, with its settings and actions. */
+export interface Recipe {
+  readonly kind: string;
+  readonly title: string;
+  /** What the product is for, for somebody who has never heard of it. One short sentence. */
+  readonly purpose?: string;
+  /** Which program of the lab is Quorate's re-creation, and what is real. Missing if all of it is the product's own software. Can contain `code`. */
+  readonly recreated?: string;
+  /** One sentence, which takes two lines on the card. */
+  readonly summary: string;
+  readonly defaultNodes: number;
+  /** Default: 9. */
+  readonly maxNodes?: number;
+  /** False if there are no tunnels between the nodes, although the labs have a logical network. */
+  readonly tunnels?: false;
+  /** False if its labs never have objects (`entities` of `inspect`). */
+  readonly objects?: false;
+  /** Default memory limit of a node in MiB. Default: 256. */
+  readonly memoryMiB?: number;
+  readonly databases: readonly DatabaseInfo[];
+  /** What its own warnings mean, by their code. */
+  readonly warnings?: Readonly<Record<string, string>>;
+  readonly parameters: readonly Parameter[];
+  /** Commands to suggest in the side panel of a node. */
+  readonly console: readonly string[];
+  /** Commands for nodes that are not members, by their role (`aside` of a node). */
+  readonly asideConsole?: Readonly<Record<string, readonly string[]>>;
+  /** How programs on the user's computer connect. Missing if the recipe does not say. */
+  readonly connections?: readonly Connection[];
+  /** The role of the node through which all clients connect, if labs can have one, e.g. `balancer`. */
+  readonly entryRole?: string;
+  /** The privileges of the nodes, each with its reason. */
+  readonly privileges: readonly Privilege[];
+  /** Whether nodes can be added and removed. */
+  readonly canResize: boolean;
+  /** Its labs have a logical network, which can be drawn and traced. */
+  readonly hasNetwork?: true;
+  /** Actions for running labs, in the order of the menu. */
+  readonly flows: readonly Action[];
+  /**
+   * Title and description of the files that labs are deployed with, e.g. `Preseeds`. Missing if there are none.
+   * `none`: why a lab may have none. `where`: the setting that a lab needs to have files.
+   */
+  readonly documents?: {
+    readonly title: string;
+    readonly help: string;
+    readonly none?: string;
+    readonly where?: Where;
+  };
+  readonly image: ImageState;
+  /** Why the last build of one of its images failed. */
+  readonly imageError?: Failure;
+  /** The database that drills write to. Missing if the recipe has no drills. */
+  readonly drills?: { readonly database: string };
+  /** Present if the recipe is a folder. */
+  readonly version?: RecipeVersion;
+}
+
+/** A way to use a lab from the user's computer: `quorate forward` to a port, then a client. Quorate only shows these commands. */
+export interface Connection {
+  /** What it connects to, e.g. `OVN Northbound`. */
+  readonly title: string;
+  /** The TCP port in the nodes, or the key of the integer setting that has it. Its leader is used, if it has one. */
+  readonly port: number | string;
+  /**
+   * Lines for a POSIX shell. `$lab` is replaced by the name of the lab, `$node` by a running member, and `$port` by the port on 127.0.0.1.
+   * They fetch passwords and keys with `quorate exec` or `quorate cp`, so that none is shown.
+   */
+  readonly commands: readonly string[];
+  /** The setting that a lab needs for it. */
+  readonly where?: Where;
+}
+
+/** A privilege of a node, and its reason. */
+export interface Privilege {
+  readonly text: string;
+  /** Root in a node can use it to take over the machine that the node runs on. */
+  readonly overHost?: true;
+  /** Key of a boolean setting. The privilege is only granted if it is on. */
+  readonly with?: string;
+}
+
+/** An action that `quorate do` can run. */
+export interface Action {
+  /** Unique in its recipe, e.g. `max-voters`. */
+  readonly id: string;
+  /** What it does, for its button, e.g. `Set cluster.max_voters`. */
+  readonly title: string;
+  /** One or two sentences that explain it. */
+  readonly help: string;
+  /** The heading in menus, e.g. `Members`, `Instances`. */
+  readonly group: string;
+  /** Whether it applies to the whole lab or to one node. */
+  readonly on: 'lab' | 'node';
+  /** Which node to choose, e.g. `The standby to promote.` Missing if the title says it. */
+  readonly whichNode?: string;
+  /** Set for the action that starts a stopped server, and for the one that makes an old primary a standby. */
+  readonly repairs?: 'server' | 'old primary';
+  /** Set for the action with which a person promotes its node. */
+  readonly promotes?: Promotes;
+  /** Its purpose is to make a second primary. */
+  readonly splits?: true;
+  readonly parameters: readonly Parameter[];
+  /** The data that will be lost, for the question before it runs. Missing if none will. */
+  readonly loses?: string;
+  /** The setting that a lab needs for this action. Other labs refuse it. */
+  readonly where?: Where;
+}
+
+/** What a promotion does with the other servers, for its forecast. */
+export interface Promotes {
+  /** The states in which it ends the role of an old primary on its side of a partition. Empty if Quorate does not know what its steps do. */
+  readonly ends: readonly ('responding' | 'hung' | 'paused')[];
+  /** What else it does, in whole sentences. */
+  readonly also?: string;
+}
+
+/** A setting and its required value. */
+export interface Where {
+  readonly setting: string;
+  readonly is: Setting;
+}
+
+/** Whether the node image exists. `unknown`: the engine does not respond. */
+export type ImageState = 'ready' | 'to-build' | 'building' | 'unknown';
+
+/**
+ * A file that a lab was deployed with, e.g. a preseed. Values that were only known during the deploy are
+ * replaced by placeholders.
+ */
+export interface LabDocument {
+  /** File name, unique in the lab, e.g. `join-node-2.yaml`. */
+  readonly name: string;
+  /**
+   * The node that uses the file. Null for a template for other labs, which also has placeholders for names and
+   * addresses.
+   */
+  readonly node: string | null;
+  /** Ends with a newline. */
+  readonly text: string;
+  /** Remarks about the file. Can be empty. */
+  readonly note: string;
+  /** Key of the recipe's setting that accepts this text for another lab. */
+  readonly setting?: string;
+}
+
+/** A setting of a recipe or of an action. */
+export interface Parameter {
+  /** Its name for `--set`. */
+  readonly key: string;
+  readonly title: string;
+  readonly help: string;
+  readonly type: 'integer' | 'choice' | 'boolean' | 'text';
+  readonly default: Setting;
+  /** Of an integer. */
+  readonly min?: number;
+  /** Of an integer. For a text, the most characters. */
+  readonly max?: number;
+  /** Of an integer, e.g. `ms`. Can be empty. */
+  readonly unit?: string;
+  /** Of a choice. */
+  readonly choices?: readonly { readonly value: string; readonly title: string }[];
+  /** The text can have several lines, e.g. a preseed. */
+  readonly lines?: true;
+  /** The text must not be empty. */
+  readonly required?: true;
+  /** Rarely changed, so forms hide it by default. */
+  readonly rare?: true;
+}

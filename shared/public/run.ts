@@ -1,0 +1,94 @@
+import type { Millis } from './common.ts';
+import type { Failure } from './error.ts';
+
+/** A change of a lab, with its steps. */
+export interface Run {
+  readonly id: string;
+  readonly lab: string;
+  readonly kind: RunKind;
+  /** E.g. `Deploy microovn-1`. */
+  readonly title: string;
+  readonly state: RunState;
+  readonly startedAt: Millis;
+  readonly endedAt: Millis | null;
+  readonly steps: readonly Step[];
+  /** Its next steps depend on results, so their number is not known. */
+  readonly addsSteps?: true;
+  readonly error?: Failure;
+  /** Number of objects that this run has created. Cancelling removes them. */
+  readonly made: { readonly containers: number; readonly networks: number };
+  readonly receipt?: Receipt;
+}
+
+/** What a run does. `flow` is an action of the recipe. */
+export type RunKind =
+  | 'deploy'
+  | 'finish'
+  | 'add-node'
+  | 'remove-node'
+  | 'flow'
+  | 'drill'
+  | 'experiment'
+  | 'prove'
+  | 'take-snapshot'
+  | 'restore-snapshot'
+  | 'destroy';
+
+/**
+ * `failed`: waits until the user chooses to retry, keep or undo it. `kept`: failed, and nothing was removed.
+ * `undone`: failed or cancelled, and everything it had created was removed.
+ */
+export type RunState = 'running' | 'failed' | 'undoing' | 'done' | 'kept' | 'undone' | 'cancelled';
+
+/** How far a step or a command is. */
+export type StepState = 'todo' | 'running' | 'done' | 'skipped' | 'failed' | 'cancelled' | 'undone';
+
+/** A step of a run. */
+export interface Step {
+  /** Unique in the run. */
+  readonly id: string;
+  readonly title: string;
+  /** `engine`, a node name, or `all`. */
+  readonly on: string;
+  readonly state: StepState;
+  readonly startedAt: Millis | null;
+  readonly endedAt: Millis | null;
+  readonly commands: readonly Command[];
+  /** What a waiting step is still missing, or a remark, e.g. `3 nodes at once`. */
+  readonly note: string;
+  /** Set if `note` is what the step found out, e.g. which node took over a role. */
+  readonly hasResult?: true;
+  readonly error?: Failure;
+}
+
+/** One command of a step. Secrets are masked. */
+export interface Command {
+  /** `engine`, or the node that it runs on. */
+  readonly on: string;
+  /** The command line, e.g. `microovn cluster join eyJzZWNyZXQiOi…`. */
+  readonly line: string;
+  readonly state: StepState;
+  readonly startedAt: Millis | null;
+  readonly endedAt: Millis | null;
+  readonly exitCode: number | null;
+  /** The last 16 kB of stdout and stderr, with masked secrets. */
+  readonly output: string;
+  readonly hasSecret: boolean;
+}
+
+/** The objects that a destroy or an undo removed, and those that it could not remove. */
+export interface Receipt {
+  readonly removed: readonly RemovedThing[];
+  readonly remained: readonly (RemovedThing & { readonly why: string })[];
+  /** Names of the snapshots that were kept at the user's request. Missing if there are none. */
+  readonly keptSnapshots?: readonly string[];
+  /** Number of terminals that were closed. */
+  readonly closedTerminals: number;
+  readonly ms: number;
+}
+
+/** An object of the engine. */
+export interface RemovedThing {
+  readonly kind: 'container' | 'network' | 'volume' | 'snapshot';
+  readonly name: string;
+}

@@ -1,0 +1,130 @@
+import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterEach, beforeAll, beforeEach, expect, vi } from 'vitest';
+import { label } from '../../electron/engines/labels.ts';
+import { EngineWatch } from '../../electron/engines/routing/engine-watch.ts';
+import type { NetworkSpec, NodeSpec } from '../../electron/engines/specs.ts';
+import { directClient } from '../../electron/rpc/direct-client.ts';
+import { createWorkbench, type Workbench } from '../../electron/workbench.ts';
+import type { Snapshot } from '../../shared/model/snapshot.ts';
+import { commandLine } from '../fakes/cli/command-line.ts';
+import { FakeEngine } from '../fakes/engines/fake-engine.ts';
+import { ofAllReleases, recorded, recordingPath } from './recordings.ts';
+
+/** A line of `labs.jsonl`. */
+export interface StoredLab {
+  readonly recipe: string;
+  readonly networks: readonly Pick<NetworkSpec, 'name' | 'subnet' | 'internal' | 'labels'>[];
+  readonly nodes: readonly Required<Pick<NodeSpec, 'name' | 'labels' | 'networks' | 'volumes'>>[];
+}
+
+/** A line of `snapshots.jsonl`. The last volume has the record. */
+export interface StoredSnapshot {
+  readonly recipe: string;
+  readonly volumes: readonly Pick<NodeSpec, 'name' | 'labels'>[];
+  readonly images: readonly string[];
+  readonly listed: Snapshot;
+}
+
+/** The name of every recorded lab. */
+export const lab = 'demo';
+
+/** The labs of all releases. */
+export const storedLabs = [
+  ...ofAllReleases<StoredLab>('labs'),
+  ...recorded<StoredLab>('19e4a0b2', 'labs').map((one) => ({ release: '19e4a0b2', ...one })),
+];
+
+/** The lab of a recipe from a release, by default the newest. */
+export const labOf = (recipe: string, release?: string): StoredLab =>
+  storedLabs.findLast((one) => one.recipe === recipe && one.release === (release ?? one.release)) ??
+  expect.fail(`No lab of ${recipe}.`);
+
+const { signal } = new AbortController();
+
+/** Gives each test today's backend, with a fake engine and an empty state folder. @param name of the test file */
+export function useBackend(name: string) {
+  // Not a temporary folder, since a cancelled run can write its history after the test has ended.
+  const folders = join(import.meta.dirname, '..', 'output', 'released-state', name);
+  let workbench: Workbench | undefined;
+  const client = directClient(() => (workbench ?? expect.fail('The backend has not started.')).handlers);
+
+  const backend = {
+    client,
+    engine: new FakeEngine(),
+    stateFolder: '',
+
+    /** Starts the backend again, as after an update. @param prepare changes the state folder, which has the files of 19e4a0b2 */
+    async restartWithState(prepare?: (folder: string) => Promise<void>): Promise<void> {
+      await workbench?.close();
+      await cp(recordingPath('19e4a0b2', 'state'), backend.stateFolder, { recursive: true });
+      await prepare?.(backend.stateFolder);
+      await start();
+    },
+
+    /** Puts the objects of a lab into the engine. Its nodes are stopped, so that nothing waits for their response. Returns their ids. */
+    async load({ networks, nodes }: StoredLab): Promise<string[]> {
+      const { engine } = backend;
+      engine.imageTags.add('released');
+      for (const network of networks)
+        await engine.networks.create({ ...network, lab, role: network.labels[label.role] ?? '' }, signal);
+      const rest = { lab, image: 'released', needs: [], memoryMiB: 256, pids: 512, environment: {} };
+      const ids = [];
+      for (const node of nodes) {
+        const id = await engine.nodes.create({ ...node, ...rest, node: node.labels[label.node] ?? '' }, signal);
+        await engine.nodes.start(id);
+        await engine.nodes.stop(id, 0);
+        ids.push(id);
+      }
+      return ids;
+    },
+
+    /** Saves nodes in the engine, under the record of a snapshot. */
+    async save(name: string, record: string, ids: readonly string[]): Promise<void> {
+      await backend.engine.snapshots.begin({ lab, name }, record);
+      for (const id of ids) await backend.engine.snapshots.save(id, { lab, name }, signal);
+    },
+
+    /** What a command prints with `--json`. It must succeed. */
+    async quorate(...words: readonly string[]): Promise<unknown> {
+      const { code, error, stdout } = await commandLine(backend, ...words, '--json');
+      expect({ code, error }).toEqual({ code: 0, error: null });
+      return JSON.parse(stdout);
+    },
+
+    /** Cancels a run, which would otherwise wait for fake nodes to elect a leader. */
+    async cancel(runId: string): Promise<void> {
+      await client.call('run.cancel', { runId });
+      await new Promise<void>((resolve) => {
+        client.subscribe(
+          'run',
+          { runId },
+          ({ endedAt }) => endedAt === null || resolve(),
+          () => resolve(),
+        );
+      });
+    },
+  };
+
+  async function start(): Promise<void> {
+    const { engine } = backend;
+    const detected = { health: await engine.health(), engine, close: () => Promise.resolve() };
+    workbench = createWorkbench({ watch: new EngineWatch(() => Promise.resolve(detected)) });
+  }
+
+  beforeAll(async () => {
+    await rm(folders, { recursive: true, force: true });
+    await mkdir(folders, { recursive: true });
+  });
+  beforeEach(async () => {
+    const home = await mkdtemp(join(folders, 'test-'));
+    vi.stubEnv('XDG_STATE_HOME', home);
+    Object.assign(backend, { engine: new FakeEngine(), stateFolder: join(home, 'quorate') });
+    await start();
+  });
+  afterEach(async () => {
+    await workbench?.close();
+    vi.unstubAllEnvs();
+  });
+  return backend;
+}

@@ -1,0 +1,98 @@
+import { readFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { label } from '../../electron/engines/labels.ts';
+import { labLinks } from '../../shared/links/reach.ts';
+import { recorded, recordingPath } from './recordings.ts';
+import { lab, labOf, useBackend, type StoredLab, type StoredSnapshot } from './stored-lab.ts';
+
+const backend = useBackend('trials');
+const { client, quorate } = backend;
+const postgres = labOf('postgres', '19e4a0b2');
+const stateFile = (name: string) => readFileSync(recordingPath('19e4a0b2', join('state', name)), 'utf8');
+const [drill, ...experiments] = recorded<object>('19e4a0b2', 'state/drills');
+
+/** The last value that a topic has sent. */
+function watch(topic: 'drills' | 'history'): () => unknown {
+  let last: unknown;
+  client.subscribe(topic, topic === 'history' ? { lab } : {}, (value) => (last = value));
+  return () => last;
+}
+
+it('lists the drills and experiments of 19e4a0b2, and prints a whole report', async () => {
+  await backend.restartWithState();
+  await expect.poll(watch('drills'), { timeout: 10_000 }).toMatchObject([drill]);
+  expect(await quorate('report')).toEqual(experiments.toReversed());
+  expect(await quorate('report', '585fc921')).toEqual(JSON.parse(stateFile('experiments/585fc921.json')));
+});
+
+it('shows the command history of 19e4a0b2, with the experiment that was killed', async () => {
+  await backend.load(postgres);
+  const entries = recorded<{ title: string; state: string; rows: { lines: string[] }[] }>(
+    '19e4a0b2',
+    'state/history/demo',
+  );
+  // No process has this number.
+  const history = stateFile('history/demo.jsonl').replaceAll(/"pid":\d+/g, `"pid":${2 ** 30}`);
+  await backend.restartWithState((folder) => writeFile(join(folder, 'history', 'demo.jsonl'), history));
+  await expect.poll(watch('history'), { timeout: 10_000 }).toMatchObject({
+    entries: entries.map(({ title, state, rows }) => ({
+      title,
+      state: state === 'running' ? 'interrupted' : state,
+      rows: rows.map(({ lines }) => ({ lines })),
+    })),
+  });
+});
+
+it('ends the faults of an experiment of 19e4a0b2 that was killed', async () => {
+  vi.useFakeTimers({ shouldAdvanceTime: true, toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { engine } = backend;
+  const ids = await backend.load(postgres);
+  const open = JSON.parse(stateFile('experiments/open/demo.json')) as { links: { until?: number }[] };
+  const record = JSON.stringify({ ...open, containers: ids });
+  await backend.restartWithState((folder) => writeFile(join(folder, 'experiments', 'open', 'demo.json'), record));
+  expect(await quorate('inspect', lab)).toMatchObject({
+    warnings: expect.arrayContaining([expect.objectContaining({ code: 'experiment/interrupted' })]) as unknown,
+  });
+
+  for (const id of ids) await engine.nodes.start(id);
+  await engine.nodes.pause(ids[2] ?? '');
+  const { runId } = await client.call('lab.finish', { lab });
+  const now = async () => {
+    const { nodes, networks } = await engine.list(lab);
+    const links = labLinks({ networks: networks.map((network) => ({ ...network, role: 'mgmt' })) });
+    return { states: nodes.map(({ state }) => state), links: links.filter(({ until }) => until === undefined) };
+  };
+  await expect.poll(now, { timeout: 20_000 }).toEqual({
+    states: ['running', 'running', 'running'],
+    links: open.links.filter(({ until }) => until === undefined),
+  });
+  // Its end cannot be cancelled, and waits for servers that fake nodes do not have.
+  let hasEnded = false;
+  void backend.cancel(runId).then(() => (hasEnded = true));
+  while (!hasEnded) await vi.advanceTimersByTimeAsync(5000);
+});
+
+it('restores the snapshot of a proof of 19e4a0b2 that was killed', async () => {
+  const [proof] = recorded<StoredSnapshot & { lab: StoredLab }>('19e4a0b2', 'open-proof');
+  const { volumes, listed, lab: stored } = proof ?? expect.fail('There is no recording.');
+  const record = (volumes.at(-1)?.labels[label.record] ?? '').replace(
+    /"host":"laptop","pid":\d+/,
+    `"host":${JSON.stringify(hostname())},"pid":${2 ** 30}`,
+  );
+  const ids = await backend.load(stored);
+  await backend.save(listed.name, record, ids);
+  expect(await quorate('snapshot', 'list')).toEqual([{ ...listed, proof: true, bytes: 0 }]);
+  expect(await quorate('inspect', lab)).toMatchObject({
+    warnings: expect.arrayContaining([expect.objectContaining({ code: 'proof/interrupted' })]) as unknown,
+    repairs: [{ command: `quorate finish ${lab}` }],
+  });
+
+  const { runId } = await client.call('lab.finish', { lab });
+  const states = async () => (await backend.engine.list(lab)).nodes.map(({ state }) => state);
+  await expect.poll(states, { timeout: 20_000 }).toEqual(['running', 'running', 'running']);
+  await backend.cancel(runId);
+});
