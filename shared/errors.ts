@@ -28,6 +28,15 @@ export type ErrorCode =
   | 'cancelled' // the user cancelled it, or answered a question with no
   | 'internal'; // an unexpected error, usually a bug in Quorate
 
+/** Tells apart errors with the same code, for code that has to. Unlike codes, reasons are not a promise to scripts. */
+export type ErrorReason =
+  | 'no-listener' // nobody listens on a socket
+  | 'no-response' // the time limit has passed without a response
+  | 'other-certificate' // the server has another certificate than the client expects
+  | 'no-password' // the client has no password to log in with
+  | 'empty-file' // a file of the user has no text
+  | 'no-machines'; // this place has no virtual machines
+
 /** A place in a text. Both numbers count from 1. */
 export interface TextPosition {
   readonly line: number;
@@ -41,6 +50,10 @@ export interface WireError {
   readonly message: string;
   /** How to fix it. Commands to copy are in backticks. */
   readonly fix?: string;
+  /** Tells it apart from others with its code. */
+  readonly reason?: ErrorReason;
+  /** A value for `field` that would do, which a form can enter. `fix` names it. */
+  readonly suggestion?: string;
   /** The invalid input, e.g. `nodes`, or `line 4: nodes` for a lab file. */
   readonly field?: string;
   /** Where the mistake is, if the input is a text with several lines, e.g. a preseed or a lab file. */
@@ -56,6 +69,8 @@ export interface WireError {
 export interface LabErrorOptions {
   readonly cause?: unknown;
   readonly fix?: string;
+  readonly reason?: ErrorReason | undefined;
+  readonly suggestion?: string;
   readonly field?: string;
   readonly at?: TextPosition;
   readonly detail?: string;
@@ -67,6 +82,8 @@ export interface LabErrorOptions {
 export class LabError extends Error {
   override readonly name = 'LabError';
   readonly fix: string | undefined;
+  readonly reason: ErrorReason | undefined;
+  readonly suggestion: string | undefined;
   readonly field: string | undefined;
   readonly at: TextPosition | undefined;
   readonly detail: string | undefined;
@@ -80,6 +97,8 @@ export class LabError extends Error {
   ) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.fix = options.fix;
+    this.reason = options.reason;
+    this.suggestion = options.suggestion;
     this.field = options.field;
     this.at = options.at;
     this.detail = options.detail;
@@ -88,6 +107,12 @@ export class LabError extends Error {
   }
 }
 
+/** The fix that is one other value, for {@link LabErrorOptions}. */
+export const suggesting = (value: string | number): { readonly fix: string; readonly suggestion: string } => ({
+  fix: `Use ${value}`,
+  suggestion: String(value),
+});
+
 /** Converts any thrown value to plain data. An `AbortError` becomes `cancelled`. */
 export function toWireError(thrown: unknown): WireError {
   if (thrown instanceof LabError) {
@@ -95,6 +120,8 @@ export function toWireError(thrown: unknown): WireError {
       code: thrown.code,
       message: thrown.message,
       ...(thrown.fix === undefined ? {} : { fix: thrown.fix }),
+      ...(thrown.reason === undefined ? {} : { reason: thrown.reason }),
+      ...(thrown.suggestion === undefined ? {} : { suggestion: thrown.suggestion }),
       ...(thrown.field === undefined ? {} : { field: thrown.field }),
       ...(thrown.at === undefined ? {} : { at: thrown.at }),
       ...(thrown.detail === undefined ? {} : { detail: thrown.detail }),

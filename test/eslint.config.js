@@ -1,6 +1,7 @@
 import svelte from 'eslint-plugin-svelte';
 import tseslint from 'typescript-eslint';
 import { importOrder } from './import-order.js';
+import { ownWords } from './own-words.js';
 
 /** Packages a room may not use; files of other rooms are kept out by the compiler (tsconfig references). */
 const room = (files, ...patterns) => ({
@@ -52,6 +53,12 @@ export default tseslint.config(
     ignores: ['**/*.test.ts'],
     plugins: { quorate: { rules: { 'import-order': importOrder } } },
     rules: { 'quorate/import-order': 'error' },
+  },
+  {
+    files: ['{electron,shared,renderer}/**/*.{ts,svelte}'],
+    ignores: ['**/*.test.ts'],
+    plugins: { words: { rules: { own: ownWords } } },
+    rules: { 'words/own': 'error' },
   },
   room(['shared/**/*.ts'], noNode),
   {

@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { largestFile } from '../../shared/model/checked-file.ts';
-import { LabError } from '../../shared/errors.ts';
+import { LabError, type ErrorReason } from '../../shared/errors.ts';
 import { decodeText, type PlainText } from './decode-text.ts';
 
 const reasons: Readonly<Record<string, string>> = {
@@ -27,20 +27,22 @@ export async function readTextFile(path: string, what: string, field?: string): 
 
 /** Reads the contents of a file in the same way. @param name for the message @throws LabError 'input/invalid' */
 export function readText(bytes: Uint8Array, name: string, field?: string): PlainText {
+  let read: PlainText;
   try {
     if (bytes.length > largestFile) throw new Error(`it is larger than ${largestFile / 1024} KiB`);
-    const read = decodeText(bytes);
-    if (read.text.trim() === '') throw new Error('it is empty');
-    return read;
+    read = decodeText(bytes);
   } catch (error) {
     throw cannotRead(name, error, field);
   }
+  if (read.text.trim() === '') throw cannotRead(name, new Error('it is empty'), field, 'empty-file');
+  return read;
 }
 
-function cannotRead(name: string, error: unknown, field: string | undefined): LabError {
+function cannotRead(name: string, error: unknown, field: string | undefined, reason?: ErrorReason): LabError {
   const { code = '', message } = error as NodeJS.ErrnoException;
   return new LabError('input/invalid', `Cannot read ${name}: ${reasons[code] ?? message}.`, {
     cause: error,
+    reason,
     ...(field === undefined ? {} : { field }),
   });
 }

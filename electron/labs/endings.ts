@@ -1,4 +1,4 @@
-import type { Millis } from '../../shared/model/lab.ts';
+import type { Ending, Millis } from '../../shared/model/lab.ts';
 import type { EngineEvent } from '../engines/found.ts';
 
 /**
@@ -7,7 +7,7 @@ import type { EngineEvent } from '../engines/found.ts';
  */
 export class Endings {
   readonly #cause = new Map<string, 'killed' | 'out of memory'>();
-  readonly #ended = new Map<string, string>();
+  readonly #ended = new Map<string, Ending>();
   readonly #paused = new Map<string, Millis>();
 
   note({ action, id, exitCode, at }: EngineEvent): void {
@@ -22,7 +22,7 @@ export class Endings {
   }
 
   /** `killed`, `stopped`, `out of memory` or e.g. `exit code 1`; null if it happened before this backend started. */
-  ended(id: string): string | null {
+  ended(id: string): Ending | null {
     return this.#ended.get(id) ?? null;
   }
 

@@ -6,7 +6,7 @@ import { HealedLinks } from './healed-links.ts';
 
 const databases = [cluster(['up', 'up', 'up'])];
 const warnings = ['node-2', 'node-3'].map(
-  (node) => ({ code: 'replica/unreachable', message: '', fix: unknownCause, node }) as const,
+  (node) => ({ code: 'replica/unreachable', message: '', ...unknownCause(), node }) as const,
 );
 
 it('knows the cause of what a healed link leaves behind, but not forever', () => {
@@ -14,6 +14,6 @@ it('knows the cause of what a healed link leaves behind, but not forever', () =>
   const fixesAt = (at: number) =>
     healed.explain({ ...linkedLab(databases, [], { warnings }), at }).warnings.map(({ fix }) => fix);
   healed.explain({ ...linkedLab(databases, between(1, 2)), at: 1000 });
-  expect(fixesAt(2000)).toEqual([expect.stringContaining('A link of node-2 was bad'), unknownCause]);
-  expect(fixesAt(40_000)).toEqual([unknownCause, unknownCause]);
+  expect(fixesAt(2000)).toEqual([expect.stringContaining('A link of node-2 was bad'), unknownCause().fix]);
+  expect(fixesAt(40_000)).toEqual([unknownCause().fix, unknownCause().fix]);
 });

@@ -1,6 +1,5 @@
 import type { LabView, Millis } from '../../shared/model/lab.ts';
 import { isSymptom } from '../../shared/verdict/link-warnings.ts';
-import { unknownCause } from '../recipes/causes.ts';
 
 /** Milliseconds. TCP waits longer after each lost packet, and so do servers after each failed connection. */
 const recovery = 30_000;
@@ -16,9 +15,10 @@ export class HealedLinks {
     for (const [node, at] of this.#lastFault) if (view.at - at > recovery) this.#lastFault.delete(node);
     if (this.#lastFault.size === 0) return view;
     const warnings = view.warnings.map((warning) => {
-      const { node = '', fix = '' } = warning;
-      if (!isSymptom(warning) || !this.#lastFault.has(node) || !fix.startsWith(unknownCause)) return warning;
-      return { ...warning, fix: `A link of ${node} was bad until a moment ago. Wait until it has connected again.` };
+      const { isCauseUnknown, ...rest } = warning;
+      const { node = '' } = warning;
+      if (!isSymptom(warning) || !this.#lastFault.has(node) || !isCauseUnknown) return warning;
+      return { ...rest, fix: `A link of ${node} was bad until a moment ago. Wait until it has connected again.` };
     });
     return { ...view, warnings };
   }

@@ -2,6 +2,7 @@ import { LabError } from '../../shared/errors.ts';
 import { tooLarge, wholeFileLimit } from '../lib/file-end.ts';
 import { nodeTimers } from '../lib/node-timers.ts';
 import type { NodeSockets } from './node-sockets.ts';
+import { endOfFile } from './byte-stream.ts';
 
 /**
  * Reads a small file in a node.
@@ -24,6 +25,7 @@ export async function readFile(sockets: NodeSockets, path: string, timeout: numb
     return Buffer.concat(chunks);
   } catch (error) {
     // A file in /proc fails with the second reason if its process ends meanwhile.
+    // eslint-disable-next-line words/own -- the words of the C library
     if (error instanceof LabError && /No such (?:file|process)/.test(error.message)) return null;
     throw error;
   } finally {
@@ -37,6 +39,6 @@ export function readEnd(sockets: NodeSockets, path: string, user?: string): Prom
     const file = sockets.open(user === undefined ? `tail:${path}` : `tail-as:${user}:${path}`);
     let text = '';
     file.onText((piece) => (text += piece));
-    file.onClose((reason) => resolve(reason === 'end of file' ? text : null));
+    file.onClose((reason) => resolve(reason === endOfFile ? text : null));
   });
 }

@@ -19,11 +19,12 @@ export function disagreement(database: DatabaseView, lasts: Lasts): readonly War
 export function impairments({ id, replicas }: DatabaseView): readonly Warning[] {
   return replicas.flatMap(({ node, impaired }) => {
     if (impaired === undefined) return [];
-    const { cause, message, fix, remedies, quote } = impaired;
+    const { cause, message, fix, remedies, quote, isCauseUnknown } = impaired;
     const advice = {
       ...(fix === undefined ? {} : { fix }),
       ...(remedies === undefined ? {} : { remedies }),
       ...(quote === undefined ? {} : { quote }),
+      ...(isCauseUnknown === undefined ? {} : { isCauseUnknown }),
     };
     return [{ code: `replica/${cause}`, message: `${message}.`, ...advice, node, database: id }];
   });

@@ -1,4 +1,4 @@
-import { LabError } from '../../shared/errors.ts';
+import { LabError, toWireError } from '../../shared/errors.ts';
 import { actionsToFollow, memberActions } from '../../shared/model/member-actions.ts';
 import type { ActionInfo, RecipeInfo } from '../../shared/model/recipe.ts';
 import {
@@ -159,6 +159,9 @@ function withFieldOf(error: unknown, fields: Fields): unknown {
   if (!(error instanceof LabError) || error.field === undefined) return error;
   const [first, ...rest] = error.field.split('.');
   const known = first === 'flow' || first === 'node' || first === 'settings' ? fields[first] : error.field;
-  const fix = error.fix === undefined ? {} : { fix: error.fix };
-  return new LabError(error.code, error.message, { cause: error, field: [known, ...rest].join('.'), ...fix });
+  return new LabError(error.code, error.message, {
+    ...toWireError(error),
+    cause: error,
+    field: [known, ...rest].join('.'),
+  });
 }

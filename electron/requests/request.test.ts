@@ -112,7 +112,7 @@ describe('readRequest', () => {
       'settings.transport',
       'settings.electionTimer',
     ]);
-    expect(error.others?.[0]).toMatchObject({ code: 'input/invalid', fix: 'Use 50' });
+    expect(error.others?.[0]).toMatchObject({ code: 'input/invalid', fix: 'Use 50', suggestion: '50' });
     expect(refusal({ nodes: 51 }).others).toBeUndefined();
   });
 
@@ -128,7 +128,12 @@ describe('readRequest', () => {
   });
 
   it('refuses the name of an existing lab and suggests a free one', () => {
-    expect(refusal({ name: 'mine' })).toMatchObject({ code: 'input/taken', field: 'name', fix: 'Use mine-2' });
+    expect(refusal({ name: 'mine' })).toMatchObject({
+      code: 'input/taken',
+      field: 'name',
+      fix: 'Use mine-2',
+      suggestion: 'mine-2',
+    });
     expect(refusal({ name: 'ovn-raft-1' })).toMatchObject({ code: 'input/taken', fix: 'Use ovn-raft-2' });
   });
 

@@ -1,7 +1,7 @@
 import { isAbsolute, resolve } from 'node:path';
 import * as v from 'valibot';
 import { needAmount } from '../../shared/amounts/read-amount.ts';
-import { fromWireError, LabError } from '../../shared/errors.ts';
+import { fromWireError, LabError, suggesting } from '../../shared/errors.ts';
 import {
   memoryLimits,
   nodeLimitsOf,
@@ -68,6 +68,7 @@ function readPlace(on: string | undefined, vm = false): Pick<LabRequest, 'on' | 
   if (offersBothKinds(on)) return { on, vm };
   throw new LabError('input/invalid', `"${shorten(on)}" has no virtual machines.`, {
     field: 'vm',
+    reason: 'no-machines',
     fix: 'They run on this computer (`--on vm`) and on Incus clusters (`--on incus:NAME --vm`).',
   });
 }
@@ -131,7 +132,7 @@ export function findRecipe(name: string, { recipes }: Pick<RequestContext, 'reci
 function readName(name: string, taken: readonly string[]): string {
   const refuse = (why: string) => {
     const better = suggestName(name);
-    const fix = better === null ? {} : { fix: `Use ${taken.includes(better) ? nextFree(better, taken) : better}` };
+    const fix = better === null ? {} : suggesting(taken.includes(better) ? nextFree(better, taken) : better);
     return new LabError('input/invalid', `"${shorten(name)}" is not a valid lab name: ${why}.`, {
       field: 'name',
       ...fix,
@@ -142,7 +143,7 @@ function readName(name: string, taken: readonly string[]): string {
   if (taken.includes(name)) {
     throw new LabError('input/taken', `A lab named ${name} already exists.`, {
       field: 'name',
-      fix: `Use ${nextFree(name, taken)}`,
+      ...suggesting(nextFree(name, taken)),
     });
   }
   return name;

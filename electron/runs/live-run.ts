@@ -241,13 +241,18 @@ export class LiveRun {
     });
   }
 
+  get #snapshot(): { readonly snapshot?: string } {
+    const { snapshot } = this.plan;
+    return snapshot === undefined ? {} : { snapshot };
+  }
+
   #record(action: 'start' | 'step' | 'end', attributes: Readonly<Record<string, string>> = {}): void {
     this.deps.record(this.lab, {
       type: 'run',
       action,
       actor_id: this.id,
       actor_name: this.plan.title,
-      attributes: { kind: this.kind, ...attributes },
+      attributes: { kind: this.kind, ...this.#snapshot, ...attributes },
     });
   }
 
@@ -260,6 +265,7 @@ export class LiveRun {
       lab: this.lab,
       kind: this.kind,
       title: this.plan.title,
+      ...this.#snapshot,
       state: this.#state,
       startedAt: this.startedAt,
       endedAt: this.#endedAt,

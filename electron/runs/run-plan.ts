@@ -29,6 +29,8 @@ export interface RunPlan {
   readonly lab: string;
   /** E.g. `Deploy microovn-1`. */
   readonly title: string;
+  /** The name of the snapshot that it takes or restores. */
+  readonly snapshot?: string;
   readonly steps: readonly Step[];
   /**
    * Plans the remaining steps again, from what exists now.

@@ -176,8 +176,12 @@ export class Runs extends LiveRuns {
     await refuseDuringProof(engine, lab);
     await clearInterrupted(engine, lab);
     const name = await nameOfNew(engine, lab, asked);
-    const runId = await this.#change('take-snapshot', lab, takeTitle(lab, name), (_plans, deps) =>
-      planTake(deps, lab, name, force),
+    const runId = await this.#change(
+      'take-snapshot',
+      lab,
+      takeTitle(lab, name),
+      (_plans, deps) => planTake(deps, lab, name, force),
+      { snapshot: name },
     );
     return { runId, name };
   }
@@ -211,11 +215,17 @@ export class Runs extends LiveRuns {
   }
 
   /** Starts a run whose plan depends on the nodes. @param title for the time until it is planned */
-  #change(kind: RunKind, lab: string, title: string, plan: Prepare): Promise<string> {
+  #change(
+    kind: RunKind,
+    lab: string,
+    title: string,
+    plan: Prepare,
+    more: { readonly snapshot?: string } = {},
+  ): Promise<string> {
     return this.begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab);
       await refuseDuringExperiment(deps, lab);
-      const planned = await planWhenIdle(deps, { kind, lab, title }, () => plan(plans, deps));
+      const planned = await planWhenIdle(deps, { kind, lab, title, ...more }, () => plan(plans, deps));
       await forgetRestore(deps.engine, lab);
       return planned;
     });

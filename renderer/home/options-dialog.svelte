@@ -54,6 +54,7 @@
   const errorAt = (field: string) => ({
     error: errors.byField.get(field)?.message,
     fix: errors.byField.get(field)?.fix,
+    suggestion: errors.byField.get(field)?.suggestion,
   });
 
   const nodes = $derived<Parameter>({

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Parameter } from '../../shared/model/request.ts';
-import { defaultsOf, fieldAmong, filledIn, inTitles, offeredValue, titlesOf } from './parameters.ts';
+import { defaultsOf, fieldAmong, filledIn, inTitles, titlesOf } from './parameters.ts';
 
 const parameters: readonly Parameter[] = [
   { key: 'voters', title: 'Voters', help: '', type: 'integer', default: 3, min: 3, max: 9, unit: '' },
@@ -25,10 +25,4 @@ test('an error is assigned to its field, and contains the title of the field', (
   expect(fieldAmong(error('node'), ['voters'])).toBeNull();
   for (const key of ['voters', 'settings.voters'])
     expect(inTitles(`\`${key}\` must be at least 3.`, titlesOf(parameters))).toBe('Voters must be at least 3.');
-});
-
-test('only a fix that is one value can be entered by a button', () => {
-  const values = ['Use 9', 'Use 8081.', 'Use my-lab', 'Use `my-lab`', 'Use /usr/bin/ovn-ctl'];
-  expect(values.map(offeredValue)).toEqual(['9', '8081', 'my-lab', 'my-lab', '/usr/bin/ovn-ctl']);
-  expect(['Use 2 or 3.', 'Use spaces.', undefined].map(offeredValue)).toEqual([null, null, null]);
 });

@@ -43,10 +43,4 @@ export function titlesOf(parameters: readonly Parameter[]): readonly (readonly [
   return parameters.map(({ key, title }) => [key, title] as const);
 }
 
-/** The value of a fix that is only "Use VALUE", which a button can enter. Null for other fixes, e.g. "Use 2 or 3." */
-export function offeredValue(fix: string | undefined): string | null {
-  const [, number, word] = /^Use (?:(\d+)\.?|`?([^\s`]*[^\s`.])`?)$/.exec(fix ?? '') ?? [];
-  return number ?? word ?? null;
-}
-
 const keyOf = ({ key }: Parameter): string => key;

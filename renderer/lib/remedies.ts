@@ -1,4 +1,4 @@
-import { quoted, type Remedy } from '../../shared/verdict/remedy.ts';
+import { type Remedy, offers } from '../../shared/verdict/remedy.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { checkComeback } from './comebacks.ts';
 import type { Shell } from './shell.svelte.ts';
@@ -17,7 +17,7 @@ export class Remedies {
     const failed = shell.stores.runs?.find((run) => run.lab === lab && run.state === 'failed');
     if (failed !== undefined && !(await this.#endFailedRun(failed))) return;
     if (remedy.do === 'finish') return this.#finish(lab, remedy.from);
-    const refusal = failed?.error?.fix?.includes(quoted(lab, remedy)) === true ? failed.error.message : '';
+    const refusal = offers(failed?.error?.fix ?? '', lab, remedy) ? (failed?.error?.message ?? '') : '';
     shell.remedyHandover.give({ lab, remedy, refusal });
     shell.router.go({ page: 'lab', lab });
   }

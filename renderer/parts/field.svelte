@@ -1,6 +1,5 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { offeredValue } from '../lib/parameters.ts';
   import Button from './button.svelte';
   import Mark from './mark.svelte';
   import RichText from './rich-text.svelte';
@@ -13,16 +12,18 @@
     error?: string | undefined;
     /** How to correct the value. */
     fix?: string | undefined;
-    /** Enters the value that `fix` suggests. With this, such a fix is a button. */
+    /** The value that `fix` names. */
+    suggestion?: string | undefined;
+    /** Enters that value. With both, the fix is a button. */
     onUse?: (value: string) => void;
     /** Puts the title above a control that needs the full width. */
     wide?: boolean | undefined;
     /** The control. The ids connect it with its title and help text. */
     control: Snippet<[{ id: string; describedBy: string; invalid: boolean }]>;
   }
-  let { title, help, error, fix, onUse, wide = false, control }: Props = $props();
+  let { title, help, error, fix, suggestion, onUse, wide = false, control }: Props = $props();
   const id = $props.id();
-  const offered = $derived(onUse === undefined ? null : offeredValue(fix));
+  const offered = $derived(onUse === undefined ? null : (suggestion ?? null));
 
   function use(value: string): void {
     onUse?.(value);

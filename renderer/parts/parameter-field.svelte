@@ -11,11 +11,12 @@
     value: Setting | undefined;
     error?: string | undefined;
     fix?: string | undefined;
+    suggestion?: string | undefined;
     /** Container privileges that a checkbox turns on. */
     grants?: readonly string[];
     onValue: (value: Setting) => void;
   }
-  let { parameter, value, error, fix, grants = [], onValue }: Props = $props();
+  let { parameter, value, error, fix, suggestion, grants = [], onValue }: Props = $props();
   const canUse = $derived(parameter.type === 'integer' || (parameter.type === 'text' && !parameter.lines));
   const hasUnits = $derived(parameter.type === 'integer' && measureOf(parameter.unit) !== null);
 </script>
@@ -25,6 +26,7 @@
   help={parameter.help}
   {error}
   {fix}
+  {suggestion}
   {...canUse ? { onUse: onValue } : {}}
   wide={parameter.type === 'text' && parameter.lines}
 >

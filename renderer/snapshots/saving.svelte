@@ -1,5 +1,4 @@
 <script lang="ts">
-  import { snapshotOfRun } from '../../shared/model/snapshot.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -26,7 +25,7 @@
   {#if run !== undefined}
     <div class="saving">
       <Mark kind="run" />
-      <span>{text.saving(snapshotOfRun(run.title) ?? '')}</span>
+      <span>{text.saving(run.snapshot ?? '')}</span>
       <Button small busy={cancelled === run.id} onclick={() => void cancel(run.id)}>{words.common.cancel}</Button>
     </div>
   {/if}

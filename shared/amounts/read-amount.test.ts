@@ -58,9 +58,9 @@ it('says what is wrong, and only advises what was meant', () => {
   ]).toEqual([
     { why: 'must be a whole number of ms, not 500us (0.5 ms)' },
     { why: 'must be at most 600 s, not 11m' },
-    { why: 'must be a duration, not "1,5s"', fix: 'Use 1.5s' },
+    { why: 'must be a duration, not "1,5s"', fix: 'Use 1.5s', suggestion: '1.5s' },
     { why: 'must be a whole number of ms, not 1.000', fix: 'Use 1000 or 1' },
     { why: 'must be a number with its unit, not "90"', fix: 'Write 90ms or 90s.' },
-    { why: 'must be at most 9, not 12', fix: 'Use 9' },
+    { why: 'must be at most 9, not 12', fix: 'Use 9', suggestion: '9' },
   ]);
 });

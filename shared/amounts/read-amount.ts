@@ -1,4 +1,4 @@
-import { LabError } from '../errors.ts';
+import { LabError, suggesting } from '../errors.ts';
 import { listed } from '../text/sentences.ts';
 import { shown } from '../text/printable.ts';
 import { measureOf, type Measure } from './units.ts';
@@ -21,6 +21,8 @@ export interface NoAmount {
   readonly why: string;
   /** Never names another amount than the one that was written. Only a count is offered its nearest limit. */
   readonly fix?: string;
+  /** The value, if `fix` names only one. */
+  readonly suggestion?: string;
 }
 
 const decimal = String.raw`(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?`;
@@ -52,7 +54,7 @@ export function readAmount(given: string | number | boolean, wanted: Wanted): { 
   if (value < min || value > max) {
     const [side, limit] = value < min ? ['least', min] : ['most', max];
     const why = `must be at ${side} ${amountText(limit, unit)}, ${not}`;
-    return measureOf(unit) === null ? { why, fix: `Use ${limit}` } : { why };
+    return measureOf(unit) === null ? { why, ...suggesting(limit) } : { why };
   }
   if (wanted.fractions || Number.isInteger(value)) return { value: value === 0 ? 0 : value };
   return { why: `must be ${wholeNumberOf(unit)}, ${not}${value === bare ? '' : ` (${value} ${unit})`}` };
@@ -118,7 +120,7 @@ function unreadable(text: string, wanted: Wanted): NoAmount {
   const why = `must be ${what}, not ${text === '' ? 'empty' : `"${shown(text)}"`}`;
   // Before three digits, a comma can also separate thousands.
   const withPoint = text.replace(/(?<=^\d+),(?=\d{1,2}(?![\d,]))/, '.');
-  if (withPoint !== text && 'value' in readAmount(withPoint, wanted)) return { why, fix: `Use ${withPoint}` };
+  if (withPoint !== text && 'value' in readAmount(withPoint, wanted)) return { why, ...suggesting(withPoint) };
   return measure === null ? { why } : { why, fix: howToWrite(measure, wanted) };
 }
 

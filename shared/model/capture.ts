@@ -139,3 +139,6 @@ export interface Sequence {
   /** The number of rows before the first one. */
   readonly earlier: number;
 }
+
+/** The whole text of a packet that only acknowledges. */
+export const ackText = 'ACK';

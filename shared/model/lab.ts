@@ -13,6 +13,9 @@ export type { LinkState, Millis, Observed };
  */
 export type NodeState = 'created' | 'running' | 'paused' | 'stopped' | 'gone' | 'unreachable';
 
+/** How a node has ended. */
+export type Ending = 'killed' | 'stopped' | 'out of memory' | `exit code ${string}`;
+
 export interface NodeAddress {
   /** Full engine name of the network, e.g. `microovn-1-mgmt`. */
   readonly network: string;
@@ -54,7 +57,7 @@ export interface NodeView {
   /** Exit code of the last run. Null if the node has never ended. */
   readonly exitCode: number | null;
   /** How the node ended, e.g. `killed`, `stopped`, `out of memory`. Null unless this process saw it end, so `quorate inspect` usually has only `exitCode`. */
-  readonly ended: string | null;
+  readonly ended: Ending | null;
   /** Whether the node is disconnected from a network. */
   readonly cut: boolean;
   /** One for each of its networks. */
@@ -126,7 +129,14 @@ export interface MemberView extends Observed {
   readonly facts?: readonly Fact[];
 }
 
+/** The facts that code looks for. `placement`: why an object is on its node. `server`: how a load balancer sees one. */
+export type FactId = 'address' | 'database' | 'clone' | 'constraints' | 'placement' | 'server';
+
 export interface Fact {
+  /** Missing if it is only shown. */
+  readonly id?: FactId;
+  /** What `value` is made of, in the product's own words, if code needs that. */
+  readonly parts?: Readonly<Record<string, string>>;
   /** E.g. `Failure domain`. */
   readonly label: string;
   /** E.g. `rack-1`. */

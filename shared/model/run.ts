@@ -83,6 +83,8 @@ export interface RunView {
   readonly kind: RunKind;
   /** E.g. `Deploy microovn-1`. */
   readonly title: string;
+  /** The name of the snapshot that it takes or restores. */
+  readonly snapshot?: string;
   readonly state: RunState;
   readonly startedAt: Millis;
   readonly endedAt: Millis | null;

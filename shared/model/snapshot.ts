@@ -43,9 +43,3 @@ export function stepOfSnapshot(name: string): number | null {
   const step = /^step-(\d+)-[0-9a-f]{6}$/.exec(name)?.[1];
   return step === undefined ? null : Number(step);
 }
-
-/** The name of the snapshot in the title of such a run. Null for other titles. */
-export function snapshotOfRun(title: string): string | null {
-  const named = /^Take snapshot (\S+) of \S+$|^(?:Restore|Finish restoring) \S+ to (\S+)$/.exec(title);
-  return named?.[1] ?? named?.[2] ?? null;
-}

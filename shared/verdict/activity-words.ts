@@ -6,8 +6,11 @@ import { listed, plural } from '../text/sentences.ts';
 
 /** Who promotes a copy, e.g. `promotion by hand`. Empty if a majority elects the leader. */
 export function promotionOf(database: DatabaseView): string {
-  return hasVotes(database) ? '' : `promotion by ${database.promotedBy ?? 'hand'}`;
+  return hasVotes(database) ? '' : `promotion ${promotedBy(database)}`;
 }
+
+/** `by Pacemaker`, or `by hand`. */
+export const promotedBy = (database: DatabaseView): string => `by ${database.promotedBy ?? 'hand'}`;
 
 /**
  * Describes a database without votes, in two parts: `1 active, 1 of 2 backups in sync · promotion by hand`,

@@ -9,6 +9,8 @@ export type Mark = 'ok' | 'warn' | 'danger' | 'run' | 'todo' | 'stopped';
 export interface Verdict {
   /** E.g. `Can lose any 1 node`. */
   readonly text: string;
+  /** The same in the middle of a sentence, if it is about the nodes that can be lost, e.g. `can lose any 1 node`. */
+  readonly clause?: string;
   /** The second line. Can be empty. */
   readonly detail: string;
   readonly mark: Mark;

@@ -43,10 +43,10 @@ export function linkForecast(
     for (const sentence of outcomeOf(database, after, links))
       said.set(sentence, [...(said.get(sentence) ?? []), database.short]);
   const sentences = [...said].map(([sentence, shorts]) => sentence.replace(subject, listed(shorts)));
-  const margin = canWrite(after, []).can ? verdictOf({ ...after, warnings: [] }, 0).text : '';
+  const margin = canWrite(after, []).can ? verdictOf({ ...after, warnings: [] }, 0).clause : undefined;
   return [
     ...(sentences.length === 0 ? ['The databases are not affected'] : sentences),
-    ...(margin.startsWith('Can') ? [`Afterwards, the lab c${margin.slice(1)}`] : []),
+    ...(margin === undefined ? [] : [`Afterwards, the lab ${margin}`]),
   ];
 }
 

@@ -36,16 +36,18 @@ export function marginVerdict(
   }
   const detail = noteOf(lab, cells, losses.flat());
   if (margin > 0) {
-    const text = `Can lose any ${margin} ${plural(margin, 'node', 'nodes')}${hostWords(lab, needs)}`;
-    return { text, detail, ...(lab.databases.some(hasStaleBackup) ? amber : best), ...numbers };
+    const clause = `can lose any ${margin} ${plural(margin, 'node', 'nodes')}${hostWords(lab, needs)}`;
+    return { ...headline(clause), detail, ...(lab.databases.some(hasStaleBackup) ? amber : best), ...numbers };
   }
   const named = expendable.filter((node) => isWorthNaming(node, lab, cells));
   if (named.length === 0)
-    return { text: `Cannot lose ${cells.every(isWhole) ? 'a' : 'another'} node`, detail, ...amber, ...numbers };
+    return { ...headline(`cannot lose ${cells.every(isWhole) ? 'a' : 'another'} node`), detail, ...amber, ...numbers };
   const few = named.length <= 3 ? named : [...named.slice(0, 2), `${named.length - 2} others`];
   const colour = isAsBuilt(lab, cells, losses.flat()) ? best : amber;
-  return { text: `Can lose only ${listed(few, 'or')}`, detail, ...colour, ...numbers };
+  return { ...headline(`can lose only ${listed(few, 'or')}`), detail, ...colour, ...numbers };
 }
+
+const headline = (clause: string) => ({ text: `${clause.charAt(0).toUpperCase()}${clause.slice(1)}`, clause });
 
 /** That a lab can lose a voter that is broken already is no news, unless it takes the writes of another database. Nor is a node that is still joining. */
 function isWorthNaming(node: string, { state }: Judged, cells: readonly StripCell[]): boolean {

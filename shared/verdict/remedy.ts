@@ -117,6 +117,10 @@ export function readRemedy(command: string): { readonly lab: string; readonly re
   return remedy !== null && commandOf(lab, remedy) === command ? { lab, remedy } : null;
 }
 
+/** Whether sentences have this remedy as a command in backticks, which the app shows as its button. */
+export const offers = (sentences: string, lab: string, remedy: Remedy): boolean =>
+  sentences.split('`').some((part, at) => at % 2 === 1 && part === commandOf(lab, remedy));
+
 function remedyOf(verb: string, words: readonly string[]): Remedy | null {
   const [first = '', second] = words;
   const action = nodeRemedies.find((one) => verbOf(one) === verb);
@@ -158,6 +162,8 @@ export interface Advice {
   readonly remedies?: readonly Remedy[];
   /** The error that shows the cause. */
   readonly quote?: Quote;
+  /** `fix` says that the cause is not known. */
+  readonly isCauseUnknown?: true;
 }
 
 export type AdviceWithRemedy = Required<Pick<Advice, 'fix' | 'remedies'>>;

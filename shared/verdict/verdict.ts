@@ -26,7 +26,9 @@ export function verdictOf(lab: Judged, now: Millis): Verdict {
   const verdict = { ...judged, cells, healthy: whyUnhealthy(lab, cells, obstacles) === null };
   if (lab.unsettled === true && verdict.mark === 'ok')
     return {
-      ...verdict,
+      cells,
+      healthy: verdict.healthy,
+      ground: verdict.ground,
       text: 'Checking…',
       detail: 'Some checks have not ended',
       mark: 'run',

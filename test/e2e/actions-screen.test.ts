@@ -68,6 +68,7 @@ test('an invalid setting is explained at its field, which gets the focus, and th
       message: '`value` is 4000: 99 are the most.',
       field: 'settings.value',
       fix: 'Use 5.',
+      suggestion: '5',
     });
   };
   await choose(page, 'Set cluster.max_voters…', 'Settings');

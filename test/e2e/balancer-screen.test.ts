@@ -14,7 +14,7 @@ const backend = (name: string, short: string, up: readonly string[]): EntityView
   pending: false,
   on: up.map((node) => ({ node, state: 'UP' })),
   facts: [
-    { label: 'Database', value: short },
+    { id: 'database' as const, label: 'Database', value: short },
     { label: 'node-1', value: 'UP since 12:03:04, L7OK, 3 sessions' },
     { label: 'node-2', value: 'DOWN since 12:01:04, L7TOUT' },
   ],
@@ -86,7 +86,7 @@ test('if the load balancer is down, the databases are shown as unreachable altho
   const warnings = [{ code: 'balancer/away' as const, message, fix: 'Start balancer', node: 'balancer' }];
   const door = await openView(page, view(['node-1']));
   const silent = { source: 'show stat of HAProxy', observedAt: Date.now(), answers: false };
-  const ended = { state: 'stopped' as const, ended: 'killed', exitCode: 137, usage: null, answers: silent };
+  const ended = { state: 'stopped' as const, ended: 'killed' as const, exitCode: 137, usage: null, answers: silent };
   const unknown = [backend('nb', 'OVN NB', []), backend('sb', 'OVN SB', [])].map((one) => ({
     ...one,
     state: 'unknown',

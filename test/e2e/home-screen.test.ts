@@ -90,8 +90,10 @@ test('in a long form, a refusal is in view and the deploy can be tried again; a 
 
 test('the options show the default memory, and enter a suggested value with one click', async ({ page, show }) => {
   const check: NonNullable<Scene['calls']>['lab.check'] = ({ recipe, name = 'a', nodes }) => {
-    if (nodes === '10') throw new LabError('input/invalid', 'Too many.', { field: 'nodes', fix: 'Use 9' });
-    if (name === 'a_b') throw new LabError('input/invalid', 'Not a name.', { field: 'name', fix: 'Use a-b' });
+    if (nodes === '10')
+      throw new LabError('input/invalid', 'Too many.', { field: 'nodes', fix: 'Use 9', suggestion: '9' });
+    if (name === 'a_b')
+      throw new LabError('input/invalid', 'Not a name.', { field: 'name', fix: 'Use a-b', suggestion: 'a-b' });
     return Promise.resolve({ name, recipe, nodes: 3, memoryMiB: 384, settings: {} });
   };
   await show({ calls: { 'lab.check': check } });

@@ -22,7 +22,11 @@ const test = base.extend<{ show: (scene: Scene, hash?: string) => Promise<void> 
 
 const labs = [lab('a', ['running', 'running', 'running'])];
 const view = labView({ name: 'a', nodes: 3 });
-const restoring = { kind: 'restore-snapshot', title: restoreTitle('a', 'before-upgrade') } as const;
+const restoring = {
+  kind: 'restore-snapshot',
+  title: restoreTitle('a', 'before-upgrade'),
+  snapshot: 'before-upgrade',
+} as const;
 
 /** Records the input of a call. */
 function noting<T>(asked: unknown[], answer: T): (input: unknown) => Promise<T> {
@@ -47,7 +51,14 @@ test('a snapshot is taken without a question, and a toast shows its name while t
   show,
 }) => {
   const asked: unknown[] = [];
-  const runs = [run('done', ['done'], { kind: 'take-snapshot', title: takeTitle('a', 'snapshot-1'), endedAt: 4100 })];
+  const runs = [
+    run('done', ['done'], {
+      kind: 'take-snapshot',
+      title: takeTitle('a', 'snapshot-1'),
+      snapshot: 'snapshot-1',
+      endedAt: 4100,
+    }),
+  ];
   const calls = { 'snapshot.take': noting(asked, { runId: 'run-1', name: 'snapshot-1' }) };
   await show({ labs, view, runs, calls }, '#/lab/a');
   await choose(page, 'Take snapshot');
@@ -221,7 +232,9 @@ test('Home shows an interrupted restore, with a button that finishes it', async 
 
 test('nodes that are paused for a snapshot cannot be started or resumed', async ({ page, show }) => {
   const frozen = labView({ name: 'a', nodes: 3, fate: { 1: 'paused', 2: 'paused', 3: 'paused' } });
-  const runs = [run('running', ['running'], { kind: 'take-snapshot', title: takeTitle('a', 'snapshot-1') })];
+  const runs = [
+    run('running', ['running'], { kind: 'take-snapshot', title: takeTitle('a', 'snapshot-1'), snapshot: 'snapshot-1' }),
+  ];
   const summary = lab('a', ['paused', 'paused', 'paused'], { runId: 'run-1' });
   await show({ labs: [summary], view: { ...frozen, state: 'forming', runId: 'run-1' }, runs });
   await page.getByRole('button', { name: 'More about a', exact: true }).click();

@@ -1,3 +1,4 @@
+import { ackText } from '../../../shared/model/capture.ts';
 import type { Conversation, Message, PacketRow } from '../../../shared/model/capture.ts';
 import type { KnownPort } from '../../recipes/known-port.ts';
 import type { Frame } from '../../lib/pcap.ts';
@@ -77,7 +78,7 @@ export class Decoder {
     const data = own.length > 0 ? messagesText(own) : sizeText(tcp.payload, flow.isTls ? 'TLS' : null);
     const parts = [tcp.flag, isRepeat ? 'retransmission' : null, tcp.payload.length > 0 ? data : null];
     const isAck = tcp.payload.length === 0 && tcp.ack !== null && (tcp.flag ?? 'SYN') === 'SYN';
-    const text = [...parts, isAck ? 'ACK' : null].filter((part) => part !== null).join(', ');
+    const text = [...parts, isAck ? ackText : null].filter((part) => part !== null).join(', ');
     return { text, encrypted: flow.isTls, messages: [...waited, ...messages] };
   }
 

@@ -12,6 +12,8 @@ export interface Accelerator extends AcceleratorWords {
   readonly timeoutFactor: number;
   /** Why machines are emulated; empty with KVM. */
   readonly why: string;
+  /** KVM is there, but the user may not use it. */
+  readonly isDenied?: true;
   /** KVM is there, but there is no kernel yet to try it with. Machines may turn out to be emulated. */
   readonly isUntried?: true;
 }
@@ -65,10 +67,10 @@ const probeTimeout = 5000;
 export async function findAccelerator(kit: string, device = '/dev/kvm'): Promise<Accelerator> {
   const problem = await access(device, constants.R_OK | constants.W_OK).then(
     () => null,
-    (error: NodeJS.ErrnoException) =>
-      error.code === 'ENOENT' ? 'this computer has no /dev/kvm' : 'you have no permission to use /dev/kvm',
+    ({ code }: NodeJS.ErrnoException) => code,
   );
-  if (problem !== null) return { ...emulated, why: problem };
+  if (problem === 'ENOENT') return { ...emulated, why: 'this computer has no /dev/kvm' };
+  if (problem !== null) return { ...emulated, why: 'you have no permission to use /dev/kvm', isDenied: true };
   const hasKit = await access(join(kit, 'vmlinuz')).then(
     () => true,
     () => false,

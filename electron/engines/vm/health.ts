@@ -75,8 +75,7 @@ function speedOf({ kind, isUntried }: Accelerator): string {
   return kind === 'kvm' ? ', with KVM' : ', but slow: it emulates the processor';
 }
 
-function slowness({ why }: Accelerator): Lack {
-  const isDenied = why.includes('permission');
+function slowness({ why, isDenied }: Accelerator): Lack {
   return {
     abilities: [],
     message: 'Virtual machines are emulated: slow.',

@@ -20,7 +20,7 @@ export function probeWith({ canary, databases }: RecipeFile, lab: ObservedLab): 
   const judge = probeClients(lab, {
     addressOf: ({ node }, writes) => (writes || probed.forwardsWrites || probed.leaderless ? addressOf(node) : null),
     canRunOn: (node) => clients.includes(node),
-    explain: ({ quote }) => ({ fix: unknownCause, quote }),
+    explain: ({ quote }) => ({ ...unknownCause(), quote }),
     attempt: async ({ from, address, timeout }) => {
       const environment = { ...memberValues(lab.nodes.names.map((node) => [node, addressOf(node)])), server: address };
       const words = scriptWords(script, canary.user, timeout);

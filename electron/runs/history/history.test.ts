@@ -56,8 +56,8 @@ const entry = (id: string, more: Partial<HistoryEntry> = {}): HistoryEntry => ({
 });
 
 /** Runs steps that the toy recipe does not have. */
-async function run(kind: RunPlan['kind'], title: string, steps: readonly Step[]): Promise<void> {
-  const plan = { kind, title, steps, lab: 'a', replan: () => Promise.resolve(null), closeTerminals: () => 0 };
+async function run(kind: RunPlan['kind'], title: string, steps: readonly Step[], more = {}): Promise<void> {
+  const plan = { kind, title, steps, ...more, lab: 'a', replan: () => Promise.resolve(null), closeTerminals: () => 0 };
   const unused = () => Promise.reject(new Error('Not used.'));
   const deps = { engine: toy.engine, images: { ensure: unused }, labs: { waitFor: unused }, record: () => undefined };
   const live = new LiveRun(title, plan, deps);
@@ -116,8 +116,8 @@ it('does not show a new lab what an earlier one of its name did', async () => {
 it('times lines that are one piece of work once, and leaves out the snapshots of walkthroughs', async () => {
   const lines = ['one', 'two'].map((line) => ({ on: 'engine', line }));
   const save: Step = { kind: 'work', id: 'save', title: 'Save', timeout: 1000, lines, run: () => Promise.resolve() };
-  await run('take-snapshot', 'Take snapshot step-1-39e9b7 of a', [save]);
-  await run('take-snapshot', 'Take snapshot healthy of a', [save]);
+  await run('take-snapshot', 'Take snapshot step-1-39e9b7 of a', [save], { snapshot: 'step-1-39e9b7' });
+  await run('take-snapshot', 'Take snapshot healthy of a', [save], { snapshot: 'healthy' });
   expect(await entries()).toMatchObject([{ title: 'Take snapshot healthy of a', rows: [{ lines: ['one', 'two'] }] }]);
 });
 

@@ -1,6 +1,6 @@
 import type { HistoryEntry, HistoryRow, HistoryState } from '../../../shared/model/history.ts';
 import type { CommandView, RunState, RunView, StepView } from '../../../shared/model/run.ts';
-import { snapshotOfRun, stepOfSnapshot } from '../../../shared/model/snapshot.ts';
+import { stepOfSnapshot } from '../../../shared/model/snapshot.ts';
 import type { Engine } from '../../engines/engine.ts';
 import type { Step } from '../../steps/step.ts';
 import type { LiveRun } from '../live-run.ts';
@@ -21,7 +21,7 @@ const states: Readonly<Record<RunState, HistoryState>> = {
 
 /** Keeps a run in the history of its lab, and removes that history if the run leaves no lab. */
 export function keepRun(history: History, engine: Pick<Engine, 'list'>, run: LiveRun): void {
-  if (run.kind === 'take-snapshot' && stepOfSnapshot(snapshotOfRun(run.view().title) ?? '') !== null) return;
+  if (run.kind === 'take-snapshot' && stepOfSnapshot(run.view().snapshot ?? '') !== null) return;
   const isGone = async () => {
     // If the engine does not say, the lab may still exist.
     const found = await engine.list(run.lab).catch(() => null);

@@ -22,7 +22,7 @@ const stepTimeout = 190_000;
  */
 export async function planWhenIdle(
   { engine, labs, recipes }: Pick<RunsDeps, 'engine' | 'labs' | 'recipes'>,
-  run: Pick<RunPlan, 'kind' | 'lab' | 'title'>,
+  run: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot'>,
   plan: () => Promise<RunPlan>,
 ): Promise<RunPlan> {
   const found = await labs.find(run.lab);

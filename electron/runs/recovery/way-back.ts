@@ -18,5 +18,13 @@ export async function planWayBack(deps: RunsDeps, lab: string): Promise<RunPlan 
   const isUntouched = isOfProof(snapshot) && (snapshot.underWay === 'take' || !isComplete(snapshot));
   if (!isUntouched) return { ...(await planRestore(deps, lab, snapshot.name)), title };
   const steps = [removeStep(deps.engine, snapshot)];
-  return { kind: 'restore-snapshot', lab, title, steps, replan: () => Promise.resolve(steps), closeTerminals: () => 0 };
+  return {
+    kind: 'restore-snapshot',
+    lab,
+    title,
+    snapshot: snapshot.name,
+    steps,
+    replan: () => Promise.resolve(steps),
+    closeTerminals: () => 0,
+  };
 }

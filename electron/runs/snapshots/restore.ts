@@ -52,6 +52,7 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
     kind: 'restore-snapshot',
     lab,
     title: restoreTitle(lab, name),
+    snapshot: name,
     steps: await plan(),
     replan: plan,
     // Open terminals get a shell in the new nodes.

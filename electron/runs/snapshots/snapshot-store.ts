@@ -1,6 +1,6 @@
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { totalBytes } from '../../../shared/text/disk-size.ts';
-import { LabError } from '../../../shared/errors.ts';
+import { LabError, suggesting } from '../../../shared/errors.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
 import type { Engine, Engines } from '../../engines/engine.ts';
 import type { FoundSnapshot } from '../../engines/found.ts';
@@ -71,7 +71,7 @@ export async function nameOfNew(engine: SnapshotEngine, lab: string, asked?: str
     const better = suggestName(asked);
     throw new LabError('input/invalid', `"${asked}" cannot be the name of a snapshot: ${why}.`, {
       field: 'name',
-      ...(better === null ? {} : { fix: `Use ${better}` }),
+      ...(better === null ? {} : suggesting(better)),
     });
   }
   if (taken.includes(asked))

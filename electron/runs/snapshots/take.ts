@@ -38,6 +38,7 @@ export async function planTake(deps: RunsDeps, lab: string, name: string, force:
     kind: 'take-snapshot',
     lab,
     title: takeTitle(lab, name),
+    snapshot: name,
     steps: await plan(),
     replan: plan,
     closeTerminals: () => 0,

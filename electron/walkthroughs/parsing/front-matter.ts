@@ -99,8 +99,8 @@ export function readFrontMatter(yaml: Yaml | undefined, recipes: Recipes, proble
   }
   const errors = new AllErrors();
   const read = errors.of(() => readNeeds(values, recipes), null);
-  for (const { field = '', message, fix } of errors.all)
-    add(field, message, fix?.includes('`--on vm`') === true ? 'Add the line `on: vm`.' : fix);
+  for (const { field = '', message, fix, reason } of errors.all)
+    add(field, message, reason === 'no-machines' ? 'Add the line `on: vm`.' : fix);
   if (recipe === undefined) return null;
   const needs = read ?? { recipe: recipe.kind, nodes: nodesOf(values['nodes'], recipe) };
   const find = readFind(values['find'], add);

@@ -116,7 +116,7 @@ async function readWithin(folder: string, name: string | undefined): Promise<str
   try {
     return (await readTextFile(path, 'the file')).text.trim();
   } catch (error) {
-    if (error instanceof LabError && error.message.endsWith('it is empty.')) return '';
+    if (error instanceof LabError && error.reason === 'empty-file') return '';
     throw error;
   }
 }

@@ -140,6 +140,7 @@
         value={values[parameter.key]}
         error={errorAt(parameter.key)}
         fix={fixAt(parameter.key)}
+        suggestion={wrong === parameter.key ? error?.suggestion : undefined}
         onValue={(value) => set(parameter.key, value)}
       />
     {/each}

@@ -8,7 +8,7 @@ const address: EntityView = {
   state: 'Started',
   pending: false,
   on: [{ node: 'node-2', state: 'Started' }],
-  facts: [{ label: 'Address', value: '172.28.31.100' }],
+  facts: [{ id: 'address' as const, label: 'Address', value: '172.28.31.100' }],
 };
 const found = (change: Partial<EntityView>, answers = true) => {
   const entities = { source: 'crm_mon', observedAt: 1, answers, entities: [{ ...address, ...change }] };

@@ -17,7 +17,7 @@ export function movingAddresses({ entities }: LabView): readonly MovingAddress[]
   const addresses = (entities?.entities ?? []).filter(({ kind }) => kind === 'address');
   return addresses.map((one) => {
     const isKnown = entities?.answers === true && one.state !== 'unknown';
-    const address = one.facts.find(({ label }) => label === 'Address')?.value ?? '';
+    const address = one.facts.find(({ id }) => id === 'address')?.value ?? '';
     return { name: one.name, address, nodes: isKnown ? holdersOf(one) : [], isKnown };
   });
 }

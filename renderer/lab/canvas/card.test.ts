@@ -73,7 +73,7 @@ describe('cardsOf', () => {
             state: 'Started',
             pending: false,
             on: [{ node: holder, state: 'Started', ...absent }],
-            facts: [{ label: 'Address', value: '172.28.31.100' }],
+            facts: [{ id: 'address' as const, label: 'Address', value: '172.28.31.100' }],
           },
         ],
       },
@@ -93,7 +93,7 @@ describe('cardsOf', () => {
       state,
       pending: false,
       on: on.map((name) => ({ node: name, state })),
-      facts: [{ label: 'Database', value: 'OVN NB' }],
+      facts: [{ id: 'database' as const, label: 'Database', value: 'OVN NB' }],
     });
     const balancer = (on: readonly string[], state = 'UP', answers = true) => {
       const entities = { source: 'test', observedAt: 1, answers, entities: [backend(on, state)] };

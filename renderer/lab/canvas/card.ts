@@ -58,7 +58,13 @@ export interface Card {
   readonly floating: readonly MovingAddress[];
   readonly state: CardState;
   /** What happened to the node, and when, e.g. `killed`. Null while it runs normally. */
-  readonly incident: { readonly words: string; readonly since: number | null; readonly mode: 'ago' | 'for' } | null;
+  readonly incident: {
+    /** Set if the words fit after "was", as in "before it was killed". */
+    readonly isParticiple?: boolean;
+    readonly words: string;
+    readonly since: number | null;
+    readonly mode: 'ago' | 'for';
+  } | null;
   readonly roles: readonly CardRole[];
   /** Only load balancers have routes, and no roles. */
   readonly routes: readonly CardRoute[];
@@ -120,20 +126,25 @@ function incidentOf(node: NodeView, state: CardState): Card['incident'] {
     case 'running':
       return null;
     case 'dead':
-      return { words: node.state === 'gone' ? 'removed' : (node.ended ?? 'ended'), since: node.since, mode: 'ago' };
+      return {
+        words: node.state === 'gone' ? 'removed' : (node.ended ?? 'ended'),
+        since: node.since,
+        mode: 'ago',
+        isParticiple: node.state === 'gone' || node.ended === null || node.ended === 'killed',
+      };
     case 'stopped':
       return node.state === 'created'
         ? { words: 'not started', since: null, mode: 'ago' }
-        : { words: 'stopped', since: node.since, mode: 'ago' };
+        : { words: 'stopped', since: node.since, mode: 'ago', isParticiple: true };
     case 'paused':
-      return { words: 'paused', since: node.since, mode: 'ago' };
+      return { words: 'paused', since: node.since, mode: 'ago', isParticiple: true };
     case 'cut':
       return { words: 'network cut', since: null, mode: 'ago' };
     case 'silent':
       if (node.answers.asking) return { words: 'asking', since: null, mode: 'for' };
       return node.answers.observedAt === null
         ? { words: 'no response yet', since: null, mode: 'for' }
-        : { words: 'silent for', since: node.answers.observedAt, mode: 'for' };
+        : { words: 'silent', since: node.answers.observedAt, mode: 'for' };
     case 'waiting':
       return { words: 'not a member', since: null, mode: 'for' };
     case 'unknown':
@@ -181,7 +192,7 @@ function historyOf({ databases }: LabView, node: NodeView): CardHistory | null {
 function routesOf({ entities }: LabView): readonly CardRoute[] {
   const backends = (entities?.entities ?? []).filter(({ kind }) => kind === 'backend');
   return backends.map(({ name, state, on, facts }): CardRoute => {
-    const short = facts.find(({ label }) => label === 'Database')?.value ?? name;
+    const short = facts.find(({ id }) => id === 'database')?.value ?? name;
     if (entities?.answers !== true || state === 'unknown') return { short, to: kindWords.unknown, tone: 'off' };
     const nodes = on.map(({ node }) => node);
     if (nodes.length === 0) return { short, to: labWords.node.noServer, tone: 'warn' };

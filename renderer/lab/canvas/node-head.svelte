@@ -2,7 +2,7 @@
   import Glyph from '../../parts/glyph.svelte';
   import Mark from '../../parts/mark.svelte';
   import { domainLabel } from '../../lib/members.ts';
-  import { ago } from '../../lib/format.ts';
+  import { span } from '../../lib/format.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { age } from '../words.ts';
   import type { Card } from './card.ts';
@@ -25,7 +25,7 @@
     const now = Date.now() - incident.since < 10_000 ? lab.nowFine : lab.now;
     const since = now - incident.since;
     return incident.mode === 'for'
-      ? `${incident.words} ${ago(since).replace(' ago', '')}`
+      ? `${incident.words} for ${span(since)}`
       : `${incident.words} ${age(incident.since, now)}`;
   });
   const octetOf = (address: string): string => address.replace(/^.*(?=\.)/, '');

@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { CaptureView, PacketRow } from '../../../shared/model/capture.ts';
+  import { ackText } from '../../../shared/model/capture.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import FollowEnd from './follow-end.svelte';
   import { Latest } from './latest.svelte.ts';
@@ -50,7 +51,7 @@
           <span role="cell" class="cut" title={row.to}>{row.to}</span>
           <span role="cell" class="cut" title="{row.service}, {row.network}">{row.service}</span>
           <span role="cell" class="bytes dim">{row.bytes}</span>
-          <span role="cell" class="cut" class:dim={row.text === 'ACK'} title={row.text}>{row.text}</span>
+          <span role="cell" class="cut" class:dim={row.text === ackText} title={row.text}>{row.text}</span>
         </div>
       {/each}
     </div>

@@ -34,7 +34,7 @@ it('tells a normal stop from a kill, although both begin with a signal', () => {
 
 it('labels a snapshot and a restore, but not what they do to the nodes', () => {
   const run = (at: number, action: string, kind: string, title: string, more = {}) => ({
-    ...event(at, 'run', action, title, { kind, ...more }),
+    ...event(at, 'run', action, title, { kind, snapshot: 'before-upgrade', ...more }),
     actor_id: kind,
   });
   const take = 'Take snapshot before-upgrade of demo';
@@ -60,8 +60,8 @@ it('labels a snapshot and a restore, but not what they do to the nodes', () => {
   expect(named([...events, failed])).toEqual([...before, [70, `${restore}: failed`]]);
 
   const ofSteps = [
-    run(1, 'end', 'take-snapshot', 'Take snapshot step-2-39e9b7 of a', { state: 'done' }),
-    run(9, 'end', 'restore-snapshot', 'Restore a to step-2-39e9b7', { state: 'done' }),
+    run(1, 'end', 'take-snapshot', 'Take snapshot step-2-39e9b7 of a', { state: 'done', snapshot: 'step-2-39e9b7' }),
+    run(9, 'end', 'restore-snapshot', 'Restore a to step-2-39e9b7', { state: 'done', snapshot: 'step-2-39e9b7' }),
   ];
   expect(marksOf(ofSteps).map(({ words }) => words)).toEqual(['Step 2', 'Back to step 2']);
 });

@@ -1,5 +1,5 @@
 import type { LabEvent } from '../../../shared/model/event.ts';
-import { snapshotOfRun, stepOfSnapshot } from '../../../shared/model/snapshot.ts';
+import { stepOfSnapshot } from '../../../shared/model/snapshot.ts';
 import { labWords } from '../words.ts';
 
 const words = labWords.recorder;
@@ -8,9 +8,9 @@ const isOfSnapshot = ({ type, attributes }: LabEvent): boolean =>
   type === 'run' && ['take-snapshot', 'restore-snapshot'].includes(attributes['kind'] ?? '');
 
 /** `Snapshot before-upgrade`, `Restored to before-upgrade`. Null for other runs, and for one that failed. */
-export function snapshotWords({ action, actor_name: title, attributes }: LabEvent): string | null {
-  const name = snapshotOfRun(title);
-  if (name === null || (action === 'end' && attributes['state'] !== 'done')) return null;
+export function snapshotWords({ action, attributes }: LabEvent): string | null {
+  const name = attributes['snapshot'];
+  if (name === undefined || (action === 'end' && attributes['state'] !== 'done')) return null;
   const isEnd = action === 'end';
   const step = stepOfSnapshot(name);
   if (step !== null) return (attributes['kind'] === 'take-snapshot' ? words.stepBegins : words.backToStep)(step);

@@ -15,6 +15,8 @@ export interface Belief {
   readonly state: 'answers' | 'asking' | 'silent' | 'gone' | 'none';
   /** `itself`, `nobody`, or a node; in a database without a leader, whether it is in the group. Null if it does not respond, or is a replica without a vote that does not know the leader. */
   readonly names: string | null;
+  /** The node that leads according to it, also if that is its own. Null if it names none. */
+  readonly leader: string | null;
   readonly term: number | null;
   /** Whether it asks for votes in this term. */
   readonly asks: boolean;
@@ -56,7 +58,7 @@ function nameOf(named: string, replica: Replica): string | null {
 /** Where nobody leads, a server only knows whether it belongs to the group. */
 function inGroup(replica: Replica): Belief {
   const { node, kind, term, observedAt } = replica;
-  const cell = { node, observedAt, asks: false };
+  const cell = { node, observedAt, asks: false, leader: null };
   if (!answering(replica)) return { ...cell, state: silence(replica), names: null, term: null, disagrees: false };
   const disagrees = kind === 'candidate';
   const names = replica.votes === false ? null : disagrees ? words.outside : words.inside;
@@ -85,6 +87,7 @@ export function beliefs(database: DatabaseView): readonly Belief[] {
       node: replica.node,
       state: answers ? 'answers' : silence(replica),
       names: answers ? nameOf(names, replica) : null,
+      leader: answers && names !== '' ? names : null,
       term: answers ? replica.term : null,
       asks: answers && replica.kind === 'candidate',
       observedAt: replica.observedAt,
@@ -125,18 +128,16 @@ export function explain(database: DatabaseView): string | null {
   if (!hasVotes(database)) return explainActivity(database);
   if (database.traits.leaderless === true) return explainGroup(database, nodesOf(disagreeing));
   if (disagreeing.length === 0) return null;
-  const claims = responding.filter((cell) => cell.names === words.itself);
+  const claims = responding.filter((cell) => cell.leader === cell.node);
   const winner = claims.find((cell) => !cell.disagrees);
   if (winner !== undefined) return behind(disagreeing, claims, winner);
   const asking = responding.filter((cell) => cell.asks);
-  const stale = responding.filter(
-    (cell) => cell.names !== null && cell.names !== words.nobody && cell.names !== words.itself,
-  );
-  const whom = stale[0]?.names ?? null;
+  const stale = responding.filter((cell) => cell.leader !== null && cell.leader !== cell.node);
+  const whom = stale[0]?.leader ?? null;
   const sentences: string[] = [];
   if (whom !== null) {
     const silent = cells.some((cell) => cell.node === whom && cell.state !== 'answers');
-    const who = stale.filter((cell) => cell.names === whom).map((cell) => cell.node);
+    const who = stale.filter((cell) => cell.leader === whom).map((cell) => cell.node);
     sentences.push(words.stillNames(who, whom, silent));
   }
   if (asking.length > 0) {
@@ -154,9 +155,6 @@ function behind(disagreeing: readonly Belief[], claims: readonly Belief[], winne
   const term = inTerm(winner.term);
   if (claims.length > 1) return words.claims(nodesOf(claims), `${winner.node}${term}`);
   const first = disagreeing[0];
-  const whom =
-    first === undefined || first.names === null || first.names === words.nobody
-      ? null
-      : `${first.names}${inTerm(first.term)}`;
+  const whom = first === undefined || first.leader === null ? null : `${first.names}${inTerm(first.term)}`;
   return words.behind(nodesOf(disagreeing), whom, words.leads(winner.node, term));
 }

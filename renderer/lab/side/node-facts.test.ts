@@ -51,8 +51,8 @@ it('shows that a network is cut, and the exit code', () => {
 });
 
 it('says what happened to a node after its last facts', () => {
-  const card = (words: string) => ({ incident: { words } }) as unknown as Card;
-  expect(['killed', 'paused', 'silent for', 'network cut'].map((words) => before(card(words)))).toEqual([
+  const card = (words: string, isParticiple: boolean) => ({ incident: { words, isParticiple } }) as unknown as Card;
+  expect(['killed', 'paused', 'silent', 'network cut'].map((words, at) => before(card(words, at < 2)))).toEqual([
     'killed',
     'paused',
     null,

@@ -30,8 +30,7 @@ export function replicaRows(view: LabView, node: string): readonly ReplicaRow[] 
 
 /** What happened to a node, if its facts are from before that. Null if the node just does not respond. */
 export function before(card: Card | undefined): string | null {
-  const how = card?.incident?.words ?? '';
-  return ['killed', 'stopped', 'paused', 'ended', 'removed'].includes(how) ? how : null;
+  return card?.incident?.isParticiple === true ? card.incident.words : null;
 }
 
 /** The state of each service on a node. */

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { promotionOf } from '../../../shared/verdict/activity-words.ts';
+  import { promotedBy } from '../../../shared/verdict/activity-words.ts';
   import { followers, followingOf } from '../../../shared/verdict/activity.ts';
   import { behindWords } from '../../../shared/verdict/copy-words.ts';
   import type { DatabaseView } from '../../../shared/model/database.ts';
@@ -47,7 +47,7 @@
   const activity = $derived.by((): readonly Fact[] => [
     { name: capitalised(database.traits.words.leader), value: quorum.leaders.join(', ') || words.nobody, plain: true },
     { name: sync.backups, value: followers(database).join(', ') || words.nobody, plain: true },
-    { name: sync.promotion, value: promotionOf(database).replace(/^promotion /, ''), plain: true },
+    { name: sync.promotion, value: promotedBy(database), plain: true },
   ]);
   const replication = $derived.by((): readonly Fact[] =>
     database.replicas.flatMap((replica) => {

@@ -43,8 +43,7 @@
       key: name,
       title: name,
       code: address,
-      // The card adds a time.
-      note: incident?.words.replace(/ for$/, '') ?? words.running,
+      note: incident?.words ?? words.running,
     })),
   );
   const networks = $derived(

@@ -23,7 +23,7 @@ export function pacemakerView(address: NodeNumber): LabView {
     state: address === null ? 'Stopped' : 'Started',
     pending: false,
     on: address === null ? [] : [{ node: `node-${String(address)}`, state: 'Started' }],
-    facts: [{ label: 'Address', value: '172.28.31.100' }],
+    facts: [{ id: 'address' as const, label: 'Address', value: '172.28.31.100' }],
   };
   return {
     ...base,

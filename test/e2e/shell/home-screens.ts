@@ -24,7 +24,16 @@ const severalWrong = new LabError(
   {
     field: 'name',
     fix: 'Use my-lab',
-    others: [{ code: 'input/invalid', message: '`nodes` must be at most 9, not 10.', field: 'nodes', fix: 'Use 9' }],
+    suggestion: 'my-lab',
+    others: [
+      {
+        code: 'input/invalid',
+        message: '`nodes` must be at most 9, not 10.',
+        field: 'nodes',
+        fix: 'Use 9',
+        suggestion: '9',
+      },
+    ],
   },
 );
 

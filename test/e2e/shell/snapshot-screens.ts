@@ -5,8 +5,12 @@ import { snapshot, snapshots } from './snapshots.ts';
 import { lab, run, type Scene } from './stage.ts';
 
 const saved = { labs, calls: { 'snapshot.list': snapshots() } };
-const restoring = { kind: 'restore-snapshot', title: restoreTitle('a', 'before-upgrade') } as const;
-const taking = { kind: 'take-snapshot', title: takeTitle('a', 'before-upgrade') } as const;
+const restoring = {
+  kind: 'restore-snapshot',
+  title: restoreTitle('a', 'before-upgrade'),
+  snapshot: 'before-upgrade',
+} as const;
+const taking = { kind: 'take-snapshot', title: takeTitle('a', 'before-upgrade'), snapshot: 'before-upgrade' } as const;
 
 /** A run that takes or restores a snapshot, beside the page of its lab. */
 const withRun = (shown: ReturnType<typeof run>): Scene => ({

@@ -154,7 +154,13 @@ export function setScene(scene: Scene): Promise<BrowserDoor> {
     'recipe.list': () => Promise.resolve([recipe]),
     'lab.check': (input) =>
       input.name?.includes('_') === true
-        ? Promise.reject(new LabError('input/invalid', 'No underscores.', { field: 'name', fix: 'Use `my-lab`.' }))
+        ? Promise.reject(
+            new LabError('input/invalid', 'No underscores.', {
+              field: 'name',
+              fix: 'Use `my-lab`.',
+              suggestion: 'my-lab',
+            }),
+          )
         : Promise.resolve({ name: input.name ?? 'a', recipe: input.recipe, nodes: 3, memoryMiB: 256, settings: {} }),
     'terminal.list': () => Promise.resolve([]),
     'snapshot.list': () => Promise.resolve([]),

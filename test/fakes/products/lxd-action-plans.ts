@@ -58,7 +58,7 @@ export function viewOf(roles: readonly NodeRole[], entities: readonly EntityView
       address: address(i + 1),
       role: '',
       status: 'Online',
-      facts: [{ label: 'Failure domain', value: domains[`node-${i + 1}`] ?? 'default' }],
+      failureDomain: domains[`node-${i + 1}`] ?? 'default',
     })),
     entities: entities === null ? null : { ...observed, entities },
   } as unknown as LabView;

@@ -43,7 +43,6 @@ export const running = found(...names.map((name) => nodeOf(name, 'running')));
 /** Before the first deploy. */
 export const nothing: LabNow = { found: found(), view: null };
 
-const fact = (label: string, value: string) => ({ label, value });
 /** The resource for the databases, promoted on node-1. */
 export const resource: EntityView = {
   kind: 'resource',
@@ -54,7 +53,7 @@ export const resource: EntityView = {
     { node: 'node-1', state: 'Promoted' },
     { node: 'node-2', state: 'Unpromoted' },
   ],
-  facts: [fact('Clone', 'ovndb_servers-master')],
+  facts: [{ id: 'clone', label: 'Clone', value: 'ovndb_servers-master' }],
 };
 const order = 'promote ovndb_servers-master then start VirtualIP';
 /** The virtual IP address on node-1, with both constraints. */
@@ -64,7 +63,14 @@ export const address: EntityView = {
   state: 'Started',
   pending: false,
   on: [{ node: 'node-1', state: 'Started' }],
-  facts: [fact('Constraints', `${order}; VirtualIP with Promoted ovndb_servers-master (score INFINITY)`)],
+  facts: [
+    {
+      id: 'constraints',
+      label: 'Constraints',
+      value: `${order}; VirtualIP with Promoted ovndb_servers-master (score INFINITY)`,
+      parts: { afterPromotion: 'ovndb_servers-master', colocated: 'ovndb_servers-master' },
+    },
+  ],
 };
 
 /** The view of a lab with these members. */

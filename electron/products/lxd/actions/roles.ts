@@ -168,6 +168,5 @@ function votersIn(view: LabView | null): readonly string[] {
 
 function domainOf(view: LabView | null, node: string): string | null {
   const members = view === null ? [] : byNode(view).members;
-  const facts = members.find(({ name }) => name === node)?.facts ?? [];
-  return facts.find(({ label }) => label === 'Failure domain')?.value ?? null;
+  return members.find(({ name }) => name === node)?.failureDomain ?? null;
 }

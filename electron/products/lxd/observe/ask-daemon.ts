@@ -39,7 +39,9 @@ export async function askOver(createConnection: () => Duplex, question: Question
       },
     );
     const timer = setTimeout(() => {
-      fail(new LabError('source/silent', `${path}: no response within ${timeout / 1000} s.`));
+      fail(
+        new LabError('source/silent', `${path}: no response within ${timeout / 1000} s.`, { reason: 'no-response' }),
+      );
       sent.destroy();
     }, timeout);
     timer.unref();

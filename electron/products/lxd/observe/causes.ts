@@ -39,6 +39,7 @@ export function knownCauses({ lab, evidence, leader }: CauseFacts, node: string)
   const [expired] = outOfDate(evidence);
   const [other] = withOtherCertificate(evidence, leader);
   const when = (applies: boolean, pattern: RegExp, advice: () => Advice) => (applies ? [{ pattern, advice }] : []);
+  const copyCertificate = () => clusterCertificateAdvice(lab, other ?? node);
   return [
     ...when(expired !== undefined, refused, () => renewalAdvice(lab, expired ?? node)),
     ...when(untrusted(evidence).length > 0 || hasFallenBack(evidence), refused, () => trustAdvice(lab)),
@@ -46,7 +47,8 @@ export function knownCauses({ lab, evidence, leader }: CauseFacts, node: string)
       pattern: /certificate has expired or is not yet valid/,
       advice: () => ({ fix: 'Compare the clocks of the members with the dates in `cluster.crt`.' }),
     },
-    ...when(other !== undefined, /x509: |not that of the cluster/, () => clusterCertificateAdvice(lab, other ?? node)),
+    ...when(other !== undefined, /x509: /, copyCertificate),
+    ...(other === undefined ? [] : [{ reason: 'other-certificate' as const, advice: copyCertificate }]),
     { pattern: /version is behind/, advice: () => advise(lab, '', actionRemedy('upgrade', node)) },
     { pattern: /no space left on device|disk is full/i, advice: () => ({ fix: `Free space on the disk of ${node}.` }) },
     {
@@ -55,9 +57,10 @@ export function knownCauses({ lab, evidence, leader }: CauseFacts, node: string)
     },
     {
       pattern:
-        /dial tcp \S+ (?:connect: |i\/o timeout)|Client\.Timeout|^(?:Connection timed out|no answer|No route to host|Network is unreachable)$/,
+        /dial tcp \S+ (?:connect: |i\/o timeout)|Client\.Timeout|^(?:Connection timed out|No route to host|Network is unreachable)$/,
       advice: () => networkAdvice(node),
     },
+    { reason: 'no-response', advice: () => networkAdvice(node) },
   ];
 }
 

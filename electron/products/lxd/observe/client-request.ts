@@ -1,11 +1,12 @@
 import { X509Certificate } from 'node:crypto';
 import { connect, type TLSSocket } from 'node:tls';
-import { LabError } from '../../../../shared/errors.ts';
+import { LabError, type ErrorReason } from '../../../../shared/errors.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 import { readFile } from '../../../nodes/read-file.ts';
 import type { Attempt } from '../../../observe/client-probe.ts';
 import { askOver, type Question } from './ask-daemon.ts';
 import type { LxdSources } from './sources.ts';
+import { withoutPath } from '../../../nodes/byte-stream.ts';
 
 /**
  * The daemon runs `DELETE FROM warnings` for this UUID in a transaction on the leader, which takes the write lock. No warning has it, so the
@@ -48,8 +49,7 @@ async function send(attempt: Way, sources: LxdSources, request: Omit<Question, '
     if (!(error instanceof LabError)) throw error;
     if (error.detail === '404') return;
     // The limit varies, and a changed text would be news each time.
-    if (error.message.includes('no response within'))
-      throw new LabError('source/silent', 'The request got no response');
+    if (error.reason === 'no-response') throw new LabError('source/silent', 'The request got no response');
     throw error;
   } finally {
     socket.destroy();
@@ -64,20 +64,20 @@ function shakeHands(
   const path = `peer:tcp:${address.replace('https://', '')} ${Math.ceil(timeout / 1000)}`;
   const carrier = sockets.stream(path);
   return new Promise((resolve, reject) => {
-    const fail = (error: unknown) => {
+    const fail = (error: unknown, reason?: ErrorReason) => {
       stopTimer();
       carrier.destroy();
       const text = error instanceof Error ? error.message : String(error);
-      reject(new LabError('source/silent', text.replace(`${path} in the node: `, '')));
+      reject(error instanceof LabError ? withoutPath(error) : new LabError('source/silent', text, { reason }));
     };
-    const stopTimer = nodeTimers.after(timeout, () => fail('Connection timed out'));
+    const stopTimer = nodeTimers.after(timeout, () => fail('Connection timed out', 'no-response'));
     carrier.on('error', fail);
     try {
       const known = new X509Certificate(cluster).raw;
       const socket = connect({ socket: carrier, cert, key, rejectUnauthorized: false }, () => {
         stopTimer();
         if (socket.getPeerX509Certificate()?.raw.equals(known) === true) resolve(socket);
-        else fail("The server's certificate is not that of the cluster");
+        else fail("The server's certificate is not that of the cluster", 'other-certificate');
       });
       socket.on('error', fail).on('close', () => carrier.destroy());
     } catch (error) {

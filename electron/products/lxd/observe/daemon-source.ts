@@ -219,7 +219,7 @@ export class DaemonSource extends PolledSource {
 
   async #missing(error: LabError): Promise<void> {
     this.silent();
-    const absent = error.message.endsWith('nobody listens');
+    const absent = error.reason === 'no-listener';
     // The file may have been edited before a start in which the daemon hangs.
     this.#hasRead &&= absent === this.#absent;
     this.#absent = absent;

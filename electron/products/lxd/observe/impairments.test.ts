@@ -156,6 +156,7 @@ describe('a cause', () => {
       cause: 'offline',
       message: 'LXD calls node-2 Offline: the leader gets no heartbeat from it',
       fix: 'The cause is not known.',
+      isCauseUnknown: true,
       quote: { node: 'node-1', text },
     });
   });

@@ -25,7 +25,7 @@ export function probeMembers(lab: ObservedLab, sources: LxdSources, daemons: Nod
     addressOf: ({ node, address }) =>
       serves(node) && address !== null ? clientUrl(daemons.of(node)?.clientAddress ?? null, address) : null,
     attempt: (attempt) => tryWrite(attempt, sources),
-    explain: ({ node, quote }) => explain(quote, causesFor(node)),
+    explain: ({ node, quote, error }) => explain(quote, causesFor(node), error.reason),
     canRunOn: (node) => credible.includes(node),
   });
   const links = lab.add(

@@ -37,9 +37,9 @@ export function certificateCauses({ lab, node, database, clients }: FailedServer
     advice: () => (remedy === undefined ? { fix: cause } : advise(lab, `${cause} Renew it`, remedy)),
   });
   return [
-    renewal(/: CERT_HAS_EXPIRED/, `The certificate of ${node} has expired.`, clients.renew?.(node, database.id)),
+    renewal(/CERT_HAS_EXPIRED/, `The certificate of ${node} has expired.`, clients.renew?.(node, database.id)),
     renewal(
-      /: DEPTH_ZERO_SELF_SIGNED_CERT/,
+      /DEPTH_ZERO_SELF_SIGNED_CERT/,
       `The certificate of ${node} is not signed by the cluster's authority.`,
       clients.renew?.(node, database.id),
     ),

@@ -7,6 +7,7 @@ import { nodeTimers } from '../../../lib/node-timers.ts';
 import type { NodeSockets } from '../../../nodes/node-sockets.ts';
 import { readFile } from '../../../nodes/read-file.ts';
 import type { Tls } from './test-client.ts';
+import { withoutPath } from '../../../nodes/byte-stream.ts';
 
 export interface PeerRequest {
   /** Those of the client's node. */
@@ -70,10 +71,10 @@ function hangUp(plain: Duplex, stream: Duplex, timeout: number): void {
 function secured(socket: Duplex, secureContext: SecureContext): Duplex {
   const stream = connect({ socket, secureContext, rejectUnauthorized: false, checkServerIdentity: () => undefined });
   stream.once('secureConnect', () => {
-    const why = String(stream.authorizationError);
+    const code = String(stream.authorizationError);
     // The clock of a remote host can be ahead of this one, and its certificates are seconds old.
-    if (stream.authorized || why === 'CERT_NOT_YET_VALID') return;
-    stream.destroy(new LabError('source/unreadable', `certificate verify failed: ${why}`));
+    if (stream.authorized || code === 'CERT_NOT_YET_VALID') return;
+    stream.destroy(new LabError('source/unreadable', `certificate verify failed: ${code}`));
   });
   return stream;
 }
@@ -84,7 +85,7 @@ function failureOf(error: Error & { readonly reason?: string }): LabError {
       error.reason === undefined ? 'source/silent' : 'source/unreadable',
       error.reason ?? error.message,
     );
-  return new LabError(error.code, error.message.replace(/^.* in the node: /, ''));
+  return withoutPath(error);
 }
 
 /** Loading a key takes longer than a handshake. */

@@ -50,6 +50,7 @@ export function ovsdbProbe(lab: ObservedLab, database: OvnDatabase, clients: Ovs
         if (!address.startsWith('ssl:')) await run();
         else await handshakes.run(node, await stateOf(attempt), writes ? rests[id] : rests.follower, run);
       } catch (error) {
+        // eslint-disable-next-line words/own -- the words of the C library and of ovsdb-server
         if (!(error instanceof LabError) || !/Connection refused|read only mode/.test(error.message)) throw error;
         const server = lab.nodes.named(node);
         const listeners = server === undefined ? null : await readListeners(lab.sockets(server.id), database);

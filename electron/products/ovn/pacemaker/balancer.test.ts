@@ -260,7 +260,11 @@ describe('the actions for the balancer', () => {
   /** The view of a lab in which HAProxy reports these servers. */
   const viewWith = (servers: Readonly<Record<string, string>>, up: readonly string[]): LabView => {
     const view = viewOf(members, up);
-    const facts = Object.entries(servers).map(([name, value]) => ({ label: name, value }));
+    const facts = Object.entries(servers).map(([node, value]) => {
+      const [state = '', check] = value.split(', ');
+      const status = state.replace(/ since .*/, '');
+      return { id: 'server' as const, label: node, value, parts: { node, status, check: check ?? status } };
+    });
     const entities = view.entities?.entities.map((one) => (one.kind === 'backend' ? { ...one, facts } : one)) ?? [];
     return { ...view, entities: view.entities && { ...view.entities, entities } };
   };

@@ -1,4 +1,4 @@
-import type { LabView } from '../../../../shared/model/lab.ts';
+import type { FactId, LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../steps/step.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { clone, pcs, resource, virtualIp } from './commands.ts';
@@ -29,10 +29,9 @@ export function prepareSteps(
 ): readonly Step[] {
   const entities = view?.entities?.entities ?? [];
   const there = (name: string) => entities.some((one) => one.name === name);
-  const says = (name: string, label: string, text: string) =>
-    entities.some(
-      (one) => one.name === name && one.facts.some((fact) => fact.label === label && fact.value.includes(text)),
-    );
+  const factOf = (name: string, id: FactId) =>
+    entities.find((one) => one.name === name)?.facts.find((fact) => fact.id === id);
+  const ties = factOf(virtualIp, 'constraints')?.parts ?? {};
   const { monitor } = settings;
   const step = (done: boolean, id: string, title: string, line: string, note: string): readonly Step[] =>
     done ? [] : [commandsStep(id, title, [[pcs(by, `-f ${prepared} ${line}`)]], { note })];
@@ -45,14 +44,14 @@ export function prepareSteps(
       `In the documentation: op monitor interval=30s. ${operationsNote}`,
     ),
     ...step(
-      says(virtualIp, 'Constraints', `promote ${clone}`),
+      ties['afterPromotion'] === clone,
       'order',
       'Promote first, then start the address',
       `constraint order promote ${clone} then ${virtualIp}`,
       'As in the documentation.',
     ),
     ...step(
-      says(virtualIp, 'Constraints', `${virtualIp} with`),
+      ties['colocated'] !== undefined,
       'colocation',
       'Keep the address with the promoted server',
       `constraint colocation add ${virtualIp} with Promoted ${clone} score=INFINITY`,
@@ -67,7 +66,7 @@ export function prepareSteps(
       { note: 'The next steps change this file. It is then pushed to the cluster as a whole.' },
     ),
     ...(there(resource)
-      ? repairSteps(step, says(resource, 'Clone', clone))
+      ? repairSteps(step, factOf(resource, 'clone')?.value === clone)
       : step(
           false,
           'resource',

@@ -1,4 +1,4 @@
-import { LabError } from '../../../../shared/errors.ts';
+import { LabError, suggesting } from '../../../../shared/errors.ts';
 import type { LabRequest, Parameter } from '../../../../shared/model/request.ts';
 import { demoParameter } from '../info.ts';
 import type { Transport } from '../raft/commands.ts';
@@ -201,13 +201,13 @@ export function readSettings(request: LabRequest): PacemakerSettings {
   if (!/^\/[\w./-]+$/.test(ovnCtl))
     throw new LabError('input/invalid', `"${ovnCtl.slice(0, 40)}" is not an absolute path.`, {
       field: 'settings.ovn_ctl',
-      fix: 'Use /usr/share/ovn/scripts/ovn-ctl',
+      ...suggesting('/usr/share/ovn/scripts/ovn-ctl'),
     });
   const [nbPort, sbPort] = [Number(settings['nb_master_port']), Number(settings['sb_master_port'])];
   if (nbPort === sbPort)
     throw new LabError('input/invalid', `Both servers cannot listen on port ${sbPort}.`, {
       field: 'settings.sb_master_port',
-      fix: `Use ${nbPort + 1}`,
+      ...suggesting(nbPort + 1),
     });
   const monitor = {
     unpromoted: Number(settings['monitorInterval']),
@@ -221,7 +221,7 @@ export function readSettings(request: LabRequest): PacemakerSettings {
       'The monitors for backups and for promoted servers must have different intervals.',
       {
         field: 'settings.monitorPromoted',
-        fix: `Use ${monitor.promoted + 1}`,
+        ...suggesting(monitor.promoted + 1),
       },
     );
   const balanced = settings['address'] === 'haproxy';
@@ -255,6 +255,6 @@ function refuseBalanced({ settings }: LabRequest, ...ports: readonly number[]): 
   if (taken >= 0)
     throw new LabError('input/invalid', `HAProxy uses port ${statsPort} for its statistics.`, {
       field: `settings.${taken === 0 ? 'nb' : 'sb'}_master_port`,
-      fix: `Use ${statsPort + 1}.`,
+      ...suggesting(statsPort + 1),
     });
 }

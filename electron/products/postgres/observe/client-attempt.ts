@@ -5,6 +5,7 @@ import { readFile } from '../../../nodes/read-file.ts';
 import type { Attempt } from '../../../observe/client-probe.ts';
 import type { Clients } from './clients.ts';
 import { mayBeEncryption, PostgresClient } from './postgres-client.ts';
+import { withoutPath } from '../../../nodes/byte-stream.ts';
 
 const firstTable = (condition: string) => `(SELECT oid::regclass::text FROM pg_class
   WHERE oid >= 16384 AND relkind IN ('r', 'p') AND relpersistence <> 't' AND relname <> 'quorate_canary' AND ${condition} LIMIT 1)`;
@@ -84,8 +85,7 @@ async function session(clients: Clients, attempt: Attempt, tls: boolean): Promis
       stream.destroy(new LabError('source/silent', `no answer within ${seconds} s`)),
     );
   };
-  const path = `peer:${address} ${seconds}`;
-  const stream = sockets.stream(path, listen);
+  const stream = sockets.stream(`peer:${address} ${seconds}`, listen);
   listen();
   const login = { user: clients.name, database: clients.name, password: () => passwordOf(clients, attempt), tls };
   const client = new PostgresClient(stream, login, () => undefined);
@@ -94,8 +94,7 @@ async function session(clients: Clients, attempt: Attempt, tls: boolean): Promis
     const { rows } = await query(writes ? rightsQuery : '');
     for (const statement of writes ? writeFor(v.parse(rights, rows[0])) : []) await query(statement);
   } catch (error) {
-    if (!(error instanceof LabError)) throw error;
-    throw new LabError(error.code, error.message.replace(`${path} in the node: `, ''), { cause: error });
+    throw error instanceof LabError ? withoutPath(error) : error;
   } finally {
     client.close();
     stopTimer();
@@ -106,5 +105,7 @@ async function passwordOf(clients: Clients, { sockets, node, from, address, time
   const file = await readFile(sockets, `file:${clients.passwordFile}`, timeout);
   const password = clients.passwordIn(file?.toString() ?? '', [node, address.split(':')[1] ?? '']);
   if (password !== null && password !== '') return password;
-  throw new LabError('source/unreadable', `${clients.passwordFile} on ${from} has no password for ${clients.name}`);
+  throw new LabError('source/unreadable', `${clients.passwordFile} on ${from} has no password for ${clients.name}`, {
+    reason: 'no-password',
+  });
 }

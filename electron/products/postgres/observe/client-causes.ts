@@ -16,7 +16,7 @@ export interface Refusing {
 }
 
 /** The repair for what a client got. The patterns are messages of PostgreSQL 17. */
-export function clientAdvice({ node, address, quote }: Failure, refusing: Refusing): Advice {
+export function clientAdvice({ node, address, quote, error }: Failure, refusing: Refusing): Advice {
   const { clients, report, primary } = refusing;
   const { name, passwordFile, recreate = { fix: `The role or the database ${name} does not exist.` } } = clients;
   const change = (lead: string, statement: string) => () => typed(lead, primary, psqlLine(statement));
@@ -26,7 +26,7 @@ export function clientAdvice({ node, address, quote }: Failure, refusing: Refusi
     { pattern: /pg_hba\.conf/, advice: () => typed(`Allow ${name} in pg_hba.conf`, node, allowLine(name, name)) },
     { pattern: /^password authentication failed/, advice: () => passwordAdvice(refusing) },
     {
-      pattern: /has no password for/,
+      reason: 'no-password',
       advice: () => ({ fix: `Put the password of ${name} into ${passwordFile} on ${quote.node}.` }),
     },
     { pattern: /is not permitted to log in/, advice: change('Let the role log in', `ALTER ROLE ${name} LOGIN`) },
@@ -62,10 +62,10 @@ export function clientAdvice({ node, address, quote }: Failure, refusing: Refusi
     },
     {
       pattern: /^Connection refused/,
-      advice: () => listenAdvice(node, address.split(':')[1] ?? '', report) ?? { fix: unknownCause },
+      advice: () => listenAdvice(node, address.split(':')[1] ?? '', report) ?? unknownCause(),
     },
   ];
-  return explain(quote, known);
+  return explain(quote, known, error.reason);
 }
 
 /** Null if the server listens at this address, so that something else refuses the connections. */
@@ -81,7 +81,7 @@ function readOnlyAdvice({ clients: { name }, report, primary }: Refusing): Advic
   const setting = 'default_transaction_read_only';
   const own = clientSetting(report, setting);
   if (own === undefined)
-    return report.readOnly ? typed(`${setting} is on`, primary, setLine(setting, 'off')) : { fix: unknownCause };
+    return report.readOnly ? typed(`${setting} is on`, primary, setLine(setting, 'off')) : unknownCause();
   const role = own.forRole ? `ROLE ${name}${own.forDatabase ? ` IN DATABASE ${name}` : ''}` : 'ROLE ALL';
   const target = own.forDatabase && !own.forRole ? `DATABASE ${name}` : role;
   const whom = own.forRole ? `the role ${name}` : own.forDatabase ? `the database ${name}` : 'all roles';

@@ -36,9 +36,7 @@ export function watchClients(lab: ObservedLab, clients: Clients): Judge {
     attempt: attemptAs(clients),
     explain: (failure) => {
       const report = reportOf(failure.node);
-      return report === null || primary === null
-        ? { fix: unknownCause }
-        : clientAdvice(failure, { clients, report, primary });
+      return report === null || primary === null ? unknownCause() : clientAdvice(failure, { clients, report, primary });
     },
     canRunOn,
   });

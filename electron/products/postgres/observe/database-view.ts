@@ -120,7 +120,7 @@ const full = (node: string, disk: LowDisk): Impairment => ({
 const stalled = (node: string): Impairment => ({
   cause: 'behind',
   message: `The standby on ${node} does not confirm new writes`,
-  fix: `${unknownCause} Check the network, the disk and the process \`walreceiver\` of ${node}.`,
+  ...unknownCause(`Check the network, the disk and the process \`walreceiver\` of ${node}.`),
 });
 
 function kindOf({ node, answers, absence, report }: ServerFacts): ReplicaKind {

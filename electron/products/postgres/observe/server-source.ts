@@ -16,9 +16,6 @@ const intervals = {
   timeout: 3000,
 };
 
-/** A reason of `byteStream`. */
-const nobodyListens = /nobody listens/;
-
 /** Debian's path of the server's own socket. */
 const usualSocket = '/var/run/postgresql/.s.PGSQL.5432';
 
@@ -121,7 +118,7 @@ export class ServerSource extends PolledSource {
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       this.#drop();
-      const absence = nobodyListens.test(error.message) ? await this.#findAbsence() : 'unknown';
+      const absence = error.reason === 'no-listener' ? await this.#findAbsence() : 'unknown';
       if (absence === 'moved') return this.#askServer();
       const needsFiles =
         absence === 'stopped' ||

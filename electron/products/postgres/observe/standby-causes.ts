@@ -53,7 +53,7 @@ export function standbyAdvice(
     },
     { pattern: noSpace, advice: ({ input }) => ({ fix: roomAdviceFor(node, input) }) },
   ];
-  const isRecognised = logins.some(({ pattern }) => pattern.test(error?.text ?? ''));
+  const isRecognised = logins.some((one) => 'pattern' in one && one.pattern.test(error?.text ?? ''));
   if (sync?.node !== leader && !isRecognised) return { ...follow, ...quote };
   return explain(error, [
     ...logins,
@@ -72,7 +72,7 @@ export function standbyAdvice(
       advice: ([, address, resolved, port]) => {
         const report = reportOf(leader);
         if (report?.port === 5432 && port !== '5432') return follow;
-        return (report && listenAdvice(leader, address ?? resolved ?? '', report)) ?? { fix: unknownCause };
+        return (report && listenAdvice(leader, address ?? resolved ?? '', report)) ?? unknownCause();
       },
     },
   ]);

@@ -62,14 +62,14 @@ function hanging(node: string, { lab, database, servers }: WarningFacts): Warnin
   const promote = failoverAdvice(lab, database, servers).remedies?.find(
     (one) => one.do === 'flow' && one.flow === 'promote',
   );
-  const restart = advise(lab, `${unknownCause} A restart of ${node} keeps all its writes`, {
+  const restart = advise(lab, `A restart of ${node} keeps all its writes`, {
     do: 'restart',
     nodes: [node],
   });
   return {
     code: 'database/no-active',
     message: `The server on ${node} is the primary of ${database.short}, but does not respond.`,
-    fix: promote === undefined ? restart.fix : `${restart.fix}. Or replace it: ${quoted(lab, promote)}`,
+    ...unknownCause(promote === undefined ? restart.fix : `${restart.fix}. Or replace it: ${quoted(lab, promote)}`),
     remedies: [...restart.remedies, ...(promote === undefined ? [] : [promote])],
     database: database.id,
   };

@@ -75,7 +75,7 @@ test('databases share a link while they agree; otherwise it names the one that i
 test('behind an address of no server, the source is the node that has it, or the active one behind a load balancer', () => {
   const database = changed(pair, 2, { node: null, from: 'tcp:172.28.31.100:6641' });
   const heldBy = (...nodes: readonly string[]) => {
-    const facts = [{ label: 'Address', value: '172.28.31.100' }];
+    const facts = [{ id: 'address' as const, label: 'Address', value: '172.28.31.100' }];
     const address = { kind: 'address', name: 'ip', state: 'Started', facts, on: nodes.map((node) => ({ node })) };
     return viewOf([database], { entities: { answers: true, entities: [address] } });
   };

@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream';
 import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { countersRequest, decode, encode, messageType, packetOut, readCounter, type Message } from './openflow.ts';
+import { toWireError } from '../../../../../shared/errors.ts';
 
 /** Milliseconds that ovs-vswitchd has for an answer. */
 const limit = 3000;
@@ -84,7 +85,7 @@ export class BridgeLink implements Bridge {
     const ended = (state: 'absent' | 'silent') => {
       if (this.#stream === stream) this.#drop(state);
     };
-    stream.on('error', ({ message }) => ended(message.endsWith('nobody listens') ? 'absent' : 'silent'));
+    stream.on('error', (error) => ended(toWireError(error).reason === 'no-listener' ? 'absent' : 'silent'));
     stream.on('end', () => ended('silent'));
     stream.write(encode({ type: messageType.hello, id: 0, body: empty }));
     return stream;

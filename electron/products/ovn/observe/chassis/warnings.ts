@@ -69,7 +69,7 @@ function tunnelWarnings(picture: ChassisPicture, dead: readonly TunnelView[]): r
   const warning: Warning = {
     code: 'tunnel/down',
     message: `Packets do not cross ${node}'s ${which} to ${names}, although the nodes are running.`,
-    ...(advice ?? { fix: `${unknownCause} Tunnels use UDP port 6081 on ${picture.lab}-underlay.` }),
+    ...(advice ?? unknownCause(`Tunnels use UDP port 6081 on ${picture.lab}-underlay.`)),
     node,
   };
   const rest = dead.filter(({ from, to }) => from !== node && to !== node);

@@ -51,8 +51,8 @@ export function northdWarnings({ part, faulty, waiting }: NorthdJudgement, conte
   if (waiting.length === 0) return own;
   const message = `No ovn-northd is active: on ${listed(waiting)} it waits for the lock in OVN SB, which another client holds. ${effect}`;
   const holder = faulty.find(({ fault }) => fault.is === 'frozen' || fault.is === 'silent');
-  const fix = holder === undefined ? unknownCause : `ovn-northd on ${holder.node} may still hold it.`;
-  return [...own, { code: 'northd/none-active', message, fix, database: 'nb' }];
+  const advice = holder === undefined ? unknownCause() : { fix: `ovn-northd on ${holder.node} may still hold it.` };
+  return [...own, { code: 'northd/none-active', message, ...advice, database: 'nb' }];
 }
 
 function adviceOf({ node, fault }: FaultyNorthd, { lab, setup, find }: NorthdContext): Advice {

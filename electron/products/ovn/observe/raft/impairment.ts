@@ -33,7 +33,7 @@ export function impairmentOf(problems: ServerProblems): Impairment | null {
   const cannotWrite = (repair: Advice): Impairment => ({
     cause: 'cannot-write',
     message: `${node} cannot write to ${short}${isFull ? ': disk full' : ''}`,
-    ...(isFull ? repair : { fix: unknownCause }),
+    ...(isFull ? repair : unknownCause()),
     ...(failed === null ? {} : { quote: failed.quote }),
   });
   if (status === 'failed')
@@ -46,19 +46,19 @@ export function impairmentOf(problems: ServerProblems): Impairment | null {
     ? {
         cause: 'unreachable',
         message: `${node} does not respond to ${leader}, which leads ${short}`,
-        fix: `${unknownCause} Check the network between ${node} and ${leader}.`,
+        ...unknownCause(`Check the network between ${node} and ${leader}.`),
       }
     : {
         cause: 'behind',
         message: `The copy of ${short} on ${node} is out of date and does not catch up with ${leader}`,
-        fix: `${unknownCause} Check the disk and the load of ${node}.`,
+        ...unknownCause(`Check the disk and the load of ${node}.`),
       };
 }
 
 /** Only a file whose contents are damaged is given up: a wrong permission or a lock leaves it intact. */
 function cannotStart({ node, database }: ServerProblems, { reason, quote }: LoggedError): Impairment {
   const message = `${database.short} does not start on ${node}`;
-  if (!damage.test(reason)) return { cause: 'damaged', message, fix: unknownCause, quote };
+  if (!damage.test(reason)) return { cause: 'damaged', message, ...unknownCause(), quote };
   return {
     cause: 'damaged',
     message: `${message}, because its file is damaged`,

@@ -1,5 +1,6 @@
 import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { endOfFile } from '../../../../nodes/byte-stream.ts';
 
 /** The remote end of an established connection. */
 export interface PeerConnection {
@@ -31,7 +32,7 @@ export function connectionsOf(
     };
     const stop = nodeTimers.after(timeout, () => done(null));
     socket.onText((piece) => (text += piece));
-    socket.onClose((reason) => done(reason === 'end of file' ? readConnections(text) : null));
+    socket.onClose((reason) => done(reason === endOfFile ? readConnections(text) : null));
   });
 }
 

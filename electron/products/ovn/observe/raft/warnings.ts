@@ -87,7 +87,7 @@ function halfConnected({ database }: DatabaseFacts, quorum: Quorum, lasts: Lasts
         .map((peer) => ({
           code: 'replica/half-connected',
           message: `${replica.node} cannot connect to ${peer} for ${short}, although both respond.`,
-          fix: unknownCause,
+          ...unknownCause(),
           node: replica.node,
           peers: [peer],
           database: id,

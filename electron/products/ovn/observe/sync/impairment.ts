@@ -30,7 +30,7 @@ export function syncImpairment({ node, leads, sync, cut }: Replica, facts: CopyF
     return {
       cause: 'cannot-write',
       message: `${node} cannot write to ${short}${isFull ? ': disk full' : ''}`,
-      fix: isFull ? `Free space on ${node}.${role}` : unknownCause,
+      ...(isFull ? { fix: `Free space on ${node}.${role}` } : unknownCause()),
       ...(failed === null ? {} : { quote: failed }),
     };
   }
@@ -40,7 +40,7 @@ export function syncImpairment({ node, leads, sync, cut }: Replica, facts: CopyF
   return {
     cause: 'behind',
     message: `${short} on ${node} is ${rows} behind${sync === undefined || sync.node === null ? '' : ` ${sync.node}`} and does not catch up`,
-    fix: `${unknownCause} Check the network and the load of ${node}.`,
+    ...unknownCause(`Check the network and the load of ${node}.`),
   };
 }
 

@@ -142,9 +142,10 @@ function backupDown(
   const isStopped = kind === 'stopped';
   if (promotedBy !== undefined || answers || asking === true || !(isStopped || kind === 'unknown')) return [];
   if (!lasts(`${id} ${node} ${kind}`, isStopped ? delays.stopped : delays.silent)) return [];
+  const restart = advise(lab, 'If it hangs', { do: 'restart', nodes: [node] });
   const advice = isStopped
     ? advise(lab, 'Start it in its last role', actionRemedy('start-servers', node))
-    : advise(lab, `${unknownCause} If it hangs`, { do: 'restart', nodes: [node] });
+    : { ...restart, ...unknownCause(restart.fix) };
   const message = `The server of ${short} on ${node} ${isStopped ? 'is stopped' : 'does not respond'}, so it cannot take over.`;
   return [{ code: 'replica/stopped', message, ...advice, node, database: id, unfinished: true }];
 }
@@ -179,6 +180,6 @@ function notInSync(
               settings: { source: leader },
             },
       )
-    : { fix: unknownCause };
+    : unknownCause();
   return [{ code, message, ...fix, node, database: id }];
 }

@@ -100,12 +100,13 @@ const backendIn = ({ entities }: LabView) =>
 
 const serversUp = (view: LabView): readonly string[] => (backendIn(view)?.on ?? []).map(({ node }) => node);
 
-const factOf = (view: LabView, node: string): string =>
-  backendIn(view)?.facts.find(({ label }) => label === node)?.value ?? 'not known';
+const serverIn = (view: LabView, node: string) =>
+  backendIn(view)?.facts.find(({ id, parts }) => id === 'server' && parts?.['node'] === node);
+
+const factOf = (view: LabView, node: string): string => serverIn(view, node)?.value ?? 'not known';
 
 /** Result of the last check of a server, e.g. `L4CON`. Before the first check, its status in HAProxy. */
-const checkOf = (view: LabView, node: string): string =>
-  /, ([A-Z]\w+)/.exec(factOf(view, node))?.[1] ?? factOf(view, node);
+const checkOf = (view: LabView, node: string): string => serverIn(view, node)?.parts?.['check'] ?? factOf(view, node);
 
 /** The servers that are UP according to checks that only connect, with the result of each check. */
 function tellsChecks(view: LabView, nodes: readonly string[]): string {
@@ -117,7 +118,9 @@ function tellsChecks(view: LabView, nodes: readonly string[]): string {
 
 /** Null if the last check of every server only connected (`L4OK`, `L4CON`, `L4TOUT`), and no server is about to go down (`UP 1/2`). */
 function unchecked(view: LabView, nodes: readonly string[]): string | null {
-  const other = nodes.filter((node) => !checkOf(view, node).startsWith('L4') || factOf(view, node).startsWith('UP 1/'));
+  const other = nodes.filter(
+    (node) => !checkOf(view, node).startsWith('L4') || serverIn(view, node)?.parts?.['status']?.startsWith('UP 1/'),
+  );
   return other.length === 0 ? null : other.map((node) => `${node}: ${factOf(view, node)}`).join('; ');
 }
 

@@ -1,4 +1,5 @@
 import { LabError } from '../../../../../shared/errors.ts';
+import type { EntityView } from '../../../../../shared/model/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../../recipes/commands.ts';
 import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
@@ -146,15 +147,10 @@ export const resourceActions: readonly RecipeAction[] = [
   },
 ];
 
-function whyIn(
-  entities: readonly {
-    readonly name: string;
-    readonly facts: readonly { readonly label: string; readonly value: string }[];
-  }[],
-): string {
+function whyIn(entities: readonly EntityView[]): string {
   return [resource, virtualIp]
     .flatMap((name) => {
-      const why = entities.find((one) => one.name === name)?.facts.find(({ label }) => label === 'Why here')?.value;
+      const why = entities.find((one) => one.name === name)?.facts.find(({ id }) => id === 'placement')?.value;
       return why === undefined ? [] : [`${name}: ${why}`];
     })
     .join(' ');

@@ -154,6 +154,7 @@ describe('without a forecast that explains it', () => {
         message: 'If node-2 fails, Pacemaker would promote no server.',
         node: 'node-2',
         fix: 'The cause is not known.',
+        isCauseUnknown: true,
       },
     ]);
   });

@@ -9,7 +9,7 @@ export const causesOf = (repairs: readonly Repair[]): string => repairs.map(({ c
 /** One command for all repairs, because each of them is needed. */
 export function adviceFor(repairs: readonly Repair[] | null): Advice {
   const [first, second] = repairs ?? [];
-  if (repairs === null || first === undefined) return { fix: unknownCause };
+  if (repairs === null || first === undefined) return unknownCause();
   const command = repairs.map((one) => one.command).join(' && ');
   return { fix: command, remedies: [(second === undefined ? first.remedy : undefined) ?? { do: 'type', command }] };
 }
@@ -28,6 +28,9 @@ export function sentenceOf({ would, repairs }: Obstacle): string {
 export function cannotTakeOver(node: string, obstacle: Obstacle): string {
   const { repairs } = obstacle;
   if (repairs?.length === 0) return `${node} cannot take over yet: it has no promotion score`;
-  const why = repairs === null ? sentenceOf(obstacle) : causesOf(repairs);
-  return `${node} cannot take over: ${why.startsWith(`${node} `) ? `it${why.slice(node.length)}` : why}`;
+  if (repairs === null) return `${node} cannot take over: ${sentenceOf(obstacle)}`;
+  const worded = repairs.map((one, at) =>
+    at === 0 && one.about?.node === node ? { ...one, cause: `it ${one.about.says}` } : one,
+  );
+  return `${node} cannot take over: ${causesOf(worded)}`;
 }

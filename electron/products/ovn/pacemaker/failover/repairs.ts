@@ -11,12 +11,16 @@ export interface Repair {
   readonly name: string;
   /** The difference, without a full stop, e.g. `node-3 is in standby`. */
   readonly cause: string;
+  /** If that is about one node: its name, and the rest of the sentence, e.g. `is in standby`. */
+  readonly about?: { readonly node: string; readonly says: string };
   readonly command: string;
   /** An action that does the same. */
   readonly remedy?: Remedy;
   /** It can hold back single nodes. The others are about the whole cluster. */
   readonly local?: true;
 }
+
+const causeOn = (node: string, says: string) => ({ cause: `${node} ${says}`, about: { node, says } });
 
 export interface CibRepair extends Repair {
   /** Does to the CIB that it was found in what the command would do. */
@@ -140,7 +144,7 @@ function nodeAttributes(configuration: Element | null): readonly CibRepair[] {
       return [
         {
           name,
-          cause: isMode ? `${node} is in ${name}` : `${node} has the attribute ${name}=${value}`,
+          ...causeOn(node, isMode ? `is in ${name}` : `has the attribute ${name}=${value}`),
           command: shellLine(['pcs', 'node', ...(isMode ? [`un${name}`, node] : ['attribute', node, `${name}=`])]),
           ...(name === 'standby' ? { remedy: actionRemedy('unstandby', node) } : {}),
           local: true,
@@ -165,7 +169,7 @@ function health(cib: Element): readonly CibRepair[] {
       .filter(({ name }) => name.startsWith('#health') || name === 'standby')
       .map(({ element, name, value }) => ({
         name,
-        cause: `${node} has the attribute ${name}=${value}`,
+        ...causeOn(node, `has the attribute ${name}=${value}`),
         command: shellLine(['attrd_updater', '--node', node, '--name', name, '--delete']),
         local: true,
         apply: remove(element),

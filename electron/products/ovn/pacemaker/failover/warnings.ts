@@ -20,7 +20,7 @@ export function failoverWarnings(
 ): readonly Warning[] {
   if (failure !== null && lasts('no forecast', unexplained)) {
     const message = 'Pacemaker could not simulate a failover, so it is not known whether one would work.';
-    return [{ code: 'failover/unknown', message, fix: unknownCause, quote: failure, node: failure.node }];
+    return [{ code: 'failover/unknown', message, ...unknownCause(), quote: failure, node: failure.node }];
   }
   if (forecast === null) return [];
   const warn = (warning: Warning, obstacle: Obstacle, shown: readonly Warning[]): readonly Warning[] => {

@@ -21,9 +21,9 @@ export function backendEntities(facts: BalancerFacts, backends: readonly Backend
         pending: false,
         on: isNow ? servers.filter(({ up }) => up).map((server) => ({ node: server.name, state: server.status })) : [],
         facts: [
-          fact('Database', short),
-          ...(condition === null ? [] : [fact('Why', `${facts.node} ${condition}`)]),
-          ...(isNow ? servers : []).map((server) => fact(server.name, serverWords(server))),
+          { id: 'database', label: 'Database', value: short },
+          ...(condition === null ? [] : [{ label: 'Why', value: `${facts.node} ${condition}` }]),
+          ...(isNow ? servers : []).map(serverFact),
         ],
       },
     ];
@@ -43,4 +43,12 @@ export function serverWords({ status, check, since, sessions }: WatchedServer): 
 /** A time of day, e.g. `12:03:04`. */
 const clock = (at: Millis): string => new Date(at).toTimeString().slice(0, 8);
 
-const fact = (label: string, value: string): Fact => ({ label, value });
+function serverFact(server: WatchedServer): Fact {
+  const { name, status, check } = server;
+  return {
+    id: 'server',
+    label: name,
+    value: serverWords(server),
+    parts: { node: name, status, check: check ?? status },
+  };
+}

@@ -30,6 +30,6 @@ function whyAbsent({ node, opinion }: NodeReport, status: string, votes: boolean
   }
   if (status === 'pending') return { cause, message: `${node} is still joining the cluster` };
   const message = `${node} responds, but its status in Pacemaker is ${status}`;
-  if (votes || opinion?.corosync == null) return { cause, message, fix: unknownCause };
+  if (votes || opinion?.corosync == null) return { cause, message, ...unknownCause() };
   return { cause, message, fix: `Its Corosync does not reach the others. See its links: \`corosync-cfgtool -s\`` };
 }

@@ -8,6 +8,8 @@ export interface Constraint {
   readonly resources: readonly string[];
   /** E.g. `promote ovndb_servers-master then start VirtualIP`. */
   readonly text: string;
+  /** Set if its second resource waits until the first is promoted, or if the first is kept with the second. */
+  readonly ties?: 'afterPromotion' | 'colocated';
   /** Created by `pcs resource move-with-constraint` or `ban`. It stays until `pcs resource clear`. */
   readonly leftByMove: boolean;
   /** Only for a location. `on` says whether it holds for a node, and is missing for a rule that depends on more than names. */
@@ -88,11 +90,17 @@ export function readConstraint(element: Element): Constraint {
       const first = at('first-action') || 'start';
       // Pacemaker uses the first action if the second is missing.
       const text = `${first} ${at('first')} then ${at('then-action') || first} ${at('then')}`;
-      return { id, resources: [at('first'), at('then')], text, leftByMove };
+      return {
+        id,
+        resources: [at('first'), at('then')],
+        text,
+        leftByMove,
+        ...(first === 'promote' ? { ties: 'afterPromotion' } : {}),
+      };
     }
     case 'rsc_colocation': {
       const text = `${role('rsc-role')}${at('rsc')} with ${role('with-rsc-role')}${at('with-rsc')} (score ${at('score')})`;
-      return { id, resources: [at('rsc'), at('with-rsc')], text, leftByMove };
+      return { id, resources: [at('rsc'), at('with-rsc')], text, leftByMove, ties: 'colocated' };
     }
     case 'rsc_location': {
       const rule = child(element, 'rule');

@@ -25,11 +25,19 @@ describe('while Pacemaker responds on no node', () => {
     ).toEqual([
       [
         ...['resource', 'ovndb_servers', 'Stopped', 0],
-        expect.arrayContaining([{ label: 'Clone', value: 'ovndb_servers-master' }]),
+        expect.arrayContaining([{ id: 'clone', label: 'Clone', value: 'ovndb_servers-master' }]),
       ],
       [
         ...['address', 'VirtualIP', 'Stopped', 0],
-        expect.arrayContaining([{ label: 'Constraints', value: constraint, explains: true }]),
+        expect.arrayContaining([
+          {
+            id: 'constraints',
+            label: 'Constraints',
+            value: constraint,
+            explains: true,
+            parts: { afterPromotion: 'ovndb_servers-master', colocated: 'ovndb_servers-master' },
+          },
+        ]),
       ],
     ]);
   });

@@ -1,4 +1,4 @@
-import type { EntityView, Fact } from '../../../../../shared/model/lab.ts';
+import type { EntityView, Fact, FactId } from '../../../../../shared/model/lab.ts';
 import { shellLine } from '../../../../../shared/text/shell-line.ts';
 import type { Cib } from './cib.ts';
 import {
@@ -45,11 +45,11 @@ export function readEntities(
       pending: own.length === 0,
       on: ip === undefined ? own.map(({ node, role }) => ({ node, state: role })) : holders(all, own, ip),
       facts: [
-        ...fact('Address', ip),
+        ...fact('Address', ip, 'address'),
         ...fact('Agent', agent),
-        ...fact('Clone', first?.clone ?? undefined),
-        ...reason('Why here', why ?? undefined),
-        ...reason('Constraints', constraintsOf(cib, [resource, first?.clone])),
+        ...fact('Clone', first?.clone ?? undefined, 'clone'),
+        ...reason('Why here', why ?? undefined, 'placement'),
+        ...constraintsOf(cib, [resource, first?.clone]),
         ...reason(
           'Fail count',
           mon.history
@@ -88,26 +88,30 @@ function storedEntities(all: readonly NodeReport[]): readonly EntityView[] {
     pending: !isSilent,
     on: [],
     facts: [
-      ...fact('Address', parameters['ip']),
+      ...fact('Address', parameters['ip'], 'address'),
       ...fact('Agent', agent),
-      ...fact('Clone', clone ?? undefined),
-      ...reason('Constraints', constraintsOf(cib, [id, clone])),
+      ...fact('Clone', clone ?? undefined, 'clone'),
+      ...constraintsOf(cib, [id, clone]),
     ],
   }));
 }
 
-/** All constraints on these resources, in one line. */
-const constraintsOf = (cib: Cib | null | undefined, names: readonly (string | null | undefined)[]): string =>
-  (cib?.constraints ?? [])
-    .filter(({ resources }) => resources.some((id) => names.includes(id)))
-    .map(({ text }) => text)
-    .join('; ');
+/** All constraints on a resource and its clone, in one line. Its parts name the resources that it waits for, and is kept with. */
+function constraintsOf(cib: Cib | null | undefined, names: readonly (string | null | undefined)[]): readonly Fact[] {
+  const own = (cib?.constraints ?? []).filter(({ resources }) => resources.some((id) => names.includes(id)));
+  const tied = own.flatMap(({ ties, resources: [first = '', second = ''] }) => {
+    const [subject, other] = ties === 'colocated' ? [first, second] : [second, first];
+    return ties !== undefined && names.includes(subject) ? [[ties, other] as const] : [];
+  });
+  const line = own.map(({ text }) => text).join('; ');
+  return reason('Constraints', line, 'constraints').map((one) => ({ ...one, parts: Object.fromEntries(tied) }));
+}
 
-const fact = (label: string, value: string | undefined): readonly Fact[] =>
-  value === undefined || value === '' ? [] : [{ label, value }];
+const fact = (label: string, value: string | undefined, id?: FactId): readonly Fact[] =>
+  value === undefined || value === '' ? [] : [{ ...(id === undefined ? {} : { id }), label, value }];
 
-const reason = (label: string, value: string | undefined): readonly Fact[] =>
-  fact(label, value).map((one) => ({ ...one, explains: true }));
+const reason = (label: string, value: string | undefined, id?: FactId): readonly Fact[] =>
+  fact(label, value, id).map((one) => ({ ...one, explains: true }));
 
 /** `Promoted` if any instance is, else `Started` if any is. `Stopped` if there is none. */
 function stateOf(reported: readonly ReportedRole[]): string {

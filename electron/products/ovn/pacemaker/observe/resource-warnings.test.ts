@@ -70,6 +70,7 @@ it('does not offer a cleanup for a start that would fail again, and quotes its e
     code: 'resource/failed',
     message: 'ovndb_servers is blocked on p2 after a failure: start timed out.',
     fix: 'The cause is not known. When it is repaired, let Pacemaker try again: `pcs resource cleanup ovndb_servers`',
+    isCauseUnknown: true,
     quote: { node: 'p2', text: 'Resource agent did not complete within 90s' },
     node: 'p2',
   });

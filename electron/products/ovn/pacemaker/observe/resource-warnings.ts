@@ -79,9 +79,7 @@ function failures({ reports, lineOf }: WarningFacts): readonly Warning[] {
         past?.blocked === true
           ? `${resource} is blocked on ${node} after a failure: ${ended}.`
           : `${resource} failed on ${node}: ${ended}${count > 0 ? ` (fail count ${count})` : ''}.`,
-      ...(wouldFailAgain
-        ? { fix: `${unknownCause} When it is repaired, let Pacemaker try again: \`${cleanup.fix}\`` }
-        : cleanup),
+      ...(wouldFailAgain ? unknownCause(`When it is repaired, let Pacemaker try again: \`${cleanup.fix}\``) : cleanup),
       ...(quote === null ? {} : { quote }),
       node,
     };
