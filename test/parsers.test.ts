@@ -5,7 +5,7 @@ import { Decoder } from '../electron/captures/decode/decoder.ts';
 import { TcpStream } from '../electron/captures/decode/tcp-stream.ts';
 import { Demux } from '../electron/engines/commands/demux.ts';
 import { frameOf, FrameReader } from '../electron/engines/commands/frames.ts';
-import { stepKeys } from '../electron/trials/experiment/file/file-keys.ts';
+import { stepKinds } from '../electron/trials/experiment/file/step-kinds.ts';
 import { readExperiment } from '../electron/trials/experiment/file/read-experiment.ts';
 import { decodeText } from '../electron/files/decode-text.ts';
 import { pcapHeader, PcapReader, pcapRecords } from '../electron/lib/pcap.ts';
@@ -91,7 +91,11 @@ describe('files of users', () => {
   });
 
   it('never break the reader of experiments, whatever their steps are', () => {
-    const key = fc.constantFrom(...Object.entries(stepKeys).flat(2), 'heal', 'constructor');
+    const key = fc.constantFrom(
+      ...[...stepKinds.values()].flatMap(({ section }) => Object.keys(section?.keys ?? {})),
+      'heal',
+      'constructor',
+    );
     const word = fc.oneof(setting, fc.constantFrom('leader', 'all', 'ring', '5s', 'node-1,node-2', null));
     const step = fc.oneof(key, fc.dictionary(key, fc.oneof(word, fc.array(word), settings), { maxKeys: 3 }));
     const check = (steps: readonly unknown[]) => {

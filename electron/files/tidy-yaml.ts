@@ -7,7 +7,9 @@ import { CST, Lexer } from 'yaml';
  */
 export function tidyYaml(given: string): string {
   // The marks of a code block in Markdown, if they were copied, too.
-  const text = given.replace(/^\s*```\w*(?=[ \t]*\n)|(?<=\n)```(?=\s*$)/g, (mark) => mark.replaceAll(/[`\w]/g, ' '));
+  const text = withoutEmptyEnd(given).replace(/^\s*```\w*(?=[ \t]*\n)|(?<=\n)```(?=\s*$)/g, (mark) =>
+    mark.replaceAll(/[`\w]/g, ' '),
+  );
   if (!/[\t\u00a0\u2000-\u200a\u202f\u205f\u3000“”„‘’‚]/.test(text)) return text;
   const plain = text
     .replaceAll(/[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g, ' ')
@@ -24,6 +26,15 @@ export function tidyYaml(given: string): string {
       return isIndent && !isEmptyLine ? part : part.replaceAll('\t', ' ');
     })
     .join('');
+}
+
+/** Tools that join files leave a last `---`, which would begin a second, empty document. `...` only ends the first. */
+function withoutEmptyEnd(text: string): string {
+  const lines = text.split('\n');
+  const isFilled = (line: string) => !/^\s*(?:#|$)/.test(line);
+  const last = lines.findLastIndex(isFilled);
+  if (last <= lines.findIndex(isFilled) || !/^---(?:\s+#|\s*$)/.test(lines[last] ?? '')) return text;
+  return lines.map((line, index) => (index === last ? line.replace('---', '...') : line)).join('\n');
 }
 
 /** How deep lists and maps are nested, before they are parsed: the parser would need very long, or overflow the stack. */

@@ -1,12 +1,11 @@
 import { stringify } from 'yaml';
 import { plainLines } from './decode-text.ts';
-import { asTyped } from './typed-values.ts';
 import { YamlText } from './yaml-text.ts';
 
 /** YAML that Quorate reads back as the same values. Long lines are not folded, so that a preseed stays as it was written. */
 export function writeYaml(values: object): string {
   const text = stringify(values, { lineWidth: 0, aliasDuplicateObjects: false });
-  if (JSON.stringify(asTyped(new YamlText(plainLines(text)).map)) === JSON.stringify(values)) return text;
+  if (JSON.stringify(new YamlText(plainLines(text)).map) === JSON.stringify(values)) return text;
   // The reader replaces curly quotes and unusual spaces that look pasted. It leaves their escapes alone.
   const quoted = { defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN', doubleQuotedAsJSON: true } as const;
   return stringify(values, { lineWidth: 0, aliasDuplicateObjects: false, ...quoted }).replaceAll(

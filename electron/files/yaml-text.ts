@@ -37,8 +37,6 @@ export interface Entry {
 export interface YamlOptions {
   /** Number of the text's first line in its file. Default: 1. */
   readonly firstLine?: number;
-  /** Allows anchors and aliases (`&a`, `*a`). A few lines with nested aliases can use up all memory when they are resolved. */
-  readonly aliases?: true;
 }
 
 /** YAML that a user has written, with the place of each part. The limits keep the time that it takes in proportion to its length. */
@@ -53,12 +51,12 @@ export class YamlText {
   readonly #firstLine: number;
 
   /** @param text with line ends `\n` */
-  constructor(text: string, { firstLine = 1, aliases }: YamlOptions = {}) {
+  constructor(text: string, { firstLine = 1 }: YamlOptions = {}) {
     this.#text = tidyYaml(text);
     this.#firstLine = firstLine;
     const options = { lineCounter: this.#lines, prettyErrors: false, stringKeys: true, uniqueKeys: false } as const;
     this.#document = nesting(this.#text) > deepest ? null : parseDocument(this.#text, options);
-    const all = this.#document === null ? [this.#tooDeep()] : this.#faultsOf(this.#document, aliases === true);
+    const all = this.#document === null ? [this.#tooDeep()] : this.#faultsOf(this.#document);
     this.faults = [...new Map(all.toReversed().map((fault) => [fault.at.line, fault])).values()].toReversed();
     const contents = this.#document?.contents;
     this.map = this.faults.length === 0 && isMap(contents) ? contents : null;
@@ -105,7 +103,7 @@ export class YamlText {
     return { line: start.line + at.line, column: indent + at.column };
   }
 
-  #faultsOf(document: Document, aliases: boolean): readonly YamlFault[] {
+  #faultsOf(document: Document): readonly YamlFault[] {
     const lines = this.#text.split('\n');
     const errors = [...document.errors, ...document.warnings].slice(0, mostErrors);
     const wrong = errors.map((error) => this.#faultOf(error, lines));
@@ -113,10 +111,6 @@ export class YamlText {
     const faults: YamlFault[] = [];
     const add = (node: unknown, message: string, fix: string) => faults.push({ at: this.placeOf(node), message, fix });
     visit(document, {
-      Node: (_key, node) => {
-        if (!aliases && (isAlias(node) || node.anchor !== undefined))
-          add(node, 'Anchors and aliases (`&`, `*`) are not supported here.', 'Write the value out instead.');
-      },
       Map: (_key, map) => {
         const known = new Set<string>();
         for (const { key, keyNode } of this.entries(map)) {

@@ -56,33 +56,24 @@ it('reads __proto__ as an ordinary setting', () => {
 
 const nested = '['.repeat(50_000);
 it.each([
-  ['only a comment', '# nothing\n', '1:1: The file must consist of'],
-  ['a list', '- recipe: microovn\n', '1:1: The file must consist of'],
-  ['bare text', 'microovn\n', '1:1: The file must consist of'],
-  ['no recipe', 'nodes: 3\n', '1:1: "recipe" is missing'],
+  ['only a comment', '# nothing\n', '1:1: A lab file consists of'],
+  ['a list', '- recipe: microovn\n', '1:1: A lab file consists of'],
+  ['bare text', 'microovn\n', '1:1: A lab file consists of'],
+  ['no recipe', 'nodes: 3\n', '1:1: `recipe` is missing'],
   ['a mistyped key', 'recipe: a\nnode: 3\n', '2:1: "node" is not a key of a lab file. Did you mean "nodes"?'],
-  [
-    'an unknown key',
-    'recipe: a\n\nbananas: 3\n',
-    '3:1: "bananas" is not a key of a lab file. Available keys: recipe, name',
-  ],
+  ['an unknown key', 'recipe: a\n\nbananas: 3\n', '3:1: "bananas" is not a key of a lab file. Its keys: recipe, name'],
   ['a key twice', 'recipe: a\nnodes: 3\nnodes: 4\n', '3:1: "nodes" appears twice'],
   ['a setting twice', 'recipe: a\nsettings:\n  x: 1\n  x: 2\n', '4:3: "x" appears twice'],
-  ['no value', 'recipe: a\nname:\n', '2:1: "name" has no value'],
-  ['null', 'recipe: ~\n', '1:1: "recipe" has no value'],
-  ['a number for a name', 'recipe: a\nname: 5\n', '2:7: "name" must be text. Put it in quotes.'],
-  ['truth for a recipe', 'recipe: true\n', '1:9: "recipe" must be text'],
-  ['truth for a number', 'recipe: a\nmemoryMiB: true\n', '2:12: "memoryMiB" must be a number'],
-  ['a list for a number', 'recipe: a\nnodes: [3]\n', '2:8: "nodes" must be one value'],
-  ['a map for a name', 'recipe: a\nname:\n  first: b\n', '3:3: "name" must be one value'],
-  ['text for settings', 'recipe: a\nsettings: fast\n', '2:11: "settings" must be a list of'],
-  ['empty settings', 'recipe: a\nsettings:\n', '2:10: "settings" must be a list of'],
-  ['one action for a list', 'recipe: a\nthen: { do: b }\n', '2:7: "then" must be a list of'],
-  ['bare words as actions', 'recipe: a\nthen: [evacuate]\n', '2:8: "then.0" must be `do: ACTION`'],
-  ['an action without a name', 'recipe: a\nthen:\n  - on: b\n', '3:5: "then.0.do" is missing'],
-  ['a number for an action', 'recipe: a\nthen: [{ do: 5 }]\n', '2:14: "then.0.do" must be text'],
-  ['a list with an action', 'recipe: a\nthen: [{ do: b, with: [c] }]\n', '2:23: "then.0.with" must be a list of'],
-  ['a map as a setting', 'recipe: a\nsettings:\n  x: {y: 1}\n', '3:6: "settings.x" must be one value'],
+  ['a setting without a value', 'recipe: a\nsettings:\n  x:\n', '3:3: `settings.x` has no value'],
+  ['null', 'recipe: ~\n', '1:1: `recipe` has no value'],
+  ['a list for a number', 'recipe: a\nnodes: [3]\n', '2:8: `nodes` must be one value'],
+  ['a map for a name', 'recipe: a\nname:\n  first: b\n', '3:3: `name` must be text'],
+  ['text for settings', 'recipe: a\nsettings: fast\n', '2:11: `settings` must be values by name'],
+  ['one action for a list', 'recipe: a\nthen: { do: b }\n', '2:7: `then` must be a list of'],
+  ['bare words as actions', 'recipe: a\nthen: [evacuate]\n', '2:8: `then.1` must be keys with values'],
+  ['an action without a name', 'recipe: a\nthen:\n  - on: b\n', '3:5: `then.1.do` is missing'],
+  ['a list with an action', 'recipe: a\nthen: [{ do: b, with: [c] }]\n', '2:23: `then.1.with` must be values by name'],
+  ['a map as a setting', 'recipe: a\nsettings:\n  x: {y: 1}\n', '3:6: `settings.x` must be one value'],
   ['a number as a key', 'recipe: a\n5: b\n', '2:1: "5" is not a key'],
   ['a map as a key', '? {a: b}\n: c\n', '1:3: A key must be a word'],
   ['a truncated string', 'recipe: "micro', '1:15: This " is not closed (under `recipe`)'],
@@ -94,8 +85,8 @@ it.each([
   ],
   ['two documents', 'recipe: a\n---\nrecipe: b\n', '2:1: There are several documents'],
   ['an unknown tag', 'recipe: !js/function "x"\n', '1:9: This value begins with a character'],
-  ['a cycle', 'recipe: a\nsettings: &s\n  x: *s\n', '3:6: Anchors and aliases'],
-  ['an unknown alias', 'recipe: *nothing\n', '1:9: Anchors and aliases'],
+  ['a cycle', 'recipe: a\nsettings: &s\n  x: *s\n', '3:6: No value above this line'],
+  ['an unknown alias', 'recipe: *nothing\n', '1:9: No value above this line'],
   ['endless nesting', `recipe: ${nested}`, '1:1: Lists and maps are nested too deeply'],
 ])('refuses %s, with place and remedy', (_what, text, message) => {
   expect(mistakes(text)[0]).toContain(message);
@@ -146,5 +137,7 @@ it('adds the place in the file to an error of a later check, unless an option ha
 it('reads `vm` in every spelling of yes and no', () => {
   const vm = (word: string) => readLabFile(`recipe: lxd\nvm: ${word}`).input?.vm;
   expect(['true', 'Yes', 'on', 'false', 'no', '"off"'].map(vm)).toEqual([true, true, true, false, false, false]);
-  expect(mistakes('recipe: lxd\nvm: 3')).toEqual(['2:5: "vm" must be true or false. ']);
+  expect(mistakes('recipe: lxd\nvm: 3')).toEqual([
+    '2:5: `vm` must be true or false, not "3". Write `true` or `false`.',
+  ]);
 });

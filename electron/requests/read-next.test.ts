@@ -68,7 +68,7 @@ describe('the actions after a deploy', () => {
       [{ do: 'max-voters', with: { value: '123456' } }],
       'input/invalid',
       'then.0.with.value',
-      'then.0.with.value',
+      'then.1.with.value',
     ],
   ])('are rejected with %s', (_what, then, code, field, says) => {
     const error = failure(then);

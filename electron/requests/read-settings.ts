@@ -1,3 +1,4 @@
+import { truthIn } from '../files/typed-values.ts';
 import { hasThousands, needAmount, numberIn } from '../../shared/amounts/read-amount.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { Parameter, Setting } from '../../shared/model/request.ts';
@@ -46,15 +47,23 @@ export function collectSettings(
   return Object.fromEntries(settings);
 }
 
+/** Fields count the actions of `then` from 0, and messages count the items of all lists from 1. */
+const nameOf = (field: string) => field.replace(/(?<=^then\.)\d+/, (index) => String(Number(index) + 1));
+
 function readSetting(value: Setting, parameter: Parameter, field: string): Setting {
-  if (parameter.type === 'integer') return needAmount(value, parameter, field);
+  if (parameter.type === 'integer') return needAmount(value, parameter, field, nameOf(field));
   if (parameter.type === 'text') return readText(String(value), parameter, field);
-  const text = parameter.type === 'boolean' ? truthOf(value) : choiceOf(String(value), parameter.choices);
+  const text =
+    parameter.type === 'boolean' ? String(truthIn(String(value)) ?? value) : choiceOf(String(value), parameter.choices);
   const allowed = parameter.type === 'boolean' ? ['true', 'false'] : parameter.choices.map((choice) => choice.value);
   if (!allowed.includes(text)) {
-    throw new LabError('input/invalid', `\`${field}\` must be ${allowed.join(' or ')}, not "${shorten(text)}".`, {
-      field,
-    });
+    throw new LabError(
+      'input/invalid',
+      `\`${nameOf(field)}\` must be ${allowed.join(' or ')}, not "${shorten(text)}".`,
+      {
+        field,
+      },
+    );
   }
   return parameter.type === 'boolean' ? text === 'true' : text;
 }
@@ -69,17 +78,10 @@ function choiceOf(word: string, choices: readonly { readonly value: string; read
   return choices.find(({ value, title }) => [value, title].map(plain).includes(plain(word)))?.value ?? word;
 }
 
-/** `true` and `false` for the other words of YAML 1.1, which people also type. */
-export function truthOf(value: Setting): string {
-  const word = String(value).toLowerCase();
-  if (['yes', 'on'].includes(word)) return 'true';
-  return ['no', 'off'].includes(word) ? 'false' : word;
-}
-
 function readText(given: string, parameter: Extract<Parameter, { type: 'text' }>, field: string): string {
   // A shell passes a file with the line ends that it has: `--set key="$(cat FILE)"`.
   const text = parameter.lines === true ? plainLines(given) : given;
-  const invalid = (why: string) => new LabError('input/invalid', `\`${field}\` ${why}.`, { field });
+  const invalid = (why: string) => new LabError('input/invalid', `\`${nameOf(field)}\` ${why}.`, { field });
   if (parameter.required === true && text.trim() === '') throw invalid('must not be empty');
   if (text.length > parameter.max)
     throw invalid(`has ${text.length} characters, but at most ${parameter.max} are allowed`);

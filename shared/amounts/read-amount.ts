@@ -121,7 +121,7 @@ function unreadable(text: string, wanted: Wanted): NoAmount {
   // Before three digits, a comma can also separate thousands.
   const withPoint = text.replace(/(?<=^\d+),(?=\d{1,2}(?![\d,]))/, '.');
   if (withPoint !== text && 'value' in readAmount(withPoint, wanted)) return { why, ...suggesting(withPoint) };
-  return measure === null ? { why } : { why, fix: howToWrite(measure, wanted) };
+  return { why, fix: measure === null ? 'Write it in digits.' : howToWrite(measure, wanted) };
 }
 
 function howToWrite({ units }: Measure, { unit, needsUnit }: Wanted): string {

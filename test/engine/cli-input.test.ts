@@ -127,7 +127,7 @@ describe('deploy refuses bad input before it needs an engine', () => {
       'recipe: lxd\nthen:\n  - do: max-voters\n  - do: launch\n',
       'x.quorate.yaml:4:9: ',
     ],
-    ['a cycle of anchors', 'recipe: ovn-raft\nsettings: &s\n  x: *s\n', 'Anchors and aliases'],
+    ['a cycle of anchors', 'recipe: ovn-raft\nsettings: &s\n  x: *s\n', 'No value above this line has the anchor'],
     ['2 MiB', `#${'x'.repeat(2 * 1024 * 1024)}`, 'it is larger than 128 KiB'],
   ])('a lab file with %s', async (_what, content, message) => {
     const path = join(folder, 'x.quorate.yaml');

@@ -45,7 +45,11 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
     .option('--target <target>', nodeHelp, 'leader')
     .option('--restore', 'bring the node back at the end, and check the writes again')
     .option('--force', 'also if your own data would be lost, e.g. because a stale copy could be promoted')
-    .option('--limit <duration>', 'end the drill after this time, even if writes still fail', `${drillLimit.usual}s`)
+    .option(
+      '--limit <duration>',
+      'end the drill after this time, in seconds or with a unit, even if writes still fail',
+      String(drillLimit.usual),
+    )
     .addOption(json())
     .action((lab: string, options: Options<DrillOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.drill(cli, lab, options)),
@@ -55,7 +59,11 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
     .description('test the headline: kill each node while a client writes, and put the lab back')
     .argument('<lab>')
     .argument('[node...]', 'the nodes to kill, by name or role; default: all')
-    .option('--limit <duration>', 'time in which writes must work again after a kill', `${proofLimit.usual}s`)
+    .option(
+      '--limit <duration>',
+      'time in which writes must work again after a kill, in seconds or with a unit',
+      String(proofLimit.usual),
+    )
     .option('--force', 'also if your own data would be lost, e.g. unlogged tables, or what a stale copy lacks')
     .addOption(yes())
     .addOption(json())

@@ -4,7 +4,7 @@ import type { YamlText } from '../yaml-text.ts';
 import { nearest, type Leaf, type Path, type Tree } from './tree.ts';
 
 /** What to tell the author. */
-export type Finding = readonly [message: string, fix: string];
+export type Finding = readonly [message: string, fix?: string | undefined];
 
 /** The mistakes and warnings of one file, at the places of their values. */
 export class Findings {
@@ -12,6 +12,8 @@ export class Findings {
   readonly #warnings = new Map<string, Mistake>();
   /** Paths whose values could not be read. */
   readonly #unread = new Set<string>();
+  /** The same, and all paths above them. */
+  readonly #damaged = new Set<string>();
   readonly #yaml: YamlText;
   readonly #tree: Tree;
 
@@ -31,12 +33,18 @@ export class Findings {
   /** A value cannot be read. Later findings about it are dropped, because they would be about its stand-in. */
   unreadable(path: Path, at: TextPosition, finding: Finding): void {
     this.#unread.add(path.join('\n'));
+    for (const index of path.keys()) this.#damaged.add(path.slice(0, index + 1).join('\n'));
     add(this.#mistakes, path, at, finding);
   }
 
   /** Whether a value is what the author wrote, and not a stand-in. */
   wasRead(path: Path): boolean {
     return path.every((_, index) => !this.#unread.has(path.slice(0, index + 1).join('\n')));
+  }
+
+  /** Whether also all values in it are. */
+  isWhole(path: Path): boolean {
+    return this.wasRead(path) && !this.#damaged.has(path.join('\n'));
   }
 
   /** @param offset of the cause in the value's text */
@@ -51,6 +59,19 @@ export class Findings {
   /** Whether the file has this key. */
   has(path: Path): boolean {
     return nearest(this.#tree, path).exists;
+  }
+
+  /** The keys of the map at a path. */
+  keysAt(path: Path): readonly string[] {
+    const { value, exists } = nearest(this.#tree, path);
+    return exists && value.kind === 'map' ? [...value.entries.keys()] : [];
+  }
+
+  /** Where the value at a path begins, or the nearest one above it. @param within a place in a text of several lines */
+  placeOfValue(path: Path, within?: TextPosition): TextPosition {
+    const scalar = this.leafAt(path)?.scalar;
+    if (within === undefined || scalar == null) return nearest(this.#tree, path).value.at;
+    return this.#yaml.placeWithin(scalar, within);
   }
 
   /** The value at a path, as it is written. Null if it is missing, a list or a map. */

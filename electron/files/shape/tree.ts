@@ -1,7 +1,6 @@
 import { isAlias, isMap, isScalar, isSeq, type Scalar } from 'yaml';
 import type { TextPosition } from '../../../shared/errors.ts';
-import { mistake, type Mistake } from '../mistakes.ts';
-import type { YamlText } from '../yaml-text.ts';
+import type { YamlFault, YamlText } from '../yaml-text.ts';
 
 /** Most characters of a file when its aliases are written out. Ten lines of nested aliases can stand for gigabytes. */
 const largestExpanded = 256 * 1024;
@@ -12,6 +11,7 @@ interface Part {
   readonly size: number;
 }
 
+/** One value. */
 export interface Leaf extends Part {
   readonly kind: 'leaf';
   /** Null if nothing is written there. */
@@ -21,11 +21,13 @@ export interface Leaf extends Part {
   readonly scalar: Scalar | null;
 }
 
+/** A value with the place of its key. */
 export interface Branch {
   readonly at: TextPosition;
   readonly value: Tree;
 }
 
+/** Keys with values, in the order of the file. */
 export interface MapTree extends Part {
   readonly kind: 'map';
   readonly entries: ReadonlyMap<string, Branch>;
@@ -36,12 +38,14 @@ export interface MapTree extends Part {
 /** YAML whose aliases and merges (`<<`) are resolved, with the place of each part. */
 export type Tree = Leaf | MapTree | (Part & { readonly kind: 'list'; readonly items: readonly Tree[] });
 
+/** The keys and indexes that lead to a value. */
 export type Path = readonly (string | number)[];
 
 /** The time is in proportion to the length of the text, because an alias shares the tree of its anchor. */
-export function treeOf(yaml: YamlText): { readonly tree: Tree; readonly mistakes: readonly Mistake[] } {
+export function treeOf(yaml: YamlText): { readonly tree: Tree; readonly faults: readonly YamlFault[] } {
   const anchors = new Map<string, Tree>();
-  const mistakes: Mistake[] = [];
+  const faults: YamlFault[] = [];
+  const refuse = (at: TextPosition, message: string, fix: string) => faults.push({ at, message, fix });
   const nothing = (at: TextPosition): Leaf => ({ kind: 'leaf', at, size: 1, value: null, text: '', scalar: null });
   const sum = (parts: readonly Tree[]) => parts.reduce((size, part) => size + part.size, 1);
   let aliased = 0;
@@ -50,14 +54,14 @@ export function treeOf(yaml: YamlText): { readonly tree: Tree; readonly mistakes
     const tree = anchors.get(name);
     if (tree === undefined) {
       const fix = `Write \`&${name}\` before the value that it repeats. If the \`*\` is part of a text, put that in quotes.`;
-      mistakes.push(mistake(at, '', `No value above this line has the anchor \`&${name}\`.`, fix));
+      refuse(at, `No value above this line has the anchor \`&${name}\`.`, fix);
       return nothing(at);
     }
     const wasSmall = aliased <= largestExpanded;
     aliased += tree.size;
     if (aliased <= largestExpanded) return tree;
     const message = `With its aliases written out, the file has more than ${largestExpanded / 1024} KiB.`;
-    if (wasSmall) mistakes.push(mistake(at, '', message, 'Put long scripts into files that the Dockerfile copies.'));
+    if (wasSmall) refuse(at, message, 'Repeat less with aliases.');
     return nothing(at);
   }
 
@@ -75,8 +79,7 @@ export function treeOf(yaml: YamlText): { readonly tree: Tree; readonly mistakes
   function merge(entries: Map<string, Branch>, merged: Tree, at: TextPosition): void {
     if (merged.kind === 'map') {
       for (const [key, branch] of merged.entries) if (!entries.has(key)) entries.set(key, branch);
-    } else if (mistakes.length === 0)
-      mistakes.push(mistake(at, '', '`<<` can only take over the keys of a map.', 'Write `<<: *NAME`.'));
+    } else if (faults.length === 0) refuse(at, '`<<` can only take over the keys of a map.', 'Write `<<: *NAME`.');
   }
 
   function build(node: unknown, near: TextPosition): Tree {
@@ -109,7 +112,7 @@ export function treeOf(yaml: YamlText): { readonly tree: Tree; readonly mistakes
     return { kind: 'map', at, size, entries, inBraces: isMap(node) && node.flow === true };
   }
 
-  return { tree: build(yaml.map, { line: 1, column: 1 }), mistakes };
+  return { tree: build(yaml.map, yaml.placeOf(null)), faults };
 }
 
 /** The part at this path with the place of its key, or the nearest one above it that exists. */
@@ -125,6 +128,6 @@ export function nearest(tree: Tree, path: Path): Branch & { readonly exists: boo
 
 function below(tree: Tree, key: string | number): Branch | undefined {
   if (tree.kind === 'map') return tree.entries.get(String(key));
-  const item = tree.kind === 'list' && typeof key === 'number' ? tree.items[key] : undefined;
+  const item = tree.kind === 'list' ? tree.items[Number(key)] : undefined;
   return item && { at: item.at, value: item };
 }

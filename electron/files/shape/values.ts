@@ -1,5 +1,10 @@
-import { readAmount } from '../../../shared/amounts/read-amount.ts';
-import { nameOf, refuseForm, shown, suggest, type Shape, type Spot } from './shape.ts';
+import { amountText, readAmount, type Wanted } from '../../../shared/amounts/read-amount.ts';
+import { measureOf } from '../../../shared/amounts/units.ts';
+import type { Setting } from '../../../shared/model/request.ts';
+import { shown } from '../../../shared/text/printable.ts';
+import { asTyped, truthIn } from '../typed-values.ts';
+import { onlyWritten } from './section.ts';
+import { mapOf, refined, refuseForm, refuseValue, suggest, type Shape, type Spot } from './shape.ts';
 import type { Leaf, Tree } from './tree.ts';
 
 /** Characters that act on a terminal, or hide and reorder text. Whoever approves a recipe must see what it runs. */
@@ -22,25 +27,39 @@ function leafOf(tree: Tree, spot: Spot, what: string, fix: string): Leaf | null 
 const asText = (tree: Tree) =>
   tree.kind === 'leaf' ? 'Write the text after the colon.' : 'If it is a text with `: `, `[` or `{`, put it in quotes.';
 
-/** One line for people. YAML can fold it over several. */
-export function line(most: number): Shape<string> {
+/** Any text, exactly as it is written. */
+export const text: Shape<string> = {
+  what: 'text',
+  blank: '',
+  schema: { type: 'string' },
+  read: (tree, spot) => leafOf(tree, spot, 'text', asText(tree))?.text ?? '',
+};
+
+function oneLine(most: number, tidy: (written: string) => string, refusesHidden: boolean): Shape<string> {
   return {
-    what: 'text',
-    blank: '',
-    schema: { type: ['string', 'number'], minLength: 1, maxLength: most },
+    ...text,
+    schema: { type: ['string', 'number'], minLength: 1, ...(most === Infinity ? {} : { maxLength: most }) },
     read(tree, spot) {
       const leaf = leafOf(tree, spot, 'text', asText(tree));
       if (leaf === null) return '';
-      const text = leaf.text.trim().replaceAll(/[\t\n]+/g, ' ');
-      const refuse = (why: string, fix: string) => spot.refuse(spot.path, leaf.at, `${nameOf(spot.path)} ${why}.`, fix);
-      const control = text[firstHidden(text)];
+      const read = tidy(leaf.text);
+      const refuse = (why: string, fix: string) => refuseValue(spot, leaf.at, why, fix);
+      const control = refusesHidden ? read[firstHidden(read)] : undefined;
       if (control !== undefined) refuse(`has the invisible character ${codeOf(control)}`, 'Remove it.');
-      else if (text === '') refuse('is empty', 'Write a text.');
-      else if (text.length > most) refuse(`has ${text.length} characters`, `Shorten it to ${most}.`);
-      return text;
+      else if (read === '') refuse('is empty', 'Write a text.');
+      else if (read.length > most) refuse(`has ${read.length} characters`, `Shorten it to ${most}.`);
+      return read;
     },
   };
 }
+
+/** One line for people, in a file that has to be approved. YAML can fold it over several. */
+export const line = (most: number): Shape<string> =>
+  oneLine(most, (written) => written.trim().replaceAll(/[\t\n]+/g, ' '), true);
+
+/** One line in any other file. Control characters become spaces, because it is printed on terminals. */
+export const phrase = (most = Infinity): Shape<string> =>
+  oneLine(most, (written) => written.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim(), false);
 
 /** `check-recipe-file.ts` checks what is in it. */
 export const script: Shape<string> = {
@@ -50,7 +69,7 @@ export const script: Shape<string> = {
   read(tree, spot) {
     const fix = 'Write `|` after the colon, and the script in the indented lines below it.';
     const leaf = leafOf(tree, spot, 'a script', fix);
-    if (leaf?.text.trim() === '') spot.refuse(spot.path, leaf.at, `${nameOf(spot.path)} is empty.`, fix);
+    if (leaf?.text.trim() === '') refuseValue(spot, leaf.at, 'is empty', fix);
     return leaf?.text ?? '';
   },
 };
@@ -65,12 +84,13 @@ export function word(what: string, pattern: RegExp, rule: string): Shape<string>
       const leaf = leafOf(tree, spot, `a ${what}`, `Use ${rule}.`);
       if (leaf === null) return '';
       if (!pattern.test(leaf.text))
-        spot.refuse(spot.path, leaf.at, `"${shown(leaf.text)}" is not a valid ${what}.`, `Use ${rule}.`);
+        spot.found.unreadable(spot.path, leaf.at, [`"${shown(leaf.text)}" is not a valid ${what}.`, `Use ${rule}.`]);
       return leaf.text;
     },
   };
 }
 
+/** One of these words. */
 export function oneOf<const W extends string>(...words: readonly [W, ...W[]]): Shape<W> {
   const what = words.map((one) => `\`${one}\``).join(', ');
   return {
@@ -86,22 +106,37 @@ export function oneOf<const W extends string>(...words: readonly [W, ...W[]]): S
   };
 }
 
-/** A whole number. With a unit, it can also be written in others, e.g. `2m` for 120 s. */
-export function integer(min: number, max: number, unit = ''): Shape<number> {
+/** A duration, size, rate or count, as {@link readAmount} reads it. */
+export function amount(wanted: Wanted): Shape<number> {
+  const { unit, min, max, needsUnit } = wanted;
+  const measure = measureOf(unit);
+  const number = wanted.fractions ? 'number' : 'integer';
+  const limits = { minimum: min, maximum: max };
+  const pattern = `^(?:[0-9.]+ ?(?:${measure?.pattern}) ?)${measure?.hasSums ? '+' : ''}$`;
   return {
-    what: `${min} to ${max} ${unit}`.trim(),
+    what: needsUnit
+      ? `${amountText(min, unit)} to ${amountText(max, unit)}, with a unit`
+      : `${min} to ${max} ${unit}`.trim(),
     blank: min,
-    schema: { type: unit === '' ? 'integer' : ['integer', 'string'], minimum: min, maximum: max },
+    schema:
+      measure === null
+        ? { type: number, ...limits }
+        : needsUnit
+          ? { type: 'string', pattern }
+          : { type: [number, 'string'], ...limits, pattern },
     read(tree, spot) {
-      const leaf = leafOf(tree, spot, 'a number', 'Write it after the colon.');
+      const leaf = leafOf(tree, spot, measure?.what ?? 'a number', 'Write one after the colon.');
       if (leaf === null) return min;
-      const read = readAmount(leaf.text, { unit, min, max });
+      const read = readAmount(leaf.text, wanted);
       if ('value' in read) return read.value;
-      spot.refuse(spot.path, leaf.at, `${nameOf(spot.path)} ${read.why}.`, read.fix ?? `It takes ${min} to ${max}.`);
+      refuseValue(spot, leaf.at, read.why, read.fix);
       return min;
     },
   };
 }
+
+/** A whole number. With a unit, it can also be written in others, e.g. `2m` for 120 s. */
+export const integer = (min: number, max: number, unit = ''): Shape<number> => amount({ unit, min, max });
 
 /** A number, or a word that does not begin with a digit. */
 export function numberOr<W extends string>(number: Shape<number>, other: Shape<W>): Shape<number | W> {
@@ -113,10 +148,7 @@ export function numberOr<W extends string>(number: Shape<number>, other: Shape<W
   };
 }
 
-/** Also in the words of YAML 1.1. Undefined for any other word. */
-export const truthIn = (text: string): boolean | undefined =>
-  /^(?:true|yes|on)$/i.test(text) ? true : /^(?:false|no|off)$/i.test(text) ? false : undefined;
-
+/** Also `yes`, `no`, `on` and `off`. */
 export const truth: Shape<boolean> = {
   what: '`true`, `false`',
   blank: false,
@@ -128,10 +160,20 @@ export const truth: Shape<boolean> = {
   },
 };
 
-/** The value of a setting as it is written. `settings.ts` gives it the type of its setting. */
-export const settingValue: Shape<string> = {
+/** The value of a setting as it was typed. Only the setting knows its type. */
+export const settingValue: Shape<Setting> = {
   what: 'value',
   blank: '',
   schema: { type: ['string', 'number', 'boolean'] },
-  read: (tree, spot) => leafOf(tree, spot, 'one value', 'Write a text, a number, `true` or `false`.')?.text ?? '',
+  read(tree, spot) {
+    const leaf = leafOf(tree, spot, 'one value', 'Write a text, a number, `true` or `false`.');
+    return leaf === null ? '' : asTyped(leaf.value, leaf.text);
+  },
 };
+
+/** The settings of a lab or of an action, without those that are mistakes. */
+export const settingValues: Shape<Readonly<Record<string, Setting>>> = refined(
+  mapOf(text, settingValue, 'values by name'),
+  {},
+  (all, spot) => onlyWritten(Object.fromEntries(all), spot) as Record<string, Setting>,
+);

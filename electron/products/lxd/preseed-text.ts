@@ -20,7 +20,7 @@ export class PreseedText {
       /"\s*(-----BEGIN|\$CERTIFICATE)[^"]*"/g,
       (quoted, start: string) => `"${start}"${'\n'.repeat(quoted.split('\n').length - 1)}`,
     );
-    this.yaml = new YamlText(indented, { aliases: true });
+    this.yaml = new YamlText(indented);
   }
 
   /** The text of a value; empty if it is missing, empty or `null`. */

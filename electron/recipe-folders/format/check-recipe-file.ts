@@ -5,7 +5,7 @@ import type { RecipeFile } from './recipe-file.ts';
 import { referrer } from './references.ts';
 import { checkVariables, variablesIn } from './script-variables.ts';
 import { scriptsOf, type RecipeScript } from './scripts-of.ts';
-import { shown } from '../../files/shape/shape.ts';
+import { shown } from '../../../shared/text/printable.ts';
 import { codeOf, firstHidden } from '../../files/shape/values.ts';
 import { connectVariables, variablesOf } from './variables.ts';
 

@@ -1,5 +1,6 @@
 import { nodeLimits } from '../../../shared/model/request.ts';
-import { listOf, mapped, optional } from '../../files/shape/shape.ts';
+import { optional } from '../../files/shape/section.ts';
+import { listOf, mapped } from '../../files/shape/shape.ts';
 import { integer, line, word } from '../../files/shape/values.ts';
 
 /** Follows "Use". */

@@ -1,7 +1,8 @@
 import { raftWords, type RoleWords } from '../../../shared/model/database.ts';
 import { name, path, port, user } from './common-keys.ts';
 import type { FileDatabase } from './recipe-file.ts';
-import { mapOf, mapped, optional, required, section, shortOrLong } from '../../files/shape/shape.ts';
+import { optional, required, section } from '../../files/shape/section.ts';
+import { mapOf, mapped, shortOrLong } from '../../files/shape/shape.ts';
 import { line, oneOf, script, truth } from '../../files/shape/values.ts';
 
 const roleWord = line(24);

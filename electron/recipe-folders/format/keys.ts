@@ -12,16 +12,8 @@ import {
   type RecipeFile,
 } from './recipe-file.ts';
 import { settings, variableName } from './settings.ts';
-import {
-  listOf,
-  mapOf,
-  mapped,
-  optional,
-  required,
-  section,
-  shortOrLong,
-  type Shape,
-} from '../../files/shape/shape.ts';
+import { optional, required, section } from '../../files/shape/section.ts';
+import { listOf, mapOf, mapped, shortOrLong, type Shape } from '../../files/shape/shape.ts';
 import { integer, line, numberOr, oneOf, script, settingValue, truth, word } from '../../files/shape/values.ts';
 
 /** One of these words, or another one for the same role, e.g. `primary` for `leader`. */
@@ -63,7 +55,7 @@ const step: Shape<FileStep> = section(
       false,
       'Repeats the step after a failure, until `timeout`. With a list: only if its output contains one of the texts.',
     ),
-    timeout: optional(integer(1, 3600, 'seconds'), 60, 'The step fails after this time.'),
+    timeout: optional(integer(1, 3600, 's'), 60, 'The step fails after this time.'),
   },
   {
     synonyms: {
@@ -154,7 +146,7 @@ const canary = section('the canary', {
   ),
   remove: required(script, 'Removes the writes of `$drill`. It must also succeed if there are none.'),
   database: optional(name, null, 'The database that it writes to. Default: the first.'),
-  failover: optional(integer(3, 600, 'seconds'), 30, 'Writes work again within this time after the leader is lost.'),
+  failover: optional(integer(3, 600, 's'), 30, 'Writes work again within this time after the leader is lost.'),
   prepare: optional(
     script,
     null,
@@ -309,7 +301,6 @@ const recipe = section(
       memory: 'memoryMiB',
       client: 'canary',
     },
-    extensions: true,
   },
 );
 

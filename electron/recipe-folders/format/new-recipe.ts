@@ -4,8 +4,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { plainLines } from '../../files/decode-text.ts';
 import { packageRoot } from '../../package-root.ts';
 import { namePattern, nameRule } from './common-keys.ts';
-import { recipeSchemaPath } from './schema.ts';
-import { shown } from '../../files/shape/shape.ts';
+import { shown } from '../../../shared/text/printable.ts';
 
 /** A recipe named `example`. */
 export const templateFolder = join(packageRoot, 'resources', 'recipe-template');
@@ -45,7 +44,9 @@ export async function writeNewRecipe(path: string, reserved: readonly string[]):
       throw invalid(`${join(path, present)} exists already. Nothing was written.`, 'Choose another name.');
     for (const file of files) await writeFile(join(folder, file), texts[file], { flag: 'wx' });
     if (!existing.includes(schemaFile))
-      await writeFile(join(folder, schemaFile), await readFile(join(packageRoot, recipeSchemaPath)), { flag: 'wx' });
+      await writeFile(join(folder, schemaFile), await readFile(join(packageRoot, 'resources/recipe.schema.json')), {
+        flag: 'wx',
+      });
   } catch (error) {
     if (error instanceof LabError) throw error;
     const { code = '', message } = error as NodeJS.ErrnoException;

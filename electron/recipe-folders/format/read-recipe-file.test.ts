@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import type { Problem } from '../../../shared/walkthrough/walkthrough.ts';
 import { recipeText, said } from '../../../test/fakes/recipe-text.ts';
 import { checkRecipeFile } from './check-recipe-file.ts';
 import { templateFolder } from './new-recipe.ts';
@@ -125,7 +126,7 @@ describe('names one mistake, with its place and remedy', () => {
     ['settings: { node: { type: text, default: a } }', '1:13 Quorate sets the variable "node" itself.'],
     ['settings: { form: { type: text, default: a } }', '1:13 Quorate adds the setting "form" itself.'],
     ['settings: { a: { type: integer, default: 1 } }', 'A setting of the type `integer` needs `max`.'],
-    ['settings: { a: { type: integer, default: 9, max: 5 } }', '1:33 The default must be a whole number from 0 to 5'],
+    ['settings: { a: { type: integer, default: 9, max: 5 } }', '1:33 The default must be at most 5, not 9.'],
     ['settings: { a: { type: text, default: "a\\nb" } }', 'The default must be one line'],
     ['settings: { a: { type: choice, default: fats, choices: [fast] } }', 'Did you mean "fast"?'],
     ['settings: { a: { type: boolean, default: true, unit: s } }', 'A setting of the type `boolean` has no `unit`.'],
@@ -161,7 +162,7 @@ describe('names one mistake, with its place and remedy', () => {
       '1:36 The recipe has no action "og".',
     ],
     [`tests: [{ title: A, expect: 1, set: { sise: 1 } }]\n${canary}\n${size}`, 'Did you mean "size"?'],
-    [`tests: [{ title: A, expect: 1, set: { size: 6 } }]\n${canary}\n${size}`, '1:39 `size` must be a whole number'],
+    [`tests: [{ title: A, expect: 1, set: { size: 6 } }]\n${canary}\n${size}`, '1:39 `size` must be at most 5'],
     [`tests: [{ title: A, expect: 1 }, { title: A, expect: 0 }]\n${canary}`, '1:36 Another test has this title.'],
   ])('%#: $1', (lines, message) => {
     const { recipe, problems } = read(lines);
@@ -206,7 +207,10 @@ it('gives either a recipe or mistakes with remedies, however a file is damaged',
       for (const [line, keep, end] of edits) damaged[line] = `${lines[line]?.slice(0, keep)}${end}`;
       const { recipe, problems } = checkRecipeFile(damaged.join('\n'));
       expect(recipe === null).toBe(problems.length > 0);
-      expect(problems.slice(0, 49).filter(({ fix, line }) => fix === undefined || line > lines.length)).toEqual([]);
+      // An amount beyond its limit gets no advice: the message names the limit.
+      const lacksRemedy = ({ message, fix }: Problem) =>
+        fix === undefined && !/must be at (?:least|most)/.test(message);
+      expect(problems.slice(0, 49).filter((one) => lacksRemedy(one) || one.line > lines.length)).toEqual([]);
     }),
     { numRuns: 30 },
   );

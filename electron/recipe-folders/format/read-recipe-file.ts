@@ -3,12 +3,13 @@ import type { Problem } from '../../../shared/walkthrough/walkthrough.ts';
 import { plainLines } from '../../files/decode-text.ts';
 import { mistake, problemsOf, type Mistake } from '../../files/mistakes.ts';
 import { YamlText } from '../../files/yaml-text.ts';
-import { Findings } from '../../files/shape/findings.ts';
+import { checkYaml } from '../../files/shape/check-yaml.ts';
+import type { Findings } from '../../files/shape/findings.ts';
 import { recipeShape } from './keys.ts';
 import { largestRecipeFile, type RecipeFile } from './recipe-file.ts';
 import { checkReferences } from './references.ts';
 import { checkedTests } from './test-cases.ts';
-import { treeOf, type Path } from '../../files/shape/tree.ts';
+import type { Path } from '../../files/shape/tree.ts';
 
 /** What was found in a `recipe.yaml`. */
 export interface ReadRecipe {
@@ -42,19 +43,11 @@ export function readRecipeFile(given: string, { reserved = [], check }: ReadOpti
     const message = `The file has ${Math.ceil(bytes / 1024)} KiB, but at most ${largestRecipeFile / 1024} are allowed.`;
     return refused([mistake(start, '', message, 'Put long scripts into files that the Dockerfile copies.')]);
   }
-  const yaml = new YamlText(text, { aliases: true });
-  if (yaml.faults.length > 0) return refused(yaml.faults.map(({ at, message, fix }) => mistake(at, '', message, fix)));
+  const yaml = new YamlText(text);
   const other = whyNoRecipe(yaml);
   if (other !== null) return refused([other]);
-  const { tree, mistakes } = treeOf(yaml);
-  if (mistakes.length > 0) return refused(mistakes);
-
-  const found = new Findings(yaml, tree);
-  const written = recipeShape.read(tree, {
-    path: [],
-    at: tree.at,
-    refuse: (path, at, message, fix) => found.unreadable(path, at, [message, fix]),
-  });
+  const { value: written, found } = checkYaml(yaml, recipeShape);
+  if (written === null) return refused(found.mistakes);
   if (reserved.includes(written.name))
     found.refuse(
       ['name'],
@@ -95,8 +88,7 @@ function whyNoRecipe(yaml: YamlText): Mistake | null {
       `This recipe has format ${format}, but this version of Quorate only reads format 1.`,
       'Update Quorate.',
     );
-  if (yaml.map === null) return mistake(start, '', 'A recipe consists of lines `key: value`.', example);
-  if (['format', 'databases', 'bootstrap'].some(has)) return null;
+  if (yaml.map === null || ['format', 'databases', 'bootstrap'].some(has)) return null;
   const what = has('recipe')
     ? 'a lab file, not a recipe'
     : 'not a recipe: it has no `format`, `databases` or `bootstrap`';

@@ -3,7 +3,8 @@ import type { Parameter } from '../../../shared/model/request.ts';
 import type { Findings } from '../../files/shape/findings.ts';
 import { mainDatabase, type FileAction, type FileDatabase, type FileStep, type RecipeFile } from './recipe-file.ts';
 import { phases, scriptsOf } from './scripts-of.ts';
-import { shown, suggest } from '../../files/shape/shape.ts';
+import { shown } from '../../../shared/text/printable.ts';
+import { suggest } from '../../files/shape/shape.ts';
 import type { Path } from '../../files/shape/tree.ts';
 import { variablesOf } from './variables.ts';
 

@@ -1,13 +1,12 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
-import { format, resolveConfig } from 'prettier';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { recipeText } from '../../../test/fakes/recipe-text.ts';
 import { packageRoot } from '../../package-root.ts';
 import { checkRecipeFile } from './check-recipe-file.ts';
-import { recipeSchema, recipeSchemaPath } from './schema.ts';
+import { recipeSchema } from '../../../test/reference/schemas.ts';
 
 const validate = new Ajv2020({ allErrors: true, allowUnionTypes: true }).compile(recipeSchema);
 const errorsIn = (text: string) => (validate(parse(text, { merge: true })) ? [] : (validate.errors ?? []));
@@ -21,12 +20,6 @@ const folders = [
   ...recipesIn('resources/recipes'),
   ...recipesIn('resources/recipe-examples'),
 ];
-
-it('the schema file is up to date (`vitest -u` writes it)', async () => {
-  const path = join(packageRoot, recipeSchemaPath);
-  const text = await format(JSON.stringify(recipeSchema), { ...(await resolveConfig(path)), filepath: path });
-  await expect(text).toMatchFileSnapshot(path);
-});
 
 it.each(folders)('%s fits the schema, and has neither mistakes nor warnings', (folder) => {
   const text = readFileSync(join(packageRoot, folder, 'recipe.yaml'), 'utf8');

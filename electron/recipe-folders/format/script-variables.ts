@@ -3,7 +3,7 @@ import type { Outline, Use } from './bash-outline.ts';
 import type { Finding, Findings } from '../../files/shape/findings.ts';
 import { effectOf, type FileStep, type RecipeFile } from './recipe-file.ts';
 import { phases, type RecipeScript } from './scripts-of.ts';
-import { shown } from '../../files/shape/shape.ts';
+import { shown } from '../../../shared/text/printable.ts';
 import { variablesOf } from './variables.ts';
 
 /** The lists of steps that always run before another one, in the same run. `bootstrap` is not before `join` when a node is added. */

@@ -1,18 +1,11 @@
+import { readAmount } from '../../../shared/amounts/read-amount.ts';
+import { truthIn } from '../../files/typed-values.ts';
 import type { Parameter, Setting } from '../../../shared/model/request.ts';
-import {
-  mapOf,
-  mapped,
-  optional,
-  required,
-  section,
-  shortOrLong,
-  listOf,
-  shown,
-  suggest,
-} from '../../files/shape/shape.ts';
+import { shown } from '../../../shared/text/printable.ts';
+import { optional, required, section } from '../../files/shape/section.ts';
+import { mapOf, mapped, refined, refuseValue, shortOrLong, listOf, suggest } from '../../files/shape/shape.ts';
 import type { Shape, Spot } from '../../files/shape/shape.ts';
-import { nearest, type Tree } from '../../files/shape/tree.ts';
-import { firstHidden, integer, line, oneOf, settingValue, truth, truthIn, word } from '../../files/shape/values.ts';
+import { firstHidden, line, oneOf, settingValue, truth, word } from '../../files/shape/values.ts';
 
 /** With a lower-case letter first and no `_`, it cannot be `PATH`, `BASH_ENV` or `http_proxy`. */
 export const variableName = word(
@@ -22,7 +15,10 @@ export const variableName = word(
 );
 
 /** Bash computes with 64 bits, so a script can still multiply it. */
-const limit = { ...integer(-1e12, 1e12), what: 'number' };
+const largest = 1e12;
+const valueText = mapped(settingValue, String);
+/** It is read once the unit of its setting is known. */
+const limit = { ...valueText, what: 'number', schema: { type: ['integer', 'string'] } };
 const choiceValue = word('choice', /^[\w.+:/-]{1,40}$/, 'letters, digits and `_.+:/-`');
 const most = { most: 20, least: 1 } as const;
 
@@ -33,7 +29,7 @@ const keys = section(
       oneOf('integer', 'boolean', 'choice', 'text'),
       'One of `integer`, `boolean`, `choice` and `text`. A `boolean` reaches scripts as `true` or `false`.',
     ),
-    default: required(settingValue, 'The value if the user sets none.'),
+    default: required(valueText, 'The value if the user sets none.'),
     title: optional(line(60), null, 'Its label in forms. Default: its name.'),
     help: optional(line(300), '', 'What it changes.'),
     min: optional(limit, null, 'For `integer`: the smallest value. Default: 0.'),
@@ -42,7 +38,11 @@ const keys = section(
       null,
       'For `integer`: the largest value, which is required. For `text`: the most characters, by default 200.',
     ),
-    unit: optional(line(20), null, 'For `integer`, e.g. `ms`.'),
+    unit: optional(
+      line(20),
+      null,
+      'For `integer`, e.g. `ms`. With a unit of time, size or rate, its values can be written in other units, too.',
+    ),
     choices: optional(
       shortList(),
       null,
@@ -64,7 +64,7 @@ function shortList(): Shape<readonly (readonly [string, string])[]> {
   };
 }
 
-type Written = typeof keys.blank;
+type Written = Omit<typeof keys.blank, 'min' | 'max'> & { readonly min: number | null; readonly max: number | null };
 
 const onlyFor = {
   min: ['integer'],
@@ -78,8 +78,11 @@ function parameterOf(key: string, written: Written): Parameter {
   const common = { key, title: written.title ?? key, help: written.help, ...(written.rare && { rare: true as const }) };
   const { type, default: text, min, max } = written;
   switch (type) {
-    case 'integer':
-      return { ...common, type, default: Number(text), min: min ?? 0, max: max ?? Infinity, unit: written.unit ?? '' };
+    case 'integer': {
+      const wanted = { min: min ?? 0, max: max ?? Infinity, unit: written.unit ?? '' };
+      const read = readAmount(text, wanted);
+      return { ...common, type, default: 'value' in read ? read.value : wanted.min, ...wanted };
+    }
     case 'boolean':
       return { ...common, type, default: truthIn(text) === true };
     case 'choice':
@@ -94,9 +97,9 @@ function parameterOf(key: string, written: Written): Parameter {
   }
 }
 
-function check(written: Written, tree: Tree, spot: Spot): void {
+function check(written: Written, { path, found }: Spot): void {
   const refuse = (key: string, message: string, fix: string) =>
-    spot.refuse([...spot.path, key], nearest(tree, [key]).at, message, fix);
+    found.unreadable([...path, key], found.placeOf([...path, key]), [message, fix]);
   const { type, min, max, choices } = written;
   for (const [key, types] of Object.entries(onlyFor))
     if (written[key as keyof typeof onlyFor] !== null && !types.includes(type))
@@ -113,21 +116,19 @@ function check(written: Written, tree: Tree, spot: Spot): void {
   if (read !== null && 'why' in read) refuse('default', `The default ${read.why}.`, read.fix);
 }
 
-const setting: Shape<Written> = {
-  ...keys,
-  read(tree, spot) {
-    let isWhole = true as boolean;
-    const written = keys.read(tree, {
-      ...spot,
-      refuse(...mistake) {
-        isWhole = false;
-        spot.refuse(...mistake);
-      },
-    });
-    if (isWhole) check(written, tree, spot);
-    return written;
-  },
-};
+const setting = refined<typeof keys.blank, Written>(keys, { ...keys.blank, min: null, max: null }, (typed, spot) => {
+  const limitOf = (key: 'min' | 'max') => {
+    const [text, path] = [typed[key], [...spot.path, key]];
+    if (text === null || !spot.found.wasRead(path)) return null;
+    const read = readAmount(text, { unit: typed.unit ?? '', min: -largest, max: largest });
+    if ('value' in read) return read.value;
+    refuseValue({ ...spot, path }, spot.found.placeOfValue(path), read.why, read.fix);
+    return null;
+  };
+  const written = { ...typed, min: limitOf('min'), max: limitOf('max') };
+  if (spot.found.isWhole(spot.path)) check(written, spot);
+  return written;
+});
 
 /** The settings of a recipe or of an action. */
 export const settings: Shape<readonly Parameter[]> = mapped(
@@ -143,10 +144,8 @@ export function settingFrom(
   const not = (what: string, fix: string) => ({ why: `must be ${what}, not "${shown(text)}"`, fix });
   switch (parameter.type) {
     case 'integer': {
-      const { min, max } = parameter;
-      const value = /^-?\d{1,15}$/.test(text) ? Number(text) : NaN;
-      if (value >= min && value <= max) return { value };
-      return not(`a whole number from ${min} to ${max}`, 'Change it, or `min` and `max` of the setting.');
+      const read = readAmount(text, parameter);
+      return 'value' in read ? read : { fix: 'Change it, or `min` and `max` of the setting.', ...read };
     }
     case 'boolean': {
       const value = truthIn(text);

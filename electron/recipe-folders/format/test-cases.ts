@@ -3,7 +3,8 @@ import type { Findings } from '../../files/shape/findings.ts';
 import type { FileTest, RecipeFile } from './recipe-file.ts';
 import { referrer } from './references.ts';
 import { settingFrom } from './settings.ts';
-import { shown, suggest } from '../../files/shape/shape.ts';
+import { shown } from '../../../shared/text/printable.ts';
+import { suggest } from '../../files/shape/shape.ts';
 import type { Path } from '../../files/shape/tree.ts';
 
 /** Checks the entries of `tests` against the rest of the recipe, and gives their values the types of their settings. */

@@ -1,42 +1,21 @@
 import type { Yaml } from 'mdast';
-import * as v from 'valibot';
-import { readAmount } from '../../../shared/amounts/read-amount.ts';
 import type { TextPosition } from '../../../shared/errors.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
-import { nodeLimitsOf, requestInput, type RequestInput } from '../../../shared/model/request.ts';
+import { nodeLimitsOf, type RequestInput } from '../../../shared/model/request.ts';
 import type { LabNeeds } from '../../../shared/walkthrough/walkthrough.ts';
-import { asTyped, wholeNumberOr } from '../../files/typed-values.ts';
+import { checkYaml } from '../../files/shape/check-yaml.ts';
+import type { Findings } from '../../files/shape/findings.ts';
 import { YamlText } from '../../files/yaml-text.ts';
 import { AllErrors } from '../../lib/all-errors.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
-import { truthOf } from '../../requests/read-settings.ts';
+import { labFileIn, laterMistakes } from '../../requests/lab-file.ts';
 import { findRecipe, isRecipePath, readRequest, type RequestContext } from '../../requests/request.ts';
+import { frontMatterShape, nodeKey } from './front-matter-keys.ts';
 import { nodeNames, whyNoNode } from './node-names.ts';
 import type { Problems } from './problems.ts';
 
-type Values = Readonly<Record<string, unknown>>;
+type Values = typeof frontMatterShape.blank;
 type Recipes = RequestContext['recipes'];
-
-const labKeys = ['recipe', 'nodes', 'memoryMiB', 'settings', 'then'] as const;
-const isCount = (value: unknown) => /^\d+$/.test(String(value));
-const isMap = (value: unknown): value is Values => typeof value === 'object' && value !== null && !Array.isArray(value);
-
-/** The keys of a walkthrough, each with a test of its value. It tells a misspelt key from one of another program: `node: 5`, but not `notes: …`. */
-const keys: Readonly<Record<string, (value: unknown) => boolean>> = {
-  title: (value) => typeof value === 'string',
-  minutes: isCount,
-  recipe: (value) => typeof value === 'string',
-  nodes: isCount,
-  node: (value) => String(value).startsWith('node-'),
-  memoryMiB: isCount,
-  settings: isMap,
-  then: (value) => Array.isArray(value) && value.some(isMap),
-  find: isMap,
-  learned: Array.isArray,
-};
-
-/** Longest time a walkthrough can take, in minutes. */
-const mostMinutes = 600;
 
 export interface FrontMatter {
   readonly title: string;
@@ -65,61 +44,31 @@ export function readFrontMatter(yaml: Yaml | undefined, recipes: Recipes, proble
   const first = yaml.position?.start.line ?? 1;
   const source = readYaml(yaml.value, first + 1, problems);
   if (source === null) return null;
-  /** The place of a value, or of the line before them all. */
-  const placeOf = (...path: readonly string[]) => {
-    const part = source.find(path) ?? source.find(path.slice(0, 1));
-    return part === undefined ? { line: first, column: 1 } : source.placeOf(part);
-  };
-  if (source.map === null) {
-    problems.add(placeOf('?'), 'The lines between `---` must be `key: value`.');
-    return null;
-  }
-  const values = valuesOf(source);
-  const add = (key: string, message: string, fix?: string) => problems.add(placeOf(...key.split('.')), message, fix);
-  // With the recipe that was probably meant, the mistakes in the steps are found at the same time.
-  const named = String(values['recipe']);
-  const meant = isRecipePath(named) ? null : didYouMean(named, [...recipes.keys()]);
-  // `readNeeds` reports why it is not found.
-  const recipe = (new AllErrors().of(() => findRecipe(named, { recipes }), undefined) ?? recipes.get(meant ?? ''))
-    ?.info;
-  checkKeys(values, recipe, add, (key, ...why) => problems.warn(placeOf(key), ...why));
-  const title = oneLine(values['title']);
-  if (title === null) add('title', '`title` is missing.');
-  const time = readAmount(String(values['minutes'] ?? ''), {
-    unit: 'min',
-    min: 0.01,
-    max: mostMinutes,
-    fractions: true,
-  });
-  if ('why' in time) add('minutes', `\`minutes\` ${time.why}.`, time.fix);
-  const minutes = 'value' in time ? time.value : 1;
-  if (values['recipe'] === undefined) {
-    add('recipe', '`recipe` is missing.', `Available: ${[...recipes.keys()].join(', ')}.`);
-    return null;
-  }
+  const { value: values, found } = checkYaml(source, frontMatterShape);
+  const front = values && withLab(values, found, recipes, problems);
+  for (const { at, message, fix } of found.mistakes) problems.add(at, message, fix);
+  for (const { at, message, fix } of found.warnings) problems.warn(at, message, fix);
+  return front;
+}
+
+function withLab(values: Values, found: Findings, recipes: Recipes, problems: Problems): FrontMatter | null {
+  const { title, minutes, summary, find, learned, on, vm, nodes: count, memoryMiB, settings, then } = values;
+  const file = labFileIn({ recipe: values.recipe, nodes: count, memoryMiB, settings, then }, found);
+  if (file.input === null) return null;
+  const input = { ...file.input, ...(on === 'vm' || vm === true ? { on: 'vm' } : {}) };
   const errors = new AllErrors();
-  const read = errors.of(() => readNeeds(values, recipes), null);
-  for (const { field = '', message, fix, reason } of errors.all)
-    add(field, message, reason === 'no-machines' ? 'Add the line `on: vm`.' : fix);
+  const read = errors.of(() => readNeeds(input, recipes), null);
+  for (const { at = found.placeOf([]), message, fix, reason } of laterMistakes(file, errors.all))
+    problems.add(at, message, reason === 'no-machines' ? 'Add the line `on: vm`.' : fix);
+  const recipe = recipeMeant(input.recipe, recipes);
   if (recipe === undefined) return null;
-  const needs = read ?? { recipe: recipe.kind, nodes: nodesOf(values['nodes'], recipe) };
-  const find = readFind(values['find'], add);
+  warnOfSkippedKeys(found, recipe);
+  const needs = read ?? { recipe: recipe.kind, nodes: nodesOf(count, recipe) };
   const nodes = [...nodeNames(needs.nodes), ...Object.keys(find).map((name) => `$${name}`)];
-  const nodeKey = Object.keys(values).find((key) => /^(?:default[-_]?)?node$/i.test(key) && !isCount(values[key]));
-  const node = nodeKey === undefined ? null : String(values[nodeKey]);
-  const whyNot = node === null ? null : whyNoNode(node, { nodes, recipe });
-  if (whyNot !== null) add(nodeKey ?? '', ...whyNot);
-  return {
-    title: title ?? '',
-    minutes,
-    summary: oneLine(values['summary']),
-    needs,
-    recipe,
-    defaultNode: whyNot === null ? node : 'node-1',
-    find,
-    learned: readLearned(values['learned'], add),
-    placeOf,
-  };
+  const defaultNode = defaultNodeOf(values.node, found, { nodes, recipe });
+  const placeOf = (...path: readonly string[]) => found.placeOfValue(path);
+  const named = Object.entries(find).filter(([name]) => found.wasRead(['find', name]));
+  return { title, minutes, summary, needs, recipe, defaultNode, find: Object.fromEntries(named), learned, placeOf };
 }
 
 /** Null if a mistake leaves open which lab is meant. One in a text for readers does not. */
@@ -131,51 +80,43 @@ function readYaml(text: string, firstLine: number, problems: Problems): YamlText
   return rest.faults.length === 0 ? rest : null;
 }
 
-/** As they were typed. Only those that are always numbers become numbers. */
-function valuesOf({ map }: YamlText): Values {
-  const typed = Object.entries(asTyped(map) as Values);
-  return Object.fromEntries(typed.map(([key, value]) => [key, keys[key] === isCount ? wholeNumberOr(value) : value]));
+/** With the recipe that was probably meant, the mistakes in the steps are found at the same time. `readNeeds` reports why it is not found. */
+function recipeMeant(name: string, recipes: Recipes): RecipeInfo | undefined {
+  const meant = isRecipePath(name) ? null : didYouMean(name, [...recipes.keys()]);
+  return (new AllErrors().of(() => findRecipe(name, { recipes }), undefined) ?? recipes.get(meant ?? ''))?.info;
 }
 
 /** The size of a lab that has a mistake. */
-const nodesOf = (value: unknown, recipe: RecipeInfo) =>
-  isCount(value) && Number(value) > 0 && Number(value) <= nodeLimitsOf(recipe).max
-    ? Number(value)
+const nodesOf = (value: Values['nodes'], recipe: RecipeInfo) =>
+  typeof value === 'number' && Number.isInteger(value) && value > 0 && value <= nodeLimitsOf(recipe).max
+    ? value
     : recipe.defaultNodes;
 
-type AddAt = (key: string, message: string, fix?: string) => void;
-
-function oneLine(value: unknown): string | null {
-  const text = typeof value === 'string' || typeof value === 'number' ? String(value) : '';
-  return text.trim() === '' ? null : text.replaceAll(/\s+/g, ' ').trim();
+function defaultNodeOf(node: string | null, found: Findings, lab: Parameters<typeof whyNoNode>[1]): string | null {
+  if (node === null) return null;
+  const key = found.has(['node']) ? 'node' : (found.keysAt([]).find((one) => nodeKey.test(one)) ?? 'node');
+  const why = /^\d+$/.test(node)
+    ? (['`node` is the node on which commands run, e.g. `node-1`.', 'Did you mean "nodes"?'] as const)
+    : whyNoNode(node, lab);
+  if (why === null) return node;
+  if (found.wasRead(['node'])) found.refuse([key], why, 0);
+  return 'node-1';
 }
 
-function checkKeys(values: Values, recipe: RecipeInfo | undefined, add: AddAt, warn: AddAt): void {
-  for (const [key, value] of Object.entries(values)) {
-    if (Object.hasOwn(keys, key) && !(key === 'node' && isCount(value))) continue;
-    const missing = Object.keys(keys).filter((one) => one !== key && !(one in values) && keys[one]?.(value) === true);
-    const near = /^(?:memory|mem|ram)$/i.test(key) ? 'memoryMiB' : didYouMean(key, missing);
-    const notOurs = `"${key}" is not a key of a walkthrough.`;
-    if (near !== null) add(key, notOurs, `Did you mean "${near}"?`);
-    else if (key === 'node') add(key, '`node` is the node on which commands run, e.g. `node-1`.');
-    else if (recipe?.parameters.some((parameter) => parameter.key === key) === true)
-      warn(key, `${notOurs} It has no effect here.`, 'To set it for the lab, move it below `settings`.');
-    else if (key === 'on' && value !== 'vm')
-      add(key, 'A walkthrough cannot choose where its lab runs, except with `on: vm`.');
+/** These could be keys of another program, so they are no mistakes. */
+function warnOfSkippedKeys(found: Findings, recipe: RecipeInfo): void {
+  for (const key of found.keysAt([]).filter((one) => !Object.hasOwn(frontMatterShape.blank, one))) {
+    const notOurs = `"${key}" is not a key of ${frontMatterShape.what}. It has no effect here.`;
+    if (recipe.parameters.some((parameter) => parameter.key === key))
+      found.warn([key], [notOurs, 'To set it for the lab, move it below `settings`.']);
+    else if (!found.has(['summary']) && didYouMean(key, ['summary']) !== null)
+      found.warn([key], [notOurs, 'Did you mean "summary"?']);
   }
 }
 
 /** @throws LabError 'input/*' with everything that is wrong */
-function readNeeds(values: Values, recipes: Recipes): LabNeeds {
-  const given = labKeys.flatMap((key) => (values[key] === undefined ? [] : [[key, values[key]] as const]));
-  const place = values['on'] === 'vm' || truthOf(String(values['vm'])) === 'true' ? { on: 'vm' } : {};
-  const asked = { ...Object.fromEntries(given), ...place };
-  // What has the wrong type is refused there.
-  const { recipe, recipeVersion, nodes, memoryMiB, settings } = readRequest(asked as RequestInput, {
-    recipes,
-    taken: [],
-  });
-  const input = v.parse(requestInput, asked);
+function readNeeds(input: RequestInput, recipes: Recipes): LabNeeds {
+  const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes, taken: [] });
   const version = isRecipePath(input.recipe) && recipeVersion !== undefined ? { recipeVersion } : {};
   const named = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? ''] as const);
   return {
@@ -183,32 +124,6 @@ function readNeeds(values: Values, recipes: Recipes): LabNeeds {
     recipe,
     ...version,
     nodes,
-    ...(input.memoryMiB === undefined ? {} : { memoryMiB }),
     ...(input.settings === undefined ? {} : { settings: Object.fromEntries(named) }),
   };
-}
-
-function readFind(value: unknown, add: AddAt): FrontMatter['find'] {
-  if (value === undefined) return {};
-  if (!isMap(value)) add('find', '`find` must be lines such as `leader: databases.nb.quorum.leader`.');
-  const found = Object.entries(isMap(value) ? value : {}).flatMap(([name, path]) => {
-    if (!/^[A-Za-z_]\w*$/.test(name) || name === 'lab')
-      add(`find.${name}`, `"${name}" cannot be the name of a node.`, 'Use letters, digits and `_`, but not `lab`.');
-    else if (typeof path === 'string') return [[name, path] as const];
-    else add(`find.${name}`, `"${name}" needs a field, e.g. \`databases.nb.quorum.leader\`.`);
-    return [];
-  });
-  return Object.fromEntries(found);
-}
-
-function readLearned(value: unknown, add: AddAt): readonly string[] {
-  if (value === undefined) return [];
-  const sentences = Array.isArray(value) ? value.map(oneLine) : [null];
-  if (sentences.includes(null))
-    add(
-      'learned',
-      '`learned` must be a list of sentences.',
-      'Begin each with `- `, and put one with a colon in quotes.',
-    );
-  return sentences.filter((sentence) => sentence !== null);
 }

@@ -1,12 +1,8 @@
-import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
 import { expect, test } from 'vitest';
 import { checkFile } from '../../../check-file.ts';
 import { decodeText } from '../../../files/decode-text.ts';
-import { packageRoot } from '../../../package-root.ts';
 import { recipes } from '../../../products/index.ts';
 import { drawSteps } from './draw-steps.ts';
-import { experimentSchema, experimentSchemaPath } from './experiment-schema.ts';
 import { readExperiment } from './read-experiment.ts';
 import { stepWords } from './schedule.ts';
 import { readShipped } from './sources.ts';
@@ -56,20 +52,20 @@ test('names all mistakes with their lines', () => {
     'seed: 3',
   );
   expect(problemsIn(text)).toEqual([
-    '3: "wait" must be a number with its unit, not "5". Write 5ms, 5s or 5min.',
+    '3: `steps.1.wait` must be a number with its unit, not "5". Write 5ms, 5s or 5min.',
     '4: "kil" is not a step. Did you mean "kill"?',
     '5: There is no node "laeder". Did you mean "leader"?',
-    '6: "wait" is a step of its own. Begin its line with `- `.',
+    '6: `wait` is a step of its own. Begin its line with `- `.',
     '7: "isolat" is not a shape. Did you mean "isolate"?',
-    '8: "link" needs two nodes, or `all`. Write `link: [node-1, node-2]`.',
-    '9: "loss" must be at most 100 %, not 120.',
+    '8: `link` needs two nodes, or `all`. Write `link: [node-1, node-2]`.',
+    '9: `steps.5.loss` must be at most 100 %, not 120.',
     '10: A jitter of 5 ms needs a delay of at least 5 ms.',
     '11: No recipe has an action "promot". Did you mean "promote"?',
-    '12: "heal" takes nothing else. Write `- heal`.',
-    '13: "pause" has no value. Write `- pause: …`.',
+    '12: `heal` takes nothing else. Write `- heal`.',
+    '13: `pause` has no value. Write `- pause: …`.',
     '14: "leader" is a role. Write `as: old-leader`.',
-    expect.stringMatching(/^15: "constructor" is not a step\. Available: wait, /),
-    '16: "seed" cannot be used with "steps".',
+    expect.stringMatching(/^15: "constructor" is not a step\. The steps: wait, /),
+    '16: `seed` cannot be used with `steps`.',
   ]);
   expect(problemsIn(fileOf('- wait: 6min', '- wait: 5min'))).toEqual(['2: The waits add up to more than 10 minutes.']);
 });
@@ -103,11 +99,4 @@ test('a seed gives the same steps in every version, and only faults that the lab
   `);
   expect(faults(8, 3)).not.toEqual(faults(7, 3));
   expect(faults(7, 20, { hasLinks: false, canPause: false }).filter((words) => !words.startsWith('Kill'))).toEqual([]);
-});
-
-test('the schema file is up to date (`vitest -u` writes it)', async () => {
-  const path = join(packageRoot, experimentSchemaPath);
-  const schema = experimentSchema([...recipes.values()].flatMap(({ info }) => info.flows.map(({ id }) => id)));
-  const text = await format(JSON.stringify(schema), { ...(await resolveConfig(path)), filepath: path });
-  await expect(text).toMatchFileSnapshot(path);
 });

@@ -1,11 +1,40 @@
-import { isSeq } from 'yaml';
 import { maxSeed } from '../../../../shared/model/experiment.ts';
 import { mistake, type Mistake } from '../../../files/mistakes.ts';
-import { YamlText, type Entry } from '../../../files/yaml-text.ts';
-import { fileKeys } from './file-keys.ts';
-import { FileValues } from './file-values.ts';
-import { readStep } from './read-step.ts';
-import { scheduleLimits, waitsOf, type Experiment, type ScheduleStep } from './schedule.ts';
+import { checkYaml } from '../../../files/shape/check-yaml.ts';
+import type { Findings } from '../../../files/shape/findings.ts';
+import { optional, required, section } from '../../../files/shape/section.ts';
+import { listOf } from '../../../files/shape/shape.ts';
+import { integer, phrase } from '../../../files/shape/values.ts';
+import { YamlText } from '../../../files/yaml-text.ts';
+import { step } from './read-step.ts';
+import { scheduleLimits, waitsOf, type Experiment } from './schedule.ts';
+
+const mostMinutes = scheduleLimits.waits / 60_000;
+
+/** The keys of an experiment's file. */
+export const experimentShape = section(
+  'an experiment',
+  {
+    experiment: required(phrase(200), 'The title.'),
+    description: optional(phrase(2000), '', 'What it shows.'),
+    steps: optional(
+      listOf(step, 'a list of steps', { least: 1, most: scheduleLimits.steps }),
+      null,
+      `The schedule: up to ${scheduleLimits.steps} steps, with ${mostMinutes} minutes of waits in all. They run one after the other while the clients write.`,
+    ),
+    seed: optional(
+      integer(0, maxSeed),
+      null,
+      'Instead of `steps`: draws the faults at random. The same seed gives the same schedule.',
+    ),
+    faults: optional(
+      integer(1, scheduleLimits.faults.most),
+      null,
+      `With \`seed\`: how many faults to draw. Default: ${scheduleLimits.faults.usual}.`,
+    ),
+  },
+  { synonyms: { title: 'experiment', name: 'experiment' } },
+);
 
 /** An experiment as far as it could be read. It can only run without mistakes. */
 export interface ExperimentFile {
@@ -22,61 +51,34 @@ export function isExperiment(text: string, name: string): boolean {
   return !has('recipe') && ['experiment', 'steps', 'seed'].some(has);
 }
 
-/**
- * Reads an experiment (`*.experiment.yaml`, YAML 1.2), and finds the mistakes that depend on no lab:
- * ```yaml
- * experiment: Split brain
- * steps:
- *   - wait: 3s
- *   - partition: isolate
- *     on: leader
- *   - do: promote
- *     on: follower
- *   - wait: 10s
- * ```
- */
+const unread: Experiment = { title: '', description: '', schedule: { steps: [] } };
+
+/** Reads an experiment (`*.experiment.yaml`), and finds the mistakes that depend on no lab. */
 export function readExperiment(text: string): ExperimentFile {
   const yaml = new YamlText(text);
-  const values = new FileValues(yaml);
-  const { mistakes } = values;
-  mistakes.push(...yaml.faults.map(({ at, message, fix }) => mistake(at, '', message, fix)));
-  if (yaml.map === null || yaml.map.has('recipe')) {
-    if (yaml.map !== null) values.refuse(null, 'This is a lab file, not an experiment.', 'Deploy it instead.');
-    if (mistakes.length === 0) values.refuse(null, 'The file must have the keys `experiment:` and `steps:`.');
-    return { experiment: { title: '', description: '', schedule: { steps: [] } }, mistakes };
+  if (yaml.map?.has('recipe') === true) {
+    const other = mistake(yaml.placeOf(null), '', 'This is a lab file, not an experiment.', 'Deploy it instead.');
+    return { experiment: unread, mistakes: [other] };
   }
-  const keys = new Map(yaml.entries(yaml.map).map((entry) => [entry.key, entry]));
-  for (const { key, keyNode } of keys.values())
-    if (!Object.hasOwn(fileKeys, key)) values.refuseWord(keyNode, key, Object.keys(fileKeys), 'a key of an experiment');
-  if (!keys.has('experiment')) values.refuse(null, '"experiment" is missing.', 'Begin with `experiment: TITLE`.');
-  const title = values.text(keys.get('experiment')) ?? '';
-  const description = values.text(keys.get('description'), 2000) ?? '';
-  return { experiment: { title, description, schedule: readSchedule(values, keys) }, mistakes };
+  const { value, found } = checkYaml(yaml, experimentShape);
+  const experiment =
+    value === null
+      ? unread
+      : { title: value.experiment, description: value.description, schedule: scheduleOf(value, found) };
+  // The `field` of these errors in JSON is only their line.
+  return { experiment, mistakes: found.mistakes.map((one) => ({ ...one, field: '' })) };
 }
 
-function readSchedule(values: FileValues, keys: ReadonlyMap<string, Entry>): Experiment['schedule'] {
-  const steps = keys.get('steps');
-  if (steps === undefined && keys.has('seed')) {
-    const { usual, most } = scheduleLimits.faults;
-    const faults = values.amount(keys.get('faults'), { unit: '', min: 1, max: most }) ?? usual;
-    return { seed: values.amount(keys.get('seed'), { unit: '', min: 0, max: maxSeed }) ?? 0, faults };
+function scheduleOf(values: typeof experimentShape.blank, found: Findings): Experiment['schedule'] {
+  if (values.steps === null) {
+    if (values.seed !== null) return { seed: values.seed, faults: values.faults ?? scheduleLimits.faults.usual };
+    found.refuse(['steps'], ['`steps` is missing.', 'Add a list of steps, or `seed: 1` for random faults.']);
+    return unread.schedule;
   }
-  if (steps === undefined) {
-    values.refuse(null, '"steps" is missing.', 'Add a list of steps, or `seed: 1` for random faults.');
-    return { steps: [] };
-  }
-  for (const entry of [keys.get('seed'), keys.get('faults')])
-    if (entry !== undefined) values.refuse(entry.keyNode, `"${entry.key}" cannot be used with "steps".`);
-  return { steps: readSteps(values, steps) };
-}
-
-function readSteps(values: FileValues, { keyNode, value }: Entry): readonly ScheduleStep[] {
-  const items = isSeq(value) ? value.items : [];
-  if (items.length === 0) values.refuse(keyNode, '"steps" must be a list, e.g. `- wait: 5s`.');
-  if (items.length > scheduleLimits.steps)
-    values.refuse(items[scheduleLimits.steps], `An experiment can have at most ${scheduleLimits.steps} steps.`);
-  const steps = items.slice(0, scheduleLimits.steps).flatMap((item) => readStep(values, item) ?? []);
+  for (const key of ['seed', 'faults'] as const)
+    if (values[key] !== null) found.refuse([key], [`\`${key}\` cannot be used with \`steps\`.`]);
+  const steps = values.steps.slice(0, scheduleLimits.steps).filter((one) => one !== null);
   if (waitsOf(steps) > scheduleLimits.waits)
-    values.refuse(keyNode, `The waits add up to more than ${scheduleLimits.waits / 60_000} minutes.`);
-  return steps;
+    found.refuse(['steps'], [`The waits add up to more than ${mostMinutes} minutes.`]);
+  return { steps };
 }
