@@ -125,7 +125,8 @@ export interface LabListing {
 /**
  * What labs run on. It knows nodes and networks, but no products, and never changes objects without Quorate's labels.
  * Every call has a deadline or takes a signal. Errors are LabErrors `engine/*`. Removing something that does not exist
- * succeeds.
+ * succeeds. A method is optional if only one kind of engine has a use for it. `traits.lacks` is something else: what an
+ * engine could do, but not as it is set up.
  */
 export interface Engine extends LabListing, NodeAccess {
   readonly traits: EngineTraits;
