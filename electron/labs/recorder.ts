@@ -4,7 +4,6 @@ import { withBoundPorts } from '../../shared/network/bound-ports.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import type { EngineEvent, Found } from '../engines/found.ts';
 import { isCut } from './lab-view.ts';
-import { PastNetworks } from './past-networks.ts';
 import { PastViews } from './past-views.ts';
 import { ViewChanges } from './view-changes.ts';
 
@@ -13,6 +12,30 @@ export const recordLimit = 5000;
 
 /** Milliseconds. An event that seems to be older when a view shows it comes from an engine with another clock. */
 const longestDelay = 3000;
+
+/** Ports and rules kept per lab, in all its past networks together. The oldest networks are dropped first. */
+const rowLimit = 40_000;
+
+/** The history of one lab's logical network. It is kept apart from the views, because it is larger and changes less often. */
+export class PastNetworks {
+  readonly #kept: { readonly at: Millis; readonly network: LogicalNetwork | null }[] = [];
+  #rows = 0;
+
+  constructor(private readonly limit = rowLimit) {}
+
+  /** @param network null if the lab is not observed from now on */
+  keep(network: LogicalNetwork | null, at: Millis): void {
+    if (network === (this.#kept.at(-1)?.network ?? null)) return;
+    this.#kept.push({ at, network });
+    this.#rows += rowsOf(network);
+    while (this.#rows > this.limit && this.#kept.length > 1) this.#rows -= rowsOf(this.#kept.shift()?.network ?? null);
+  }
+
+  /** Null if the lab was not observed at that moment, or that network was already dropped. */
+  at(moment: Millis): LogicalNetwork | null {
+    return this.#kept.findLast(({ at }) => at <= moment)?.network ?? null;
+  }
+}
 
 interface LabRecord {
   events: LabEvent[];
@@ -154,4 +177,10 @@ export class Recorder {
 function sinceOf({ at, nodes }: LabView, running: LabRecord['running']): Millis {
   const halted = nodes.flatMap(({ name, state }) => (state === 'running' ? [] : (running.get(name) ?? [])));
   return Math.min(at, ...halted.filter((time) => at - time <= longestDelay));
+}
+
+function rowsOf(network: LogicalNetwork | null): number {
+  if (network === null) return 1;
+  const { switches, routers, acls } = network;
+  return [...switches, ...routers].reduce((sum, { ports }) => sum + 1 + ports.length, 1 + acls.length);
 }

@@ -1,5 +1,6 @@
+import * as v from 'valibot';
 import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
-import { binaryHeaderBytes, type ClientFrame, type ServerFrame } from '../../shared/rpc/frames.ts';
+import { binaryHeaderBytes, maxFrameBytes, type ClientFrame, type ServerFrame } from '../../shared/rpc/frames.ts';
 import { joinLogs } from '../../shared/model/logs.ts';
 import {
   callSchemas,
@@ -14,8 +15,6 @@ import { streamId, withStreamId } from '../../shared/rpc/rpc-client.ts';
 import type { Frame, Transport } from '../../shared/rpc/transport.ts';
 import { coalesce } from './coalesce.ts';
 import type { Handlers, TerminalSource } from './door.ts';
-import { readFrame } from './read-frame.ts';
-import { readInput } from './read-input.ts';
 
 export interface ServeOptions {
   /** Called when a client has broken the protocol, before its connection is closed. */
@@ -31,6 +30,17 @@ interface Open {
   readonly close: () => void;
   readonly source?: TerminalSource;
 }
+
+const frameId = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(0xffff_ffff));
+
+const clientFrame = v.variant('t', [
+  v.strictObject({ t: v.literal('call'), id: frameId, name: v.string(), input: v.unknown() }),
+  v.strictObject({ t: v.literal('cancel'), id: frameId }),
+  v.strictObject({ t: v.literal('sub'), id: frameId, name: v.string(), input: v.unknown() }),
+  v.strictObject({ t: v.literal('unsub'), id: frameId }),
+  v.strictObject({ t: v.literal('stream'), id: frameId, terminalId: v.string() }),
+  v.strictObject({ t: v.literal('ack'), id: frameId, bytes: v.pipe(v.number(), v.integer(), v.minValue(0)) }),
+]);
 
 /**
  * Serves one client until its transport closes. Its running calls are then cancelled, its topics closed, and its terminals detached. The
@@ -173,4 +183,42 @@ function joinValues(
 ): TopicValue<TopicName> {
   if (name === 'logs') return joinLogs(waiting as TopicValue<'logs'>, newer as TopicValue<'logs'>);
   return name === 'events' ? [...(waiting as TopicValue<'events'>), ...(newer as TopicValue<'events'>)] : newer;
+}
+
+/**
+ * Parses and validates a text frame of a client.
+ * @throws LabError 'input/invalid' with the reason. Quorate's own client never sends such frames, so the connection should be closed
+ */
+function readFrame(text: string): ClientFrame {
+  if (text.length > maxFrameBytes)
+    throw new LabError('input/invalid', `The frame is larger than ${maxFrameBytes} bytes.`);
+  let json: unknown;
+  try {
+    json = JSON.parse(text);
+  } catch (cause) {
+    throw new LabError('input/invalid', 'The frame is not JSON.', { cause });
+  }
+  const read = v.safeParse(clientFrame, json);
+  if (!read.success) throw new LabError('input/invalid', `The frame is not valid: ${read.issues[0].message}.`);
+  return read.output;
+}
+
+/**
+ * Validates the input of a call or topic.
+ * @throws LabError 'input/invalid' with the field, e.g. `nodes`, and the reason
+ */
+function readInput<S extends v.GenericSchema>(schema: S, input: unknown): v.InferOutput<S> {
+  const read = v.safeParse(schema, input);
+  if (read.success) return read.output;
+  const issue = read.issues[0];
+  const field = v.getDotPath(issue);
+  throw new LabError('input/invalid', sentence(issue, field), field === null ? {} : { field });
+}
+
+/** The reason as a sentence: valibot's message, except for the two most common cases. */
+function sentence(issue: v.BaseIssue<unknown>, field: string | null): string {
+  if (field === null) return `The input is not valid: ${issue.message}.`;
+  if (issue.expected === 'never') return `"${field}" is not a known field.`;
+  if (issue.received === 'undefined') return `"${field}" is missing.`;
+  return `"${field}" is not valid: ${issue.message}.`;
 }

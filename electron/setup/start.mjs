@@ -2,11 +2,11 @@
  * `npm start`: sets up, then opens the app: in Electron if that can run here, else in the browser. The app then builds the missing node images
  * in the background. `npm start deploy RECIPE` deploys a lab instead, and prints its state.
  */
+import { join } from 'node:path';
 import { runInBrowser } from './browser.mjs';
 import { ensureBuild } from './build.mjs';
-import { deployAndInspect } from './first-lab.mjs';
 import { yesFlags } from './permission.mjs';
-import { fail, say, SetupError, step } from './say.mjs';
+import { fail, say, SetupError, step, runForOutput, runInTerminal } from './say.mjs';
 import { root, setUp, setUpBaseImage } from './setup.mjs';
 import { electronBinary, fetchElectron, hasDisplay, runWindow, sandboxProblem } from './window.mjs';
 
@@ -47,7 +47,7 @@ async function deploy(words) {
   await setUpBaseImage();
   // A deploy needs no page, and the build of its node image leaves a processor free.
   const page = ensureBuild();
-  const [code] = await Promise.all([deployAndInspect(root, words), Promise.allSettled([page])]);
+  const [code] = await Promise.all([deployAndInspect(words), Promise.allSettled([page])]);
   await page;
   return code;
 }
@@ -67,4 +67,26 @@ try {
   process.exitCode = await (deploys ? deploy(words.slice(1)) : openApp(words));
 } catch (error) {
   fail(error);
+}
+
+/**
+ * Runs `quorate deploy`, then `quorate inspect` for the new lab. Resolves to the exit code of the first one that fails.
+ * @param {readonly string[]} words of `quorate deploy`. `--json` is for the state
+ */
+async function deployAndInspect(words) {
+  const cli = join(root, 'dist', 'cli.js');
+  // npm runs scripts in the top folder, but the path of a lab file is meant from where the user is.
+  const options = { cwd: process.env.INIT_CWD };
+  const json = words.filter((word) => word === '--json');
+  const { code, stdout } = await runForOutput(
+    process.execPath,
+    [cli, 'deploy', ...words.filter((word) => word !== '--json')],
+    options,
+  );
+  const lab = /^(\S+)\n$/.exec(stdout)?.[1];
+  // E.g. the text of `--help`.
+  if (lab === undefined) process.stdout.write(stdout);
+  if (code !== 0 || lab === undefined) return code;
+  say('In this clone, `npm run -s quorate --` is the command `quorate`.\n');
+  return runInTerminal(process.execPath, [cli, 'inspect', lab, ...json], options);
 }

@@ -1,15 +1,19 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { basename } from 'node:path';
-import { stopAll } from './group.mjs';
-import { labs } from './labs.mjs';
-import { runSuite } from './run-suite.mjs';
+import { basename, join } from 'node:path';
+import { spawnSync } from 'node:child_process';
+import { stopAll, runGroup } from './group.mjs';
 import { fail, say } from './say.mjs';
 import { withSecondRun } from './second-run.mjs';
 import { root, setUp, setUpImages } from './setup.mjs';
 import { output } from './suites.mjs';
-import { summary } from './summary.mjs';
+import { summary, countsOf, describeCounts } from './summary.mjs';
 import { choose, namesOf, needsOf } from './test-choice.mjs';
+import { readReport } from './report.mjs';
+
+/** The report of a check that has no test files. It counts as one test. */
+const ofCheck = (failure, output) =>
+  failure === null ? { files: [], outside: [], checks: 1 } : { files: [], outside: [{ name: failure, text: output }] };
 
 /**
  * Sets up what the chosen suites need, runs all of them even if one fails, prints the summary and sets the exit code. Those that use one
@@ -83,4 +87,37 @@ export async function runTests(all, words, noun) {
 async function buildImages({ images, allRecipes }) {
   if (allRecipes) await setUpImages();
   if (images.length > 0) await setUpImages(images);
+}
+
+/** Names of all labs. An empty list without a container engine, since this is only used for comparisons. */
+function labs() {
+  const { status, stdout } = spawnSync(process.execPath, [join(root, 'dist', 'cli.js'), 'list', '--json'], {
+    encoding: 'utf8',
+  });
+  return status === 0 ? JSON.parse(stdout).map(({ name }) => name) : [];
+}
+
+/**
+ * Runs a suite, or one of its files once more, and prints the result.
+ * @param {import('./suites.mjs').Suite} suite
+ * @param {string} label for the output and for names of files
+ * @param {string} [again] path of that file
+ * @returns {Promise<import('./summary.mjs').Result | null>} null if it was stopped
+ */
+async function runSuite(suite, label, again) {
+  const { command, environment, report } = suite.run(label.replaceAll(' ', '-'), again);
+  const title = `\n— ${label} —`;
+  const startedAt = Date.now();
+  if (!suite.parallel) say(title);
+  const { failure, output } = await runGroup(command, {
+    cwd: root,
+    env: { ...process.env, ...environment },
+    keep: suite.parallel,
+  });
+  if (failure === 'stopped') return null;
+  // Suites that run at the same time print their output at the end, so that it is not mixed.
+  if (suite.parallel) say(`${title}${output && '\n'}${output.trimEnd()}`);
+  const result = { suite: suite.name, report: report ? readReport(report, failure) : ofCheck(failure, output) };
+  say(`${label}: ${describeCounts(countsOf([result]))} (${((Date.now() - startedAt) / 1000).toFixed(1)} s)`);
+  return result;
 }

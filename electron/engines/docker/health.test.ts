@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { DockerApi } from './api.ts';
-import { readEngine } from './health.ts';
+import { readEngine, selinuxLacks } from './health.ts';
 
 /** Security options as reported by Docker 26.1 on Debian 13 and by Docker 20.10 without AppArmor. */
 const answers = (options: readonly string[] | null): DockerApi =>
@@ -35,4 +35,19 @@ it.each([
   };
   expect((await readEngine({ json }, { tried: [], isLocal: false })).apiVersion).toBe(expected);
   expect(asked).toEqual(['/version', `/v${expected}/info`]);
+});
+
+const lacks = (value: string | null, enforce = '1') =>
+  selinuxLacks((file) => Promise.resolve(file === 'enforce' ? enforce : value));
+
+it('reports that SELinux keeps devices from containers, with the command that allows them', async () => {
+  expect(await lacks('0 0')).toMatchObject([
+    { abilities: ['tun'], fix: 'sudo setsebool -P container_use_devices=true' },
+  ]);
+  expect(await lacks('1 1')).toEqual([]);
+  expect(await lacks(null)).toEqual([]);
+});
+
+it('reports nothing while SELinux is permissive', async () => {
+  expect(await lacks('0 0', '0')).toEqual([]);
 });

@@ -1,11 +1,11 @@
 import { hostname } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import type { DockerApi } from './api.ts';
 import { lacksOf, tunProblem, type EngineSetUp } from './lacks.ts';
 import { forwardingLacks } from './forwarding.ts';
 import { notesOf } from '../lacks.ts';
 import type { Lack } from '../specs.ts';
-import { selinuxLacks } from './selinux.ts';
 
 interface VersionAnswer {
   readonly Version: string;
@@ -54,6 +54,8 @@ export interface EngineFacts {
 
 /** Quorate was written for the API of Docker 20.10 (1.41) to 25 (1.44). Later engines still have the last one. */
 const newestKnown = '1.44';
+
+const selinuxSetting = 'container_use_devices';
 
 /**
  * Version, size and kind of the engine.
@@ -130,4 +132,24 @@ function chooseVersion({ ApiVersion: newest, MinAPIVersion: oldest }: VersionAns
   if (Number.isNaN(minor(newest))) return undefined;
   if (minor(newest) <= minor(newestKnown)) return newest;
   return minor(oldest) > minor(newestKnown) ? oldest : newestKnown;
+}
+
+/**
+ * With SELinux, containers cannot open devices, even if the engine gives them one. Nodes with Open vSwitch need `/dev/net/tun`.
+ * @param read a file of `/sys/fs/selinux`; null if it is missing. `enforce` is `0` if denials are only logged, and a boolean is `CURRENT PENDING`
+ */
+export async function selinuxLacks(
+  read: (file: string) => Promise<string | null> = (file) =>
+    readFile(`/sys/fs/selinux/${file}`, 'utf8').catch(() => null),
+): Promise<readonly Lack[]> {
+  const [enforce, allowed] = await Promise.all([read('enforce'), read(`booleans/${selinuxSetting}`)]);
+  if (enforce?.startsWith('0') === true || allowed?.startsWith('0') !== true) return [];
+  return [
+    {
+      abilities: ['tun'],
+      message: 'SELinux does not let nodes use network devices.',
+      why: 'The virtual switch in a node needs /dev/net/tun. Without it, the node has no chassis and no tunnels.',
+      fix: `sudo setsebool -P ${selinuxSetting}=true`,
+    },
+  ];
 }

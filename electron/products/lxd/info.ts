@@ -1,11 +1,11 @@
-import type { Privilege, RecipeInfo } from '../../../shared/model/recipe.ts';
+import type { Privilege, RecipeInfo, Connection } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
-import { connectionOf } from './connections.ts';
 import type { Dialect } from './dialect.ts';
 import { placeholders } from './preseed.ts';
 import { defaultThreshold } from './settings.ts';
 import { dqlite } from './traits.ts';
 import { lxdWarnings } from './warning-codes.ts';
+import { apiPort } from './commands.ts';
 
 /** The database with members, instances, pools and networks. */
 const databaseOf = ({ title }: Dialect) =>
@@ -145,4 +145,17 @@ function privilegesOf({ title }: Dialect): readonly Privilege[] {
       with: 'instances',
     },
   ];
+}
+
+/** The client on the user's computer, with the lab as a remote. LXD 5.0 takes the token of a client in place of the trust password. */
+function connectionOf({ title, client, hasPassword }: Dialect): Connection {
+  const token = `quorate exec -n $lab $node -- ${client} config trust add --quiet ${hasPassword ? '--name ' : ''}$lab`;
+  return {
+    title,
+    port: apiPort,
+    commands: [
+      `${client} remote add $lab https://127.0.0.1:$port --accept-certificate ${hasPassword ? '--password' : '--token'} "$(${token})"`,
+      `${client} cluster list $lab:`,
+    ],
+  };
 }

@@ -2,13 +2,21 @@ import type { LabRequest, Setting } from '../../../shared/model/request.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { writeYaml } from '../../files/write-yaml.ts';
 import { maskPasswords } from '../../secrets/mask-passwords.ts';
-import { maskSecrets, type DraftCommand } from './mask-secrets.ts';
+import { tokenPattern } from '../../secrets/is-secret.ts';
 import type { Deed } from './history.ts';
 import type { Recording } from './recording.ts';
 import { proposeChecks } from './true-conditions.ts';
 
 /** Longest title that is made from a command. */
 const titleLength = 60;
+
+/** Commands that print a token. */
+const makesToken = /\b(?:add|token|invite)\b/;
+
+/** A command of a draft, whose output can be saved for a later one. */
+interface DraftCommand extends Deed {
+  readonly save: string | null;
+}
 
 /**
  * The draft of a walkthrough: a step for each command that changed something, with checks for what changed. Commands that changed nothing are in
@@ -69,4 +77,24 @@ function fenceOf({ node, text, save }: DraftCommand): string {
 function titleOf({ text }: Deed): string {
   const [line = ''] = text.replace(' $lab', '').split('\n');
   return line.length > titleLength ? `${line.slice(0, titleLength)}…` : line;
+}
+
+/** Replaces tokens by `$token`, which the command that printed it saves, and passwords by `$PASSWORD`. */
+function maskSecrets(deeds: readonly Deed[]): readonly DraftCommand[] {
+  const masked = deeds.map((deed): DraftCommand => ({ ...deed, save: null }));
+  const names = new Map<string, string>();
+  for (const [index, deed] of masked.entries()) {
+    const text = deed.text.replaceAll(tokenPattern, (secret) => {
+      const known = names.get(secret);
+      if (known !== undefined) return `$${known}`;
+      const name = names.size === 0 ? 'token' : `token${names.size + 1}`;
+      names.set(secret, name);
+      const maker = masked.findLastIndex((one, at) => at < index && one.save === null && makesToken.test(one.text));
+      const made = masked[maker];
+      if (made !== undefined) masked[maker] = { ...made, save: name };
+      return `$${name}`;
+    });
+    masked[index] = { ...(masked[index] ?? deed), text: maskPasswords(text) };
+  }
+  return masked;
 }

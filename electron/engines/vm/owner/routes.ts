@@ -7,7 +7,6 @@ import type { Call, Routes } from './http-server.ts';
 import { usageOf } from './machine-process.ts';
 import type { Machine } from './machine.ts';
 import type { NetworkBody, Networks } from './networks.ts';
-import { nodeAnswer } from './node-answer.ts';
 import type { NodeBody } from './node-body.ts';
 import type { Nodes } from './nodes.ts';
 import { Refusal } from './refusal.ts';
@@ -15,6 +14,7 @@ import { saveNode } from './save-node.ts';
 import type { SavedNodes } from './saved-nodes.ts';
 import type { Volumes } from './volumes.ts';
 import { wiretap } from './wiretap.ts';
+import type { Node } from './node.ts';
 
 export interface Parts {
   readonly commands: Commands;
@@ -33,6 +33,9 @@ export interface Parts {
 
 /** The newest version that `docker/*.ts` are written for. */
 const apiVersion = '1.41';
+
+/** When a container has never started or ended, the API has this time. */
+const never = '0001-01-01T00:00:00Z';
 
 /** The calls of the Docker API that `docker/*.ts` use, for nodes that are virtual machines. */
 export function routesOf({
@@ -145,5 +148,33 @@ async function statsOf(machine: Machine | null): Promise<object> {
     read: new Date().toISOString(),
     cpu_stats: { cpu_usage: { total_usage: usage.nanos } },
     memory_stats: { usage: await machine.usedMemory() },
+  };
+}
+
+/** A node as `GET /containers/{id}/json` describes it, as far as `docker/*.ts` read it. */
+function nodeAnswer({ stored, status }: Node): object {
+  const networks = stored.interfaces.filter(({ network }) => !stored.cut.includes(network));
+  return {
+    Id: stored.id,
+    Name: `/${stored.name}`,
+    Created: stored.created,
+    State: {
+      Status: status,
+      Running: status === 'running' || status === 'paused',
+      Paused: status === 'paused',
+      ExitCode: stored.exitCode ?? 0,
+      StartedAt: stored.started ?? never,
+      FinishedAt: stored.finished ?? never,
+    },
+    Config: { Image: stored.image, Labels: stored.labels },
+    HostConfig: { Memory: stored.memoryMiB * 1024 * 1024 },
+    NetworkSettings: {
+      Networks: Object.fromEntries(
+        networks.map(({ network, cidr }) => {
+          const address = cidr.replace(/\/.*/, '');
+          return [network, { IPAddress: address, IPAMConfig: { IPv4Address: address } }];
+        }),
+      ),
+    },
   };
 }

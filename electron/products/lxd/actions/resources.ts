@@ -6,7 +6,6 @@ import { commandsStep } from '../../../recipes/commands.ts';
 import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { memberOn } from '../members.ts';
-import { perMember, perMemberHelp } from './per-member.ts';
 import { checkName, entityOf, isFree, membersOf, nameFrom, requireMembers, peerOf, undoneBy } from './facts.ts';
 
 /** Something that is first defined on each member, and then created on all of them. */
@@ -74,7 +73,8 @@ const network: Resource = {
 /** A setting that can differ between members, see `perMember`. */
 function perMemberText(key: string, help: string, example: string): Parameter {
   const title = key === 'externalInterfaces' ? 'bridge.external_interfaces' : key;
-  return { key, title, help: `${help} ${perMemberHelp(example)}`, type: 'text', default: '', max: 400 };
+  const format = `One value for all members, or one for each, e.g. \`node-1=${example} node-2=${example}\`.`;
+  return { key, title, help: `${help} ${format}`, type: 'text', default: '', max: 400 };
 }
 
 function poolDriver({ settings, request }: Pick<ActionRequest, 'settings' | 'request'>): readonly string[] {
@@ -189,4 +189,37 @@ function create(dialect: Dialect, what: Resource, lab: ActionRequest, early: boo
     commandsStep('create', `Create ${name} on all members`, [[final]]),
     commandsStep('list', `List the ${what.noun}s`, [[say('list')]]),
   ];
+}
+
+/**
+ * A setting that can differ between members: one value for all, or e.g. `node-1=/srv/a node-2=/srv/b`. Returns the value of a member, or null if it
+ * has none.
+ * @throws LabError 'input/invalid' with field `settings.KEY`
+ */
+function perMember(lab: ActionRequest, key: string): (member: string) => string | null {
+  const words = String(lab.settings[key] ?? '')
+    .split(/\s+/)
+    .filter((word) => word !== '');
+  const members = membersOf(lab);
+  const given = words.map((word) => /^([\w.-]+)=(.+)$/.exec(word));
+  const [only] = words;
+  if (words.length === 1 && given[0] === null) return () => only ?? null;
+  const values = new Map<string, string>();
+  for (const [index, match] of given.entries()) {
+    const [, member = '', value = ''] = match ?? [];
+    if (!members.includes(member) || values.has(member)) {
+      const message =
+        match === null
+          ? `"${words[index] ?? ''}" does not name a member.`
+          : values.has(member)
+            ? `There are two values for ${member}.`
+            : `There is no member ${member}.`;
+      throw new LabError('input/invalid', message, {
+        field: `settings.${key}`,
+        fix: `Give one value for all, or one for each: ${members.map((name) => `${name}=…`).join(' ')}`,
+      });
+    }
+    values.set(member, value);
+  }
+  return (member) => values.get(member) ?? null;
 }

@@ -1,7 +1,8 @@
-import { expect, it } from 'vitest';
+import { expect, it, test } from 'vitest';
 import { activeBackup } from '../../../../test/fakes/shared/replicas.ts';
-import { canary } from './canary.ts';
+import { canary, digestOfRows } from './canary.ts';
 import { ctl, lab, of, request, subnets, type Lab } from '../../../../test/fakes/products/active-backup-lab.ts';
+import { readBackup } from '../ovsdb-copies.ts';
 
 const drillOf = (present: Lab, target: string, fault: 'kill' | 'process') => {
   const nodes = ['node-1', 'node-2', 'node-3'];
@@ -82,4 +83,16 @@ it('promotes only the Northbound if only its server was killed, and nothing if a
   );
   expect(canary.promote?.(drillOf(lab, 'node-3', 'kill'))).toEqual([]);
   expect(canary.rejoin?.(drillOf(lab, 'node-3', 'kill'), [])).toEqual([]);
+});
+
+const digest = (tables: object) => digestOfRows(readBackup(`{}\n${JSON.stringify(tables)}\n`));
+const port = (columns: object) => ({ Logical_Switch_Port: { p1: { name: 'vm1', ...columns } } });
+const dns = (key: string) => ({ DNS: { d1: { external_ids: ['map', [[key, 'e1.1']]] } } });
+
+test("changes with what a user writes, but not with the test client's rows or northd's status", () => {
+  const before = digest(port({ up: true }));
+  expect(digest({ ...port({ up: false }), ...dns('quorate-canary') })).toBe(before);
+  expect(digest({ ...port({ up: true }), ...dns('mine') })).not.toBe(before);
+  expect(digest(port({ up: true, enabled: false }))).not.toBe(before);
+  expect(digest({})).not.toBe(before);
 });

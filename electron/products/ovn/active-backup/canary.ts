@@ -1,10 +1,13 @@
+import { createHash } from 'node:crypto';
 import { followers } from '../../../../shared/verdict/activity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { NodeCommand } from '../../../steps/step.ts';
+import type { NodeCommand, Operator } from '../../../steps/step.ts';
 import type { ClientSpec, DrillRequest } from '../../../recipes/recipe.ts';
 import { on } from '../../../recipes/commands.ts';
 import { northboundClient } from '../client/test-client.ts';
 import { workloads } from '../client/workloads.ts';
+import type { Rows } from '../observe/sync/rows.ts';
+import { rowsOn, withoutTestRows } from '../ovsdb-copies.ts';
 import {
   control,
   databases,
@@ -17,8 +20,18 @@ import {
 } from './commands.ts';
 import { placeFor } from './actions/guards.ts';
 import { activeAfter, demote, saveRoles, promote, repoint, sourcesNow } from './actions/change.ts';
-import { digestOf } from './own-data.ts';
 import { activeNodes, reaches } from './server-state.ts';
+
+/** The columns in which northd reports the state of the Southbound (ovn-nb(5)). They change without any client. */
+const statusColumns: Readonly<Record<string, readonly string[]>> = {
+  NB_Global: ['nb_cfg_timestamp', 'sb_cfg', 'sb_cfg_timestamp', 'hv_cfg', 'hv_cfg_timestamp'],
+  Logical_Switch_Port: ['up'],
+  Logical_Router_Port: ['status'],
+};
+
+/** The same for the server of a node. northd derives the Southbound from it. @throws LabError 'command/*' | 'source/unreadable' */
+const digestOf = async (operator: Operator, node: string): Promise<string> =>
+  digestOfRows(await rowsOn(operator, node, { id: 'nb', short: 'OVN NB' }));
 
 /** Clients know all servers, and backups refuse their writes. A drill promotes a backup with the commands of an operator. */
 export const canary: ClientSpec = {
@@ -128,4 +141,14 @@ function following(view: LabView, { id }: OvnDatabase): readonly string[] {
   const database = view.databases.find((one) => one.id === id);
   const copiesAll = (node: string) => database?.replicas.find((one) => one.node === node)?.sync?.exclude.length === 0;
   return database === undefined ? [] : followers(database).filter(copiesAll);
+}
+
+/** A digest of what clients have written to the Northbound, apart from the test client. @param rows of `readBackup` */
+export function digestOfRows(rows: Rows): string {
+  const lines = [...withoutTestRows(rows)].map(([uuid, { table, digest }]) => {
+    const columns = JSON.parse(digest) as readonly (readonly [string, unknown])[];
+    const written = columns.filter(([name]) => statusColumns[table]?.includes(name) !== true);
+    return `${uuid} ${JSON.stringify(written)}`;
+  });
+  return createHash('sha256').update(lines.toSorted().join('\n')).digest('hex');
 }

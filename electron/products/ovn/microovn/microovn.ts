@@ -12,13 +12,14 @@ import { defineRecipe, type ClientSpec } from '../../../recipes/recipe.ts';
 import { common } from './commands.ts';
 import { deploySteps, readSettings } from './deploy.ts';
 import { addSteps, removeSteps } from './resize.ts';
-import { logs } from './logs.ts';
 import { ovsdbRaft } from '../traits.ts';
 import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
 import { northboundClient } from '../client/test-client.ts';
 import { workloads } from '../client/workloads.ts';
 import { ovnRaftPorts } from '../traffic/ports.ts';
 import { ovnConnection } from '../connections.ts';
+import type { LogFile } from '../../../recipes/log-file.ts';
+import { ovsLogs } from '../logs.ts';
 
 const cluster = {
   id: 'cluster',
@@ -80,6 +81,15 @@ const info: Omit<RecipeInfo, 'flows'> = {
   canResize: true,
   hasNetwork: true,
 };
+
+const logFolder = '/var/snap/microovn/common/logs';
+
+/** A log for each service. That of the daemon has no levels (`resources/images/microovn/src/daemon/log.ts`). */
+const logs: readonly LogFile[] = [
+  { name: 'daemon', path: `${logFolder}/daemon.log`, format: { time: /^([\dT:.-]+Z) / } },
+  ...ovsLogs(logFolder, ['ovn-ovsdb-server-nb', 'ovn-ovsdb-server-sb', 'ovn-northd', 'chassis']),
+  ...ovsLogs(logFolder, ['switch', 'switch-database', 'cluster']),
+];
 
 /** The files of an ovsdb-server. @param base of the names of its sockets @param log name of its log */
 const server = (base: string, log: string) => ({

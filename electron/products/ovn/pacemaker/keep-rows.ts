@@ -3,14 +3,19 @@ import { hasVotes } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import type { Operator, Step } from '../../../steps/step.ts';
-import { commandsStep, procedureStep } from '../../../recipes/commands.ts';
+import type { Operator, Step, NodeCommand } from '../../../steps/step.ts';
+import { commandsStep, procedureStep, on } from '../../../recipes/commands.ts';
 import type { Change } from '../../../recipes/guard/changes.ts';
 import type { Copies } from '../../../recipes/guard/copies.ts';
 import { guard, guardSteps } from '../../../recipes/guard/guard.ts';
 import type { Consent } from '../../../recipes/losses.ts';
 import { catchUp, notCopied, ovsdbCopies } from '../ovsdb-copies.ts';
-import { heldSocket, holdWrites, releaseWrites } from './hold-writes.ts';
+
+/** The only way to the active server while its clients are kept away. */
+const heldSocket = (id: string): string => `/var/run/ovn/ovn${id}_held.sock`;
+
+const serverFunction = (id: string) =>
+  `server() { ovn-appctl -T 5 -t /var/run/ovn/ovn${id}_db.ctl "ovsdb-server/$@"; }`;
 
 /**
  * For an action that makes Pacemaker promote another node. Pacemaker only checks that a server runs, and the old active one then copies the new. So a
@@ -69,3 +74,28 @@ const heldCopies: Copies = {
   lacks: (operator, { database, source, keeper }) =>
     notCopied(operator, database, source, keeper, { timeout: catchUp.held, socket: heldSocket(database.id) }),
 };
+
+/**
+ * Closes all listeners and connections of an active server. Making it a backup would stop writes, too, but Pacemaker's monitor would take that for a
+ * failure. The node opens them again by itself, also if Quorate is killed: when the server is a backup, or after two minutes.
+ */
+function holdWrites(node: string, id: string): NodeCommand {
+  const held = heldSocket(id);
+  const script = `${serverFunction(id)}
+remotes=$(server list-remotes | grep -vxF punix:${held}) && server add-remote punix:${held} || exit
+reopen() {
+  while [ -S ${held} ] && [ $SECONDS -lt 120 ] && ! server sync-status | grep -q '^state: backup'; do sleep 0.2; done
+  for remote in $remotes; do server add-remote "$remote"; done
+  server remove-remote punix:${held}
+}
+export remotes && export -f server reopen && setsid -f bash -c reopen </dev/null >/dev/null 2>&1
+for remote in $remotes; do server remove-remote "$remote" || exit; done`;
+  return { ...on(node, 'bash'), stdin: [script] };
+}
+
+/** Ends {@link holdWrites} early, and waits until the node has done that. */
+function releaseWrites(node: string, id: string): NodeCommand {
+  const held = heldSocket(id);
+  const script = `${serverFunction(id)}; rm -f ${held}; while server list-remotes | grep -qxF punix:${held}; do sleep 0.1; done`;
+  return on(node, 'timeout', '10', 'sh', '-c', script);
+}

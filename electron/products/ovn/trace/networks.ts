@@ -1,13 +1,12 @@
 import { shellLine } from '../../../../shared/text/shell-line.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { LogicalFlows, LogicalNetwork } from '../../../../shared/network/network.ts';
+import type { LogicalFlows, LogicalNetwork, LogicalFlow } from '../../../../shared/network/network.ts';
 import type { Hop, SentPacket, Trace, TraceInput } from '../../../../shared/network/trace.ts';
 import type { Engine } from '../../../engines/engine.ts';
 import type { Found, FoundNode } from '../../../engines/found.ts';
 import { asksForMac } from './explain-passage.ts';
 import { hopsOf } from './hops.ts';
-import { readLogicalFlows } from './logical-flows.ts';
 import { postsOf } from './posts.ts';
 import { probeOf, type Probe } from './probe.ts';
 import { sendPacket, type Arrival } from './send-packet.ts';
@@ -143,4 +142,20 @@ export class Networks {
       });
     return { command: shellLine(words), node: on.node, stdout, stderr };
   }
+}
+
+/**
+ * Reads the output of `ovn-sbctl lflow-list`, e.g. `Datapath: "ls0" (f3217ed9-…)  Pipeline: ingress` and then
+ * `  table=12(ls_out_apply_port_sec), priority=0    , match=(1), action=(output;)`.
+ */
+function readLogicalFlows(output: string): readonly LogicalFlow[] {
+  let pipeline: LogicalFlow['pipeline'] = 'ingress';
+  // The match of an ACL can have several lines.
+  return output.split(/\n(?= {2}table=|Datapath: )/).flatMap((entry) => {
+    if (entry.startsWith('Datapath: ')) pipeline = entry.trimEnd().endsWith('egress') ? 'egress' : 'ingress';
+    const [, table, stage, priority, match, actions] =
+      /^ {2}table=(\d+) *\((\w+) *\), priority=(\d+) *, match=\((.*?)\), action=\((.*)\)\s*$/s.exec(entry) ?? [];
+    if (stage === undefined || match === undefined || actions === undefined) return [];
+    return [{ pipeline, table: Number(table), stage, priority: Number(priority), match, actions }];
+  });
 }

@@ -7,7 +7,7 @@ import { procedureStep } from '../../../recipes/commands.ts';
 import { guard, guardSteps } from '../../../recipes/guard/guard.ts';
 import { consentTo, forceParameter } from '../../../recipes/losses.ts';
 import { nodeAction, type NodeActionRequest } from '../../../recipes/recipe.ts';
-import { query } from '../commands.ts';
+import { query, asPostgres, awaitServer, dataFolder, restartServer, sql } from '../commands.ts';
 import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
 import { postgresCopies } from '../copies/copies.ts';
 import type { Copy } from '../copies/history.ts';
@@ -15,13 +15,13 @@ import { askServer } from '../copies/read-copy.ts';
 import { missingStandby, status } from '../health-step.ts';
 import { databaseOf, hostOf, primaryOf } from '../server-state.ts';
 import { replicaOn, responds } from '../../../recipes/promote-by-hand.ts';
-import { comeBack } from './come-back.ts';
 import { runningNode } from './guards.ts';
 import { byCopy, byRewind, whyNoRewind } from './replace-data.ts';
 import { checkLogin, provideSlot, stopStep } from './standby-steps.ts';
 import { refuseCutSource } from '../../../recipes/across-cuts.ts';
 import { haveSameData } from '../../../recipes/guard/own-data.ts';
 import { digestOf } from '../own-data.ts';
+import { apart } from '../../../recipes/bring-back.ts';
 
 /** Brings an old primary back as a standby, and repairs a standby that does not replicate. */
 export const rejoinAction = nodeAction({
@@ -50,6 +50,15 @@ export const rejoinAction = nodeAction({
   },
   plan,
 });
+
+const standbySignal = `${dataFolder}/standby.signal`;
+
+/** How an old primary that is away becomes a connected node that takes no writes. */
+interface Comeback {
+  readonly steps: readonly Step[];
+  /** What its server is afterwards. */
+  readonly kind: 'standby' | 'stopped';
+}
 
 function plan(asked: NodeActionRequest): readonly Step[] {
   const database = databaseOf(asked);
@@ -171,4 +180,26 @@ export function otherPrimary(database: DatabaseView, node: string): string {
       fix: 'Promote a standby instead. This node then follows it.',
     });
   return primaryOf(database);
+}
+
+/** Null unless the node is an old primary that is stopped, paused or disconnected. None of its commits is erased by these steps. */
+function comeBack(asked: NodeActionRequest, database: DatabaseView): Comeback | null {
+  const { node } = asked;
+  // The engine writes it as root, and pg_rewind writes it again as postgres.
+  const away = apart(asked, [database], { file: { path: standbySignal, mode: 0o666, edit: () => '' } });
+  if (away === null) return null;
+  if (!away.starts && replicaOn(database, node)?.kind === 'stopped')
+    return { steps: [...away.wake, away.reconnect], kind: 'stopped' };
+  const hold = procedureStep('hold', `Refuse writes on ${node}`, async (operator) => {
+    if (away.starts) await operator.run(awaitServer(node));
+    const canAsk = away.starts || responds(database, node);
+    if (!canAsk || (await operator.run(query(node, 'SELECT pg_is_in_recovery()'))) !== 't') {
+      await operator.run(asPostgres(node, 'touch', standbySignal));
+      await operator.run(restartServer(node));
+    }
+    // A source from its earlier life would send it a timeline with which it could not start again.
+    await operator.run(sql(node, 'ALTER SYSTEM RESET primary_conninfo', 'SELECT pg_reload_conf()'));
+    return `${node} can only be read.`;
+  });
+  return { steps: [...away.wake, hold, away.reconnect], kind: 'standby' };
 }

@@ -20,7 +20,7 @@ import { around, placedOf, scales } from './figures.ts';
 import { bend, layoutOf, planOf, type Picture } from './layout.ts';
 import { anyNetwork } from '../../../../test/fakes/renderer/networks.ts';
 import type { Point, Rect, Shape } from './shapes.ts';
-import { svgOf } from './svg.ts';
+import { svgOf } from './save.ts';
 import { printable, widthOf } from './text.ts';
 
 const elk = new Elk();

@@ -1,10 +1,17 @@
 import { saveText } from '../../../lib/save-text.ts';
 import { networkWords } from '../words.ts';
 import type { Picture } from './layout.ts';
-import { svgOf } from './svg.ts';
+import { placedOf } from './figures.ts';
+import { area, type Shape } from './shapes.ts';
+import { printable } from './text.ts';
 
 /** Pixels that a canvas can have in all browsers, on one side and in all. */
 const most = { side: 16_384, area: 64_000_000 };
+
+/** Around the picture, in world units. */
+const svgMargin = 24;
+
+const escaped = (text: string) => printable(text).replace(/[<>&"']/g, (one) => `&#${one.charCodeAt(0)};`);
 
 /**
  * Saves the picture in the colours of the current theme. A PNG has two pixels for each of the screen, unless that is too large for a canvas.
@@ -27,4 +34,31 @@ export async function savePicture(picture: Picture, name: string, format: 'svg' 
   if (context === null) throw new Error(networkWords.view.notExported);
   context.drawImage(image, 0, 0, canvas.width, canvas.height);
   saveText(`${name}.png`, await canvas.convertToBlob(), 'image/png');
+}
+
+/**
+ * The whole picture as a file that needs nothing else. Shortened names are complete in the tooltips.
+ * @param valueOf of a token such as `--ink`
+ */
+export function svgOf(picture: Picture, valueOf: (token: string) => string): string {
+  const element = ({ tag, attributes, text = '' }: Shape) => {
+    const pairs = Object.entries(attributes).map(([name, value]) => {
+      const plain = String(value).replace(/var\((--[\w-]+)\)/g, (_, token: string) => valueOf(token));
+      return ` ${name}="${escaped(plain.replace(/\s+/g, ' ').trim())}"`;
+    });
+    return `<${tag}${pairs.join('')}>${escaped(text)}</${tag}>`;
+  };
+  const figures = placedOf(picture).map((placed) => {
+    const { shapes, targets } = placed.draw(1);
+    const parts = targets.map((one) => `<g><title>${escaped(one.name)}</title>${one.shapes.map(element).join('')}</g>`);
+    return `<g class="${placed.kind}">${shapes.map(element).join('')}${parts.join('')}</g>`;
+  });
+  const [width, height] = [picture.layout.width + 2 * svgMargin, picture.layout.height + 2 * svgMargin];
+  const viewBox = [-svgMargin, -svgMargin, width, height].join(' ');
+  return [
+    `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="${viewBox}">`,
+    element(area({ x: -svgMargin, y: -svgMargin, width, height }, 0, 'sunken')),
+    ...figures,
+    '</svg>\n',
+  ].join('\n');
 }

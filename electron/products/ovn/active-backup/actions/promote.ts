@@ -7,9 +7,9 @@ import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import type { Step } from '../../../../steps/step.ts';
 import { nodeAction, type NodeActionRequest } from '../../../../recipes/recipe.ts';
-import { commandsStep } from '../../../../recipes/commands.ts';
+import { commandsStep, on } from '../../../../recipes/commands.ts';
 import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
-import type { OvnDatabase } from '../commands.ts';
+import { startWithSavedOptions, type OvnDatabase } from '../commands.ts';
 import { statusOf, missingBackup } from '../health-step.ts';
 import { activeNodes, databaseIn } from '../server-state.ts';
 import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
@@ -17,7 +17,6 @@ import { answering, chosen, databaseParameter, placeFor } from './guards.ts';
 import { activeAfter, isBackup, saveRoles, moveNorthd, promote, follow, sourcesNow, stopNorthdStep } from './change.ts';
 import { compareStep, holdWritesStep, type Server } from './keep-rows.ts';
 import { beyondCut, leaveSteps, refuseAlone } from '../../../../recipes/across-cuts.ts';
-import { fenceSteps, hungServers } from './fence.ts';
 
 /** Makes a backup active by hand. Nothing does it automatically. */
 export const promoteAction = nodeAction({
@@ -172,4 +171,34 @@ function tell(view: LabView, node: string, which: readonly OvnDatabase[], farAct
   return silent.length === 0
     ? `${node} is active.`
     : `${node} is active. ${listed(silent)} did not respond: if a server there was active, it comes back active, which is a split.`;
+}
+
+/** Active servers that do not respond, although their node runs. They would take writes again when they wake up. */
+function hungServers(view: LabView, which: readonly OvnDatabase[]): readonly Server[] {
+  const runs = (node: string) => view.nodes.some(({ name, state }) => name === node && state === 'running');
+  return which.flatMap((database) => {
+    const { replicas = [] } = databaseIn(view, database) ?? {};
+    // One that hung before Quorate looked cannot be asked, but its backups still name it.
+    const isSource = (node: string) =>
+      activeNodes(view, database).length === 0 && replicas.some(({ sync }) => sync?.node === node);
+    return replicas
+      .filter(
+        ({ node, kind, answers, leads }) => kind === 'unknown' && !answers && runs(node) && (leads ?? isSource(node)),
+      )
+      .map(({ node }) => ({ node, database }));
+  });
+}
+
+/** Kills these servers, and starts them again if the action fails. Their files keep all that they have acknowledged. */
+function fenceSteps(hung: readonly Server[]): readonly Step[] {
+  const nodes = [...new Set(hung.map(({ node }) => node))];
+  if (nodes.length === 0) return [];
+  return [
+    commandsStep(
+      'fence',
+      `Kill the active server on ${listed(nodes)}, which does not respond`,
+      hung.map(({ node, database }) => [on(node, 'pkill', '-KILL', '-F', `/var/run/ovn/ovn${database.id}_db.pid`)]),
+      { undo: nodes.map(startWithSavedOptions), undoAtOnce: true, nothingToUndo: () => false },
+    ),
+  ];
 }

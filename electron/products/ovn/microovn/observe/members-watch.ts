@@ -1,11 +1,18 @@
 import type { Observed } from '../../../../../shared/model/lab.ts';
+import { compareNames } from '../../../../../shared/text/name-order.ts';
+import { elements, text, type Tables } from '../../../../../shared/ovsdb/rows.ts';
 import type { NodeSources } from '../../../../observe/node-sources.ts';
 import type { ObservedLab, Part } from '../../../../observe/observed-lab.ts';
 import type { TablesWatch } from '../../observe/network/tables-watch.ts';
 import type { Member, Membership, OvnServers } from '../../observe/sources.ts';
+import type { TableRequests } from '../../observe/ovsdb/monitors.ts';
 import { MemberStatus, type RespondingNode } from './member-status.ts';
-import { memberTables, readMembers } from './members.ts';
 import { UnjoinedSource } from './unjoined-source.ts';
+
+/** The followed tables of the cluster database of our MicroOVN (resources/images/microovn/microovn.ovsschema). */
+const memberTables: TableRequests = {
+  Member: { columns: ['name', 'address', 'role', 'services', 'planned'], sets: ['services', 'planned'] },
+};
 
 /** The members that our MicroOVN lists: from the table in its cluster database, with the status that a daemon gets by asking them all. */
 export class MembersWatch implements Membership, Part {
@@ -62,4 +69,28 @@ export class MembersWatch implements Membership, Part {
     const [best] = nodes.preferConnected(nodes.all.filter(({ node }) => names.has(node) && this.#responds(node)));
     return best === undefined ? null : { name: best.node, sockets: sockets(best.id) };
   }
+}
+
+/**
+ * Members by name, with role and status as the product prints them.
+ * @param statusOf see `member-status.ts`
+ */
+export function readMembers(
+  tables: Tables,
+  observed: Observed,
+  statusOf: (member: string) => string | null,
+): readonly Member[] {
+  return [...tables.table('Member').values()]
+    .map((row) => ({
+      member: {
+        ...observed,
+        name: text(row['name']),
+        address: text(row['address']),
+        role: text(row['role']),
+        status: statusOf(text(row['name'])),
+        ...(elements(row['planned']).length > 0 ? { joining: true as const } : {}),
+      },
+      services: elements(row['services']).map(String).toSorted(),
+    }))
+    .toSorted((a, b) => compareNames(a.member.name, b.member.name));
 }

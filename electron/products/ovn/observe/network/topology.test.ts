@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Tables } from '../../../../../shared/ovsdb/rows.ts';
-import { readMembers } from '../../microovn/observe/members.ts';
+import { readMembers } from '../../microovn/observe/members-watch.ts';
 import { NetworkPlaces } from './places.ts';
 import { logicalOutline } from './topology.ts';
 

@@ -1,3 +1,4 @@
+import { isIPv4 } from 'node:net';
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import type { Warning } from '../../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
@@ -8,9 +9,9 @@ import type { ObservedLab, Part } from '../../../../observe/observed-lab.ts';
 import { FaultDelays } from '../daemons/delays.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { OvnSources } from '../sources.ts';
+import type { OvnDatabase } from '../ovsdb/database-server.ts';
 import type { Backlog } from './backlog.ts';
 import { judgeNorthd, type NorthdFacts } from './judge.ts';
-import { serversAt } from './remotes.ts';
 import { NorthdSource } from './source.ts';
 import { northdDaemon, northdWarnings } from './warnings.ts';
 
@@ -19,6 +20,19 @@ export interface NorthdResult {
   readonly databases: readonly DatabaseView[];
   readonly warnings: readonly Warning[];
 }
+
+/** What is needed to tell where a remote leads. */
+interface RemoteFacts {
+  /** The node of the client. */
+  readonly node: string;
+  readonly database: OvnDatabase;
+  readonly nodeAt: (address: string) => string | null;
+  /** An address that no node has can lead to the servers, e.g. a virtual one. */
+  readonly hasSharedAddress: boolean;
+}
+
+const otherPort: Readonly<Record<string, string>> = { nb: '6642', sb: '6641' };
+const plainPath = (path: string) => path.replace(/^\/var\/run\//, '/run/').replaceAll('//', '/');
 
 /** The ovn-northd of all nodes: only it passes changes from the Northbound to the Southbound. */
 export class NorthdWatch implements Part {
@@ -109,4 +123,20 @@ export class NorthdWatch implements Part {
   #isCut(node: FoundNode): boolean {
     return detachedAddresses(node).includes(addressOn(node, 'mgmt') ?? '');
   }
+}
+
+/** The nodes whose server of a database these remotes lead to. Null if that cannot be told, e.g. for a host name. */
+export function serversAt(remotes: readonly string[], facts: RemoteFacts): readonly string[] | null {
+  const each = remotes.map((remote) => serverAt(remote, facts));
+  return each.length === 0 || each.includes(null) ? null : each.flatMap((nodes) => nodes ?? []);
+}
+
+function serverAt(remote: string, { node, database, nodeAt, hasSharedAddress }: RemoteFacts): readonly string[] | null {
+  const [protocol, host = '', port] = remote.split(':');
+  if (protocol === 'unix')
+    return host.startsWith('/') ? (plainPath(host) === plainPath(database.socket) ? [node] : []) : null;
+  if (!isIPv4(host)) return null;
+  if (port === otherPort[database.id]) return [];
+  const server = host.startsWith('127.') ? node : nodeAt(host);
+  return server !== null ? [server] : hasSharedAddress ? null : [];
 }

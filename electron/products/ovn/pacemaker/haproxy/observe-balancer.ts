@@ -1,5 +1,7 @@
 import type { EntitiesView, Millis, Observed } from '../../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
+import type { Outage } from '../../../../../shared/model/database.ts';
+import { listed } from '../../../../../shared/text/sentences.ts';
 import type { FoundNode } from '../../../../engines/found.ts';
 import { auxiliaryRole } from '../../../../engines/labels.ts';
 import type { NodeSources } from '../../../../observe/node-sources.ts';
@@ -9,7 +11,6 @@ import { observedBy } from '../../../../observe/poll-nodes.ts';
 import { BalancerSource } from './balancer-source.ts';
 import { backendEntities } from './entities.ts';
 import type { Backend, BalancerFacts } from './facts.ts';
-import { balancerOutage } from './outages.ts';
 import { balancerWarnings } from './warnings.ts';
 
 export interface BalancerSources {
@@ -89,4 +90,21 @@ function joined(kept: EntitiesView | null, balancer: Observed, own: EntitiesView
     answers: responding.length > 0,
     entities: [...(kept?.entities ?? []), ...own],
   };
+}
+
+/**
+ * Why clients cannot write to a database through the balancer, though one copy is active. Null if HAProxy sends all of them to that copy, and if
+ * its state is unknown: that has a warning of its own.
+ * @param active node with the active copy; null if there is none
+ */
+export function balancerOutage(facts: BalancerFacts, { name, short }: Backend, active: string | null): Outage | null {
+  const servers = facts.stats.find((one) => one.name === name)?.servers;
+  if (active === null || servers === undefined || !facts.answers || facts.cut) return null;
+  const up = servers.filter((server) => server.up).map((server) => server.name);
+  if (up.length === 0) return { why: `${facts.node} has no server for ${short}` };
+  const wrong = up.filter((node) => node !== active);
+  if (wrong.length === 0) return null;
+  const isPartly = wrong.length < up.length;
+  const why = `${facts.node} ${isPartly ? 'also ' : ''}sends clients to ${listed(wrong)}, but only ${active} is active`;
+  return { why, ...(isPartly ? { partly: true as const } : {}) };
 }

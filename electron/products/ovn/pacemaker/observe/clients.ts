@@ -1,4 +1,5 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
+import type { Warning } from '../../../../../shared/model/lab.ts';
 import { addressOn } from '../../../../nodes/addresses.ts';
 import { probeClients, type Probed } from '../../../../observe/client-probe.ts';
 import type { ObservedLab, OpenWatch, Watch } from '../../../../observe/observed-lab.ts';
@@ -7,7 +8,7 @@ import { ovnSources } from '../../info.ts';
 import { masterIp, remotes } from '../commands.ts';
 import { settingsOf } from '../settings.ts';
 import { certificateOf } from '../tls.ts';
-import { whileForming } from './forming.ts';
+import type { Observations } from '../../../../observe/observer.ts';
 
 /**
  * Adds to a watch what clients get at the only address that they know: the virtual one, or that of the load balancer. It wraps all other
@@ -44,4 +45,19 @@ export function watchClients(lab: ObservedLab, behind: OpenWatch): Watch {
       };
     },
   };
+}
+
+/**
+ * Marks the warnings about what a run has yet to start, so that they are not shown while it runs. A new cluster has no quorum, then no
+ * promoted server, then no address. The chassis of a node is started last, when all of that works.
+ */
+export function whileForming({
+  warnings,
+  unfinished = new Set(),
+  services,
+}: Pick<Observations, 'warnings' | 'unfinished' | 'services'>): readonly Warning[] {
+  const isNew = unfinished.size > 0 && ![...services.values()].flat().includes('chassis');
+  return warnings.map((warning) =>
+    isNew || unfinished.has(warning.node ?? '') ? { ...warning, unfinished: true } : warning,
+  );
 }

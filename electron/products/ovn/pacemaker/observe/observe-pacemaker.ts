@@ -1,6 +1,8 @@
-import type { DatabaseView } from '../../../../../shared/model/database.ts';
-import type { MemberView, Observed } from '../../../../../shared/model/lab.ts';
+import type { DatabaseView, Outage } from '../../../../../shared/model/database.ts';
+import type { MemberView, Observed, EntityView } from '../../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
+import { holdersOf } from '../../../../../shared/model/holders.ts';
+import { listed } from '../../../../../shared/text/sentences.ts';
 import type { FoundNode } from '../../../../engines/found.ts';
 import { detachedAddresses } from '../../../../nodes/addresses.ts';
 import type { Lasts } from '../../../../observe/lasting.ts';
@@ -20,7 +22,6 @@ import { membershipView } from './membership.ts';
 import { readMembers } from './members.ts';
 import { bestReport, type NodeReport } from './node-reports.ts';
 import { NodeSource } from './node-source.ts';
-import { addressOutage } from './outages.ts';
 import { ownRoles } from './own-roles.ts';
 import { pacemakerWarnings } from './warnings.ts';
 
@@ -193,4 +194,20 @@ class PacemakerWatch implements Watch {
 function isCut(node: FoundNode, link: string | undefined): boolean {
   const detached = detachedAddresses(node);
   return link === undefined ? detached.length > 0 : detached.includes(link);
+}
+
+/**
+ * Why clients cannot write though a copy is active: they only know the virtual IP address, and it is not on the active node. Null if it is.
+ * @param addresses the resources with that address; empty if they are not known
+ */
+export function addressOutage(database: DatabaseView, addresses: readonly EntityView[]): Outage | null {
+  const { leader } = quorumOf(database);
+  if (leader === null) return null;
+  for (const entity of addresses) {
+    const holders = holdersOf(entity);
+    if (holders.includes(leader)) continue;
+    const where = holders.length === 0 ? 'is on no node' : `is on ${listed(holders)}, but ${leader} is active`;
+    return { why: `${entity.name} ${where}` };
+  }
+  return null;
 }

@@ -3,8 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { readCib } from './cib.ts';
 import { readCfgtool, readConfiguredNodes, readQuorumtool } from './corosync.ts';
 import { readCrmMon } from './crm-mon.ts';
-import { readOpinion } from './opinion.ts';
-import { readParts, textOf } from './parts.ts';
+import { readOpinion, readParts, textOf } from './opinion.ts';
 import { readScores, valueOf } from './scores.ts';
 
 const recorded = (name: string) =>

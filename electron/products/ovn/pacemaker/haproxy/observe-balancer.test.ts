@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { WatchedServer } from './balancer-source.ts';
 import type { BalancerFacts } from './facts.ts';
-import { balancerOutage } from './outages.ts';
+import { balancerOutage } from './observe-balancer.ts';
 
 const backend = { name: 'nb', database: 'nb', short: 'OVN NB' };
 const outage = (up: readonly string[], change: Partial<BalancerFacts> = {}, active: string | null = 'node-1') => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { northbound } from '../../info.ts';
-import { serversAt } from './remotes.ts';
+import { serversAt } from './watch.ts';
 import { readStatus } from './source.ts';
 
 test.each([

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { whileForming } from './forming.ts';
+import { whileForming } from './clients.ts';
 
 const warnings = [
   { code: 'database/no-quorum', message: '' },

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { tunnelCommand } from './tunnel-hint.ts';
+import { tunnelCommand } from './run-serve.ts';
 
 const ssh = { SSH_CONNECTION: '10.0.0.9 50812 10.0.0.5 22' };
 

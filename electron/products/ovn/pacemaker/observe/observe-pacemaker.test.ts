@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { activeBackup } from '../../../../../test/fakes/shared/replicas.ts';
 import type { EntityView } from '../../../../../shared/model/lab.ts';
-import { addressOutage } from './outages.ts';
+import { addressOutage } from './observe-pacemaker.ts';
 
 const database = activeBackup(['active', 'backup', 'backup'], 1, { promotedBy: 'Pacemaker' });
 const address = (...on: EntityView['on']): EntityView => ({
