@@ -4,6 +4,7 @@ import { stateFolder } from './lib/user-folders.ts';
 import { packageRoot } from './package-root.ts';
 import { recipes } from './products/index.ts';
 import { RecipeStore, type RecipeStoreParts } from './recipe-folders/recipe-store.ts';
+import { resultsFile } from './state/result-lines.ts';
 
 /** The built-in and shipped recipes, and those of the user. Reads nothing yet. */
 export const allRecipes = (parts: Partial<RecipeStoreParts> = {}): RecipeStore =>
@@ -11,5 +12,6 @@ export const allRecipes = (parts: Partial<RecipeStoreParts> = {}): RecipeStore =
     builtIn: recipes,
     shipped: join(packageRoot, 'resources', 'recipes'),
     state: join(stateFolder(thisHost()), 'recipes'),
+    results: resultsFile(stateFolder(thisHost())),
     ...parts,
   });

@@ -5,11 +5,11 @@ import { withBoundPorts } from '../shared/network/bound-ports.ts';
 import type { TopicValue } from '../shared/rpc/rpc.ts';
 import type { Captures } from './captures/captures.ts';
 import { labDocuments } from './labs/documents.ts';
-import type { DrillHistory } from './trials/drill/drill-history.ts';
+import type { Results } from './trials/results.ts';
 import type { Engines } from './engines/engine.ts';
 import type { EngineTargets } from './engines/routing/engine-targets.ts';
 import { netImage, type Images } from './images/images.ts';
-import type { ExperimentStore } from './trials/experiment/experiment-store.ts';
+import type { Trials } from './trials/trials.ts';
 import { watchImages } from './recipes/node-images.ts';
 import { readText } from './files/read-text-file.ts';
 import { fullCheck } from './lib/all-errors.ts';
@@ -50,8 +50,8 @@ export interface HandlerParts {
   readonly runs: Runs;
   readonly terminals: Terminals;
   readonly captures: Captures;
-  readonly kept: Pick<DrillHistory, 'watch'>;
-  readonly experiments: Pick<ExperimentStore, 'watch' | 'report'>;
+  readonly trials: Trials;
+  readonly results: Results;
   readonly history: Pick<History, 'keep' | 'watch'>;
   readonly damaged: DamagedFiles;
   readonly walkthroughs: Walkthroughs;
@@ -59,8 +59,8 @@ export interface HandlerParts {
 
 /** Connects each call and topic of the contract with the code that implements it. */
 export function createHandlers(parts: HandlerParts): Handlers {
-  const { health, targets, images, recipes, labs, runs, terminals, captures, kept, walkthroughs } = parts;
-  const actions = new DirectChanges(parts, parts.history, (lab) => runs.refuseDuringExperiment(lab));
+  const { health, targets, images, recipes, labs, runs, terminals, captures, trials, results, walkthroughs } = parts;
+  const actions = new DirectChanges(parts, parts.history, (lab) => runs.refuseDuringTrial(lab));
   const networks = new Networks(parts);
   const uploads = new Uploads(parts.engine);
   const cards = new RecipeCards(parts);
@@ -148,14 +148,14 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'member.remove': ({ lab, node, force }) => runs.removeMember(lab, node, force ?? false),
       'lab.flow': ({ lab, ...asked }) => runs.flow(lab, asked),
       'lab.possibleActions': ({ lab, node }) => runs.possibleActions(lab, node ?? null),
-      'lab.drill': ({ lab, ...asked }) => runs.drill(lab, asked),
-      'drill.repair': ({ runId }) => runs.repair(runId),
-      'experiment.list': ({ lab }) => runs.experiments(lab),
-      'experiment.preview': ({ lab, source }) => runs.previewExperiment(lab, source),
-      'lab.experiment': ({ lab, ...asked }) => runs.experiment(lab, asked),
-      'experiment.report': ({ id }) => parts.experiments.report(id),
-      'proof.preview': ({ lab, ...asked }) => runs.previewProof(lab, asked),
-      'lab.prove': ({ lab, ...asked }) => runs.prove(lab, asked),
+      'lab.drill': ({ lab, ...asked }) => trials.drill(lab, asked),
+      'drill.repair': ({ runId }) => trials.repair(runId),
+      'experiment.list': ({ lab }) => trials.experiments(lab),
+      'experiment.preview': ({ lab, source }) => trials.previewExperiment(lab, source),
+      'lab.experiment': ({ lab, ...asked }) => trials.experiment(lab, asked),
+      'experiment.report': ({ id }) => results.report(id),
+      'proof.preview': ({ lab, ...asked }) => trials.previewProof(lab, asked),
+      'lab.prove': ({ lab, ...asked }) => trials.prove(lab, asked),
       'snapshot.list': ({ lab }) => runs.snapshots(lab),
       'snapshot.take': ({ lab, name, force }) => runs.takeSnapshot(lab, name, force),
       'snapshot.restore': ({ lab, name }) => runs.restoreSnapshot(lab, name),
@@ -201,8 +201,8 @@ export function createHandlers(parts: HandlerParts): Handlers {
       runs: (_input, push) => runs.watchAll(push),
       history: ({ lab }, push) => parts.history.watch(lab, push),
       damaged: (_input, push) => parts.damaged.watch(push),
-      drills: (_input, push) => kept.watch(push),
-      experiments: (_input, push) => parts.experiments.watch(push),
+      drills: (_input, push) => results.drills.watch(push),
+      experiments: (_input, push) => results.experiments.watch(push),
       walkthroughs: (_input, push) => walkthroughs.watchCards(push),
       walkthrough: ({ lab }, push) => walkthroughs.watch(lab, push),
       recording: ({ lab }, push) => walkthroughs.recorders.watch(lab, push),

@@ -2,14 +2,12 @@ import { join } from 'node:path';
 import { allRecipes } from './all-recipes.ts';
 import { Captures } from './captures/captures.ts';
 import { openCapture, type OpenCapture } from './captures/open-capture.ts';
-import { drillsFile, DrillHistory } from './trials/drill/drill-history.ts';
 import type { Engines } from './engines/engine.ts';
 import { EngineTargets } from './engines/routing/engine-targets.ts';
 import type { EngineWatch } from './engines/routing/engine-watch.ts';
 import { thisHost } from './lib/host.ts';
 import { joinEngines } from './engines/routing/joined-engine.ts';
 import { LabStore } from './engines/routing/lab-store.ts';
-import { ExperimentStore } from './trials/experiment/experiment-store.ts';
 import { createHandlers } from './handlers.ts';
 import { Images } from './images/images.ts';
 import { makeImages, nodeImages } from './recipes/node-images.ts';
@@ -23,13 +21,16 @@ import { History } from './runs/history/history.ts';
 import { keepRun } from './runs/history/run-entries.ts';
 import { lockLab } from './runs/lab-lock.ts';
 import type { LiveRun } from './runs/live-run.ts';
-import { openRunOf } from './runs/recovery/open-run.ts';
 import { Runs } from './runs/runs.ts';
 import { DamagedFiles } from './state/damaged-files.ts';
 import { stateFolder } from './lib/user-folders.ts';
 import { commandEvent } from './terminals/command-event.ts';
 import { Terminals } from './terminals/terminals.ts';
 import { createWalkthroughs } from './walkthroughs/create-walkthroughs.ts';
+import { trialRules, trialWarning } from './trials/beside-trials.ts';
+import { OpenTrials, recordFiles } from './trials/open-trials.ts';
+import { Results } from './trials/results.ts';
+import { Trials } from './trials/trials.ts';
 
 export interface WorkbenchOptions {
   /** Finds the engine. Tests pass their own. */
@@ -54,6 +55,8 @@ export interface Workbench {
   readonly recipes: Catalogue;
   /** For a capture whose packets are passed on as they come. */
   readonly openCapture: OpenCapture;
+  /** For a recipe test, which makes its labs through the calls. */
+  readonly openTrials: OpenTrials;
   /** Ends shells, captures, observers and the search for an engine. Labs stay as they are. */
   close(): Promise<void>;
 }
@@ -73,15 +76,14 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     resources: join(options.resources ?? join(packageRoot, 'resources'), 'images'),
     others: recipes.images,
   });
-  const experiments = new ExperimentStore(drillsFile(thisHost()));
-  const labs = new Labs({ engine, recipes, openRun: (lab) => openRunOf(engine, experiments.open, lab) });
+  const openTrials = new OpenTrials(recordFiles(stateFolder(thisHost())));
+  const results = new Results(stateFolder(thisHost()));
+  const labs = new Labs({ engine, recipes, openRun: (lab) => trialWarning(engine, openTrials, lab) });
   const terminals = new Terminals({
     engine,
     onEntered: (lab, node, text) => labs.record(lab, commandEvent(node, text)),
   });
   const closeTerminals = (lab: string, node?: string) => terminals.closeAll(lab, node);
-  const drills = new DrillHistory(drillsFile(thisHost()));
-  const saveDrill = drills.keep.bind(drills);
   const holdTerminals = (lab: string) => terminals.hold(lab);
   const history = new History(join(stateFolder(thisHost()), 'history'));
   const onRun = (run: LiveRun) => keepRun(history, engine, run);
@@ -92,8 +94,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     recipes,
     closeTerminals,
     holdTerminals,
-    saveDrill,
-    experiments,
+    trials: trialRules(openTrials),
     onRun,
     // The engine of a caller is not shared with other processes.
     ...(options.watch === undefined ? { lockLab } : {}),
@@ -133,8 +134,8 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     runs,
     terminals,
     captures,
-    kept: drills,
-    experiments,
+    trials: new Trials(runs, { open: openTrials, results }),
+    results,
     history,
     damaged: new DamagedFiles(stateFolder(thisHost())),
     walkthroughs,
@@ -144,6 +145,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     engine,
     recipes,
     openCapture: open,
+    openTrials,
     close: async () => {
       closing.abort();
       await making;

@@ -38,7 +38,7 @@ function folderOf(path) {
 /** Why a file may not import another one, or null. Both paths are absolute. */
 export function wrongWay(file, imported) {
   const [from, to] = [folderOf(file), folderOf(imported)];
-  if (from === null || to === null || from === to || (from === 'runs' && to === 'trials')) return null;
+  if (from === null || to === null || from === to) return null;
   const unlisted = [from, to].find((folder) => rowOf(folder) < 0);
   if (unlisted !== undefined) return `Add ${unlisted}/ to the table in test/import-order.js.`;
   const limit = from === 'products' ? rowOf(productsBuildOn) + 1 : rowOf(from);

@@ -7,6 +7,7 @@ import type { NodeAccess } from '../engines/node-access.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
 import { jsonOf, type OutputName, type ResultFor } from './json/outputs.ts';
 import { askInWindowsConsole, isInWindowsConsole } from './process/windows-console.ts';
+import type { OpenTrials } from '../trials/open-trials.ts';
 
 /** What every command of the command line can use. */
 export interface Cli {
@@ -15,6 +16,8 @@ export interface Cli {
   readonly engine: LabListing & NodeAccess & Pick<Engines, 'of'>;
   /** The same for `capture`, whose reader can be slow. */
   readonly openCapture: OpenCapture;
+  /** For `recipe test`, whose labs `finish` removes if it is killed. */
+  readonly openTrials: OpenTrials;
   /** The same recipes as the backend has, for reading the user's files. */
   readonly recipes: Catalogue;
   readonly stdin: NodeJS.ReadStream;

@@ -28,7 +28,7 @@ export async function actOnNode(
   const { nodes } = await deps.labs.find(lab);
   const node = nodes.find((candidate) => candidate.node === nodeName);
   if (!node) throw unknownNode(lab, nodeName, nodes);
-  await act(deps, node, action);
+  await actOnFound(deps, node, action);
 }
 
 /**
@@ -38,12 +38,13 @@ export async function actOnNode(
 export async function actOnLab(deps: NodeActionDeps, lab: string, action: 'stop' | 'start' | 'restart'): Promise<void> {
   const { nodes } = await deps.labs.find(lab);
   const results = await Promise.allSettled(
-    nodes.map((node) => act(deps, node, action === 'start' && node.state === 'paused' ? 'resume' : action)),
+    nodes.map((node) => actOnFound(deps, node, action === 'start' && node.state === 'paused' ? 'resume' : action)),
   );
   for (const result of results) if (result.status === 'rejected') throw result.reason;
 }
 
-async function act(deps: NodeActionDeps, node: FoundNode, action: NodeAction): Promise<void> {
+/** {@link actOnNode} for a node that was found just now. */
+export async function actOnFound(deps: NodeActionDeps, node: FoundNode, action: NodeAction): Promise<void> {
   const { engine } = deps;
   const isUp = node.state === 'running' || node.state === 'paused';
   switch (action) {

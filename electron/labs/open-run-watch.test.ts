@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { repairsOf } from '../../shared/verdict/repairs.ts';
 import { labView } from '../../test/e2e/lab/views.ts';
-import { proofWarning } from '../runs/recovery/open-run.ts';
+import { proofWarning } from '../trials/beside-trials.ts';
 import { OpenRunWatch } from './open-run-watch.ts';
 
 afterEach(() => {

@@ -15,7 +15,7 @@ import { Approvals } from './storage/approvals.ts';
 import type { Compiled, Version } from './storage/compile.ts';
 import { ApprovalStore } from './storage/approval-store.ts';
 import { imageName, recipeImage } from './storage/recipe-images.ts';
-import { withTest } from './storage/records.ts';
+import { TestResults } from './storage/test-results.ts';
 import { reviewOf } from './storage/review.ts';
 import { Versions } from './storage/versions.ts';
 
@@ -25,6 +25,8 @@ export interface RecipeStoreParts {
   readonly shipped: string | null;
   /** Where approvals and copies are kept. */
   readonly state: string;
+  /** The file with the results of trials. */
+  readonly results: string;
 }
 
 /** All recipes: the built-in ones, and the folders that are shipped, added, named by their path, or carried by labs. */
@@ -32,11 +34,14 @@ export class RecipeStore implements Catalogue {
   readonly #builtIn: ReadonlyMap<string, Recipe>;
   readonly #versions: Versions;
   readonly #approvals: Approvals;
+  readonly #tests: TestResults;
   readonly #listeners = new Set<() => void>();
 
-  constructor({ builtIn, shipped, state }: RecipeStoreParts) {
+  constructor({ builtIn, shipped, state, results }: RecipeStoreParts) {
     this.#builtIn = builtIn;
-    this.#versions = new Versions([...builtIn.keys()], shipped, new ApprovalStore(state));
+    const kept = new ApprovalStore(state);
+    this.#tests = new TestResults(results, kept);
+    this.#versions = new Versions([...builtIn.keys()], shipped, kept, this.#tests);
     this.#approvals = new Approvals(this.#versions);
   }
 
@@ -69,10 +74,10 @@ export class RecipeStore implements Catalogue {
 
   /** Calls back when any process has added, removed, approved or tested a recipe. @returns a function that stops this */
   onChange(listener: () => void): () => void {
-    const stop = this.#versions.kept.watch(listener);
+    const stops = [this.#versions.kept.watch(listener), this.#tests.watch(listener)];
     this.#listeners.add(listener);
     return () => {
-      stop();
+      for (const stop of stops) stop();
       this.#listeners.delete(listener);
     };
   }
@@ -120,8 +125,7 @@ export class RecipeStore implements Catalogue {
   }
 
   async keepTest(hash: string, result: RecipeTestResult): Promise<void> {
-    await this.#versions.kept.change((records) => withTest(records, hash, result));
-    this.#changed();
+    await this.#tests.keep(hash, result);
   }
 
   #read(source: RecipeSource): Compiled {

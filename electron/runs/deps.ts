@@ -1,7 +1,4 @@
-import type { DrillView } from '../../shared/model/drill.ts';
 import type { Engine } from '../engines/engine.ts';
-import type { ExperimentStore } from '../trials/experiment/experiment-store.ts';
-import type { OpenExperiments } from '../trials/experiment/open-experiments.ts';
 import type { Images } from '../images/images.ts';
 import type { Labs } from '../labs/labs.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
@@ -13,12 +10,6 @@ export interface RunsDeps {
   readonly labs: Pick<Labs, 'find' | 'inspect' | 'hold' | 'waitFor' | 'setRun' | 'record'>;
   readonly images: Pick<Images, 'tag' | 'ensure'>;
   readonly recipes: Catalogue;
-  /** Stores the result of a drill in the drill history. */
-  readonly saveDrill?: (drill: DrillView) => Promise<void>;
-  /** Stores the reports of experiments, and what `finish` needs after one was interrupted. */
-  readonly experiments?: Pick<ExperimentStore, 'keep'> & {
-    readonly open: Pick<OpenExperiments, keyof OpenExperiments>;
-  };
   /** Keeps the terminals of a lab open while its nodes are replaced by new ones with the same names. @returns a function that ends this */
   readonly holdTerminals?: (lab: string) => () => void;
   /** @returns the number of closed terminals */

@@ -101,6 +101,7 @@ export class LiveRun {
       // Check that the engine has really removed everything.
       if (this.plan.before !== undefined) await this.#takeReceipt(this.plan.before, this.startedAt);
       if (this.kind === 'remove-node') this.plan.closeTerminals();
+      if (this.#error === null) await this.plan.ended?.();
       this.#end(this.#error === null ? 'done' : 'failed');
     } catch (thrown) {
       const error = asLabError(thrown);
@@ -157,8 +158,7 @@ export class LiveRun {
       if (this.record.steps.some(({ step }) => step.kind === 'remove-nodes' && step.again !== undefined))
         await this.plan.nodesMade?.().catch(() => undefined);
       // The others create nothing in the engine. Their steps show what was undone.
-      if (this.kind !== 'flow' && this.kind !== 'drill' && this.kind !== 'take-snapshot')
-        await this.#takeReceipt(before, begun, made);
+      if (this.kind !== 'flow' && this.kind !== 'take-snapshot') await this.#takeReceipt(before, begun, made);
       const [failure] = failures;
       this.#error =
         failure === undefined ? null : new LabError('engine/refused', `Not everything could be undone: ${failure.why}`);
@@ -178,9 +178,9 @@ export class LiveRun {
     } catch (thrown) {
       const error = asLabError(thrown);
       const fix = `The lab is not as it began. \`quorate finish ${this.lab}\` puts it back.`;
-      if (!conducted.isBack) this.#error = new LabError(error.code, error.message, { ...toWireError(error), fix });
+      if (!conducted.isBack()) this.#error = new LabError(error.code, error.message, { ...toWireError(error), fix });
       else if (error.code !== 'cancelled') this.#error = error;
-      this.#end(conducted.isBack ? 'undone' : 'kept');
+      this.#end(conducted.isBack() ? 'undone' : 'kept');
     }
   }
 

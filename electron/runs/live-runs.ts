@@ -3,7 +3,6 @@ import { LabError } from '../../shared/errors.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import type { Engine, Engines } from '../engines/engine.ts';
 import type { RunsDeps } from './deps.ts';
-import { refuseDuringExperiment } from '../trials/experiment/plan-experiment.ts';
 import { observeDuringRun } from './hold-for-waits.ts';
 import { changedElsewhere, type LockLab } from './lab-lock.ts';
 import { LiveRun } from './live-run.ts';
@@ -20,12 +19,25 @@ const remembered = 50;
 /** Makes the plan of a run. The dependencies have the engine of its lab. */
 export type Prepare = (plans: Plans, deps: RunsDeps) => Promise<RunPlan>;
 
+/** What the runs of a lab have to do about its trial, which can be that of another process. */
+export interface TrialRules {
+  /** What `finish` does after an interrupted trial. Null if there was none. */
+  planEnd(deps: RunsDeps, plans: Plans, lab: string): Promise<RunPlan | null>;
+  /** @throws LabError 'lab/busy' if a trial would take a change for the effect of its faults */
+  refuseWhileRunning(deps: RunsDeps, lab: string): Promise<void>;
+  /** Is called before a run changes the lab. */
+  changed(deps: RunsDeps, lab: string): Promise<void>;
+  /** Is called when the lab was destroyed. */
+  destroyed(lab: string): Promise<void>;
+}
+
 export interface RunsParts extends Omit<RunsDeps, 'engine'> {
   readonly engine: Engines;
   /** Gets each run before it starts, for the command history. */
   readonly onRun?: (run: LiveRun) => void;
   /** Without it, only the runs of this backend take turns. */
   readonly lockLab?: LockLab;
+  readonly trials?: TrialRules;
 }
 
 /** The runs of this backend. A lab has one at a time, which can be watched, cancelled, retried and undone. */
@@ -130,7 +142,7 @@ export class LiveRuns {
     if (unlock !== null || always) return unlock ?? (() => {});
     // These say what the other process does.
     await refuseDuringProof(deps.engine, lab);
-    await refuseDuringExperiment(deps, lab);
+    await this.deps.trials?.refuseWhileRunning(deps, lab);
     throw changedElsewhere(lab);
   }
 
@@ -150,7 +162,7 @@ export class LiveRuns {
   }
 
   /** With the engine of this lab. */
-  protected async depsOf(lab: string): Promise<RunsDeps> {
+  async depsOf(lab: string): Promise<RunsDeps> {
     return { ...this.deps, engine: await this.deps.engine.of(lab) };
   }
 
@@ -176,7 +188,8 @@ export class LiveRuns {
     });
   }
 
-  protected refuseBusy(lab: string): void {
+  /** @throws LabError 'lab/busy' while a run of this backend changes the lab */
+  refuseBusy(lab: string): void {
     const busy = [...this.#runs.values()].find((run) => run.lab === lab && run.isBusy);
     if (busy === undefined && !this.#preparing.has(lab)) return;
     throw new LabError('lab/busy', `${lab} is being changed: ${busy?.view().title ?? 'a run is starting'}.`, {
@@ -194,7 +207,8 @@ export class LiveRuns {
     });
   }
 
-  protected runOf(runId: string): LiveRun {
+  /** @throws LabError 'input/unknown' */
+  runOf(runId: string): LiveRun {
     const run = this.#runs.get(runId);
     if (run === undefined) throw new LabError('input/unknown', `There is no run ${runId}.`, { field: 'runId' });
     return run;

@@ -1,15 +1,11 @@
-import type { DrillAsked } from '../../shared/model/drill.ts';
 import { LabError } from '../../shared/errors.ts';
 import { actionTitle, bringBackTitle } from '../../shared/text/action-title.ts';
 import { bringBack } from '../../shared/verdict/second-primary.ts';
-import type { ExperimentAsked } from '../../shared/model/experiment.ts';
 import { memberActions } from '../../shared/model/member-actions.ts';
 import type { FollowUp, LabRequest, NextAction } from '../../shared/model/request.ts';
-import { planDrill } from '../trials/drill/plan-drill.ts';
 import type { Step } from '../steps/step.ts';
 import type { RunsDeps } from './deps.ts';
 import { destroySteps } from './destroy-steps.ts';
-import { planExperiment, planExperimentEnd } from '../trials/experiment/plan-experiment.ts';
 import { preserveApplied } from './recovery/applied-actions.ts';
 import { finishSteps, recreateMissing } from './recovery/finish.ts';
 import { nodeAddedBy, type ActionInput } from '../requests/read-next.ts';
@@ -28,7 +24,6 @@ import { takeInventory } from './lab-inventory.ts';
 import type { RunPlan } from './run-plan.ts';
 import { imageTags, networkRoles, emptyLab, readLab, type LabWithRecipe } from './read-lab.ts';
 import { clearInterrupted } from './snapshots/snapshot-store.ts';
-import { planWayBack } from './recovery/way-back.ts';
 import type { ActionRequest } from '../recipes/recipe.ts';
 import { requestOf } from '../labs/request-of.ts';
 import type { SubnetChoice } from './subnet-choice.ts';
@@ -84,10 +79,6 @@ export class Plans {
 
   /** Completes a lab; `recovery/finish.ts` explains how. */
   async finish(lab: string, from?: number): Promise<RunPlan> {
-    const back =
-      (await planWayBack(this.deps, lab)) ??
-      (await planExperimentEnd(this.deps, lab, (asked) => this.#actionPlan(lab, asked)));
-    if (back !== null) return back;
     await clearInterrupted(this.deps.engine, lab);
     refuseAnyCut(lab, await this.deps.engine.list(lab), 'The lab cannot be finished');
     const waited = new Set<string>();
@@ -134,7 +125,7 @@ export class Plans {
     if (action.do === memberActions.remove.id && action.on !== undefined)
       return this.#removeSteps(lab, action.on, action.with['force'] === true);
     const [on] = await resolveWords(this.deps, { lab, words: action.on === undefined ? [] : [action.on] });
-    return (await this.#actionPlan(lab, { flow: action.do, node: on?.node, settings: action.with })).steps;
+    return (await this.actionSteps(lab, { flow: action.do, node: on?.node, settings: action.with })).steps;
   }
 
   async #addSteps(lab: string, node: string): Promise<readonly Step[]> {
@@ -193,37 +184,19 @@ export class Plans {
 
   /** An action of the recipe. @throws LabError 'input/*' before anything runs */
   async flow(lab: string, asked: ActionInput): Promise<RunPlan> {
-    const { title, steps } = await this.#actionPlan(lab, asked);
+    const { title, steps } = await this.actionSteps(lab, asked);
     const replan = async () => {
       // If an upgrade failed after it had removed a container, the node is missing.
       await recreateMissing(this.deps, lab);
-      return (await this.#actionPlan(lab, asked, { again: true })).steps;
+      return (await this.actionSteps(lab, asked, { again: true })).steps;
     };
     const nodesMade = await this.#preserveRecords(lab, steps);
     // Terminals stay open, because the nodes stay.
     return { kind: 'flow', lab, title, steps, replan, nodesMade, closeTerminals: () => 0 };
   }
 
-  /** Breaks a node, and measures how long writes stop. @throws LabError 'input/*' before anything is broken */
-  async drill(lab: string, asked: DrillAsked): Promise<RunPlan> {
-    const plan = async () => planDrill(this.deps, await readLab(this.deps, lab), asked);
-    let planned = await plan();
-    const replan = async () => (planned = await plan()).steps;
-    const after = (): RunPlan | null => {
-      const steps = planned.repair();
-      return steps && { ...common, title: planned.title, steps, replan: () => Promise.resolve(planned.repair()) };
-    };
-    // Terminals stay open, because the nodes come back.
-    const common = { kind: 'drill', lab, closeTerminals: () => 0, drill: () => planned.view(), after } as const;
-    return { ...common, title: planned.title, steps: planned.steps, replan };
-  }
-
-  /** Runs a schedule of faults while clients write. @throws LabError 'input/*' | 'lab/busy' before anything is broken */
-  experiment(lab: string, asked: ExperimentAsked): Promise<RunPlan> {
-    return planExperiment(this.deps, lab, asked, (action) => this.#actionPlan(lab, action));
-  }
-
-  async #actionPlan(
+  /** The steps of an action, for the lab as it is now. @throws LabError 'input/*' */
+  async actionSteps(
     lab: string,
     asked: ActionInput,
     more: { readonly again?: true } = {},
@@ -275,7 +248,6 @@ export class Plans {
     };
     const before = await look();
     if (before.found.nodes.length + before.found.networks.length === 0) await this.deps.labs.find(lab);
-    await this.deps.experiments?.open.remove(lab);
     return {
       kind: 'destroy',
       lab,

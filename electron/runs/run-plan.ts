@@ -20,7 +20,7 @@ export interface Conductor {
 export interface Conducted {
   conduct(conductor: Conductor): Promise<void>;
   /** False if putting the lab back has failed. */
-  readonly isBack: boolean;
+  isBack(): boolean;
 }
 
 /** Everything a run needs to start. */
@@ -46,6 +46,8 @@ export interface RunPlan {
   readonly next?: FollowUps;
   /** Called as soon as the nodes of this plan are running, to store data on them. */
   readonly nodesMade?: () => Promise<void>;
+  /** Called when all steps are done. */
+  readonly ended?: () => Promise<void>;
   /** What the engine had of the lab when the plan was made, if that is known. */
   readonly found?: Found;
   /** For a destroy: what it has to remove. */

@@ -1,17 +1,7 @@
-import type { DrillAsked } from '../../shared/model/drill.ts';
-import { LabError } from '../../shared/errors.ts';
-import type {
-  ExperimentAsked,
-  ExperimentCard,
-  ExperimentPreview,
-  ExperimentSource,
-} from '../../shared/model/experiment.ts';
-import { proofTitle, type ProofAsked, type ProofPreview } from '../../shared/model/proof.ts';
 import type { FollowUp, LabRequest, RequestInput } from '../../shared/model/request.ts';
-import type { RunKind } from '../../shared/model/run.ts';
+import type { RunPlan } from './run-plan.ts';
 import { takeTitle, type Snapshot } from '../../shared/model/snapshot.ts';
 import type { Engine } from '../engines/engine.ts';
-import { cardOf, readShipped } from '../trials/experiment/file/sources.ts';
 import { labelledRequest } from '../labs/lab-view.ts';
 import { membersWithoutContainer } from '../labs/left-behind.ts';
 import { readRequest } from '../requests/request.ts';
@@ -23,20 +13,17 @@ import { planTake } from './snapshots/take.ts';
 import type { ActionInput } from '../requests/read-next.ts';
 import { engineFor } from './engine-for.ts';
 import { takenNames } from './engine-names.ts';
-import { refuseDuringExperiment } from '../trials/experiment/plan-experiment.ts';
-import { fittingExperiments, previewExperiment } from '../trials/experiment/preview.ts';
 import { freeNode } from './free-node.ts';
 import { guardReturn } from './guard-return.ts';
 import type { NodeAction } from '../../shared/model/node-action.ts';
 import { labScript, planDeploy } from './lab-script.ts';
 import { LiveRuns, type Prepare } from './live-runs.ts';
 import { Plans } from './plans.ts';
-import { planProof } from '../trials/proof/plan-proof.ts';
-import { previewProof } from '../trials/proof/preview.ts';
 import { emptyLab, inspectLab } from './read-lab.ts';
 import { planWhenIdle } from './recovery/running-commands.ts';
 import { refuseUnapproved } from './approval.ts';
 import { knownRecipeOf, recipeOf } from '../recipes/catalogue.ts';
+import { planWayBack } from './recovery/way-back.ts';
 
 /** Everything that users can ask to be changed in a lab. */
 export class Runs extends LiveRuns {
@@ -70,7 +57,11 @@ export class Runs extends LiveRuns {
   async finish(lab: string, from?: number): Promise<{ readonly runId: string }> {
     const runId = await this.begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab, 'running');
-      return planWhenIdle(deps, { kind: 'finish', lab, title: `Finish ${lab}` }, () => plans.finish(lab, from));
+      const plan = async () =>
+        (await planWayBack(deps, lab)) ??
+        (await this.deps.trials?.planEnd(deps, plans, lab)) ??
+        plans.finish(lab, from);
+      return planWhenIdle(deps, { kind: 'finish', lab, title: `Finish ${lab}` }, plan);
     });
     return { runId };
   }
@@ -86,7 +77,9 @@ export class Runs extends LiveRuns {
     const { found, view } = await inspectLab(this.deps, lab);
     const max = knownRecipeOf(this.deps.recipes, labelledRequest(lab, found), found)?.info.maxNodes;
     const node = freeNode(found, membersWithoutContainer(found, view), max);
-    const runId = await this.#change('add-node', lab, `Add ${node} to ${lab}`, (plans) => plans.addMember(lab, node));
+    const runId = await this.change({ kind: 'add-node', lab, title: `Add ${node} to ${lab}` }, (plans) =>
+      plans.addMember(lab, node),
+    );
     return { runId, node };
   }
 
@@ -97,13 +90,13 @@ export class Runs extends LiveRuns {
     if (!isThere && !membersWithoutContainer(found, (await inspectLab(this.deps, lab)).view).includes(node))
       throw unknownNode(lab, node, found.nodes);
     const plan = (plans: Plans) => plans.removeMember(lab, node, force);
-    return { runId: await this.#change('remove-node', lab, `Remove ${node} from ${lab}`, plan) };
+    return { runId: await this.change({ kind: 'remove-node', lab, title: `Remove ${node} from ${lab}` }, plan) };
   }
 
   /** Runs an action of the recipe. @throws LabError 'input/*' before anything runs */
   async flow(lab: string, asked: ActionInput): Promise<{ readonly runId: string }> {
     const { title } = await (await this.#plansOf(lab)).readAction(lab, asked);
-    return { runId: await this.#change('flow', lab, title, (plans) => plans.flow(lab, asked)) };
+    return { runId: await this.change({ kind: 'flow', lab, title }, (plans) => plans.flow(lab, asked)) };
   }
 
   /** Ids of the actions that can be started now on a node, or without a node for the whole lab. */
@@ -111,53 +104,11 @@ export class Runs extends LiveRuns {
     return (await this.#plansOf(lab)).possibleActions(lab, node);
   }
 
-  /** Breaks a node, and measures how long writes stop. @throws LabError 'input/*' before anything is broken */
-  async drill(lab: string, asked: DrillAsked): Promise<{ readonly runId: string }> {
-    return { runId: await this.#change('drill', lab, `Drill on ${lab}`, (plans) => plans.drill(lab, asked)) };
-  }
-
-  /** Repairs the node that a drill left broken. The new run shows the same drill. @throws LabError 'input/invalid' if no node is broken */
-  async repair(runId: string): Promise<{ readonly runId: string }> {
-    const run = this.runOf(runId);
-    this.refuseBusy(run.lab);
-    const { after } = run;
-    if (after === null || run.view().drill?.restored !== false)
-      throw new LabError('input/invalid', 'No node of this run is broken.', { field: 'runId' });
-    return { runId: await this.begin(run.lab, () => Promise.resolve(after)) };
-  }
-
-  /** The experiments that are part of Quorate: all, or those that can run in a lab. */
-  async experiments(lab?: string): Promise<readonly ExperimentCard[]> {
-    if (lab === undefined) return (await readShipped()).map(cardOf);
-    return fittingExperiments(await this.depsOf(lab), lab);
-  }
-
-  /** What an experiment would do, or its mistakes. @throws LabError 'input/*' */
-  async previewExperiment(lab: string, source: ExperimentSource): Promise<ExperimentPreview> {
-    return previewExperiment(await this.depsOf(lab), lab, source);
-  }
-
-  /** Runs a schedule of faults while a client on every node writes. @throws LabError 'input/*' | 'lab/busy' before anything is changed */
-  async experiment(lab: string, asked: ExperimentAsked): Promise<{ readonly runId: string }> {
-    return {
-      runId: await this.#change('experiment', lab, `Experiment on ${lab}`, (plans) => plans.experiment(lab, asked)),
-    };
-  }
-
-  /** @throws LabError that {@link prove} would throw */
-  async previewProof(lab: string, asked: Omit<ProofAsked, 'limit'>): Promise<ProofPreview> {
-    this.refuseBusy(lab);
-    return previewProof(await this.depsOf(lab), lab, asked);
-  }
-
-  /** Tests the headline with real kills and writes. @throws LabError 'input/*' | 'engine/refused' before anything is changed */
-  async prove(lab: string, asked: ProofAsked): Promise<{ readonly runId: string }> {
-    return { runId: await this.#change('prove', lab, proofTitle(lab), (_plans, deps) => planProof(deps, lab, asked)) };
-  }
-
   /** Removes everything with the lab's label. */
   async destroy(lab: string, keepSnapshots = false): Promise<{ readonly runId: string }> {
-    return { runId: await this.begin(lab, (plans) => plans.destroy(lab, keepSnapshots), { always: true }) };
+    const ended = async () => this.deps.trials?.destroyed(lab);
+    const plan = async (plans: Plans) => ({ ...(await plans.destroy(lab, keepSnapshots)), ended });
+    return { runId: await this.begin(lab, plan, { always: true }) };
   }
 
   /** The snapshots of one lab or of all labs, newest first. Includes those of destroyed labs. */
@@ -176,12 +127,9 @@ export class Runs extends LiveRuns {
     await refuseDuringProof(engine, lab);
     await clearInterrupted(engine, lab);
     const name = await nameOfNew(engine, lab, asked);
-    const runId = await this.#change(
-      'take-snapshot',
-      lab,
-      takeTitle(lab, name),
+    const runId = await this.change(
+      { kind: 'take-snapshot', lab, title: takeTitle(lab, name), snapshot: name },
       (_plans, deps) => planTake(deps, lab, name, force),
-      { snapshot: name },
     );
     return { runId, name };
   }
@@ -203,10 +151,9 @@ export class Runs extends LiveRuns {
     await guardReturn(await this.depsOf(lab), lab, action, nodes);
   }
 
-  /** Its report would show faults that no longer acted. @throws LabError 'lab/busy' while an experiment runs, in any process */
-  async refuseDuringExperiment(lab: string): Promise<void> {
-    if (this.open().some((run) => run.lab === lab && run.experiment !== undefined)) this.refuseBusy(lab);
-    await refuseDuringExperiment(await this.depsOf(lab), lab);
+  /** For a change without a run. @throws LabError 'lab/busy' while a trial of any process would take it for the effect of its faults */
+  async refuseDuringTrial(lab: string): Promise<void> {
+    await this.deps.trials?.refuseWhileRunning(await this.depsOf(lab), lab);
   }
 
   /** The plan of a lab, or of a recipe's default lab, as a POSIX shell script. */
@@ -214,19 +161,15 @@ export class Runs extends LiveRuns {
     return labScript(this.deps, this.subnets, target);
   }
 
-  /** Starts a run whose plan depends on the nodes. @param title for the time until it is planned */
-  #change(
-    kind: RunKind,
-    lab: string,
-    title: string,
-    plan: Prepare,
-    more: { readonly snapshot?: string } = {},
-  ): Promise<string> {
+  /** Starts a run whose plan depends on the nodes. @param run its title is for the time until it is planned @returns its id */
+  change(run: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot'>, plan: Prepare): Promise<string> {
+    const { lab } = run;
     return this.begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab);
-      await refuseDuringExperiment(deps, lab);
-      const planned = await planWhenIdle(deps, { kind, lab, title, ...more }, () => plan(plans, deps));
+      await this.deps.trials?.refuseWhileRunning(deps, lab);
+      const planned = await planWhenIdle(deps, run, () => plan(plans, deps));
       await forgetRestore(deps.engine, lab);
+      await this.deps.trials?.changed(deps, lab);
       return planned;
     });
   }

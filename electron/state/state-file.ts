@@ -1,4 +1,4 @@
-import { watch, type FSWatcher } from 'node:fs';
+import { readFileSync, watch, type FSWatcher } from 'node:fs';
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
 import { asideName, damagedWords } from './damaged-files.ts';
@@ -134,6 +134,15 @@ export class StateFile {
     const aside = asideName(this.path);
     await this.#replace(await readFile(this.path), aside);
     process.stderr.write(`${damagedWords(aside)}\n`);
+  }
+}
+
+/** The text of a file, without a byte order mark. Null if it cannot be read: its next change reports why. */
+export function textAt(path: string): string | null {
+  try {
+    return readFileSync(path, 'utf8').replace(/^\uFEFF/, '');
+  } catch {
+    return null;
   }
 }
 

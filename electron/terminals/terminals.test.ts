@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import type { FakeProgram } from '../../test/fakes/engines/fake-process.ts';
 import { ToyLab } from '../../test/fakes/walkthroughs/toy-lab.ts';
-import { waitForRun } from '../walkthroughs/session/wait-for-run.ts';
+import { waitForRun } from '../rpc/wait-for-run.ts';
 import { Terminals } from './terminals.ts';
 
 it('opens no new shell in a dead node that the engine still lists as running', async () => {

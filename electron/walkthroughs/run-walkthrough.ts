@@ -6,7 +6,7 @@ import { LabShell } from './session/lab-shell.ts';
 import { playTask, type TaskResult } from './session/play-task.ts';
 import { StepNodes } from './session/step-nodes.ts';
 import { tasksOf } from './tasks.ts';
-import { waitForRun } from './session/wait-for-run.ts';
+import { waitForRun } from '../rpc/wait-for-run.ts';
 
 /** Something that is wrong with a walkthrough and shows only on a real lab. */
 export interface RunFault {

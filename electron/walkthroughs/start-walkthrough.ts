@@ -4,7 +4,7 @@ import { whyUnfit, type Walkthrough } from '../../shared/walkthrough/walkthrough
 import type { WalkthroughsDeps } from './deps.ts';
 import { hostRightsMark, refuseHostRights } from './session/host-rights.ts';
 import type { Session } from './session/session.ts';
-import { waitForRun } from './session/wait-for-run.ts';
+import { waitForRun } from '../rpc/wait-for-run.ts';
 import { fits, type Sessions } from './sessions.ts';
 import { checksOf } from './tasks.ts';
 

@@ -2,7 +2,7 @@ import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { setLinks } from '../../electron/links/change-links.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { recipeOf } from '../../electron/recipes/catalogue.ts';
-import { readWritable } from '../../electron/trials/proof/preview.ts';
+import { readWarned } from '../../electron/trials/proof/preview.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { missingByRecipe } from '../engine/recipe-health.ts';
@@ -46,4 +46,4 @@ export async function whenHealthy(open: OpenLab, database: string, servers = 3):
 
 /** The lab as a proof's test client needs it. */
 export const writable = ({ engine, labs, images, name }: OpenLab) =>
-  readWritable({ engine, labs, images, recipes, closeTerminals: () => 0 }, name);
+  readWarned({ engine, labs, images, recipes, closeTerminals: () => 0 }, name);

@@ -84,10 +84,10 @@ linkFaultSuite({
       await lab.survives(lab.leader, true);
     },
     'a proof is right, and leaves the links as they were': async (lab) => {
-      const { name, runs, labs } = lab.open;
+      const { name, trials, labs } = lab.open;
       await lab.link(lab.followers, lab.followers);
       const before = await lab.shows({ headline: /^Can lose only/ });
-      const { proof } = await lab.open.done(runs.prove(name, { nodes: [], limit: proofLimit.usual }));
+      const { proof } = await lab.open.done(trials.prove(name, { nodes: [], limit: proofLimit.usual }));
       expect(proof?.trials.map(({ judgement }) => judgement)).toEqual(['right', 'right', 'right']);
       expect(new Set(labLinks(await labs.inspect(name, { timeout: 30_000 })))).toEqual(new Set(labLinks(before)));
     },

@@ -55,7 +55,7 @@ export async function runDrillWithWitness(
 ): Promise<RunView & { readonly drill: DrillView }> {
   const seen = await startWitness(lab, broken, servers);
   try {
-    const run = await lab.done(lab.runs.drill(lab.name, { target: 'leader', limit: 90, ...asked }));
+    const run = await lab.done(lab.trials.drill(lab.name, { target: 'leader', limit: 90, ...asked }));
     const { drill } = run;
     if (drill === undefined) return expect.fail('no drill in the run');
     expect(drill).toMatchObject({

@@ -189,7 +189,7 @@ describe('after a node is killed', () => {
 
   it('a drill measures how long its gateway passes no packets', async () => {
     const { drill } = await lab.open.done(
-      lab.open.runs.drill(name, { fault: 'kill', target: 'gateway', restore: true, limit: 60 }),
+      lab.open.trials.drill(name, { fault: 'kill', target: 'gateway', restore: true, limit: 60 }),
     );
     expect(drill).toMatchObject({ target: { node: 'node-2' }, path: { to: 'outside' } });
     expect(drill?.laps.find(({ id }) => id === 'gateway')?.title).toBe('The gateway edge-public is on node-3');

@@ -83,7 +83,7 @@ it.each(['process', 'cut'] as const)(
   'loses no acknowledged write in a drill (%s) if replication is synchronous, and the old primary follows',
   async (fault) => {
     await lab.flow('synchronous');
-    const { runId } = await lab.open.runs.drill(name, { fault, target: 'leader', restore: true, limit: 60 });
+    const { runId } = await lab.open.trials.drill(name, { fault, target: 'leader', restore: true, limit: 60 });
     const { drill } = await lab.open.done(Promise.resolve({ runId }));
     expect(drill).toMatchObject({ outcome: 'recovered', left: null, restored: true, writes: { lost: [] } });
     await lab.healthy();

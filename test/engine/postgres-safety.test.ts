@@ -66,7 +66,7 @@ describe('a switchover', () => {
     await lab.sql('node-1', 'CREATE UNLOGGED TABLE "a cache" AS SELECT 1');
     const loss = 'node-1 has the only copy of the unlogged table postgres."a cache".';
     expect((await lab.refused('promote', 'node-2')).message).toContain(loss);
-    await expect(lab.open.runs.previewProof(name, { nodes: [] })).rejects.toThrow(loss);
+    await expect(lab.open.trials.previewProof(name, { nodes: [] })).rejects.toThrow(loss);
     await lab.sql('node-1', 'DROP TABLE "a cache"');
   });
 

@@ -32,7 +32,7 @@ it('loses none if the active node is paused, and restored by the drill later', a
   const asked = { fault: 'pause', restore: false } as const;
   const ended = await runDrillWithWitness(lab.open, 'node-2', await northboundServers(lab.open), asked);
   expect(ended.drill.remedy.map(({ on: where }) => where)).toEqual(expect.arrayContaining(['engine', 'node-2']));
-  const restored = await lab.open.done(lab.open.runs.repair(ended.id));
+  const restored = await lab.open.done(lab.open.trials.repair(ended.id));
   expect(restored).toMatchObject({ kind: 'drill', drill: { restored: true, fault: 'pause' } });
   await lab.healthy();
   expect(await lab.roles()).toEqual({ active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });
@@ -40,16 +40,16 @@ it('loses none if the active node is paused, and restored by the drill later', a
 
 it('starts a killed server again as a backup after a drill, or as active if the drill was cancelled before the promotion', async () => {
   const asked = { fault: 'process', target: 'leader', restore: true, limit: 60 } as const;
-  const { drill } = await lab.open.done(lab.open.runs.drill(name, asked));
+  const { drill } = await lab.open.done(lab.open.trials.drill(name, asked));
   expect(drill).toMatchObject({ restored: true, left: null, target: { node: 'node-1' }, writes: { lost: [] } });
   const northbound = async () => quorumOf((await lab.inspect()).databases[0] ?? expect.fail('no nb')).leaders;
   await lab.healthy();
   expect(await northbound()).toEqual(['node-2']);
 
-  const { runId } = await lab.open.runs.drill(name, { ...asked, target: 'node-2' });
+  const { runId } = await lab.open.trials.drill(name, { ...asked, target: 'node-2' });
   await new Promise<void>((resolve) => {
     const undo = lab.open.runs.watch(runId, (run) => {
-      if (run.steps.find(({ id }) => id === 'strike')?.state === 'todo') return;
+      if (run.drill?.at === null) return;
       queueMicrotask(() => undo());
       resolve();
     });

@@ -145,7 +145,7 @@ it('shows that clients cannot reach the databases without the balancer', async (
     const warning = view.warnings.find(({ code }) => code === 'balancer/away');
     return warning?.message.startsWith(`balancer ${how}`) ? null : JSON.stringify(warning ?? view.warnings);
   };
-  const drill = open.runs.drill(lab, { fault: 'kill', target: 'balancer', restore: true, limit: 5 });
+  const drill = open.trials.drill(lab, { fault: 'kill', target: 'balancer', restore: true, limit: 5 });
   await waitFor(away('does not run'));
   const view = await look();
   expect(verdictOf(view, view.at).text).toBe('Clients cannot reach the databases');

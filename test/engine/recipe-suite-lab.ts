@@ -7,9 +7,11 @@ import { Images } from '../../electron/images/images.ts';
 import { Labs } from '../../electron/labs/labs.ts';
 import { recipes as all } from '../../electron/products/index.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
-import { Runs } from '../../electron/runs/runs.ts';
+import type { Runs } from '../../electron/runs/runs.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { broughtBack, expectTunnels, noticingReturns } from './tunnels.ts';
+import type { Trials } from '../../electron/trials/trials.ts';
+import { runsWithTrials } from '../fakes/trials/backend.ts';
 
 const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
 
@@ -20,6 +22,7 @@ export interface OpenLab {
   readonly labs: Labs;
   readonly images: Images;
   readonly runs: Runs;
+  readonly trials: Trials;
   /** Resolves when a run is done. @throws with its error when it ends otherwise */
   done(started: Promise<{ readonly runId: string }>): Promise<RunView>;
   nodes(): Promise<readonly string[]>;
@@ -47,7 +50,7 @@ export async function openLab(
   const labs = new Labs({ engine, recipes });
   const only = () => Promise.resolve(engine);
   const alternatives = () => Promise.resolve({ others: [], dockerFix: null });
-  const runs = new Runs({
+  const { runs, trials } = runsWithTrials({
     engine: { ...engine, at: only, of: only, alternatives },
     labs,
     images,
@@ -78,6 +81,7 @@ export async function openLab(
     labs,
     images,
     runs,
+    trials,
     printLogs,
     done: async (started) => {
       const run = await runs.done((await started).runId);

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { DrillHistory } from '../../electron/trials/drill/drill-history.ts';
+import { Results } from '../../electron/trials/results.ts';
 import { LabStore } from '../../electron/engines/routing/lab-store.ts';
 import { recorded, recordingPath, releases } from './recordings.ts';
 
 it.each(releases)('reads the drills of %s', async (release) => {
   // The releases wrote a result a second time when its node was back.
   const [drill] = recorded<object>(release, 'drills');
-  expect(await new DrillHistory(recordingPath(release, 'drills.jsonl')).list()).toMatchObject([drill]);
+  expect(new Results(recordingPath(release, '')).drills.list()).toMatchObject([drill]);
 });
 
 it('reads which labs an engine had for 57292c8', async () => {

@@ -15,9 +15,9 @@ export async function inWorkbench<T>(
   serveClient(far, workbench.handlers);
   const client = new RpcClient(near);
   const { stdin, stdout, stderr } = process;
-  const { engine, recipes, openCapture } = workbench;
+  const { engine, recipes, openCapture, openTrials } = workbench;
   try {
-    return await verb({ ...given, client, engine, recipes, openCapture, stdin, stdout, stderr }, verbs);
+    return await verb({ ...given, client, engine, recipes, openCapture, openTrials, stdin, stdout, stderr }, verbs);
   } finally {
     client.close();
     await workbench.close();

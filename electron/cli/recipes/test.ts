@@ -48,7 +48,7 @@ export async function testRecipe(cli: Cli, target: string, options: RecipeTestOp
   note(cli, `Testing ${recipe}. The first test also builds its image.`);
   const progress = new Progress(cli);
   const { report, error } = await runRecipeTest(plan, {
-    backend: backendOf(file, cli.client, cli.engine),
+    backend: backendOf(file, cli),
     file,
     request,
     jobs,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { DrillAsked } from '../../../shared/model/drill.ts';
-import { instability } from '../../trials/drill/roles.ts';
+import { instability } from '../../trials/checks/stable.ts';
 import { chooseTarget } from '../../trials/drill/targets.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import { addressOf, copyLine, fileWith, raftLine, StatusLab } from '../../../test/fakes/recipe-folders/status-lab.ts';

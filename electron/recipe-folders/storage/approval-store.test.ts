@@ -1,11 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
-import type { RecipeTestResult } from '../../../shared/model/recipe-folder.ts';
 import { folderWith, mine, writeFiles } from '../../../test/fakes/own-recipes.ts';
 import { readFolder } from './folder-files.ts';
 import { ApprovalStore, type Approval, type Records } from './approval-store.ts';
-import { withApproval, withoutRecipe, withTest } from './records.ts';
+import { withApproval, withoutRecipe } from './records.ts';
 import { carriedOf, hashOf } from './version.ts';
 
 const none: Records = { approvals: [], trusted: [], tests: [] };
@@ -61,16 +60,4 @@ it('keeps the added version and the last 20 others', () => {
   for (let index = 0; index < 30; index++) records = withApproval(records, { ...approval, hash: String(index) });
   const last = Array.from({ length: 20 }, (_, index) => String(index + 10));
   expect(records.approvals.map(({ hash }) => hash)).toEqual([approval.hash, ...last]);
-});
-
-it('lets any failure replace the result of a test, but a pass only with as many cases', () => {
-  const after = (...runs: readonly (readonly [boolean, RecipeTestResult['scope']])[]) => {
-    const results = runs.map(([passed, scope]) => ({ passed, scope, endedAt: 1, cases: 1, failed: [], warnings: [] }));
-    const { tests } = results.reduce((records, result) => withTest(records, 'a', result), none);
-    return tests.map(({ result }) => `${result.passed} ${result.scope}`).join();
-  };
-  expect(after([true, 'full'], [true, 'quick'])).toBe('true full');
-  expect(after([true, 'full'], [false, 'part'])).toBe('false part');
-  expect(after([false, 'full'], [true, 'part'])).toBe('false full');
-  expect(after([false, 'quick'], [true, 'full'])).toBe('true full');
 });

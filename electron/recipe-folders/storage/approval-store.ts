@@ -41,6 +41,7 @@ const test = v.object({ hash: recipeHash, result: recipeTestResult });
 export interface Records {
   readonly approvals: readonly Approval[];
   readonly trusted: readonly Trust[];
+  /** Results of `recipe test` from released versions. */
   readonly tests: readonly v.InferOutput<typeof test>[];
 }
 

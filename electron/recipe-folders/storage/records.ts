@@ -1,10 +1,7 @@
-import type { RecipeTestResult } from '../../../shared/model/recipe-folder.ts';
 import type { Approval, Records, Trust } from './approval-store.ts';
 
 /** Approved versions of one recipe that are kept, apart from the added one. An author makes many. */
 const mostVersions = 20;
-/** Results of tests that are kept. */
-const mostTests = 200;
 
 /** The records after a version was approved. What an earlier approval of it has granted stays. */
 export function withApproval(records: Records, given: Approval, trust?: Trust): Records {
@@ -33,12 +30,3 @@ export const withoutRecipe = (records: Records, recipe: string): Records => ({
   approvals: records.approvals.filter(({ name }) => name !== recipe),
   trusted: records.trusted.filter(({ name }) => name !== recipe),
 });
-
-const scopes = ['part', 'quick', 'full'] as const;
-
-/** A failure always counts. A pass only replaces the result of a run that had no more cases. */
-export function withTest(records: Records, hash: string, result: RecipeTestResult): Records {
-  const before = records.tests.find((one) => one.hash === hash);
-  if (before && result.passed && scopes.indexOf(result.scope) < scopes.indexOf(before.result.scope)) return records;
-  return { ...records, tests: [...records.tests.filter((one) => one !== before), { hash, result }].slice(-mostTests) };
-}

@@ -12,6 +12,7 @@ import { compile, compileFolder, type Compiled, type ReadText, type Version } fr
 import { readFolder, readUpload, recipeFolder, stampOf, type FolderFiles } from './folder-files.ts';
 import type { ApprovalStore } from './approval-store.ts';
 import { carriedOf, hashOf, readCarried, type Carried } from './version.ts';
+import type { TestResults } from './test-results.ts';
 
 /** Uploads that wait in memory for their approval. */
 const mostUploads = 8;
@@ -42,6 +43,7 @@ export class Versions {
     private readonly reserved: readonly string[],
     private readonly resources: string | null,
     readonly kept: ApprovalStore,
+    private readonly tests: Pick<TestResults, 'of'>,
   ) {}
 
   shippedNames(): readonly string[] {
@@ -171,9 +173,9 @@ export class Versions {
   /** Where a version is from, and how its test has ended. */
   describe(version: Version): RecipeVersion {
     const { hash } = version;
-    const { approvals, tests } = this.kept.records();
+    const { approvals } = this.kept.records();
     const approval = approvals.find((one) => one.hash === hash);
-    const test = tests.find((one) => one.hash === hash)?.result;
+    const test = this.tests.of(hash);
     const tested = test === undefined ? {} : { test };
     if (this.isShipped(version)) return { hash, origin: 'shipped', ...tested };
     const folder = this.seenIn(version) ?? approval?.folder;

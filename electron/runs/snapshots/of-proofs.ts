@@ -1,16 +1,13 @@
-import { hostname, uptime } from 'node:os';
+import { hostname } from 'node:os';
 import { LabError } from '../../../shared/errors.ts';
 import type { OpenProof } from '../../../shared/model/proof.ts';
 import { openProofWords } from '../../../shared/text/proof-words.ts';
 import type { Engines } from '../../engines/engine.ts';
 import type { FoundSnapshot } from '../../engines/found.ts';
-import { isAlive } from '../../lib/is-alive.ts';
-import { parseRecord, type SnapshotRecord } from './record.ts';
+import { isRunning } from '../../lib/is-alive.ts';
+import { parseRecord } from './record.ts';
 
 type SnapshotEngine = Pick<Engines, 'snapshots'>;
-
-/** For the record of a snapshot that a proof of this process takes. */
-export const thisProcess = (): NonNullable<SnapshotRecord['proof']> => ({ host: hostname(), pid: process.pid });
 
 /** Whether a proof took this snapshot. That proof has not ended, or it would have removed it. */
 export const isOfProof = ({ record }: FoundSnapshot): boolean => parseRecord(record)?.proof !== undefined;
@@ -21,8 +18,7 @@ export async function openProofOf(engine: SnapshotEngine, lab: string): Promise<
   const { proof, takenAt = 0 } = parseRecord(snapshot?.record ?? null) ?? {};
   if (snapshot === undefined || proof === undefined) return null;
   if (proof.host !== hostname()) return { snapshot: snapshot.name, state: 'elsewhere' };
-  // After a restart of the machine, the number belongs to another process.
-  const runs = proof.pid !== process.pid && takenAt > Date.now() - uptime() * 1000 && isAlive(proof.pid);
+  const runs = proof.pid !== process.pid && isRunning({ ...proof, at: takenAt });
   return { snapshot: snapshot.name, state: runs ? 'running' : 'interrupted' };
 }
 

@@ -1,14 +1,13 @@
 import type { Millis } from '../../../shared/model/lab.ts';
 import type { Remote, TestClient } from '../../recipes/test-client.ts';
-import { Link } from './server-session.ts';
+import { ServerSession } from './server-session.ts';
+import { usualPace } from '../history.ts';
 
-/** Time between two writes, in ms. */
-export const canaryPace = 200;
 /**
  * If a server has not responded for this long, in ms, other servers are tried first. Otherwise writes would
  * wait for the old active server.
  */
-const slowAfter = canaryPace / 2;
+const slowAfter = usualPace / 2;
 /** A server that refused a write is tried last for this long, in ms. */
 const refusalTime = 1000;
 /**
@@ -24,8 +23,7 @@ const maxWaiting = 5;
 
 interface ConnectionOptions {
   readonly client: TestClient;
-  readonly now: () => Millis;
-  /** Whether the canary has sent its first write. */
+  /** Whether the writer has sent its first write. */
   readonly hasWritten: () => boolean;
   /** Called after each change of a connection. */
   readonly onChange: () => void;
@@ -37,45 +35,46 @@ interface ConnectionOptions {
   readonly onLeader: () => void;
 }
 
-/** Keeps the canary connected to every server, and chooses the servers to write to. */
-export class CanaryConnections {
+/** Keeps the writer connected to every server, and chooses the servers to write to. */
+export class Connections {
   /** The newest connections to each address. More than one only until one of them responds. */
-  readonly #links = new Map<Remote, Link[]>();
+  readonly #sessions = new Map<Remote, ServerSession[]>();
   readonly #dialled = new Map<Remote, Millis>();
   /** The server without a cluster that accepted the last write. */
   #accepting: Remote | null = null;
-  #led = new Set<Link>();
+  #led = new Set<ServerSession>();
   #closed = false;
 
   constructor(private readonly options: ConnectionOptions) {}
 
-  all(): readonly Link[] {
-    return [...this.#links.values()].flat();
+  all(): readonly ServerSession[] {
+    return [...this.#sessions.values()].flat();
   }
 
-  /** Connects to each address that has no working connection. Call it every {@link canaryPace} ms. */
+  /** Connects to each address that has no working connection. Call it every {@session usualPace} ms. */
   connect(): void {
-    const { client, now } = this.options;
-    const writable = this.#candidates().some((link) => !this.#hangs(link));
+    const { client } = this.options;
+    const writable = this.#candidates().some((session) => !this.#hangs(session));
     for (const remote of client.remotes) {
-      const links = (this.#links.get(remote) ?? []).filter(({ ended }) => !ended);
-      this.#links.set(remote, links);
+      const sessions = (this.#sessions.get(remote) ?? []).filter(({ ended }) => !ended);
+      this.#sessions.set(remote, sessions);
       // A forwarder waits for its leader on any connection. More of them would only add reads to its queue.
-      if (links.some((link) => link.open && (link.role === 'forwarder' || link.role === 'copy'))) continue;
+      if (sessions.some((session) => session.open && (session.role === 'forwarder' || session.role === 'copy')))
+        continue;
       // After an address has moved, it responds to new connections, but old ones hang.
-      if (links.some((link) => link.open && !this.#hangs(link))) continue;
+      if (sessions.some((session) => session.open && !this.#hangs(session))) continue;
       this.options.onSilent(remote);
       // A later connection can succeed while an earlier one still waits for an address that has moved. Without
       // a leader, no server of a cluster responds. Its connection still works, and each new one costs its node
       // a process and a handshake.
-      const leaderless = links.some((link) => link.open && link.isClustered);
-      if ((writable || leaderless) && now() - (this.#dialled.get(remote) ?? 0) < reconnectInterval) continue;
-      const waiting = links.filter(({ open }) => !open);
+      const leaderless = sessions.some((session) => session.open && session.isClustered);
+      if ((writable || leaderless) && Date.now() - (this.#dialled.get(remote) ?? 0) < reconnectInterval) continue;
+      const waiting = sessions.filter(({ open }) => !open);
       // Before the first write there is no hurry, and on a busy machine several connections would delay each other.
       if (!this.options.hasWritten() && waiting.length > 0) continue;
       if (waiting.length >= maxWaiting) waiting[0]?.close();
-      this.#dialled.set(remote, now());
-      links.push(this.#dial(remote));
+      this.#dialled.set(remote, Date.now());
+      sessions.push(this.#dial(remote));
     }
   }
 
@@ -84,51 +83,53 @@ export class CanaryConnections {
    * also goes to a connection that is still being opened, so that the next node with this address receives it
    * immediately.
    */
-  targets(): readonly Link[] {
+  targets(): readonly ServerSession[] {
     const candidates = this.#candidates();
-    if (candidates.some((link) => !this.#hangs(link))) return candidates;
+    if (candidates.some((session) => !this.#hangs(session))) return candidates;
     const made = this.options.client.remotes.flatMap((remote) => {
-      const link = this.#links.get(remote)?.findLast(({ open, ended }) => !open && !ended);
-      return remote.node !== null || link === undefined ? [] : [link];
+      const session = this.#sessions.get(remote)?.findLast(({ open, ended }) => !open && !ended);
+      return remote.node !== null || session === undefined ? [] : [session];
     });
     return [...made, ...candidates];
   }
 
   /** Remembers that a server has accepted a write. */
-  accepted({ remote, isClustered }: Link): void {
+  accepted({ remote, isClustered }: ServerSession): void {
     this.#accepting = isClustered ? null : remote;
   }
 
   close(): void {
     this.#closed = true;
-    for (const link of this.all()) link.close();
+    for (const session of this.all()) session.close();
   }
 
-  #dial(remote: Remote): Link {
-    const { now, client } = this.options;
+  #dial(remote: Remote): ServerSession {
+    const { client } = this.options;
     let wasOpen = false;
-    const link: Link = new Link(client, remote, now, () => {
-      if (link.open && !wasOpen) {
+    const session: ServerSession = new ServerSession(client, remote, () => {
+      if (session.open && !wasOpen) {
         wasOpen = true;
-        for (const other of this.#links.get(remote) ?? []) if (other !== link && this.#isDead(other)) other.close();
+        for (const other of this.#sessions.get(remote) ?? [])
+          if (other !== session && this.#isDead(other)) other.close();
       }
-      if (link.ended && wasOpen && !this.#closed) this.options.onServer('closed', remote, link.endedAt ?? now());
-      this.#updateRole(link);
+      if (session.ended && wasOpen && !this.#closed)
+        this.options.onServer('closed', remote, session.endedAt ?? Date.now());
+      this.#updateRole(session);
       this.options.onChange();
     });
-    return link;
+    return session;
   }
 
   /** Reports each new leader once. */
-  #updateRole(link: Link): void {
-    const leads = link.writableSince !== null;
+  #updateRole(session: ServerSession): void {
+    const leads = session.writableSince !== null;
     if (!leads) {
-      this.#led.delete(link);
+      this.#led.delete(session);
       return;
     }
-    if (this.#led.has(link)) return;
-    this.#led.add(link);
-    if (link.role === 'leader') this.options.onServer('leads', link.remote, link.writableSince ?? 0);
+    if (this.#led.has(session)) return;
+    this.#led.add(session);
+    if (session.role === 'leader') this.options.onServer('leads', session.remote, session.writableSince ?? 0);
     this.options.onLeader();
   }
 
@@ -136,13 +137,15 @@ export class CanaryConnections {
    * Whether a newer connection can replace this one. A node that is only slow, or waits for a leader, can still
    * respond, and closing its connection would fail the writes on it. An address that has moved cannot.
    */
-  #isDead(link: Link): boolean {
-    return !link.open || (link.isClustered || link.remote.node !== null ? link.silent : this.#hangs(link));
+  #isDead(session: ServerSession): boolean {
+    return (
+      !session.open || (session.isClustered || session.remote.node !== null ? session.silent : this.#hangs(session))
+    );
   }
 
   /** Whether a request has had no response for longer than `after` ms. */
-  #hangs({ waitsSince, silent }: Link, after: Millis = canaryPace): boolean {
-    return silent || (waitsSince !== null && this.options.now() - waitsSince >= after);
+  #hangs({ waitsSince, silent }: ServerSession, after: Millis = usualPace): boolean {
+    return silent || (waitsSince !== null && Date.now() - waitsSince >= after);
   }
 
   /**
@@ -150,11 +153,12 @@ export class CanaryConnections {
    * do not respond. Among equals the one that accepted the last write comes first: otherwise a promoted
    * server that is slow for a moment would lose its writes to the old one, which is frozen.
    */
-  #candidates(): readonly Link[] {
-    const now = this.options.now();
-    const rank = (link: Link) =>
-      (link.refusedAt !== null && now - link.refusedAt < refusalTime ? 1 : 0) + (this.#hangs(link, slowAfter) ? 2 : 0);
-    const accepts = (link: Link) => Number(link.remote === this.#accepting);
+  #candidates(): readonly ServerSession[] {
+    const now = Date.now();
+    const rank = (session: ServerSession) =>
+      (session.refusedAt !== null && now - session.refusedAt < refusalTime ? 1 : 0) +
+      (this.#hangs(session, slowAfter) ? 2 : 0);
+    const accepts = (session: ServerSession) => Number(session.remote === this.#accepting);
     return this.all()
       .filter(({ writableSince }) => writableSince !== null)
       .toSorted(

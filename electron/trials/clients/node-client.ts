@@ -1,20 +1,20 @@
-import { LabError } from '../../../shared/errors.ts';
-import type { ClientHistory, WriteResult } from '../../../shared/model/experiment.ts';
+import { LabError, toWireError } from '../../../shared/errors.ts';
+import type { ClientHistory } from '../../../shared/model/experiment.ts';
 import type { Millis } from '../../../shared/model/lab.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 import type { TestClient } from '../../recipes/test-client.ts';
-import { canaryPace } from './connections.ts';
+import { History, usualPace } from '../history.ts';
 import { OwnServer } from './own-server.ts';
+import { whyNot } from '../changes.ts';
 
 /** In ms. A read returns all rows, so the pause after it grows by `perRow` for each, which keeps the load on the server level. */
-const pauses = { write: canaryPace, read: 400, perRow: 0.25, unconnected: 500 } as const;
+const pauses = { write: usualPace, read: 400, perRow: 0.25, unconnected: 500 } as const;
 
 /** How many times as long a client pauses whose requests are processes. */
 const costlyFactor = 2.5;
 /** In ms, before that factor. */
 const longestCostlyPause = 1000;
 
-type Write = ClientHistory['writes'][number];
 type Read = ClientHistory['reads'][number];
 
 export interface NodeClientOptions {
@@ -23,7 +23,6 @@ export interface NodeClientOptions {
   readonly series: ReadonlyMap<string, string>;
   /** Creates a test client on the node. Writes and reads have one each, so that a read does not wait for a write that hangs. */
   readonly client: () => TestClient;
-  readonly now: () => Millis;
 }
 
 /**
@@ -34,38 +33,30 @@ export class NodeClient {
   readonly node: string;
   readonly series: string;
   readonly server: OwnServer;
-  /** The message of the last write that was not acknowledged. */
-  why: string | null = null;
-  /** When its last acknowledged write was sent. */
-  lastGoodWrite: Millis = 0;
+  readonly history: History;
   /** While this is set, it only reads. */
   isHeld = false;
-  readonly #writes: Write[] = [];
   readonly #reads: Read[] = [];
   readonly #factor: number;
   #reader: OwnServer | null = null;
   #isRunning = false;
-  /** When the write that has no result yet was sent. */
-  #sentAt: Millis | null = null;
 
   constructor(private readonly options: NodeClientOptions) {
-    const { node, series, client, now } = options;
+    const { node, series, client } = options;
     this.node = node;
     this.series = series.get(node) ?? node;
     const own = client();
-    this.server = new OwnServer(own, node, now);
+    this.server = new OwnServer(own, node);
     this.#factor = own.isCostly === true ? costlyFactor : 1;
+    this.history = new History(pauses.write * this.#factor);
   }
 
-  /** Whether a write was sent that has no result yet. */
-  get isWaiting(): boolean {
-    return this.#sentAt !== null;
-  }
-
-  /** @param origin the moment from which its times count */
-  history(origin: Millis): ClientHistory {
-    const since = <T extends { readonly ms: number }>(one: T) => ({ ...one, ms: one.ms - origin });
-    return { node: this.node, writes: this.#writes.map(since), reads: this.#reads.map(since) };
+  /** Its operations that have ended, as a report has them. @param origin the moment from which their times count */
+  report(origin: Millis): ClientHistory {
+    const writes = this.history.writes.flatMap(({ n, sentAt, endedAt, result }) =>
+      result === null || endedAt === null ? [] : [{ n, ms: sentAt - origin, took: endedAt - sentAt, result }],
+    );
+    return { node: this.node, writes, reads: this.#reads.map((read) => ({ ...read, ms: read.ms - origin })) };
   }
 
   /** Can be called once. */
@@ -73,7 +64,7 @@ export class NodeClient {
     this.#isRunning = true;
     void this.#repeat(() => this.#write());
     if (!reads) return;
-    const reader = (this.#reader = new OwnServer(this.options.client(), this.node, this.options.now));
+    const reader = (this.#reader = new OwnServer(this.options.client(), this.node));
     void this.#repeat(() => this.#read(reader));
   }
 
@@ -98,55 +89,59 @@ export class NodeClient {
 
   async #write(): Promise<number> {
     if (this.isHeld) return pauses.write;
-    const { now } = this.options;
-    const n = this.#writes.length + 1;
-    let ms = now();
-    const end = (result: WriteResult) => this.#writes.push({ n, ms, took: now() - ms, result });
+    const { history, server, series } = this;
+    const n = history.writes.length + 1;
+    const began = Date.now();
+    const unconnected = await whyNot(server.connect());
+    if (!this.#isRunning) return 0;
+    if (unconnected !== null) {
+      history.send(n, began)('refused', Date.now(), unconnected);
+      return pauses.unconnected;
+    }
+    const sentAt = Date.now();
+    const end = history.send(n, sentAt);
+    let isInDoubt = false;
     const send = async () => {
-      ms = this.#sentAt = now();
-      const isWritten = await this.server.ask((connection) => connection.write(this.series, n));
-      this.#sentAt = null;
+      isInDoubt = true;
+      const isWritten = await server.ask((connection) => connection.write(series, n));
+      isInDoubt = false;
       return isWritten;
     };
+    // A copy that was promoted before it had all rows lacks the mark. After the stop, the mark is missing because it was removed.
+    const sendWithMark = async () => {
+      if (this.#isRunning) await server.ask((connection) => connection.mark(series));
+      return this.#isRunning && send();
+    };
     try {
-      await this.server.connect();
-      if (!this.#isRunning) return 0;
-      if (!(await send())) {
-        // A copy that was promoted before it had all rows lacks the mark. After the stop, the mark is missing because it was removed.
-        if (this.#isRunning) await this.server.ask((connection) => connection.mark(this.series));
-        if (!this.#isRunning) return 0;
-        if (!(await send())) throw new LabError('source/unreadable', 'The mark of the client is missing.');
-      }
-      end('acknowledged');
-      this.lastGoodWrite = ms;
+      if (!(await send()) && !(await sendWithMark()))
+        throw new LabError('source/unreadable', 'The mark of the client is missing.');
+      end('acknowledged', Date.now());
       // On a busy machine, processes must leave time for the servers.
-      return this.#factor === 1 ? pauses.write : Math.min(longestCostlyPause, Math.max(pauses.write, now() - ms));
+      return this.#factor === 1
+        ? pauses.write
+        : Math.min(longestCostlyPause, Math.max(pauses.write, Date.now() - sentAt));
     } catch (error) {
-      if (!(error instanceof LabError)) throw error;
-      const [wasSent, wasAnswered] = [this.#sentAt !== null, error.code === 'source/unreadable'];
-      this.#sentAt = null;
-      if (!wasSent && !this.#isRunning) return 0;
-      this.why = error.message;
-      end(wasSent && !wasAnswered ? 'unknown' : 'refused');
-      return wasSent || wasAnswered ? pauses.write : pauses.unconnected;
+      const { code, message } = toWireError(error);
+      end(isInDoubt && code !== 'source/unreadable' ? 'unknown' : 'refused', Date.now(), message);
+      return pauses.write;
     }
   }
 
   async #read(reader: OwnServer): Promise<number> {
-    const { now, series } = this.options;
-    let ms = now();
+    const { series } = this.options;
+    let ms = Date.now();
     try {
       await reader.connect();
-      ms = now();
+      ms = Date.now();
       const rows = await reader.ask((connection) => connection.list());
       // Afterwards the rows are being removed.
       if (!this.#isRunning) return 0;
       const has = Object.fromEntries([...series].map(([node, name]) => [node, rangesOf(rows.get(name) ?? [])]));
-      this.#reads.push({ ms, took: now() - ms, has });
+      this.#reads.push({ ms, took: Date.now() - ms, has });
       return pauses.read + pauses.perRow * [...rows.values()].reduce((sum, { size }) => sum + size, 0);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      if (this.#isRunning) this.#reads.push({ ms, took: now() - ms, has: null });
+      if (this.#isRunning) this.#reads.push({ ms, took: Date.now() - ms, has: null });
       return pauses.unconnected;
     }
   }

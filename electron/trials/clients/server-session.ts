@@ -8,8 +8,8 @@ export interface Answer<T> {
   readonly at: Millis;
 }
 
-/** A connection of the canary, with what is known about its server. */
-export class Link {
+/** A connection of a client, with what is known about its server. */
+export class ServerSession {
   readonly #connection: Connection;
   readonly #waiting: Millis[] = [];
   #arrivedAt: Millis | null = null;
@@ -32,18 +32,17 @@ export class Link {
   constructor(
     client: TestClient,
     readonly remote: Remote,
-    private readonly now: () => Millis,
     onChange: () => void,
   ) {
     this.#connection = client.connect(remote, {
-      arrived: (at) => (this.#arrivedAt = at ?? now()),
+      arrived: (at) => (this.#arrivedAt = at ?? Date.now()),
       serves: (role) => {
-        if (role !== this.role) this.#roleSince = this.#arrivedAt ?? now();
+        if (role !== this.role) this.#roleSince = this.#arrivedAt ?? Date.now();
         this.role = role;
         onChange();
       },
       ended: () => {
-        this.endedAt ??= now();
+        this.endedAt ??= Date.now();
         onChange();
       },
     });
@@ -74,12 +73,12 @@ export class Link {
 
   /** @throws LabError of the connection */
   async ask<T>(request: (connection: Connection) => Promise<T>): Promise<Answer<T>> {
-    const startedAt = this.now();
+    const startedAt = Date.now();
     this.#waiting.push(startedAt);
     try {
       const value = await request(this.#connection);
       this.silent = false;
-      return { value, at: this.#arrivedAt ?? this.now() };
+      return { value, at: this.#arrivedAt ?? Date.now() };
     } catch (error) {
       if (error instanceof LabError && error.code === 'source/silent') this.silent = true;
       throw error;

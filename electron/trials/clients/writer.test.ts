@@ -1,17 +1,19 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { Canary } from './writer.ts';
-import { pass } from '../../../test/fakes/drills/drill.ts';
-import { TestServers } from '../../../test/fakes/drills/servers.ts';
+import { Writer } from './writer.ts';
+import { pass } from '../../../test/fakes/trials/drill.ts';
+import { TestServers } from '../../../test/fakes/trials/servers.ts';
 import type { TestClient } from '../../recipes/test-client.ts';
 
 let servers: TestServers;
-let canary: Canary;
+let writer: Writer;
 const dialled: string[] = [];
 
-function openCanary(): Canary {
+function openWriter(): Writer {
   const { remotes, connect } = servers.client();
-  const opened = new Canary({
-    drill: 'd1',
+  const opened = new Writer({
+    node: 'node-2',
+    series: 'd1',
+    pace: 200,
     client: {
       remotes,
       connect: (remote, events) => {
@@ -19,7 +21,7 @@ function openCanary(): Canary {
         return connect(remote, events);
       },
     },
-    now: Date.now,
+
     onChange: () => {},
     onServer: () => {},
   });
@@ -31,16 +33,16 @@ function openCanary(): Canary {
 beforeEach(async () => {
   vi.useFakeTimers();
   servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  canary = openCanary();
+  writer = openWriter();
   await pass(200);
-  await canary.mark();
-  canary.write();
+  await writer.ask((connection) => connection.mark('d1'));
+  writer.write();
   await pass(1000);
   dialled.length = 0;
 });
 
 afterEach(() => {
-  canary.close();
+  writer.close();
   vi.useRealTimers();
 });
 
@@ -55,21 +57,21 @@ test('opens few new connections during a long election, because they would slow 
   servers.lead('node-2');
   const elected = Date.now();
   await pass(400);
-  const first = canary.attempts.find(({ ok, sentAt }) => ok === true && sentAt >= elected);
+  const first = writer.history.acknowledged(elected)[0];
   expect((first?.endedAt ?? Infinity) - elected).toBeLessThanOrEqual(200);
 });
 
 test('keeps its one connection to a forwarder that waits for a leader', async () => {
-  canary.close();
+  writer.close();
   const never = () => new Promise<never>(() => {});
   const connect = vi.fn<TestClient['connect']>((_remote, events) => {
     queueMicrotask(() => events.serves('forwarder'));
     return { mark: never, write: never, read: never, list: never, cleanUp: never, close: () => {} };
   });
   const client = { remotes: [{ address: 'unix:/a', node: 'node-2' }], connect };
-  canary = new Canary({ drill: 'd1', client, now: Date.now, onChange: () => {}, onServer: () => {} });
-  canary.open();
-  canary.write();
+  writer = new Writer({ node: 'node-2', series: 'd1', pace: 200, client, onChange: () => {}, onServer: () => {} });
+  writer.open();
+  writer.write();
   await pass(5000);
   expect(connect).toHaveBeenCalledOnce();
 });
@@ -79,19 +81,19 @@ test('does not give up the writes of a slow leader for a newer connection', asyn
   await pass(1000);
   servers.of('node-1').release();
   await pass(200);
-  expect(canary.attempts.filter(({ ok }) => ok === false)).toEqual([]);
-  expect(canary.attempts.length).toBeGreaterThan(10);
+  expect(writer.history.failed).toEqual([]);
+  expect(writer.history.writes.length).toBeGreaterThan(10);
 });
 
 test('after a promotion, a server that is slow for a moment keeps its writes, and none goes to the frozen one', async () => {
-  canary.close();
+  writer.close();
   servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
   const [frozen, promoted] = [servers.of('node-1'), servers.of('node-2')];
   promoted.readOnly = true;
-  canary = openCanary();
+  writer = openWriter();
   await pass(200);
-  await canary.mark();
-  canary.write();
+  await writer.ask((connection) => connection.mark('d1'));
+  writer.write();
   await pass(1000);
   frozen.silent = true;
   promoted.readOnly = false;
@@ -101,5 +103,14 @@ test('after a promotion, a server that is slow for a moment keeps its writes, an
   await pass(1200);
   promoted.release();
   await pass(3000);
-  expect(canary.attempts.filter(({ ok, sentAt }) => sentAt >= since && ok === false)).toEqual([]);
+  expect(writer.history.failed.filter(({ sentAt }) => sentAt >= since)).toEqual([]);
+});
+
+test('tells a write that a server may still commit from one that no server has taken', async () => {
+  servers.of('node-1').hold();
+  await pass(2300);
+  expect(writer.history.failed[0]?.result).toBe('unknown');
+  servers.of('node-1').die();
+  await pass(400);
+  expect(writer.history.failed.at(-1)).toMatchObject({ result: 'refused', why: 'No leader among node-2, node-3.' });
 });

@@ -3,19 +3,18 @@ import type { ReadState } from '../../../shared/model/drill.ts';
 import type { Millis } from '../../../shared/model/lab.ts';
 import { listed, plural } from '../../../shared/text/sentences.ts';
 import type { Connection, Remote, TestClient } from '../../recipes/test-client.ts';
-import { CanaryConnections, canaryPace } from './connections.ts';
-import type { Answer, Link } from './server-session.ts';
-import type { Attempt } from '../drill/measure.ts';
+import { History, usualPace } from '../history.ts';
+import { Connections } from './connections.ts';
+import type { Answer, ServerSession } from './server-session.ts';
 
-export interface CanaryOptions {
-  /** Id of the drill. It is in each of its rows. */
-  readonly drill: string;
+export interface WriterOptions {
+  /** Where it runs. */
+  readonly node: string;
+  /** It is in each of its rows. */
+  readonly series: string;
   readonly client: TestClient;
-  /** The series of the drill's other clients. It marks and removes them with its own. */
-  readonly others?: readonly string[];
-  /** Milliseconds between two writes, instead of {@link canaryPace}. */
-  readonly pace?: number;
-  readonly now: () => Millis;
+  /** Milliseconds between two writes. */
+  readonly pace: number;
   /** Called after each response, failure, and change of a server. */
   readonly onChange: () => void;
   /**
@@ -28,32 +27,34 @@ export interface CanaryOptions {
 /** For `TestClient.isCostly`: milliseconds between two reads from one server, and the most writes without a result. */
 const costly = { read: 1000, waiting: 10 } as const;
 
-type Writable<T> = { -readonly [K in keyof T]: T[K] };
-
 /**
  * A client that writes every 200 ms to the same addresses as any other client of the lab, and reads its rows
  * back from every server. In a cluster it follows the leader, and reconnects without the delay
  * that other clients can have.
  */
-export class Canary {
-  readonly #connections: CanaryConnections;
-  readonly #attempts: Writable<Attempt>[] = [];
+export class Writer {
+  readonly node: string;
+  readonly series: string;
+  readonly client: TestClient;
+  readonly history: History;
+  /** The servers that may have its mark. No server accepts a write without it. */
+  readonly marked = new Set<Remote>();
+  readonly #connections: Connections;
   readonly #reads = new Map<Remote, ReadState['state']>();
   #timer: NodeJS.Timeout | null = null;
   #writing = false;
 
-  constructor(private readonly options: CanaryOptions) {
-    this.#connections = new CanaryConnections({
+  constructor(private readonly options: WriterOptions) {
+    ({ node: this.node, series: this.series, client: this.client } = options);
+    this.history = new History(options.pace);
+    this.#connections = new Connections({
       ...options,
-      hasWritten: () => this.#attempts.length > 0,
+      client: notingMarks(options.client, this.marked),
+      hasWritten: () => this.history.writes.length > 0,
       onSilent: (remote) => this.#reads.set(remote, 'silent'),
       // The next regular write can be 200 ms away.
       onLeader: () => this.writeNow(),
     });
-  }
-
-  get attempts(): readonly Attempt[] {
-    return this.#attempts;
   }
 
   get reads(): readonly ReadState[] {
@@ -61,16 +62,15 @@ export class Canary {
     return [...this.#reads].filter(isRead).map(([{ node, address }, state]) => ({ node: node ?? address, state }));
   }
 
-  /** Whether the servers tell the canary when they lead. It knows that earlier than the lab's observers. */
+  /** Whether the servers tell the writer when they lead. It knows that earlier than the lab's observers. */
   get hearsOfLeaders(): boolean {
     return this.#connections.all().some(({ role }) => role === 'leader' || role === 'follower');
   }
 
-  /** Connects to all servers. {@link write} starts the writes. */
+  /** Connects to all servers. {@session write} starts the writes. */
   open(): void {
-    this.options.client.cleanUpIfKilled?.(this.#seriesOf(this.options.drill));
     this.#connections.connect();
-    this.#timer = setInterval(() => this.#tick(), this.options.pace ?? canaryPace);
+    this.#timer = setInterval(() => this.#tick(), this.history.pace);
   }
 
   /** Starts to write. */
@@ -93,75 +93,43 @@ export class Canary {
     this.#connections.close();
   }
 
-  /** The rows of all drills, from a server that accepts writes. @throws LabError of the last server that was tried */
-  async rows(): Promise<ReadonlyMap<string, ReadonlySet<number>>> {
-    const probe = probeOf(this.options.drill);
-    // Reads together with a write, because a server that accepts writes has all rows. Others can be behind.
-    const { value } = await this.#send(async (connection) => {
-      await connection.mark(probe);
-      return connection.list();
-    });
-    await this.#send((connection) => connection.cleanUp([probe]));
-    return new Map([...value].filter(([series]) => series !== probe));
-  }
-
-  /** Removes the rows of these drills. @throws LabError of the last server that was tried */
-  async remove(drills: readonly string[]): Promise<void> {
-    if (drills.length > 0)
-      await this.#send((connection) => connection.cleanUp(drills.flatMap((drill) => this.#seriesOf(drill))));
-  }
-
-  async mark(): Promise<void> {
-    for (const series of [this.options.drill, ...(this.options.others ?? [])])
-      await this.#send((connection) => connection.mark(series));
-  }
-
-  #seriesOf(drill: string): readonly string[] {
-    return [drill, probeOf(drill), ...(drill === this.options.drill ? (this.options.others ?? []) : [])];
+  /** Sends a request to a server that accepts writes. @throws LabError of the last server that was tried */
+  async ask<T>(request: (connection: Connection) => Promise<T>): Promise<T> {
+    return (await this.#send(request)).value;
   }
 
   #tick(): void {
     this.#connections.connect();
     if (!this.#writing) return;
     if (!this.#isBacklogged()) void this.#attempt();
-    for (const link of this.#connections.all()) void this.#read(link);
+    for (const session of this.#connections.all()) void this.#read(session);
   }
 
   /** On a busy machine, processes that start faster than they end would slow each other down until none ends in time. */
   #isBacklogged(): boolean {
     if (this.options.client.isCostly !== true) return false;
-    const waiting = this.#attempts.filter(({ ok }) => ok === null);
-    const sinceLast = this.options.now() - (waiting.at(-1)?.sentAt ?? 0);
-    const isSlow = sinceLast < this.#roundTrip() || (waiting.length > 0 && !this.#attempts.some(({ ok }) => ok));
+    const { waiting, roundTrip } = this.history;
+    const sinceLast = Date.now() - (waiting.at(-1)?.sentAt ?? 0);
+    const isSlow = sinceLast < roundTrip || (waiting.length > 0 && this.history.acknowledged().length === 0);
     return isSlow || waiting.length >= costly.waiting;
   }
 
-  /** Milliseconds that a write takes at best, of late. */
-  #roundTrip(): number {
-    const last = this.#attempts.filter(({ ok }) => ok === true).slice(-3);
-    return last.length === 0 ? 0 : Math.min(...last.map(({ sentAt, endedAt }) => (endedAt ?? sentAt) - sentAt));
-  }
-
   async #attempt(): Promise<void> {
-    const { now, onChange } = this.options;
-    const attempt: Writable<Attempt> = {
-      n: this.#attempts.length + 1,
-      sentAt: now(),
-      endedAt: null,
-      ok: null,
-      why: null,
-    };
-    this.#attempts.push(attempt);
-    const end = (ok: boolean, why: string | null, endedAt: Millis) => {
-      Object.assign(attempt, { endedAt, ok, why });
-      onChange();
-    };
+    const [n, sentAt] = [this.history.writes.length + 1, Date.now()];
+    const end = this.history.send(n, sentAt);
+    let isInDoubt = false;
+    const write = (connection: Connection) =>
+      this.#write(connection, n).catch((error: unknown) => {
+        isInDoubt = !isRefusal(error);
+        throw error;
+      });
     try {
-      const { at } = await this.#send((connection) => this.#write(connection, attempt.n), true);
-      end(true, null, Math.max(at, attempt.sentAt));
+      const { at } = await this.#send(write, true);
+      end('acknowledged', Math.max(at, sentAt));
     } catch (error) {
-      end(false, toWireError(error).message, now());
+      end(isInDoubt ? 'unknown' : 'refused', Date.now(), toWireError(error).message);
     }
+    this.options.onChange();
   }
 
   /**
@@ -173,19 +141,19 @@ export class Canary {
   async #send<T>(request: (connection: Connection) => Promise<T>, isWrite = false): Promise<Answer<T>> {
     let failure = new LabError('source/silent', this.#noServer());
     const refusing = new Set<Remote>();
-    for (const link of this.#connections.targets()) {
+    for (const session of this.#connections.targets()) {
       try {
-        const answer = await link.ask(request);
-        link.refusedAt = null;
-        this.#connections.accepted(link);
-        if (!link.isClustered) this.options.onServer('wrote', link.remote, answer.at);
+        const answer = await session.ask(request);
+        session.refusedAt = null;
+        this.#connections.accepted(session);
+        if (!session.isClustered) this.options.onServer('wrote', session.remote, answer.at);
         return answer;
       } catch (error) {
         if (!(error instanceof LabError)) throw error;
         failure = error;
         if (error.code === 'source/unreadable') {
-          link.refusedAt = this.options.now();
-          if (!link.isClustered) refusing.add(link.remote);
+          session.refusedAt = Date.now();
+          if (!session.isClustered) refusing.add(session.remote);
         } else if (isWrite || error.code !== 'source/silent') throw error;
       }
     }
@@ -204,48 +172,67 @@ export class Canary {
 
   /** Writes the mark again if it is missing, e.g. on a copy that was promoted before it had all rows. */
   async #write(connection: Connection, n: number): Promise<void> {
-    const { drill } = this.options;
-    if (await connection.write(drill, n)) return;
+    if (await connection.write(this.series, n)) return;
     if (this.#writing) {
-      await connection.mark(drill);
-      if (await connection.write(drill, n)) return;
+      await connection.mark(this.series);
+      if (await connection.write(this.series, n)) return;
     }
-    throw new LabError('source/unreadable', 'The mark of the drill is missing.');
+    throw new LabError('source/unreadable', 'The mark of the client is missing.');
   }
 
-  async #read(link: Link): Promise<void> {
-    const { drill, onChange, client, now } = this.options;
-    const last = this.#attempts.findLast(({ ok }) => ok === true);
-    if (!link.open || link.reading || last === undefined) return;
-    const pace = client.isCostly === true ? Math.max(costly.read, 2 * this.#roundTrip()) : null;
-    if (pace !== null && (link.role !== 'copy' || now() - link.readAt < pace)) return;
-    link.reading = true;
-    link.readAt = now();
-    const silent = setTimeout(() => this.#setRead(link, 'silent'), pace ?? canaryPace * 3);
+  async #read(session: ServerSession): Promise<void> {
+    const { onChange, client } = this.options;
+    const last = this.history.acknowledged().at(-1);
+    if (!session.open || session.reading || last === undefined) return;
+    const pace = client.isCostly === true ? Math.max(costly.read, 2 * this.history.roundTrip) : null;
+    if (pace !== null && (session.role !== 'copy' || Date.now() - session.readAt < pace)) return;
+    session.reading = true;
+    session.readAt = Date.now();
+    const silent = setTimeout(() => this.#setRead(session, 'silent'), pace ?? usualPace * 3);
     try {
-      const { value: isThere } = await link.ask((connection) => connection.read(drill, last.n));
-      this.#setRead(link, isThere ? 'current' : 'stale');
+      const { value: isThere } = await session.ask((connection) => connection.read(this.series, last.n));
+      this.#setRead(session, isThere ? 'current' : 'stale');
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      this.#setRead(link, 'silent');
+      this.#setRead(session, 'silent');
     } finally {
       clearTimeout(silent);
-      link.reading = false;
+      session.reading = false;
       onChange();
     }
   }
 
-  #setRead(link: Link, state: ReadState['state']): void {
-    if (link.open || state === 'silent') this.#reads.set(link.remote, state);
+  #setRead(session: ServerSession, state: ReadState['state']): void {
+    if (session.open || state === 'silent') this.#reads.set(session.remote, state);
   }
 
   /** Why no server can be written to. */
   #noServer(): string {
-    const open = this.#connections.all().filter((link) => link.open);
+    const open = this.#connections.all().filter((session) => session.open);
     if (open.length === 0) return 'No server responds.';
     return `No leader among ${open.map(({ remote }) => remote.node ?? remote.address).join(', ')}.`;
   }
 }
 
-/** The id of a row that a drill only writes to be sure that it reads from a server that accepts writes. */
-const probeOf = (drill: string) => `${drill}.look`;
+const isRefusal = (error: unknown) => error instanceof LabError && error.code === 'source/unreadable';
+
+/** A client that adds each server to `marked` which gets a mark and does not refuse it. */
+function notingMarks(client: TestClient, marked: Set<Remote>): TestClient {
+  const noting = (remote: Remote, connection: Connection): Connection => ({
+    write: (series, n) => connection.write(series, n),
+    read: (series, n) => connection.read(series, n),
+    list: () => connection.list(),
+    cleanUp: (series) => connection.cleanUp(series),
+    close: () => connection.close(),
+    mark: async (series) => {
+      try {
+        await connection.mark(series);
+        marked.add(remote);
+      } catch (error) {
+        if (!isRefusal(error)) marked.add(remote);
+        throw error;
+      }
+    },
+  });
+  return { ...client, connect: (remote, events) => noting(remote, client.connect(remote, events)) };
+}

@@ -1,6 +1,7 @@
 import { AddressMessages } from './netlink-addresses.ts';
-import type { Millis } from '../../../shared/model/lab.ts';
+import type { LabView, Millis } from '../../../shared/model/lab.ts';
 import type { NodeSockets } from '../../nodes/node-sockets.ts';
+import type { Remote } from '../../recipes/test-client.ts';
 
 /**
  * Watches an address that moves between nodes, with messages from the kernels of the nodes.
@@ -31,4 +32,20 @@ export function watchAddress(
   return () => {
     for (const stop of stops) stop();
   };
+}
+
+/**
+ * The address that the product moves between nodes for its clients, with its name, e.g. `VirtualIP`. Null if
+ * there is none.
+ */
+export function movingAddress(
+  { entities }: LabView,
+  remotes: readonly Remote[],
+): { readonly name: string; readonly address: string } | null {
+  const written = remotes.flatMap(({ address, node }) => (node === null ? [address.split(':')[1] ?? ''] : []));
+  for (const { kind, name, facts } of entities?.entities ?? []) {
+    const address = facts.find(({ value }) => written.includes(value))?.value;
+    if (kind === 'address' && address !== undefined) return { name, address };
+  }
+  return null;
 }

@@ -16,8 +16,8 @@ import type { Operator } from '../../steps/step.ts';
 export class DrillGuard {
   readonly #heir: string | null;
   readonly #changes: readonly Change[];
-  /** The digest of the user's data on the primary, which the heir had before the fault. */
-  #before: string | null = null;
+  /** The digest of the user's data on the primary, which the heir had before the fault. Null if that is not known. */
+  digest: string | null = null;
 
   constructor(
     private readonly recipe: Recipe,
@@ -52,7 +52,7 @@ export class DrillGuard {
     ];
     const consent = { force: asked.force === true, howToForce: `\`${shellLine(command)}\` in a shell` };
     const lost = await guard(operator, { changes: this.#changes, copies: recipe.copies?.(drill), consent });
-    this.#before = before;
+    this.digest = before;
     return lost ?? 'No write is at risk.';
   }
 
@@ -79,7 +79,7 @@ export class DrillGuard {
     const settings = { ...follow.settings, ...(canForce ? { force: true } : {}) };
     await guard(operator, {
       changes: [{ does: 'replace', database, source: drill.target, keeper }],
-      copies: byHand.digest === undefined ? all : besidesTestRows(all, byHand.digest, this.#before),
+      copies: byHand.digest === undefined ? all : besidesTestRows(all, byHand.digest, this.digest),
       consent: { force: false, howToForce: quoted(view.name, { do: 'flow', ...follow, settings }) },
       instead: `${drill.target} ${asked.fault === 'cut' ? 'stays disconnected' : 'is back in its old role, so the lab is split'}. Save what you need from it.`,
     });

@@ -1,14 +1,15 @@
 import { lapOf, type DrillView, type Lap, type Outcome } from '../../../shared/model/drill.ts';
 import type { Millis } from '../../../shared/model/lab.ts';
-import { longestGap, wasInterrupted, type Attempt } from './measure.ts';
+import { longestGap, wasInterrupted } from '../checks/pauses.ts';
+import type { History } from '../history.ts';
 
 /** Adds the last and the first good write to the events, if writes were interrupted. */
-export function lapsWithWrites(seen: readonly Lap[], attempts: readonly Attempt[], at: Millis): DrillView['laps'] {
-  if (!wasInterrupted(attempts, at)) {
+export function lapsWithWrites(seen: readonly Lap[], history: History, at: Millis): DrillView['laps'] {
+  if (!wasInterrupted(history, at)) {
     const moved = lapOf({ laps: seen }, 'leader') !== undefined;
     return seen.filter(({ id }) => moved || id !== 'settled');
   }
-  const { last, first } = longestGap(attempts, at);
+  const { last, first } = longestGap(history, at);
   const written = [
     ...(last === null ? [] : [{ id: 'last-write', title: 'Last good write', ms: last - at }]),
     ...(first === null ? [] : [{ id: 'first-write', title: 'First good write', ms: first - at }]),
@@ -29,12 +30,12 @@ export function progressNote(ms: number, working: boolean, roles: string | null)
 /** The result of the measurement. @param limit seconds */
 export function outcomeNote(
   outcome: Outcome | null,
-  attempts: readonly Attempt[],
+  history: History,
   at: Millis,
   limit: number,
   roles: string | null,
 ): string {
-  const { length } = longestGap(attempts, at);
+  const { length } = longestGap(history, at);
   const gap = length === null ? '' : `${(length / 1000).toFixed(2)} s without an acknowledged write`;
   if (outcome === 'uninterrupted') return `No write failed; longest time between two writes: ${(length ?? 0) / 1000} s`;
   if (outcome === 'recovered') return gap;

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';
 import { deleteRows, insertMark } from '../../products/ovn/client/rows.ts';
-import { clusterView, finish, openDrill, pairView, pass, rowsOf, viewOf } from '../../../test/fakes/drills/drill.ts';
-import { TestServers } from '../../../test/fakes/drills/servers.ts';
+import { clusterView, finish, openDrill, pairView, pass, rowsOf, viewOf } from '../../../test/fakes/trials/drill.ts';
+import { TestServers } from '../../../test/fakes/trials/servers.ts';
 import { newSeries } from '../../recipes/series.ts';
 
 beforeEach(() => void vi.useFakeTimers({ now: 1_000_000 }));
@@ -10,7 +10,7 @@ afterEach(() => void vi.useRealTimers());
 
 test('fails if the writes stop before the fault, and removes its rows', async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task } = openDrill(servers, clusterView('up', 'up', 'up'));
+  const { drill, task, remove } = openDrill(servers, clusterView('up', 'up', 'up'));
   const baseline = drill.baseline(task);
   await pass(500);
   servers.lead(null);
@@ -19,53 +19,18 @@ test('fails if the writes stop before the fault, and removes its rows', async ()
     message: expect.stringContaining('No leader'),
   });
   servers.lead('node-2');
-  await finish(drill.remove(task));
+  await remove();
   expect(rowsOf(servers, 'node-2')).toEqual([]);
 });
 
 test('removes the marks that a slow server has committed after the drill gave up', async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task } = openDrill(servers, clusterView('up', 'up', 'up'));
+  const { drill, task, remove } = openDrill(servers, clusterView('up', 'up', 'up'));
   servers.of('node-1').hold();
   await expect(finish(drill.baseline(task))).rejects.toThrow('The canary could not start');
   servers.of('node-1').release();
   expect(rowsOf(servers, 'node-1')).not.toEqual([]);
-  await finish(drill.remove(task));
-  expect(rowsOf(servers, 'node-1')).toEqual([]);
-});
-
-test('brings the node back once and removes the rows if it is cancelled', async () => {
-  const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task, abort, repair, release } = openDrill(servers, clusterView('up', 'up', 'up'));
-  await finish(drill.baseline(task));
-  await finish(drill.breakNode(task));
-  const measuring = drill.measure(task);
-  await pass(700);
-  abort.abort();
-  await expect(finish(measuring)).rejects.toMatchObject({ code: 'cancelled' });
-  expect(drill.view().stoppedAt).toBeUndefined();
-  await finish(drill.undo('fault'));
-  const rows = drill.undo('rows');
-  await pass(3000);
-  const { at, stoppedAt = 0 } = drill.view();
-  expect(stoppedAt - (at ?? 0)).toBeGreaterThanOrEqual(700);
-  expect(stoppedAt - (at ?? 0)).toBeLessThan(3000);
-  servers.lead('node-3');
-  await finish(rows);
-  await finish(drill.undo('fault'));
-  await finish(drill.undo('rows'));
-  expect(repair).toHaveBeenCalledTimes(1);
-  expect(release).toHaveBeenCalledTimes(1);
-  expect(rowsOf(servers, 'node-3')).toEqual([]);
-});
-
-test('does not bring the node back if it is cancelled before the fault', async () => {
-  const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task, repair } = openDrill(servers, clusterView('up', 'up', 'up'));
-  await finish(drill.baseline(task));
-  await finish(drill.undo('rows'));
-  expect(drill.view().stoppedAt).toBeUndefined();
-  expect(repair).not.toHaveBeenCalled();
+  await remove();
   expect(rowsOf(servers, 'node-1')).toEqual([]);
 });
 
@@ -79,7 +44,7 @@ test('removes the rows of an earlier drill and no others, unless that drill stil
   await pass(1);
   const first = openDrill(servers, clusterView('up', 'up', 'up'));
   await finish(first.drill.baseline(first.task));
-  await finish(first.drill.undo('rows'));
+  await first.remove();
   expect(rowsOf(servers, 'node-1').map((row) => row['quorate-canary'])).toEqual(['orders']);
   const living = newSeries();
 
@@ -118,40 +83,36 @@ test('removes the rows of an earlier drill and no others, unless that drill stil
   other.write(JSON.stringify({ id: 1, method: 'transact', params: ['', deleteRows(living)] }));
 });
 
-test('checks the writes again after the node is back, and counts those lost by its return', async () => {
+test('counts the writes that are lost between two checks', async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task, see, repair } = openDrill(servers, clusterView('up', 'up', 'up'));
+  const { drill, task, strike, see } = openDrill(servers, clusterView('up', 'up', 'up'));
   await finish(drill.baseline(task));
-  await finish(drill.breakNode(task));
+  await strike();
   servers.lead('node-2');
   see(viewOf([cluster(['silent', 'up', 'up'])], ['node-1']));
   await finish(drill.measure(task));
   await finish(drill.readBack(task));
   expect(drill.view().writes.lost).toEqual([]);
   // Like an old active server that comes back and overwrites the others.
-  repair.mockImplementation(async () => {
-    for (const server of servers.all) server.rows = server.rows.filter(({ n }) => n !== '2');
-    see(clusterView('up', 'up', 'up'));
-  });
-  await finish(drill.repair(task));
-  const view = drill.view();
-  expect(view).toMatchObject({ restored: true, writes: { lost: [{ n: 2 }] } });
-  expect(view.restoredAt).toBeGreaterThan(view.at ?? Infinity);
-  expect(view.writes.checkedAt).toBeGreaterThanOrEqual(view.restoredAt ?? Infinity);
+  for (const server of servers.all) server.rows = server.rows.filter(({ n }) => n !== '2');
+  await finish(drill.readBack(task));
+  expect(drill.view().writes).toMatchObject({ lost: [{ n: 2 }] });
 });
 
 test('does not report rows as lost that somebody else removed', async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task, see, notes } = openDrill(servers, clusterView('up', 'up', 'up'), { target: 'node-3' });
+  const { drill, task, strike, close, see, notes } = openDrill(servers, clusterView('up', 'up', 'up'), {
+    target: 'node-3',
+  });
   await finish(drill.baseline(task));
-  await finish(drill.breakNode(task));
+  await strike();
   see(viewOf([cluster(['up', 'up', 'silent'])], ['node-3']));
   await finish(drill.measure(task));
   for (const server of servers.all) server.rows = [];
   await finish(drill.readBack(task));
   expect(drill.view().writes).toMatchObject({ lost: null, unacknowledged: null });
-  expect(notes).toContain('Writes not checked: the rows were removed, maybe by another drill.');
-  drill.end();
+  expect(notes).toContain('Writes not checked: The rows were removed, together with their marks.');
+  close();
 });
 
 test('notices another drill that started at the same time before it breaks anything', async () => {
@@ -163,37 +124,17 @@ test('notices another drill that started at the same time before it breaks anyth
   other.write(JSON.stringify({ id: 1, method: 'transact', params: ['', insertMark(newSeries())] }));
   await expect(finish(baseline)).rejects.toMatchObject({ code: 'lab/busy' });
   expect(first.breakNode).not.toHaveBeenCalled();
-  first.drill.end();
-});
-
-test('waits for stable roles if the node is brought back after the drill, and updates its result', async () => {
-  const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task, see, notes, repair, remedy } = openDrill(servers, clusterView('up', 'up', 'up'));
-  await finish(drill.baseline(task));
-  await finish(drill.breakNode(task));
-  servers.lead('node-2');
-  see(viewOf([cluster(['silent', 'up', 'up'])], ['node-1']));
-  await finish(drill.measure(task));
-  await finish(drill.remove(task));
-  drill.end();
-  expect(drill.view()).toMatchObject({ restored: false, remedy });
-  const repairing = drill.repairLater(task);
-  await pass(500);
-  expect(repair).toHaveBeenCalledTimes(1);
-  expect(notes.at(-1)).toContain('node-1');
-  see(clusterView('up', 'up', 'up'));
-  await finish(repairing);
-  expect(drill.view().restored).toBe(true);
+  first.close();
 });
 
 test('checks and removes the rows even if a paused copy still seems to lead', async () => {
   const servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
   const [active, backup] = [servers.of('node-1'), servers.of('node-2')];
   backup.readOnly = true;
-  const { drill, task, see, breakNode } = openDrill(servers, pairView(1), { fault: 'pause' });
+  const { drill, task, strike, remove, close, see, breakNode } = openDrill(servers, pairView(1), { fault: 'pause' });
   breakNode.mockImplementation(() => Promise.resolve(void (active.silent = true)));
   await finish(drill.baseline(task));
-  await finish(drill.breakNode(task));
+  await strike();
   const measuring = drill.measure(task);
   await pass(300);
   backup.readOnly = false;
@@ -202,8 +143,8 @@ test('checks and removes the rows even if a paused copy still seems to lead', as
   await pass(5000);
   await finish(drill.readBack(task));
   expect(drill.view().writes.lost).toEqual([]);
-  await finish(drill.remove(task));
+  await remove();
   expect(drill.view().left).toBeNull();
   expect(backup.rows).toEqual([]);
-  drill.end();
+  close();
 });

@@ -1,18 +1,18 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { lapOf } from '../../../shared/model/drill.ts';
 import { cluster, database, replica } from '../../../test/fakes/shared/replicas.ts';
-import { clusterView, finish, openDrill, pairView, pass, rowsOf, viewOf } from '../../../test/fakes/drills/drill.ts';
-import { TestServers } from '../../../test/fakes/drills/servers.ts';
+import { clusterView, finish, openDrill, pairView, pass, rowsOf, viewOf } from '../../../test/fakes/trials/drill.ts';
+import { TestServers } from '../../../test/fakes/trials/servers.ts';
 
 beforeEach(() => void vi.useFakeTimers({ now: 1_000_000 }));
 afterEach(() => void vi.useRealTimers());
 
 test('records the events after a leader is killed with their times, and removes its rows', async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task, see, breakNode, release } = openDrill(servers, clusterView('up', 'up', 'up'));
+  const { drill, task, strike, remove, close, see, breakNode } = openDrill(servers, clusterView('up', 'up', 'up'));
   await finish(drill.baseline(task));
   expect(breakNode).not.toHaveBeenCalled();
-  await finish(drill.breakNode(task));
+  await strike();
   const measuring = drill.measure(task);
   await pass(900);
   see(viewOf([cluster(['silent', 'up', 'up'], false)], ['node-1']));
@@ -44,19 +44,18 @@ test('records the events after a leader is killed with their times, and removes 
     { node: 'node-2', state: 'current' },
     { node: 'node-3', state: 'current' },
   ]);
-  await finish(drill.remove(task));
-  drill.end();
+  await remove();
+  close();
   expect(rowsOf(servers, 'node-2')).toEqual([]);
   expect(drill.view().left).toBeNull();
-  expect(release).toHaveBeenCalledTimes(1);
 });
 
 test('writes to the new leader immediately while a paused one still holds its connection', async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task, see, breakNode } = openDrill(servers, clusterView('up', 'up', 'up'), { fault: 'pause' });
+  const { drill, task, strike, see, breakNode } = openDrill(servers, clusterView('up', 'up', 'up'), { fault: 'pause' });
   breakNode.mockImplementation(() => Promise.resolve(void (servers.of('node-1').silent = true)));
   await finish(drill.baseline(task));
-  await finish(drill.breakNode(task));
+  await strike();
   const measuring = drill.measure(task);
   await pass(1300);
   servers.of('node-2').become(true);
@@ -74,10 +73,10 @@ test('reports the writes that a cut-off server acknowledges to the client on its
   const [active, backup] = [servers.of('node-1'), servers.of('node-2')];
   backup.readOnly = true;
   const asked = { fault: 'cut', clients: ['node-1', 'node-2'] } as const;
-  const { drill, task, see, breakNode } = openDrill(servers, pairView(1), asked);
+  const { drill, task, strike, remove, close, see, breakNode } = openDrill(servers, pairView(1), asked);
   breakNode.mockImplementation(() => Promise.resolve(active.cutOff()));
   await finish(drill.baseline(task));
-  await finish(drill.breakNode(task));
+  await strike();
   const measuring = drill.measure(task);
   see(pairView(null));
   await pass(3000);
@@ -92,22 +91,22 @@ test('reports the writes that a cut-off server acknowledges to the client on its
     { node: 'node-1', refused: 0, lost: writes.lost?.length },
     { node: 'node-2', unknown: 0, lost: 0 },
   ]);
-  await finish(drill.remove(task));
+  await remove();
   expect(backup.rows).toEqual([]);
-  drill.end();
+  close();
 });
 
 test('reports each acknowledged write that the promoted copy never received as lost', async () => {
   const servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
   const [active, backup] = [servers.of('node-1'), servers.of('node-2')];
   backup.readOnly = true;
-  const { drill, task, see } = openDrill(servers, pairView(1));
+  const { drill, task, strike, remove, close, see } = openDrill(servers, pairView(1));
   await finish(drill.baseline(task));
   const replicated = drill.view().writes.acknowledged;
   // From here on, writes no longer reach the backup.
   active.alone = true;
   await pass(450);
-  await finish(drill.breakNode(task));
+  await strike();
   const acknowledged = drill.view().writes.acknowledged;
   const measuring = drill.measure(task);
   see(pairView(null));
@@ -123,23 +122,25 @@ test('reports each acknowledged write that the promoted copy never received as l
   expect(writes.lost?.map(({ n }) => n)).toEqual(missing);
   expect(writes.lost?.every(({ ms }) => ms <= 0 && ms > -700)).toBe(true);
   expect(lapOf({ laps }, 'leader')).toMatchObject({ title: 'node-2 leads', ms: 1000 });
-  await finish(drill.remove(task));
+  await remove();
   expect(backup.rows).toEqual([]);
-  drill.end();
+  close();
 });
 
 test('ends at its limit, and reports the rows that it could not remove', async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task, see, notes } = openDrill(servers, clusterView('up', 'up', 'up'), { limit: 7 });
+  const { drill, task, strike, remove, close, see, notes } = openDrill(servers, clusterView('up', 'up', 'up'), {
+    limit: 7,
+  });
   await finish(drill.baseline(task));
-  await finish(drill.breakNode(task));
+  await strike();
   see(viewOf([cluster(['silent', 'up', 'up'], false)], ['node-1']));
   const startedAt = Date.now();
   await finish(drill.measure(task));
   expect(Date.now() - startedAt).toBeLessThanOrEqual(7250);
   await finish(drill.readBack(task));
-  await finish(drill.remove(task));
-  drill.end();
+  await remove();
+  close();
   const view = drill.view();
   expect(view).toMatchObject({ outcome: 'limit', writes: { lost: null, unacknowledged: null, longestGap: null } });
   expect(view.left).toBe("The canary's rows are still in OVN Northbound: No leader among node-2, node-3.");
@@ -161,9 +162,9 @@ test('fails without breaking anything if the canary cannot write', async () => {
 
 test('ends after five seconds without a failed write if a follower dies', async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task, see } = openDrill(servers, clusterView('up', 'up', 'up'), { target: 'node-3' });
+  const { drill, task, strike, see } = openDrill(servers, clusterView('up', 'up', 'up'), { target: 'node-3' });
   await finish(drill.baseline(task));
-  await finish(drill.breakNode(task));
+  await strike();
   see(viewOf([cluster(['up', 'up', 'silent'])], ['node-3']));
   const startedAt = Date.now();
   await finish(drill.measure(task));
@@ -177,10 +178,10 @@ test('ends after five seconds without a failed write if a follower dies', async 
 test('opens new connections to an address that has moved while the old one hangs', async () => {
   const servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
   let holder = 'node-1';
-  const { drill, task, see, breakNode } = openDrill(servers, pairView(1), {}, () => holder);
+  const { drill, task, strike, remove, close, see, breakNode } = openDrill(servers, pairView(1), {}, () => holder);
   breakNode.mockImplementation(() => Promise.resolve(void (servers.of('node-1').silent = true)));
   await finish(drill.baseline(task));
-  await finish(drill.breakNode(task));
+  await strike();
   const measuring = drill.measure(task);
   see(pairView(null));
   await pass(6000);
@@ -193,31 +194,31 @@ test('opens new connections to an address that has moved while the old one hangs
   expect(lapOf(view, 'first-write')?.ms).toBeLessThanOrEqual(6250);
   expect(view.writes.lost).toEqual([]);
   expect(view.reads).toEqual([{ node: 'tcp:10.0.0.100:6641', state: 'current' }]);
-  await finish(drill.remove(task));
-  drill.end();
+  await remove();
+  close();
   expect(rowsOf(servers, 'node-2')).toEqual([]);
 });
 
 test('ignores the old state of a killed server that nothing restarts', async () => {
   const servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
   servers.of('node-2').readOnly = true;
-  const { drill, task, see } = openDrill(servers, pairView(1), { fault: 'process' });
+  const { drill, task, strike, close, see } = openDrill(servers, pairView(1), { fault: 'process' });
   await finish(drill.baseline(task));
-  await finish(drill.breakNode(task));
+  await strike();
   const active = [1, 2].map((n) => replica(n, { votes: false, leads: true, role: 'active' }));
   see(viewOf([database(active, { protocol: 'ovsdb-sync' })]));
   expect(lapOf(drill.view(), 'leader')?.title).toBe('node-2 leads');
-  drill.end();
+  close();
 });
 
 test('notices an interruption that is shorter than the interval between two writes', async () => {
   const servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
   const [active, backup] = [servers.of('node-1'), servers.of('node-2')];
   backup.readOnly = true;
-  const { drill, task, see, breakNode } = openDrill(servers, pairView(1), { fault: 'pause' });
+  const { drill, task, strike, close, see, breakNode } = openDrill(servers, pairView(1), { fault: 'pause' });
   breakNode.mockImplementation(() => Promise.resolve(void (active.silent = true)));
   await finish(drill.baseline(task));
-  await finish(drill.breakNode(task));
+  await strike();
   const measuring = drill.measure(task);
   await pass(60);
   backup.readOnly = false;
@@ -226,17 +227,17 @@ test('notices an interruption that is shorter than the interval between two writ
   const view = drill.view();
   expect(view.outcome).toBe('recovered');
   expect(view.writes.failed).toBeGreaterThan(0);
-  drill.end();
+  close();
 });
 
 test('writes immediately to a server that was promoted by hand', async () => {
   const servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
   const [active, backup] = [servers.of('node-1'), servers.of('node-2')];
   backup.readOnly = true;
-  const { drill, task, see, breakNode } = openDrill(servers, pairView(1), { fault: 'pause' });
+  const { drill, task, strike, close, see, breakNode } = openDrill(servers, pairView(1), { fault: 'pause' });
   breakNode.mockImplementation(() => Promise.resolve(void (active.silent = true)));
   await finish(drill.baseline(task));
-  await finish(drill.breakNode(task));
+  await strike();
   drill.promotionStarted();
   await pass(120);
   backup.readOnly = false;
@@ -245,16 +246,16 @@ test('writes immediately to a server that was promoted by hand', async () => {
   see(pairView(2));
   await finish(measuring);
   expect(lapOf(drill.view(), 'first-write')?.ms).toBe(120);
-  drill.end();
+  close();
 });
 
 test('treats a copy that accepts a write as the new active one, before it was observed', async () => {
   const servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
   const backup = servers.of('node-2');
   backup.readOnly = true;
-  const { drill, task, see } = openDrill(servers, pairView(1));
+  const { drill, task, strike, close, see } = openDrill(servers, pairView(1));
   await finish(drill.baseline(task));
-  await finish(drill.breakNode(task));
+  await strike();
   const measuring = drill.measure(task);
   see(pairView(null));
   await pass(900);
@@ -264,15 +265,15 @@ test('treats a copy that accepts a write as the new active one, before it was ob
   await finish(measuring);
   const { laps } = drill.view();
   expect(lapOf({ laps }, 'leader')).toMatchObject({ title: 'node-2 leads', ms: lapOf({ laps }, 'first-write')?.ms });
-  drill.end();
+  close();
 });
 
 test("takes the time of an address move from the node's kernel, and ignores moves before the fault", async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task, see, arrive } = openDrill(servers, clusterView('up', 'up', 'up'));
+  const { drill, task, strike, close, see, arrive } = openDrill(servers, clusterView('up', 'up', 'up'));
   await finish(drill.baseline(task));
   arrive('VirtualIP', 'node-3');
-  await finish(drill.breakNode(task));
+  await strike();
   const measuring = drill.measure(task);
   await pass(700);
   arrive('VirtualIP', 'node-2');
@@ -280,21 +281,21 @@ test("takes the time of an address move from the node's kernel, and ignores move
   see(viewOf([cluster(['silent', 'up', 'up'])], ['node-1']));
   await finish(measuring);
   expect(lapOf(drill.view(), 'address')).toEqual({ id: 'address', title: 'VirtualIP is on node-2', ms: 700 });
-  drill.end();
+  close();
 });
 
 test('ends immediately if the lab is destroyed', async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
-  const { drill, task, destroy } = openDrill(servers, clusterView('up', 'up', 'up'));
+  const { drill, task, strike, remove, close, destroy } = openDrill(servers, clusterView('up', 'up', 'up'));
   await finish(drill.baseline(task));
-  await finish(drill.breakNode(task));
+  await strike();
   const measuring = drill.measure(task);
   for (const server of servers.all) server.die();
   await pass(300);
   destroy();
   const startedAt = Date.now();
   await expect(finish(measuring)).rejects.toMatchObject({ code: 'input/unknown', message: 'a was destroyed.' });
-  await finish(drill.remove(task));
+  await remove();
   expect(Date.now() - startedAt).toBeLessThan(500);
-  drill.end();
+  close();
 });

@@ -1,64 +1,68 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { DrillView, Outcome } from '../../../shared/model/drill.ts';
-import type { Millis } from '../../../shared/model/lab.ts';
+import { acknowledgedIn, type DrillView, type Outcome } from '../../../shared/model/drill.ts';
+import type { LabView, Millis } from '../../../shared/model/lab.ts';
 import type { Task } from '../../steps/step.ts';
-import { nextWrite, startWrites } from './baseline.ts';
-import { canaryPace } from '../clients/connections.ts';
-import type { Canary } from '../clients/writer.ts';
-import { Changes } from './changes.ts';
+import type { Waiting } from '../changes.ts';
+import { wasInterrupted } from '../checks/pauses.ts';
+import { steadyTime, writesWork } from '../checks/writes-work.ts';
+import type { Clients } from '../clients/clients.ts';
+import type { Rows } from '../clients/rows.ts';
+import type { Writer } from '../clients/writer.ts';
 import type { DataPath } from './data-path.ts';
-import { Failover } from './failover.ts';
-import { writesContinue, ticksOf, wasInterrupted } from './measure.ts';
-import type { DrillDeps, DrillSubject } from './subject.ts';
 import { lapsWithWrites, outcomeNote, progressNote } from './drill-notes.ts';
-import { WrittenRows } from './written-rows.ts';
+import { DrillWrites, ticksOf } from './drill-writes.ts';
+import { Failover } from './failover.ts';
+import type { DrillSubject } from './subject.ts';
 
-/** In ms. `settle`: until the cluster is stable after a repair. `calm`: if no write fails for this long, that is the outcome. */
-const limits = { settle: 60_000, calm: 5000 } as const;
+/** In ms. `start`: until writes work before the fault. `calm`: if no write fails for this long, that is the outcome. */
+const limits = { start: 20_000, calm: 5000 } as const;
 
-/**
- * One drill: clients write, a node is broken, and the effects are measured. The canary follows the leader, and so times the failover. The
- * clients on the nodes stay with their servers, and so find the writes that a cut-off server acknowledges. The steps of a run call its methods
- * in order.
- */
+/** What a drill measures with. Each function that begins to watch returns one that stops it. */
+export interface Instruments {
+  readonly clients: Clients;
+  readonly rows: Rows;
+  /** Passes on each view of the lab, and reports if the lab is gone. */
+  readonly watch: (onView: (view: LabView) => void, onGone: (error: LabError) => void) => () => void;
+  /** Reports when the address that clients write to moves to another node. Null if it does not move. */
+  readonly arrivals: ((onArrival: (name: string, node: string, at: Millis | null) => void) => () => void) | null;
+  /** Starts pings between two workloads. Null if the lab has no suitable ones. */
+  readonly path: ((onChange: () => void) => DataPath) | null;
+}
+
+/** The measurement of a drill: what the clients and the observers see around one fault. Its methods are called in their order here. */
 export class Drill {
-  readonly #canary: Canary;
-  readonly #rows: WrittenRows;
+  /** Why the rows could not be removed. */
+  left: string | null = null;
+  /** When the node was brought back. */
+  repairedAt: Millis | null = null;
+  readonly #writer: Writer;
+  readonly #writes: DrillWrites;
   readonly #failover: Failover;
+  readonly #stops: (() => void)[] = [];
   #at: Millis | null = null;
   #outcome: Outcome | null = null;
   #stoppedAt: Millis | null = null;
-  #repairedAt: Millis | null = null;
-  #over = false;
   #path: DataPath | null = null;
-  readonly #stops: (() => void)[] = [];
-  readonly #changes: Changes;
 
   constructor(
     private readonly subject: DrillSubject,
-    private readonly deps: DrillDeps,
+    private readonly instruments: Instruments,
   ) {
-    this.#changes = new Changes(deps.now, canaryPace);
     this.#failover = new Failover(subject);
-    this.#canary = deps.canary({
-      onChange: () => this.#changed(),
-      onServer: this.#failover.onServer,
-      others: deps.clients.series,
-    });
-    const { lab, database } = subject;
-    this.#rows = new WrittenRows(this.#canary, deps.clients, this.#changes, {
-      drill: deps.id,
-      lab,
-      database: database.title,
-    });
+    this.#writer = instruments.clients.addWriter(subject.from, this.#failover.onServer);
+    this.#writes = new DrillWrites(this.#writer, instruments.clients);
+  }
+
+  /** Whether the fault was begun. */
+  get hasStruck(): boolean {
+    return this.#at !== null;
   }
 
   view(): DrillView {
-    const { lab, recipe, way, database, target, led, from, asked, fault, rejoining } = this.subject;
-    const { attempts } = this.#canary;
+    const { lab, recipe, way, database, target, led, from, asked, remedy } = this.subject;
+    const { history, reads } = this.#writer;
     const { laps } = this.#failover;
     const at = this.#at;
-    const remedy = [...(fault.remedy?.lines ?? []), ...rejoining()];
     return {
       lab,
       recipe,
@@ -69,194 +73,113 @@ export class Drill {
       at,
       outcome: this.#outcome,
       ...(this.#stoppedAt === null ? {} : { stoppedAt: this.#stoppedAt }),
-      laps: laps === null ? [] : lapsWithWrites(laps.all, attempts, at ?? 0),
-      writes: this.#rows.counts(at),
-      clients: this.#rows.clientCounts(),
-      reads: this.#canary.reads,
-      canary: { from, every: canaryPace, ticks: ticksOf(attempts, at ?? attempts[0]?.sentAt ?? 0) },
+      laps: laps === null ? [] : lapsWithWrites(laps.all, history, at ?? 0),
+      ...this.#writes.view(at),
+      reads,
+      canary: { from, every: history.pace, ticks: ticksOf(history, at ?? history.writes[0]?.sentAt ?? 0) },
       path: this.#path?.view(at) ?? null,
-      left: this.#rows.left,
-      restored: this.#repairedAt !== null,
-      ...(this.#repairedAt === null ? {} : { restoredAt: this.#repairedAt }),
-      remedy,
+      left: this.left && `The canary's rows are still in ${database.title}: ${this.left}`,
+      restored: this.repairedAt !== null,
+      ...(this.repairedAt === null ? {} : { restoredAt: this.repairedAt }),
+      remedy: remedy?.() ?? [],
     };
   }
 
-  /** Starts the canary, and waits until its writes succeed. @throws LabError 'step/timeout' | 'lab/busy' */
+  /** Starts the clients, and waits until writes work. @throws LabError 'step/timeout' | 'lab/busy' */
   async baseline(task: Task): Promise<void> {
-    const { deps } = this;
-    this.#stops.push(
-      this.#watch(() => this.#changed()),
-      deps.arrivals?.((name, node, at) => this.#failover.laps?.arrived(`${name} is on ${node}`, at ?? deps.now())) ??
-        (() => undefined),
-    );
-    this.#canary.open();
-    this.#path = deps.path?.(() => this.#changes.notify()) ?? null;
-    const parts = { canary: this.#canary, clients: deps.clients, rows: this.#rows, changes: this.#changes };
-    await startWrites(task, parts, () => this.#failover.isObserved);
+    const { clients, rows, watch, arrivals, path } = this.instruments;
+    const { changes } = clients;
+    const { history } = this.#writer;
+    const see = (view: LabView) => {
+      this.#failover.see(view);
+      if (this.#outcome === null) this.#failover.record();
+      changes.notify();
+    };
+    this.#stops.push(watch(see, (error) => changes.end(error)));
+    if (arrivals !== null)
+      this.#stops.push(
+        arrivals((name, node, at) => this.#failover.laps?.arrived(`${name} is on ${node}`, at ?? Date.now())),
+      );
+    this.#writer.open();
+    this.#path = path?.(() => changes.notify()) ?? null;
+    await rows.begin(task).catch((error: unknown) => {
+      if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
+      throw new LabError(error.code, `The canary could not start: ${error.message}`, { cause: error });
+    });
+    this.#writer.write();
+    for (const client of clients.onNodes) client.start({ reads: false });
+    await this.#until(task, () => {
+      task.note(`${history.acknowledged().length} writes acknowledged`);
+      return this.#failover.isObserved && writesWork(history, 0, Date.now());
+    });
+    await rows.refuseOthers(task);
   }
 
-  /** Returns right after the next acknowledged write, so that the last good one is close to the fault. @throws LabError 'step/timeout' */
-  nextWrite(): Promise<void> {
-    return nextWrite(new AbortController(), { canary: this.#canary, changes: this.#changes });
-  }
-
-  async breakNode(task: Task): Promise<void> {
-    const { fault } = this.subject;
-    const at = this.deps.now();
-    const laps = this.#failover.begin(at, this.#canary.hearsOfLeaders);
-    this.#at = at;
-    await fault.run();
-    laps.add('broken', fault.done, this.deps.now());
-    // Writes immediately, because the next regular write can be 200 ms away. A quick operator could have
-    // promoted another server by then, and the interruption would go unnoticed.
-    this.#canary.writeNow();
+  /** Makes the fault right after an acknowledged write, so that the last good one is close to it. @throws LabError */
+  async strike(task: Task, fault: () => Promise<unknown>): Promise<void> {
+    const asked = Date.now();
+    await this.#until(task, () => this.#writer.history.acknowledged(asked).length > 0);
+    const at = (this.#at = Date.now());
+    const laps = this.#failover.begin(at, this.#writer.hearsOfLeaders);
+    await fault();
+    laps.add('broken', this.subject.done, Date.now());
+    // The next regular write can be 200 ms away. A quick operator could have promoted another server by then, unnoticed.
+    this.#writer.writeNow();
     task.changed();
   }
 
   /** To be called before the commands that promote another server, as an operator would. */
   promotionStarted(): void {
-    this.#failover.laps?.add('promote', 'The drill starts the promotion', this.deps.now());
+    this.#failover.laps?.add('promote', 'The drill starts the promotion', Date.now());
   }
 
-  /**
-   * To be called after each command of the promotion. Writes immediately, because it may be the command after
-   * which writes work again.
-   */
+  /** To be called after each command of the promotion. Writes immediately, because writes may work again from now on. */
   commandEnded(): void {
-    const at = this.#at ?? 0;
-    if (!this.#canary.attempts.some(({ ok, sentAt }) => ok === true && sentAt > at)) this.#canary.writeNow();
+    if (this.#writer.history.acknowledged((this.#at ?? 0) + 1).length === 0) this.#writer.writeNow();
   }
 
-  /**
-   * Waits until writes work again and the roles are stable, until no write has failed for a while, or until the
-   * limit. Reaching the limit is not an error.
-   */
+  /** Waits until writes work again and the roles are stable, or until no write has failed for a while. Reaching the limit is a result. */
   async measure(task: Task): Promise<void> {
     const at = this.#at ?? 0;
-    const limit = at + this.subject.asked.limit * 1000;
-    await this.#changes.until(
-      task,
-      Number.POSITIVE_INFINITY,
-      () => '',
-      () => {
-        const now = this.deps.now();
-        const { attempts } = this.#canary;
-        const working = writesContinue(attempts, at);
-        const interrupted = wasInterrupted(attempts, at);
-        const roles = this.#unsettled();
-        task.note(progressNote(now - at, working, roles));
-        if (working && roles === null && (interrupted || now - at >= limits.calm)) {
-          this.#outcome = interrupted ? 'recovered' : 'uninterrupted';
-        } else if (now >= limit) this.#outcome = 'limit';
-        return this.#outcome !== null;
-      },
-    );
+    const { history } = this.#writer;
+    const { limit } = this.subject.asked;
+    const unsettled = () => this.#failover.unsettled(this.#path?.view(at) ?? null);
+    const hasEnded = await this.instruments.clients.changes.within(task, at + limit * 1000 - Date.now(), () => {
+      const now = Date.now();
+      const [working, roles] = [writesWork(history, at, now), unsettled()];
+      task.note(progressNote(now - at, working, roles));
+      // A write that hangs can still fail.
+      const isCalm = now - at >= limits.calm && history.waiting.every(({ sentAt }) => now - sentAt < steadyTime);
+      return working && roles === null && (isCalm || wasInterrupted(history, at));
+    });
+    this.#outcome = hasEnded ? (wasInterrupted(history, at) ? 'recovered' : 'uninterrupted') : 'limit';
     this.#path?.close();
-    const { attempts } = this.#canary;
-    task.note(outcomeNote(this.#outcome, attempts, at, this.subject.asked.limit, this.#unsettled()));
+    task.note(outcomeNote(this.#outcome, history, at, limit, unsettled()));
   }
 
-  /**
-   * Checks whether each acknowledged write still exists. If no server responds, the result is unknown, which is
-   * not an error.
-   */
-  readBack(task: Task): Promise<void> {
-    return this.#rows.readBack(task, this.#at ?? this.deps.now());
-  }
-
-  /** Removes the canary's rows. If that fails, the view contains the reason. */
-  remove(task: Pick<Task, 'signal'>): Promise<void> {
-    return this.#rows.remove(task);
-  }
-
-  /**
-   * Brings the node back, waits until the roles are stable, and checks the writes again, because a returning
-   * copy can overwrite some.
-   */
-  async repair(task: Task): Promise<void> {
-    await this.#bringBack(task);
-    await this.readBack(task);
-  }
-
-  async #bringBack(task: Task): Promise<void> {
-    await this.deps.repair();
-    this.#repairedAt = this.deps.now();
-    const { target } = this.subject;
-    let unmet = '';
-    await this.#changes.until(
-      task,
-      limits.settle,
-      () => `${target} is back, but the cluster is not stable: ${unmet}`,
-      () => {
-        unmet = this.#failover.unrepaired() ?? '';
-        task.note(unmet);
-        return unmet === '';
-      },
-    );
-  }
-
-  /**
-   * Brings the node back after the drill has ended. The writes cannot be checked any more.
-   * @throws LabError 'step/timeout'
-   */
-  async repairLater(task: Task): Promise<void> {
-    const stop = this.#watch(() => this.#changes.notify());
-    try {
-      await this.#bringBack(task);
-    } finally {
-      stop();
-    }
-  }
-
-  /** Undoes the fault or removes the rows. Can be called twice. */
-  async undo(what: 'rows' | 'fault'): Promise<void> {
-    this.#stopClock();
-    if (what === 'fault') {
-      if (this.#at === null || this.#repairedAt !== null) return;
-      await this.deps.repair();
-      this.#repairedAt = this.deps.now();
-      return;
-    }
-    await this.#rows.remove({ signal: new AbortController().signal });
-    this.end();
-  }
-
-  /** Closes all connections and observers. */
-  end(): void {
-    if (this.#over) return;
-    this.#over = true;
-    this.#stopClock();
-    for (const stop of this.#stops.splice(0)) stop();
-    this.#path?.close();
-    this.#canary.close();
-    this.deps.clients.close();
-    this.deps.release();
+  /** Stops the clients, and checks whether each acknowledged write still exists. If no server responds, that is unknown, which is no error. */
+  async readBack(task: Task): Promise<void> {
+    const read = await this.instruments.rows.read(task);
+    if ('why' in read) return task.note(`Writes not checked: ${read.why}`);
+    this.#writes.check(read.found, this.#at ?? Date.now());
+    const counted = this.#writes.view(this.#at);
+    task.note(`${acknowledgedIn(counted)} acknowledged, ${counted.writes.lost?.length} lost`);
   }
 
   /** Records the end of a drill that is cancelled or fails after the fault, because it has no outcome. */
-  #stopClock(): void {
-    if (this.#at !== null && this.#outcome === null) this.#stoppedAt ??= this.deps.now();
+  stopClock(): void {
+    if (this.#at !== null && this.#outcome === null) this.#stoppedAt ??= Date.now();
   }
 
-  #unsettled(): string | null {
-    return this.#failover.unsettled(this.#path?.view(this.#at) ?? null);
+  /** Stops watching. */
+  close(): void {
+    for (const stop of this.#stops.splice(0)) stop();
+    this.#path?.close();
   }
 
-  /** Follows the lab. Returns a function that stops it. */
-  #watch(onView: () => void): () => void {
-    const { lab } = this.subject;
-    return this.deps.watch(
-      (view) => {
-        this.#failover.see(view);
-        onView();
-      },
-      () => this.#changes.end(new LabError('input/unknown', `${lab} was destroyed.`, { field: 'lab' })),
-    );
-  }
-
-  #changed(): void {
-    if (this.#outcome === null) this.#failover.record();
-    this.#changes.notify();
+  #until(task: Waiting, isMet: () => boolean): Promise<void> {
+    const { clients } = this.instruments;
+    const unmet = () => `The canary's writes do not succeed: ${this.#writer.history.why ?? 'no response'}`;
+    return clients.changes.until(task, clients.limit(limits.start), unmet, isMet);
   }
 }

@@ -1,10 +1,10 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { PathView } from '../../../shared/model/drill.ts';
 import type { LabView, Millis } from '../../../shared/model/lab.ts';
-import type { CanaryOptions } from '../clients/writer.ts';
+import type { WriterOptions } from '../clients/writer.ts';
 import { isInterrupted } from './data-path.ts';
 import { Laps } from './laps.ts';
-import { instability, missingAfterRepair } from './roles.ts';
+import { instability } from '../checks/stable.ts';
 import type { DrillSubject } from './subject.ts';
 
 /** Follows what a lab does during a drill: records the events after the fault, and says what has not settled yet. */
@@ -31,7 +31,7 @@ export class Failover {
   }
 
   /** Records what the canary's connections have seen. */
-  readonly onServer: CanaryOptions['onServer'] = (what, { node, address }, at) => {
+  readonly onServer: WriterOptions['onServer'] = (what, { node, address }, at) => {
     const { target, asked } = this.subject;
     if (what === 'closed') {
       if (node === null || node === target) this.laps?.add('closed', `Connection to ${node ?? address} closed`, at);
@@ -46,18 +46,13 @@ export class Failover {
     const [laps, view] = [this.laps, this.#latest];
     if (laps === null || view === null) return;
     const node = view.nodes.find(({ name }) => name === this.subject.target);
-    if (node?.state !== 'running' || node.cut) laps.add('broken', this.subject.fault.done, view.at);
+    if (node?.state !== 'running' || node.cut) laps.add('broken', this.subject.done, view.at);
     laps.see(view);
   }
 
   /** Why the roles are not stable, or traffic has not left the broken node. Null if all is done. */
   unsettled(path: PathView | null): string | null {
     return this.#instability(this.#ignoredNode()) ?? this.#unmoved(path);
-  }
-
-  /** Why the lab does not work yet with the node that was brought back, or null. */
-  unrepaired(): string | null {
-    return this.#instability(null) ?? missingAfterRepair(this.#latest, this.subject.database.id, this.subject.target);
   }
 
   /** Also records since when the roles are stable. */
@@ -80,7 +75,7 @@ export class Failover {
 
   /** The broken node, whose view of the roles does not count. Null if a supervisor restarts its server. */
   #ignoredNode(): string | null {
-    const { fault, target } = this.subject;
-    return fault.remedy === null ? null : target;
+    const { remedy, target } = this.subject;
+    return remedy === null ? null : target;
   }
 }

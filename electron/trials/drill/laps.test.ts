@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { EntityView, LabView } from '../../../shared/model/lab.ts';
 import { cluster, database, replica } from '../../../test/fakes/shared/replicas.ts';
 import { Laps } from './laps.ts';
-import { instability } from './roles.ts';
+import { instability } from '../checks/stable.ts';
 
 const viewOf = (at: number, databases: LabView['databases'], entities: readonly Partial<EntityView>[] = []) =>
   ({ at, databases, nodes: [], logical: {}, entities: { answers: true, entities } }) as unknown as LabView;

@@ -3,7 +3,7 @@ import { type DatabaseView } from '../../../shared/model/database.ts';
 import { holdersOf } from '../../../shared/model/holders.ts';
 import type { LabView, Millis } from '../../../shared/model/lab.ts';
 import type { Move } from '../../recipes/workloads.ts';
-import { leaderOf } from './roles.ts';
+import { leaderOf } from '../checks/stable.ts';
 
 /**
  * The events after a fault, as seen by the canary's connections and by the lab's observers. Each event is

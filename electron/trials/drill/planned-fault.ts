@@ -1,79 +1,64 @@
-import type { Fault } from '../../../shared/model/drill.ts';
-import { nodeLines } from '../../../shared/node-lines.ts';
+import type { DrillView, Fault } from '../../../shared/model/drill.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
+import { nodeLines } from '../../../shared/node-lines.ts';
 import type { Engine } from '../../engines/engine.ts';
 import type { FoundNode } from '../../engines/found.ts';
 import { refuseLacking } from '../../engines/lacks.ts';
-import type { NodeAccess } from '../../engines/node-access.ts';
+import type { ClientSpec } from '../../recipes/recipe.ts';
 import { commandLine } from '../../steps/command-line.ts';
-import { plainOperator } from '../../steps/plain-operator.ts';
 import type { NodeCommand } from '../../steps/step.ts';
 
-/** A fault with the commands that a user would type for it. */
+/** The fault of a drill. */
 export interface PlannedFault {
   /** E.g. `Kill node-1`. */
   readonly title: string;
   /** Shown once it is done, e.g. `node-1 killed`. */
   readonly done: string;
-  readonly lines: readonly { readonly on: string; readonly line: string }[];
-  /** @throws LabError 'engine/*' | 'command/failed' */
-  run(): Promise<void>;
-  /**
-   * How to bring the node or its server back, with the commands that a user would type. Null if a supervisor
-   * restarts the server.
-   */
-  readonly remedy: { readonly by: NodeAction | NodeCommand; readonly lines: PlannedFault['lines'] } | null;
+  /** What is done to the node, or typed in it. */
+  readonly by: NodeAction | NodeCommand;
+  /** The commands that end it, as a user would type them. Null if a supervisor restarts the server. */
+  readonly remedy: DrillView['remedy'] | null;
+  /** Starts the killed server, if no supervisor does. */
+  readonly start?: NodeCommand;
 }
 
-/** @param server the commands that kill the node's database server, and start it if no supervisor does */
+/** Commands in nodes, as a drill shows them. */
+export const linesOf = (commands: readonly NodeCommand[]): DrillView['remedy'] =>
+  commands.map((command) => ({ on: command.node, line: commandLine(command) }));
+
+/** @throws LabError 'engine/refused' if the engine cannot make it */
 export function planFault(
   fault: Fault,
   node: FoundNode,
-  engine: Pick<Engine, 'nodes' | 'traits'> & NodeAccess,
-  server: { readonly kill: NodeCommand; readonly start: NodeCommand | null },
+  engine: Pick<Engine, 'traits'>,
+  server: Pick<ClientSpec, 'killServer' | 'startServer'>,
 ): PlannedFault {
   const name = node.node;
-  /** @param connected whether the node is connected to its networks when this is typed */
-  const typed = (action: NodeAction, connected = true) => {
-    const addresses = node.attached.map((one) => ({ ...one, connected }));
+  const typed = (action: NodeAction) => {
+    const addresses = node.attached.map((one) => ({ ...one, connected: fault !== 'cut' }));
     return nodeLines(engine.traits.lines.actions, action, node.name, addresses).map((line) => ({ on: 'engine', line }));
   };
   switch (fault) {
     case 'kill':
-      return {
-        title: `Kill ${name}`,
-        done: `${name} killed`,
-        lines: typed('kill'),
-        run: () => engine.nodes.kill(node.id),
-        remedy: { by: 'start', lines: typed('start') },
-      };
+      return { title: `Kill ${name}`, done: `${name} killed`, by: fault, remedy: typed('start') };
     case 'pause':
       refuseLacking(engine, ['pause']);
-      return {
-        title: `Pause ${name}`,
-        done: `${name} paused`,
-        lines: typed('pause'),
-        run: () => engine.nodes.pause(node.id),
-        remedy: { by: 'resume', lines: typed('resume') },
-      };
+      return { title: `Pause ${name}`, done: `${name} paused`, by: fault, remedy: typed('resume') };
     case 'cut':
       return {
         title: `Disconnect ${name} from its networks`,
         done: `${name} disconnected`,
-        lines: typed('cut'),
-        run: async () => {
-          for (const { network } of node.attached) await engine.nodes.disconnect(node.id, network);
-        },
-        remedy: { by: 'restore', lines: typed('restore', false) },
+        by: fault,
+        remedy: typed('restore'),
       };
-    case 'process':
+    case 'process': {
+      const start = server.startServer?.(name);
       return {
         title: `Kill the database server on ${name}`,
         done: `Database server on ${name} killed`,
-        lines: [{ on: name, line: commandLine(server.kill) }],
-        run: async () => void (await plainOperator(engine, { nodes: [node] }).run(server.kill)),
-        remedy:
-          server.start === null ? null : { by: server.start, lines: [{ on: name, line: commandLine(server.start) }] },
+        by: server.killServer(name),
+        ...(start === undefined ? { remedy: null } : { start, remedy: linesOf([start]) }),
       };
+    }
   }
 }

@@ -46,7 +46,3 @@ export function chooseWriter(asked: DrillAsked, view: LabView, database: Databas
     },
   );
 }
-
-/** Those of these nodes that a client can run on. */
-export const runningAmong = (nodes: readonly string[], view: LabView): readonly string[] =>
-  nodes.filter((node) => view.nodes.some(({ name, state }) => name === node && state === 'running'));

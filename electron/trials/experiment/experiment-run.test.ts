@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { toWireError } from '../../../shared/errors.ts';
-import { ExperimentLab } from '../../../test/fakes/runs/experiment-lab.ts';
+import { ExperimentLab } from '../../../test/fakes/trials/experiment-lab.ts';
 
 let lab: ExperimentLab;
 beforeEach(async () => void (lab = await ExperimentLab.open()));
@@ -27,15 +27,15 @@ test('counts what an isolated primary acknowledges as lost, and leaves one prima
   });
   expect(experiment?.clients.map(({ maxAge }) => maxAge !== null && maxAge > 2000)).toEqual([true, false, false]);
   expect(await lab.state()).toEqual({ ...clean, primaries: ['node-2'] });
-  expect(lab.reports.map(({ history }) => history.length)).toEqual([3]);
+  expect(lab.stores.reports.map(({ history }) => history.length)).toEqual([3]);
 });
 
 test('lets nobody else change the links until it has ended', async () => {
   const started = await lab.start(split);
   const { lab: name } = await lab.follow(started, 'Wait 3 s');
-  await expect(lab.runs.refuseDuringExperiment(name)).rejects.toMatchObject({ code: 'lab/busy' });
+  await expect(lab.runs.refuseDuringTrial(name)).rejects.toMatchObject({ code: 'lab/busy' });
   await lab.follow(started);
-  await expect(lab.runs.refuseDuringExperiment(name)).resolves.toBeUndefined();
+  await expect(lab.runs.refuseDuringTrial(name)).resolves.toBeUndefined();
 });
 
 test.each([
@@ -124,7 +124,7 @@ test('says unknown if the rows cannot be read at the end, and leaves the rest to
     state: 'kept',
     experiment: { verdict: 'unknown', why: expect.stringContaining('node-1: read-only'), writes: { lost: null } },
   });
-  expect(lab.record).toMatchObject({ process: null });
+  expect((await lab.state()).record).toMatchObject({ process: null });
   lab.server('node-1').source = null;
   await lab.follow(await lab.runs.finish('a'));
   expect(await lab.state()).toEqual({ ...clean, primaries: ['node-1'] });
@@ -146,7 +146,7 @@ test('after its backend was killed, the next experiment is refused, and finish p
   await lab.follow(await lab.start(['pause: node-3', ...split]), 'Wait 3 s');
   await vi.advanceTimersByTimeAsync(1000);
   vi.clearAllTimers();
-  lab.runs = lab.backend();
+  lab.newBackend();
   await expect(lab.start(split)).rejects.toMatchObject({ code: 'lab/busy', fix: '`quorate finish a`' });
   expect((await lab.follow(await lab.runs.finish('a'))).state).toBe('done');
   expect(await lab.state()).toEqual({ ...clean, primaries: ['node-2'] });
@@ -173,4 +173,13 @@ test('names every mistake that depends on the lab before it changes anything', a
     'test.yaml:9:12: a has no node "old".',
   ]);
   expect(await lab.state()).toEqual({ ...clean, primaries: ['node-1'] });
+});
+
+test('runs on a database without a leader, and takes a working member for the leader', async () => {
+  lab.isLeaderless = true;
+  lab.newBackend();
+  const { state, experiment } = await lab.follow(await lab.start(['wait: 1s', 'kill: leader', 'failover', 'recover']));
+  expect([state, experiment?.verdict, experiment?.left]).toEqual(['done', 'kept', []]);
+  expect(experiment?.faults.map(({ title }) => title)).toEqual(['Kill node-1']);
+  expect(await lab.state()).toMatchObject(clean);
 });

@@ -1,171 +1,166 @@
-import { assertNever, LabError, toWireError } from '../../../shared/errors.ts';
+import { LabError, toWireError } from '../../../shared/errors.ts';
 import { verdictWords } from '../../../shared/experiment/report-words.ts';
 import type { ExperimentView } from '../../../shared/model/experiment.ts';
 import { listed } from '../../../shared/text/sentences.ts';
-import { stepWords, type ScheduleStep } from './file/schedule.ts';
 import { netImage } from '../../images/images.ts';
-import type { Step, Task } from '../../steps/step.ts';
+import { editLinks } from '../../links/change-links.ts';
 import { imageStep } from '../../runs/node-images.ts';
-import type { Conducted, Conductor } from '../../runs/run-plan.ts';
-import type { Actions } from './actions.ts';
-import { Faults } from './faults.ts';
-import { OwnData } from './own-data.ts';
+import type { Step, Task } from '../../steps/step.ts';
+import type { ReadBack } from '../clients/rows.ts';
+import { Actions, type PlanAction } from '../faults/actions.ts';
+import { faultGuard } from '../faults/guard.ts';
+import { OwnData } from '../faults/own-data.ts';
+import { Takeover } from '../faults/takeover.ts';
+import type { Results } from '../results.ts';
+import { runTrial, type Conducting } from '../run-trial.ts';
+import type { Stage } from '../stage.ts';
+import { leftWords, type Trial } from '../trial.ts';
+import type { ScheduleStep } from './file/schedule.ts';
 import { mayErase, type FittedExperiment } from './preview.ts';
-import { putBack } from './put-back.ts';
 import { reportOf, viewOf, type Progress } from './report.ts';
-import { Roles } from './roles.ts';
-import { Rows, type ReadBack } from './rows.ts';
-import type { Stage } from './stage.ts';
-import { Takeover } from './takeover.ts';
+import { Steps } from './steps.ts';
 
-/** While the clients write, the view is at most this old, in ms. Each one checks the whole history. */
-const viewAge = 500;
+/** In ms. `view`: while the clients write, it is at most this old, since each one checks the whole history. `read`: for the rows at the end. */
+const times = { view: 500, read: 60_000 } as const;
 
-/** Runs the schedule of an experiment while its clients write, checks their writes, and puts the lab back. */
-export class ExperimentRun implements Conducted {
-  readonly #progress: Progress = { at: null, stoppedAt: null, complete: false, read: null, left: [] };
-  readonly #faults: Faults;
-  readonly #roles: Roles;
-  readonly #takeover: Takeover;
+/** What an experiment gets from outside. */
+export interface ExperimentParts {
+  readonly planAction: PlanAction;
+  readonly results: Pick<Results, 'keepExperiment'>;
+  /** Whether the user accepts that their data is erased. */
+  readonly force: boolean;
+}
+
+/** A trial with a client on every node, whose schedule is a file. */
+export class ExperimentRun implements Conducting {
+  readonly #progress: Progress = { at: null, stoppedAt: null, complete: false, read: null };
   #view: { readonly value: ExperimentView; readonly until: number } | null = null;
-  isBack = true;
 
   constructor(
-    private readonly stage: Stage,
-    private readonly actions: Actions,
+    private readonly trial: Trial,
     private readonly fitted: FittedExperiment,
-    /** They can refuse the experiment, before anything is changed. */
-    private readonly guard: readonly Step[],
-  ) {
-    this.#faults = new Faults(stage);
-    this.#roles = new Roles(stage);
-    this.#takeover = new Takeover(stage, actions);
+    private readonly parts: ExperimentParts,
+  ) {}
+
+  isBack(): boolean {
+    return this.trial.isBack;
   }
 
   get view(): ExperimentView {
     if (this.#view === null || Date.now() > this.#view.until) {
-      const value = viewOf(this.stage, this.fitted, this.#progress);
-      this.#view = { value, until: Date.now() + viewAge };
+      const value = viewOf(this.trial, this.fitted, this.#progress);
+      this.#view = { value, until: Date.now() + times.view };
     }
     return this.#view.value;
   }
 
   /** After a cancel or a failure, too, it checks the writes so far. @throws LabError */
-  async conduct(conductor: Conductor): Promise<void> {
-    const { stage } = this;
-    stage.open(conductor);
-    if (this.guard.length > 0) await stage.run(this.guard);
-    await stage.deps.experiments?.open.begin(stage.name, stage.lab.found, stage.record);
-    this.isBack = false;
+  async conduct(stage: Stage): Promise<void> {
+    const { trial, parts } = this;
+    const actions = new Actions(stage, trial, parts.planAction, parts.force);
+    const takeover = new Takeover(stage, trial, actions);
+    const steps = new Steps(stage, trial, {
+      actions,
+      takeover,
+      isViewOld: () => Date.now() > (this.#view?.until ?? 0),
+    });
+    await stage.run(this.#guard());
     try {
-      await this.#prepare();
-      for (const step of this.fitted.steps) await this.#run(step);
+      await runTrial(stage, trial, {
+        schedule: () => this.#schedule(stage, steps),
+        undo: (attempt) => takeover.undo(attempt),
+        check: () => this.#check(stage),
+      });
+    } finally {
+      await this.#keepReport();
+    }
+    if (!trial.isBack) throw new LabError('engine/refused', trial.left.map(leftWords).join(' '));
+  }
+
+  #guard(): readonly Step[] {
+    const { steps } = this.fitted;
+    const has = (...kinds: readonly ScheduleStep['kind'][]) => steps.some(({ kind }) => kinds.includes(kind));
+    return faultGuard(
+      this.trial.lab,
+      {
+        promotes: ({ promotedBy }) => (promotedBy === undefined ? has('failover') : has('node', 'link', 'partition')),
+        afterFaults: true,
+        crashes: steps.some((step) => step.kind === 'node' && ['kill', 'stop', 'restart'].includes(step.action)),
+      },
+      { force: this.parts.force, howToForce: 'start the experiment with `--force` in a shell' },
+    );
+  }
+
+  async #schedule(stage: Stage, steps: Steps): Promise<void> {
+    try {
+      await this.#prepareLinks(stage);
+      await this.#startClients(stage);
+      for (const step of this.fitted.steps) await steps.run(step);
       this.#advance({ complete: true });
     } catch (error) {
       // A refusal means that nothing was changed, which is no longer true.
       if (!(error instanceof LabError) || !error.code.startsWith('input/')) throw error;
       throw new LabError('command/failed', error.message, { ...toWireError(error), cause: error });
     } finally {
-      await this.#end().finally(() => stage.close());
+      if (this.#progress.at !== null) this.#advance({ stoppedAt: Date.now() });
     }
-    if (!this.isBack) throw new LabError('engine/refused', this.#progress.left.join(' '));
   }
 
-  async #prepare(): Promise<void> {
-    const { stage, fitted } = this;
-    const { deps, clients, record } = stage;
-    if (fitted.steps.some(({ kind }) => kind === 'link' || kind === 'partition')) {
-      // Otherwise the first fault would wait for the build.
-      const image = { folder: netImage, tag: await deps.images.tag(netImage) };
-      if (deps.engine.traits.hasSidecars === true && !(await deps.engine.images.has(image.tag)))
-        await stage.run([{ ...imageStep(image), title: 'Prepare the image for faults of links' }]);
-      await this.#faults.noteLinks();
-    }
-    const isNeeded = stage.lab.canary.byHand?.digest !== undefined && mayErase(stage.lab.recipe, fitted.steps);
-    const digest = isNeeded ? await new OwnData(stage).read() : null;
-    await stage.work('clients', `Start a client on ${listed(record.clients)}`, async (task) => {
-      const rows = new Rows(stage);
+  async #prepareLinks(stage: Stage): Promise<void> {
+    const { deps, name, faults } = this.trial;
+    if (!this.fitted.steps.some(({ kind }) => kind === 'link' || kind === 'partition')) return;
+    // Otherwise the first fault would wait for the build.
+    const image = { folder: netImage, tag: await deps.images.tag(netImage) };
+    if (deps.engine.traits.hasSidecars === true && !(await deps.engine.images.has(image.tag)))
+      await stage.run([{ ...imageStep(image), title: 'Prepare the image for faults of links' }]);
+    // These include the links of nodes that are down.
+    await faults.aimAtLinks((await editLinks(deps, name, (now) => now)).links);
+  }
+
+  async #startClients(stage: Stage): Promise<void> {
+    const { trial } = this;
+    const { lab, rows, clients } = trial;
+    const isNeeded = lab.canary.byHand?.digest !== undefined && mayErase(lab.recipe, this.fitted.steps);
+    const digest = isNeeded ? await new OwnData(stage, trial).read() : null;
+    await stage.work('clients', `Start a client on ${listed(trial.record.clients)}`, async (task) => {
       await rows.begin(task);
+      await rows.refuseOthers(task);
       const isValid = digest !== null && (await rows.areCopied(task));
-      await stage.note({ hasBegun: true, digest: isValid ? digest : null });
+      await trial.note({ hasBegun: true, digest: isValid ? digest : null });
       this.#advance({ at: Date.now() });
-      clients.start({ reads: true });
+      for (const client of clients.onNodes) client.start({ reads: true });
     });
   }
 
-  async #run(step: ScheduleStep): Promise<void> {
-    const { stage } = this;
-    const { flows } = stage.lab.recipe.info;
-    const title = stepWords(step, flows);
-    const named = async <S extends ScheduleStep>(own: S, task: Task): Promise<S> => {
-      const nodes = await this.#roles.nodesOf(own, task);
-      if (nodes.join() !== own.nodes.join()) task.note(listed(nodes));
-      return { ...own, nodes };
-    };
-    switch (step.kind) {
-      case 'wait':
-        return stage.work('wait', title, (task) => this.#wait(task, step.ms));
-      case 'node':
-        return stage.work(step.action, title, async (task, onCommand) => {
-          for (const node of (await named(step, task)).nodes) await this.#faults.onNode(node, step.action, onCommand);
-        });
-      case 'link':
-      case 'partition':
-        return stage.work(step.kind, title, async (task, onCommand) =>
-          this.#faults.onLinks(await named(step, task), onCommand),
-        );
-      case 'action': {
-        const { nodes } = await stage.work('do', title, (task) => named(step, task));
-        return this.actions.run({ flow: step.action, node: nodes[0], settings: step.settings });
-      }
-      case 'heal':
-        return stage.work('heal', title, (_task, onCommand) => this.#faults.heal(onCommand));
-      case 'failover':
-        return this.#takeover.failover(title);
-      case 'recover':
-        return this.#recover(title);
-      default:
-        return assertNever(step);
-    }
-  }
-
-  /** As an operator would, it keeps the clients away from an old primary until that follows the new one. */
-  async #recover(title: string): Promise<void> {
-    const { stage } = this;
-    const { leaders } = stage.record;
-    const held = stage.clients.all.filter(({ node }) => leaders.includes(node) && node !== leaders.at(-1));
-    for (const client of held) client.isHeld = true;
-    await this.#takeover.startServers();
-    await stage.work('recover', title, (_task, onCommand) => this.#faults.end(onCommand));
-    await this.#takeover.settle();
-    await this.#takeover.reunite();
-    for (const client of held) client.isHeld = false;
-  }
-
-  async #wait(task: Task, ms: number): Promise<void> {
-    const end = Date.now() + ms;
-    const wake = setTimeout(() => this.stage.changes.notify(), ms);
-    const isOver = () => {
-      if (Date.now() > (this.#view?.until ?? 0)) task.changed();
-      return Date.now() >= end;
-    };
-    await this.stage.changes.until(task, Infinity, String, isOver).finally(() => clearTimeout(wake));
-  }
-
-  async #end(): Promise<void> {
-    const { stage } = this;
-    const hasWritten = this.#progress.at !== null;
-    if (hasWritten) this.#advance({ stoppedAt: Date.now() });
-    const onRead = (read: ReadBack) => {
-      this.#advance({ read });
-      return verdictWords(this.view) ?? '';
-    };
-    const { left, isOpen } = await putBack(stage, this.#takeover, hasWritten ? onRead : undefined);
-    this.isBack = !isOpen;
-    this.#advance({ left, read: this.#progress.read ?? (hasWritten ? { why: 'The rows could not be read.' } : null) });
-    await stage.deps.experiments?.keep(reportOf(stage, this.fitted, this.#progress)).catch((error: unknown) => {
-      this.#advance({ left: [...left, `The report was not stored: ${toWireError(error).message}`] });
+  async #check(stage: Stage): Promise<void> {
+    if (this.#progress.at === null) return;
+    await stage.work('check', 'Check each acknowledged write', async (task) => {
+      this.#advance({ read: await this.#readBack(stage, task) });
+      task.note(verdictWords(this.view) ?? '');
     });
+  }
+
+  /** In a split, only the leader's side counts. */
+  async #readBack(stage: Stage, task: Task): Promise<ReadBack> {
+    const { trial } = this;
+    const view = await stage.look();
+    const [leader, leaders] = [trial.leaderIn(view), trial.leadersIn(view)];
+    const servers = trial.clients.onNodes
+      .map(({ server }) => server)
+      .filter(({ node }) => leaders.length < 2 || (node === leader && trial.isTied(node)))
+      .toSorted((a, b) => Number(b.node === leader) - Number(a.node === leader));
+    if (servers.length === 0) return { why: `${listed(leaders)} each accept writes.` };
+    return trial.rows.read(task, servers, times.read);
+  }
+
+  async #keepReport(): Promise<void> {
+    const { trial, fitted, parts } = this;
+    const { at, read } = this.#progress;
+    this.#advance({ read: read ?? (at === null ? null : { why: 'The rows could not be read.' }) });
+    await parts.results.keepExperiment(reportOf(trial, fitted, this.#progress)).catch((error: unknown) => {
+      trial.left.push({ what: 'The report was not stored', error: toWireError(error) });
+    });
+    this.#view = null;
   }
 
   #advance(change: Partial<Progress>): void {

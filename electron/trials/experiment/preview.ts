@@ -1,22 +1,14 @@
-import { LabError } from '../../../shared/errors.ts';
 import type { ExperimentCard, ExperimentPreview, ExperimentSource } from '../../../shared/model/experiment.ts';
-import type { LabView } from '../../../shared/model/lab.ts';
 import { lackOf } from '../../engines/lacks.ts';
-import { checkWithLab, usableNodes, type StepsLab } from './file/check-steps.ts';
+import { checkWithLab, type StepsLab } from './file/check-steps.ts';
 import { drawSteps } from './file/draw-steps.ts';
 import { stepWords, waitsOf, type ScheduleStep } from './file/schedule.ts';
 import { cardOf, readShipped, readSource, type NamedExperiment } from './file/sources.ts';
 import { problemsOf, type Mistake } from '../../files/mistakes.ts';
 import { hasForce } from '../../recipes/losses.ts';
-import type { ClientSpec, Recipe } from '../../recipes/recipe.ts';
+import type { Recipe } from '../../recipes/recipe.ts';
 import type { RunsDeps } from '../../runs/deps.ts';
-import { readLab, type LabWithRecipe } from '../../runs/read-lab.ts';
-
-/** A lab whose recipe has a test client. */
-export interface ExperimentLab extends LabWithRecipe {
-  readonly view: LabView;
-  readonly canary: ClientSpec;
-}
+import { readTrialLab, usableNodes, type TrialLab } from '../trial-lab.ts';
 
 /** An experiment with its steps for one lab. */
 export interface FittedExperiment extends NamedExperiment {
@@ -24,18 +16,8 @@ export interface FittedExperiment extends NamedExperiment {
   readonly mistakes: readonly Mistake[];
 }
 
-/** @throws LabError 'input/*' if no experiment can run in this lab */
-export async function readExperimentLab(deps: RunsDeps, name: string): Promise<ExperimentLab> {
-  const lab = await readLab(deps, name);
-  const { view, recipe } = lab;
-  if (recipe.canary === undefined)
-    throw new LabError('input/invalid', `Experiments are not available for ${recipe.info.title}.`, { field: 'lab' });
-  if (view === null) throw new LabError('input/invalid', `No node of ${name} is running.`, { field: 'lab' });
-  return { ...lab, view, canary: recipe.canary };
-}
-
 /** Draws the steps if they come from a seed, and adds the mistakes that depend on the lab. */
-export function fit(deps: RunsDeps, lab: ExperimentLab, named: NamedExperiment, force: boolean): FittedExperiment {
+export function fit(deps: RunsDeps, lab: TrialLab, named: NamedExperiment, force: boolean): FittedExperiment {
   const { engine } = deps;
   const lacks: StepsLab['lacks'] = {
     links: engine.traits.whyNoLinks ?? null,
@@ -63,7 +45,7 @@ export async function previewExperiment(
   source: ExperimentSource,
 ): Promise<ExperimentPreview> {
   const named = await readSource(source);
-  const lab = await readExperimentLab(deps, name);
+  const lab = await readTrialLab(deps, name);
   const { steps, mistakes } = fit(deps, lab, named, true);
   return {
     ...cardOf(named),
@@ -78,6 +60,6 @@ export async function previewExperiment(
 
 /** The experiments of Quorate that can run in a lab. */
 export async function fittingExperiments(deps: RunsDeps, name: string): Promise<readonly ExperimentCard[]> {
-  const lab = await readExperimentLab(deps, name);
+  const lab = await readTrialLab(deps, name);
   return (await readShipped()).filter((named) => fit(deps, lab, named, false).mistakes.length === 0).map(cardOf);
 }

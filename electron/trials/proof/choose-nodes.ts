@@ -1,6 +1,6 @@
 import type { LabView, NodeView } from '../../../shared/model/lab.ts';
 import type { SkippedNode } from '../../../shared/model/proof.ts';
-import { leaderOf } from '../drill/roles.ts';
+import { leaderOf } from '../checks/stable.ts';
 
 /**
  * The nodes that a test client can run on while others are killed, best first. Followers write over the network, as other clients do.

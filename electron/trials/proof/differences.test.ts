@@ -4,7 +4,7 @@ import { labView } from '../../../test/e2e/lab/views.ts';
 import { replicationOf } from '../../../test/fakes/shared/traits.ts';
 import { differences, lastingChange } from './differences.ts';
 import { readHeld } from './held-daemons.ts';
-import { judge } from './prediction.ts';
+import { judge } from '../checks/prediction.ts';
 
 const before = labView({ nodes: 3, leaders: { cluster: 1, nb: 1, sb: 1 } });
 const after = labView({ nodes: 3, leaders: { cluster: 1, nb: 2, sb: 1 } });

@@ -4,10 +4,10 @@ import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
 import type { EntityView, LabView, Warning } from '../../../shared/model/lab.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { followers } from '../../../shared/verdict/activity.ts';
-import { leaderOf } from '../drill/roles.ts';
+import { leaderOf } from '../checks/stable.ts';
 import { missingAfterSnapshotRestore, settledIn } from '../../runs/snapshots/settled.ts';
 import { heldWords, type HeldDaemon } from './held-daemons.ts';
-import { headlineOf, predict } from './prediction.ts';
+import { headlineOf, predict } from '../checks/prediction.ts';
 
 /** A lab at one moment. */
 export interface Seen {

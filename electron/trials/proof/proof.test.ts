@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { RunView } from '../../../shared/model/run.ts';
-import { ProvedLab } from '../../../test/fakes/runs/proved-lab.ts';
+import { ProvedLab } from '../../../test/fakes/trials/proved-lab.ts';
 import { openProofOf } from '../../runs/snapshots/of-proofs.ts';
 
 let lab: ProvedLab;
@@ -13,7 +13,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-const start = (...nodes: string[]) => lab.runs.prove('a', { nodes, limit: 10 });
+const start = (...nodes: string[]) => lab.trials.prove('a', { nodes, limit: 10 });
 const prove = async (...nodes: string[]) => lab.follow(await start(...nodes));
 const table = ({ proof }: RunView) =>
   proof?.trials.map(({ node, predicted, happened, judgement }) => `${node} ${predicted} ${happened} ${judgement}`);
@@ -37,6 +37,7 @@ describe('a proof', () => {
     expect(table(run)).toEqual(['node-2 true writes right', 'node-3 true writes right', 'node-1 true writes right']);
     expect(run.proof).toMatchObject({ judgement: 'right', restores: [], changes: [] });
     expect([await ids(), await left(), lab.rows.size]).toEqual([before, untouched, 0]);
+    expect(lab.stores.proofs).toMatchObject([{ judgement: 'right' }]);
   });
 
   it('finds a node that the lab cannot lose, with the seconds without writes and the error', async () => {
@@ -122,7 +123,7 @@ describe('a proof', () => {
     };
     lab.engine.onExec = ({ node }) =>
       node.node === 'node-2' && isStopped ? { stdout: 'down: /etc/service/cron: 5s, normally up\n' } : {};
-    expect(await lab.runs.previewProof('a', { nodes: [] })).toMatchObject({
+    expect(await lab.trials.previewProof('a', { nodes: [] })).toMatchObject({
       nodes: ['node-3', 'node-1', 'node-2'],
       held: ['cron is stopped on node-2'],
     });
@@ -171,7 +172,7 @@ describe('a proof that does not end', () => {
     });
     await expect(lab.runs.undo(failed.id)).rejects.toMatchObject({ code: 'input/invalid' });
     starts.mockRestore();
-    lab.runs = lab.backend();
+    lab.newBackend();
     expect(await openProofOf(lab.engine, 'a')).toMatchObject({ state: 'interrupted' });
     for (const change of [() => start(), () => lab.runs.addMember('a'), () => lab.runs.takeSnapshot('a')])
       await expect(change()).rejects.toMatchObject({ code: 'lab/busy' });
@@ -185,7 +186,7 @@ describe('a proof that does not end', () => {
     vi.spyOn(lab.engine.snapshots, 'save').mockReturnValue(new Promise(() => undefined));
     await lab.follow(await start(), 'save');
     expect((await left()).states).toBe('paused,paused,stopped');
-    lab.runs = lab.backend();
+    lab.newBackend();
     await lab.follow(await lab.runs.finish('a'));
     expect([await ids(), await left()]).toEqual([before, { states: 'running,running,stopped', snapshots: 0 }]);
   });

@@ -1,4 +1,6 @@
-import { LabError, toWireError } from '../../../shared/errors.ts';
+import { randomBytes } from 'node:crypto';
+import { toWireError } from '../../../shared/errors.ts';
+import { hasVotes } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import {
   worstOf,
@@ -7,35 +9,43 @@ import {
   type ProofView,
   type SkippedNode,
 } from '../../../shared/model/proof.ts';
-import { nodeLines } from '../../../shared/node-lines.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { trialCells } from '../../../shared/text/proof-words.ts';
-import { foundNode } from '../drill/reach.ts';
+import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import type { SnapshotId } from '../../engines/found.ts';
-import type { Step, StepOf, Task } from '../../steps/step.ts';
+import { thisProcess } from '../../lib/is-alive.ts';
 import type { RunsDeps } from '../../runs/deps.ts';
-import type { Conductor } from '../../runs/run-plan.ts';
-import { refuseDuringProof, thisProcess } from '../../runs/snapshots/of-proofs.ts';
+import type { RunPlan } from '../../runs/run-plan.ts';
+import { refuseDuringProof } from '../../runs/snapshots/of-proofs.ts';
 import { removeStep, stepsToRestore } from '../../runs/snapshots/restore.ts';
 import { saveStep } from '../../runs/snapshots/take.ts';
+import type { Task } from '../../steps/step.ts';
+import { headlineOf, steadyView } from '../checks/prediction.ts';
+import { faultGuard } from '../faults/guard.ts';
+import { newRecord, type OpenTrials } from '../open-trials.ts';
+import type { Results } from '../results.ts';
+import { runTrial, trialRun, type Conducting } from '../run-trial.ts';
+import { workStep, type Stage } from '../stage.ts';
+import { writtenIn, type TrialLab } from '../trial-lab.ts';
+import { Trial } from '../trial.ts';
 import { differences, notBackYet, notWorkingYet, type Seen } from './differences.ts';
 import { heldDaemons } from './held-daemons.ts';
-import { headlineOf, steadyView } from './prediction.ts';
-import { readWritable } from './preview.ts';
-import { proofGuard } from './proof-guard.ts';
-import { Trial } from './trial.ts';
+import { Kill } from './kill.ts';
+import { consentTo, previewProof, readWarned } from './preview.ts';
 
-/** In ms: for a steady headline, for the lab to work as before after a start and after a restore, and for steps with limits of their own. */
-const times = { steady: 2000, started: 90_000, restored: 180_000, outer: 900_000 } as const;
+/** In ms: for a steady headline, and for the lab to work as before after a start and after a restore. */
+const times = { steady: 2000, started: 90_000, restored: 180_000 } as const;
 
-const work = (id: string, title: string, run: StepOf<'work'>['run'], lines: readonly string[] = []): Step => ({
-  kind: 'work',
-  id,
-  title,
-  timeout: times.outer,
-  lines: lines.map((line) => ({ on: 'engine', line })),
-  run,
-});
+/** Tests the headline of a lab with real kills and writes. @throws LabError 'input/*' | 'engine/refused' before anything is changed */
+export async function planProof(
+  deps: RunsDeps,
+  run: Parameters<typeof trialRun>[1],
+  asked: ProofAsked,
+  { open, results }: { readonly open: OpenTrials; readonly results: Pick<Results, 'keepProof'> },
+): Promise<RunPlan> {
+  const proof = new Proof(await previewProof(deps, run.lab, asked, open), asked, results);
+  return { ...trialRun(deps, run, proof), proof: () => proof.view };
+}
 
 /**
  * A trial for each node, between taking a snapshot and removing it. As long as the snapshot exists, `finish` restores it.
@@ -43,180 +53,182 @@ const work = (id: string, title: string, run: StepOf<'work'>['run'], lines: read
  * A restore restarts all nodes, and so ends what the user has stopped or paused in them. A killed node is therefore only started again, unless
  * that does not bring the lab back.
  */
-export class Proof {
-  #view: ProofView;
+class Proof implements Conducting {
+  view: ProofView;
+  readonly #snapshot: SnapshotId;
   #began: Seen | null = null;
   /** The lab is as it began, or will be when the snapshot is removed. */
   #isBack = true;
 
   /** @param asked `limit`: seconds in which writes must work again */
   constructor(
-    private readonly deps: RunsDeps,
-    private readonly snapshot: SnapshotId,
     { lab, headline, database, nodes, skipped }: ProofPreview,
     private readonly asked: Pick<ProofAsked, 'limit' | 'force'>,
+    private readonly results: Pick<Results, 'keepProof'>,
   ) {
     const sofar = { current: null, trials: [], judgement: null, restarted: [], restores: [], changes: null };
-    this.#view = { lab, headline, database, nodes, skipped, ...sofar };
+    this.view = { lab, headline, database, nodes, skipped, ...sofar };
+    this.#snapshot = { lab, name: `proof-${randomBytes(3).toString('hex')}` };
   }
 
-  get view(): ProofView {
-    return this.#view;
-  }
-
-  get isBack(): boolean {
+  isBack(): boolean {
     return this.#isBack;
   }
 
-  /** Runs all steps. After a cancel or a failure, it first puts the lab back. @throws LabError */
-  async conduct(conductor: Conductor): Promise<void> {
-    const { deps, snapshot } = this;
-    const look = async (task: Task) => {
-      this.#began = await this.#look(task);
-      this.#view = { ...this.#view, headline: headlineOf(this.#began.view).text };
-      task.note(this.#view.headline);
+  /** After a cancel or a failure, it first puts the lab back. @throws LabError */
+  async conduct(stage: Stage): Promise<void> {
+    const { deps } = stage;
+    await stage.work('headline', 'Read the headline', async (task) => {
+      this.#began = await look(stage, task);
+      this.#show({ headline: headlineOf(this.#began.view).text });
+      task.note(this.view.headline);
       // Another process can have begun a proof meanwhile.
-      await refuseDuringProof(deps.engine, snapshot.lab);
-    };
-    await conductor.run([work('headline', 'Read the headline', look)]);
-    const lab = await readWritable(deps, snapshot.lab);
-    const guard = proofGuard(lab, this.#view.nodes, this.asked.force === true);
-    if (guard.length > 0) await conductor.run(guard);
+      await refuseDuringProof(deps.engine, stage.lab);
+    });
+    const lab = await readWarned(deps, stage.lab);
+    await stage.run(this.#guard(lab));
+    const { at, ...owner } = thisProcess();
     try {
-      await conductor.run([saveStep(deps, lab, snapshot.name, thisProcess())]);
-      for (const node of this.#view.nodes) {
-        const failsAlready = this.#view.trials.some(({ happened }) => happened === 'no-first-write');
+      await stage.run([saveStep(deps, lab, this.#snapshot.name, owner)]);
+      for (const node of this.view.nodes) {
+        const failsAlready = this.view.trials.some(({ happened }) => happened === 'no-first-write');
         if (failsAlready) this.#skip({ node, why: 'clients cannot write' });
-        else await this.#try(node, conductor);
+        else await this.#try(stage, node);
       }
-      this.#view = { ...this.#view, judgement: worstOf(this.#view.trials) };
+      this.#show({ judgement: worstOf(this.view.trials) });
     } finally {
-      if (this.#isBack) await this.#end(conductor);
+      if (this.#isBack) await stage.toItsEnd(() => this.#end(stage, { recipe: lab.request.recipe, at }));
     }
   }
 
-  async #try(node: string, conductor: Conductor): Promise<void> {
-    const { deps, snapshot } = this;
-    this.#view = { ...this.#view, current: node };
-    const open: { trial?: Trial; id?: string; canKill?: boolean } = {};
-    const prepare = async (task: Task) => {
-      const view = await steadyView(deps, snapshot.lab, { signal: task.signal, steady: times.steady });
-      const lab = { ...(await readWritable(deps, snapshot.lab)), view };
-      open.id = foundNode(lab, node).id;
-      open.trial = new Trial(deps, lab, node);
-      this.#isBack = false;
-      open.canKill = await open.trial.prepare(task);
-      if (!open.canKill) task.note('no write was acknowledged');
-    };
+  /** Any proof can end with a restore, which starts every server again. */
+  #guard(lab: TrialLab) {
+    const killed = this.view.nodes;
+    return faultGuard(
+      lab,
+      {
+        promotes: (one) => one.promotedBy !== undefined && tallyOf(one).leaders.some((node) => killed.includes(node)),
+        crashes: true,
+      },
+      consentTo(this.view.lab, this.asked.force === true),
+    );
+  }
+
+  async #try(stage: Stage, node: string): Promise<void> {
+    const { deps } = stage;
+    this.#show({ current: node });
+    const lab = await stage.work(`steady:${node}`, 'Wait for a steady headline', async ({ signal }) => {
+      const view = await steadyView(deps, stage.lab, { signal, steady: times.steady });
+      return { ...(await readWarned(deps, stage.lab)), view };
+    });
+    const trial = new Trial(deps, lab, newRecord('proof', lab.found), null);
+    const kill = new Kill(deps, lab, node, trial);
+    /** Why only the snapshot brings the lab back. */
+    let why: string | null = null;
+    this.#isBack = false;
     try {
-      await conductor.run([work(`write:${node}`, `Write to ${this.#view.database}`, prepare)]);
-      const { trial } = open;
-      if (trial === undefined) return;
-      const watch = async (task: Task) => task.note(trialCells(await trial.watch(task, this.asked.limit)).happened);
-      if (open.canKill === true)
-        await conductor.run([
-          work(`kill:${node}`, `Kill ${node}`, () => trial.kill(), this.#lines('kill', node)),
-          work(`watch:${node}`, `Write without ${node}, and read back`, watch),
-        ]);
-      if (trial.result === null) this.#skip({ node, why: 'no other node could write before the kill' });
-      else this.#view = { ...this.#view, trials: [...this.#view.trials, trial.result] };
+      await runTrial(stage, trial, {
+        schedule: () => this.#schedule(stage, trial, kill),
+        undo: async () =>
+          (why = kill.lasting ?? (kill.isKilled ? await this.#start(stage, trial, kill) : null)) === null,
+        hasRows: () => why === null,
+      });
     } finally {
-      if (open.trial !== undefined) await this.#putBack(open.trial, open.id ?? '', conductor);
+      kill.close();
+      if (trial.left.length > 0 || hasWrittenToSeveral(trial)) why ??= "the test client's rows could not be removed";
+      const reason: string | null = why;
+      if (reason !== null) await stage.toItsEnd(() => this.#restore(stage, node, reason));
+      this.#isBack = true;
     }
   }
 
-  /** @param id of the trial's node */
-  async #putBack(trial: Trial, id: string, conductor: Conductor): Promise<void> {
-    const { node } = trial;
-    let why = trial.lasting;
-    const start = async (task: Task) => {
+  async #schedule(stage: Stage, trial: Trial, kill: Kill): Promise<void> {
+    const { node } = kill;
+    const canKill = await stage.work(`write:${node}`, `Write to ${this.view.database}`, async (task) => {
+      const hasWritten = await kill.prepare(task);
+      if (!hasWritten) task.note('no write was acknowledged');
+      return hasWritten;
+    });
+    if (canKill)
+      await stage.run([
+        workStep(`kill:${node}`, `Kill ${node}`, async (_task, onCommand) => {
+          const aimed = await trial.faults.aimAt(node);
+          await kill.strike(() => aimed.act('kill', onCommand));
+        }),
+        workStep(`watch:${node}`, `Write without ${node}, and read back`, async (task) =>
+          task.note(trialCells(await kill.watch(task, this.asked.limit)).happened),
+        ),
+      ]);
+    if (kill.result === null) this.#skip({ node, why: 'no other node could write before the kill' });
+    else this.#show({ trials: [...this.view.trials, kill.result] });
+  }
+
+  /** Only starts the node, since the user may have disconnected it. @returns why that has not brought the lab back, or null */
+  #start(stage: Stage, trial: Trial, kill: Kill): Promise<string | null> {
+    const { node } = kill;
+    return stage.work(`start:${node}`, `Start ${node} again`, async (task, onCommand) => {
       try {
-        await this.deps.engine.nodes.start(id);
+        await trial.faults.onNodes([node], 'start', onCommand);
       } catch (error) {
-        why = `it did not start: ${toWireError(error).message.replace(/\.$/, '')}`;
-        return task.note(why);
+        const why = `it did not start: ${toWireError(error).message.replace(/\.$/, '')}`;
+        task.note(why);
+        return why;
       }
-      this.#view = { ...this.#view, restarted: [...this.#view.restarted, node].toSorted(compareNames) };
-      const unmet = (view: LabView) => (trial.lasting === null ? notBackYet(trial.before, view) : null);
-      why = (await this.#waitFor(task, unmet, times.started)) ?? trial.lasting;
-    };
-    const removeRows = async (task: Task) => {
-      if (!(await trial.removeRows())) task.note((why = "the test client's rows could not be removed"));
-    };
-    trial.stop();
-    try {
-      if (trial.isKilled && why === null)
-        await conductor.finish([work(`start:${node}`, `Start ${node} again`, start, this.#lines('start', node))]);
-      if (why === null) await conductor.finish([work(`rows:${node}`, "Remove the client's rows", removeRows)]);
-    } finally {
-      trial.close();
-    }
-    if (why !== null) await this.#restore(node, why, conductor);
-    this.#isBack = true;
+      this.#show({ restarted: [...this.view.restarted, node].toSorted(compareNames) });
+      const unmet = (view: LabView) => (kill.lasting === null ? notBackYet(kill.before, view) : null);
+      const missing = await stage.waitFor(task, times.started, unmet);
+      if (missing === null) return kill.lasting;
+      return `the lab was not as before within ${stage.limit(times.started) / 1000} s (${missing})`;
+    });
   }
 
-  async #restore(node: string, why: string, conductor: Conductor): Promise<void> {
-    const { deps, snapshot } = this;
-    const steps = (await stepsToRestore(deps, snapshot)).map((step) => ({ ...step, id: `${step.id}:${node}` }));
-    const restores = [...this.#view.restores, `The snapshot was restored after the trial of ${node}, because ${why}.`];
-    this.#view = { ...this.#view, restores };
+  async #restore(stage: Stage, node: string, why: string): Promise<void> {
+    const steps = await stepsToRestore(stage.deps, this.#snapshot);
+    const restore = `The snapshot was restored after the trial of ${node}, because ${why}.`;
+    this.#show({ restores: [...this.view.restores, restore] });
     // What only worked until the next start never comes back. The result lists it.
-    const settle = async (task: Task) => {
-      const unmet = (view: LabView) => notWorkingYet(this.#began?.view ?? view, view);
-      await this.#waitFor(task, unmet, times.restored);
-    };
-    const releaseTerminals = deps.holdTerminals?.(snapshot.lab);
+    const settle = async (task: Task) =>
+      void (await stage.waitFor(task, times.restored, (view) => notWorkingYet(this.#began?.view ?? view, view)));
+    const releaseTerminals = stage.deps.holdTerminals?.(stage.lab);
     try {
-      await conductor.finish([...steps, work(`settled:${node}`, 'Wait until everything works as before', settle)]);
+      await stage.run([...steps, workStep(`settled:${node}`, 'Wait until everything works as before', settle)]);
     } finally {
       releaseTerminals?.();
     }
   }
 
-  async #end(conductor: Conductor): Promise<void> {
-    const { restarted, restores } = this.#view;
-    const compare = async (task: Task) => {
-      const isTouched = restarted.length + restores.length > 0;
-      const changes = isTouched && this.#began !== null ? differences(this.#began, await this.#look(task)) : [];
-      this.#view = { ...this.#view, changes };
-    };
+  async #end(stage: Stage, about: Parameters<Results['keepProof']>[1]): Promise<void> {
+    const { restarted, restores } = this.view;
     this.#isBack = false;
-    this.#view = { ...this.#view, current: null };
-    await conductor.finish([removeStep(this.deps.engine, this.snapshot)]);
+    this.#show({ current: null });
+    await stage.run([removeStep(stage.deps.engine, this.#snapshot)]);
     this.#isBack = true;
-    await conductor.finish([work('compare', 'Compare the lab with how it began', compare)]);
-  }
-
-  async #look({ signal }: Task): Promise<Seen> {
-    const { deps, snapshot } = this;
-    const view = await steadyView(deps, snapshot.lab, { signal, steady: times.steady });
-    return { view, held: await heldDaemons(deps.engine, await deps.labs.find(snapshot.lab)) };
-  }
-
-  /** @returns what is still missing at the limit, or null */
-  async #waitFor(
-    { signal, note }: Task,
-    unmet: (view: LabView) => string | null,
-    limit: number,
-  ): Promise<string | null> {
-    const { labs, engine } = this.deps;
-    let last = 'no node responds';
-    const timeout = limit * (engine.traits.timeoutFactor ?? 1);
-    try {
-      await labs.waitFor(this.snapshot.lab, unmet, { timeout, signal, onUnmet: (words) => note((last = words)) });
-      note('');
-      return null;
-    } catch (error) {
-      if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
-      return `the lab was not as before within ${timeout / 1000} s (${last})`;
-    }
+    await stage.work('compare', 'Compare the lab with how it began', async (task) => {
+      const isTouched = restarted.length + restores.length > 0;
+      const began = this.#began;
+      this.#show({ changes: isTouched && began !== null ? differences(began, await look(stage, task)) : [] });
+      await this.results.keepProof(this.view, about).catch((error: unknown) => {
+        task.note(`The result was not stored: ${toWireError(error).message}`);
+      });
+    });
   }
 
   #skip(node: SkippedNode): void {
-    this.#view = { ...this.#view, skipped: [...this.#view.skipped, node] };
+    this.#show({ skipped: [...this.view.skipped, node] });
   }
 
-  #lines(action: 'kill' | 'start', node: string): readonly string[] {
-    return nodeLines(this.deps.engine.traits.lines.actions, action, `${this.snapshot.lab}-${node}`);
+  #show(change: Partial<ProofView>): void {
+    this.view = { ...this.view, ...change };
   }
+}
+
+async function look({ deps, lab }: Stage, { signal }: Task): Promise<Seen> {
+  const view = await steadyView(deps, lab, { signal, steady: times.steady });
+  return { view, held: await heldDaemons(deps.engine, await deps.labs.find(lab)) };
+}
+
+/** Two active copies do not pass the removal of rows on to each other. */
+function hasWrittenToSeveral({ lab, clients }: Trial): boolean {
+  const database = writtenIn(lab, lab.view);
+  return (database === undefined || !hasVotes(database)) && clients.writers.some(({ marked }) => marked.size > 1);
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { simulatedRecipe } from '../../../test/fakes/recipe-tests/backend.ts';
+import { simulatedRecipe } from '../../../test/fakes/trials/recipe-test/backend.ts';
 import { casesOf, planTest, type Choice } from './plan.ts';
 import { groups } from './report.ts';
 

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
-import { SimulatedBackend, simulatedRecipe } from '../../../test/fakes/recipe-tests/backend.ts';
-import { Cluster, type Flaws } from '../../../test/fakes/recipe-tests/cluster.ts';
+import { SimulatedBackend, simulatedRecipe } from '../../../test/fakes/trials/recipe-test/backend.ts';
+import { Cluster, type Flaws } from '../../../test/fakes/trials/recipe-test/cluster.ts';
 import { reserveNames } from './lab/names.ts';
 import { planTest } from './plan.ts';
 import { resultToKeep, type TestReport } from './report.ts';

@@ -130,9 +130,9 @@ class RecipeTest {
     return result;
   }
 
-  #keep(bench: Bench): void {
-    const lab = bench.abandon();
-    if (lab !== null) this.kept.push(lab);
+  async #keep(bench: Bench): Promise<void> {
     this.#stop.abort();
+    const lab = await bench.abandon();
+    if (lab !== null) this.kept.push(lab);
   }
 }

@@ -3,7 +3,7 @@ import type { Client } from '../../../shared/rpc/rpc.ts';
 import type { LabAction } from '../../../shared/walkthrough/walkthrough.ts';
 import { nodesMeant } from '../../../shared/rpc/nodes-meant.ts';
 import { replaceLab } from './replace-lab.ts';
-import { waitForRun } from './wait-for-run.ts';
+import { waitForRun } from '../../rpc/wait-for-run.ts';
 
 /**
  * Does with a lab what one of Quorate's own commands does. Returns when it is done.

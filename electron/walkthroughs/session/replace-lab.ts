@@ -1,6 +1,6 @@
 import type { Client } from '../../../shared/rpc/rpc.ts';
 import type { LabNeeds } from '../../../shared/walkthrough/walkthrough.ts';
-import { waitForRun } from './wait-for-run.ts';
+import { waitForRun } from '../../rpc/wait-for-run.ts';
 
 /**
  * Destroys a lab, and deploys a new one with the same name.

@@ -7,7 +7,7 @@ import { lastingChecks } from '../checks/lasting-checks.ts';
 import { openChecks } from './play-task.ts';
 import { commandsOf } from '../tasks.ts';
 import { variablesIn } from '../variables.ts';
-import { waitForRun } from './wait-for-run.ts';
+import { waitForRun } from '../../rpc/wait-for-run.ts';
 
 /** Milliseconds for checks: to have an answer when a snapshot is taken, and to be done after it was restored and the lab has settled. */
 const checkTimeouts = { take: 2000, restore: 30_000 };

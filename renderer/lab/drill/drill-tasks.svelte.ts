@@ -81,7 +81,7 @@ export class DrillTasks {
     const undo = this.lab.client.subscribe(
       'run',
       { runId },
-      (run) => this.#take(run),
+      (run) => (this.#run = run),
       () => this.close(),
     );
     return () => {
@@ -201,12 +201,5 @@ export class DrillTasks {
   /** The database that drills write to. */
   get #database(): DatabaseView | undefined {
     return this.lab.live?.databases.find(({ id }) => id === this.lab.recipe?.drills?.database);
-  }
-
-  #take(run: RunView): void {
-    this.#run = run;
-    if (run.state === 'running' || run.state === 'undoing') return;
-    // A failed drill has already removed its rows, so there is nothing to decide.
-    if (run.state === 'failed') void this.shell.attempt(this.lab.client.call('run.keep', { runId: run.id }));
   }
 }

@@ -1,11 +1,12 @@
 import { healLinks } from '../../../electron/links/change-links.ts';
 import { chooseNodes } from '../../../electron/trials/proof/choose-nodes.ts';
-import { headlineOf, steadyView } from '../../../electron/trials/proof/prediction.ts';
-import { Trial } from '../../../electron/trials/proof/trial.ts';
+import { headlineOf, steadyView } from '../../../electron/trials/checks/prediction.ts';
+import type { Kill } from '../../../electron/trials/proof/kill.ts';
 import { proofLimit, type TrialResult } from '../../../shared/model/proof.ts';
 import type { OpenLab } from '../../engine/recipe-suite-lab.ts';
 import { whenHealthy, writable } from '../changed-lab.ts';
 import type { Change, ChangedLab } from './change.ts';
+import { withKill } from '../writing.ts';
 
 /** A node by its role before the changes: the leader, the two followers, and the node through which clients connect. */
 export const roles = ['leader', 'first', 'second', 'entry'] as const;
@@ -60,9 +61,11 @@ export class HuntedLab {
       const asked = [{ leader: changed.leader, first, second, entry }[role]];
       const [node] = chooseNodes(view, lab.canary.database, { asked, troubled: [] }).nodes;
       if (node === undefined) continue;
-      const trial = new Trial(open, lab, node);
-      const result = await this.#run(trial);
-      if (trial.isKilled) changed = null;
+      const { result, isKilled } = await withKill(open, lab, node, async (kill, strike) => ({
+        result: await this.#run(kill, strike),
+        isKilled: kill.isKilled,
+      }));
+      if (isKilled) changed = null;
       if (result === null) continue;
       const done = { ...result, role, warnings: view.warnings.map(({ code }) => code) };
       trials.push(done);
@@ -73,16 +76,12 @@ export class HuntedLab {
   }
 
   /** Leaves the node dead and the rows where they are, since a restore follows. */
-  async #run(trial: Trial): Promise<TrialResult | null> {
+  async #run(kill: Kill, strike: () => Promise<void>): Promise<TrialResult | null> {
     const progress = { signal, note: () => undefined };
-    try {
-      if (!(await trial.prepare(progress))) return trial.result;
-      if (!this.options.careful && !headlineOf(trial.before).expendable.includes(trial.node)) return null;
-      await trial.kill();
-      return await trial.watch(progress, this.options.limit);
-    } finally {
-      trial.close();
-    }
+    if (!(await kill.prepare(progress))) return kill.result;
+    if (!this.options.careful && !headlineOf(kill.before).expendable.includes(kill.node)) return null;
+    await strike();
+    return kill.watch(progress, this.options.limit);
   }
 
   async #apply(changes: readonly Change[]): Promise<ChangedLab | null> {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { viewOf } from '../../../../test/fakes/drills/drill.ts';
+import { viewOf } from '../../../../test/fakes/trials/drill.ts';
 import { workloads } from './workloads.ts';
 
 test('pings between ports on two surviving nodes, if possible from the node that the canary writes from', () => {

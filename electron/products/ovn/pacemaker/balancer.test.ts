@@ -8,7 +8,7 @@ import { label } from '../../../engines/labels.ts';
 import { ledger } from '../../../steps/ledger.ts';
 import type { Step } from '../../../steps/step.ts';
 import type { Lab } from '../../../recipes/recipe.ts';
-import { dialledBy } from '../../../../test/fakes/drills/dialled.ts';
+import { dialledBy } from '../../../../test/fakes/trials/dialled.ts';
 import { missingPromotion } from './health.ts';
 import { ovnPacemaker } from './ovn-pacemaker.ts';
 

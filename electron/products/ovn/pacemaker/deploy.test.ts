@@ -15,7 +15,7 @@ import {
   starts,
   viewOf,
 } from '../../../../test/fakes/products/pacemaker-plans.ts';
-import { dialledBy } from '../../../../test/fakes/drills/dialled.ts';
+import { dialledBy } from '../../../../test/fakes/trials/dialled.ts';
 
 describe('the deploy of a new lab', () => {
   it('uses the commands from the documentation of pcs and OVN, in the syntax of pcs 0.11', () => {

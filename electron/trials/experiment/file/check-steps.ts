@@ -11,6 +11,7 @@ import type { Recipe } from '../../../recipes/recipe.ts';
 import { readRequestedAction, type RecipeRules } from '../../../requests/read-next.ts';
 import { shorten } from '../../../requests/read-settings.ts';
 import { partitionOf, type ScheduleStep } from './schedule.ts';
+import { usableNodes } from '../../trial-lab.ts';
 
 /** What the steps of an experiment are checked against. */
 export interface StepsLab {
@@ -25,10 +26,6 @@ export interface StepsLab {
 
 type Refuse = (place: string, message: string, fix?: string) => void;
 type ActionStep = Extract<ScheduleStep, { kind: 'action' }>;
-
-/** The nodes that an experiment may use. One that is down or disconnected at its beginning stays so. */
-export const usableNodes = ({ nodes }: Pick<LabView, 'nodes'>): readonly string[] =>
-  nodes.filter(({ state, cut }) => state === 'running' && cut !== true).map(({ name }) => name);
 
 /** The mistakes of steps that no lab could run. */
 export function checkWithoutLab(steps: readonly ScheduleStep[], recipes: Iterable<RecipeRules>): readonly Mistake[] {

@@ -2,9 +2,9 @@ import { allEnded } from '../../../lib/all-ended.ts';
 import { checkOf, type Case, type Trying } from '../case.ts';
 import { shapeOf } from '../lab/shape.ts';
 import { mustRun, stopServices } from '../lab/services.ts';
-import { CanaryClient, printedBy } from '../trial/canary-client.ts';
-import { putBack, writtenLab } from '../trial/faults.ts';
-import { lackWords } from '../trial/judge.ts';
+import { CanaryClient, printedBy } from '../writing/canary-client.ts';
+import { putBack, writtenLab } from '../writing/faults.ts';
+import { lackWords } from '../writing/judge.ts';
 
 /** The cases that prove the test client, on which all later ones rely. */
 export const canaryCases: readonly Case[] = [

@@ -10,9 +10,9 @@ import {
 } from '../../../recipe-folders/format/recipe-file.ts';
 import { checkOf, type Case, type Trying } from '../case.ts';
 import { shapeOf, type Shape } from '../lab/shape.ts';
-import type { CanaryClient } from '../trial/canary-client.ts';
-import { writtenLab } from '../trial/faults.ts';
-import { writeDuring } from '../trial/writes.ts';
+import type { CanaryClient } from '../writing/canary-client.ts';
+import { writtenLab } from '../writing/faults.ts';
+import { writeDuring } from '../writing/writes.ts';
 
 /** Milliseconds after which a stalled follower gets its link back, so that a step which waits for it can end. */
 const longestStall = 20_000;

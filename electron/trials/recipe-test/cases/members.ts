@@ -1,11 +1,11 @@
 import { mainDatabase, type RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
 import { checkOf, type Case, type Trying } from '../case.ts';
 import { shapeOf, type Shape } from '../lab/shape.ts';
-import type { CanaryClient } from '../trial/canary-client.ts';
-import { writtenLab } from '../trial/faults.ts';
-import { lackWords, lostWords } from '../trial/judge.ts';
-import { tryRounds } from '../trial/rounds.ts';
-import { writeDuring } from '../trial/writes.ts';
+import type { CanaryClient } from '../writing/canary-client.ts';
+import { writtenLab } from '../writing/faults.ts';
+import { lackWords, lostWords } from '../writing/judge.ts';
+import { tryRounds } from '../writing/rounds.ts';
+import { writeDuring } from '../writing/writes.ts';
 
 /** The default lab, or a smaller one if that cannot grow. */
 const shapeFor = (file: RecipeFile): Shape => shapeOf(file, Math.min(file.nodes.default, file.nodes.max - 1));

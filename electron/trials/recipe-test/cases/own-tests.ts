@@ -5,9 +5,9 @@ import type { FileTest, RecipeFile } from '../../../recipe-folders/format/recipe
 import { checkOf, type Case, type Trying } from '../case.ts';
 import { shapeOf } from '../lab/shape.ts';
 import { mustRun } from '../lab/services.ts';
-import type { CanaryClient } from '../trial/canary-client.ts';
-import { headlineWords, tryState, writtenLab } from '../trial/faults.ts';
-import { tryRounds } from '../trial/rounds.ts';
+import type { CanaryClient } from '../writing/canary-client.ts';
+import { headlineWords, tryState, writtenLab } from '../writing/faults.ts';
+import { tryRounds } from '../writing/rounds.ts';
 
 /** Milliseconds, beyond `failover`, in which the verdict has to show what a test expects. */
 const grace = 10_000;

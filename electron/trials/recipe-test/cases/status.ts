@@ -5,7 +5,7 @@ import { Roles } from '../lab/roles.ts';
 import { stopServices } from '../lab/services.ts';
 import type { TestedLab } from '../lab/tested-lab.ts';
 import type { Check } from '../report.ts';
-import { runStatus, statusDetails, type StatusRun } from '../trial/status-run.ts';
+import { runStatus, statusDetails, type StatusRun } from '../writing/status-run.ts';
 import { unformed } from './file.ts';
 
 /** Milliseconds of processor time above which a status script is too dear: it runs every second or two on every node. */

@@ -3,9 +3,9 @@ import { mainDatabase, type RecipeFile } from '../../../recipe-folders/format/re
 import type { Case, Trying } from '../case.ts';
 import { shapeOf } from '../lab/shape.ts';
 import { stopServices } from '../lab/services.ts';
-import type { CanaryClient } from '../trial/canary-client.ts';
-import { tryLoss, tryState } from '../trial/faults.ts';
-import { keyOfKill, tryRounds, type State } from '../trial/rounds.ts';
+import type { CanaryClient } from '../writing/canary-client.ts';
+import { tryLoss, tryState } from '../writing/faults.ts';
+import { keyOfKill, tryRounds, type State } from '../writing/rounds.ts';
 
 const losses = { kill: 'killed', pause: 'paused', cut: 'cut' } as const;
 

@@ -1,9 +1,9 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { checkOf, type Case, type Trying } from '../case.ts';
 import { shapeOf } from '../lab/shape.ts';
-import type { CanaryClient } from '../trial/canary-client.ts';
-import { writtenLab } from '../trial/faults.ts';
-import { lostWords } from '../trial/judge.ts';
+import type { CanaryClient } from '../writing/canary-client.ts';
+import { writtenLab } from '../writing/faults.ts';
+import { lostWords } from '../writing/judge.ts';
 
 /** What users do with a whole lab. */
 export const labCases: readonly Case[] = [

@@ -13,12 +13,13 @@ import { withStep, type Backend, type ScriptCall } from './backend.ts';
 /** The backend for a test of this recipe on real engines. */
 export function backendOf(
   file: RecipeFile,
-  client: Backend['client'],
-  engine: Pick<Engines, 'list' | 'exec' | 'of'>,
+  given: Pick<Backend, 'client' | 'openTrials'> & { readonly engine: Pick<Engines, 'list' | 'exec' | 'of'> },
 ): Backend {
+  const { client, engine, openTrials } = given;
   return {
     client,
     engine,
+    openTrials,
     runScript: (view, node, script, limits) => {
       const id = view.nodes.find(({ name }) => name === node)?.id;
       if (id === undefined) return Promise.reject(new LabError('node/not-running', `${node} does not exist.`));

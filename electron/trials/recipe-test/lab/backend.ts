@@ -4,7 +4,8 @@ import type { StepView } from '../../../../shared/model/run.ts';
 import type { Client } from '../../../../shared/rpc/rpc.ts';
 import type { LabListing } from '../../../engines/engine.ts';
 import type { ExecResult } from '../../../engines/node-access.ts';
-import { waitForRun } from '../../../walkthroughs/session/wait-for-run.ts';
+import { waitForRun } from '../../../rpc/wait-for-run.ts';
+import type { OpenTrials } from '../../open-trials.ts';
 
 /** A script of the recipe, with the variables that it gets apart from those of its lab and node. */
 export interface ScriptCall {
@@ -19,6 +20,7 @@ export interface ScriptCall {
 export interface Backend {
   readonly client: Pick<Client, 'call' | 'subscribe'>;
   readonly engine: Pick<LabListing, 'list'>;
+  readonly openTrials: Pick<OpenTrials, 'write' | 'forget'>;
   /** Runs a script as the recipe's labs do. `timeout` is in ms. @throws LabError 'node/not-running' | 'cancelled' | 'engine/*' */
   runScript(
     view: LabView,
@@ -59,6 +61,7 @@ export async function removeLab(backend: Backend, lab: string): Promise<readonly
     // A cancelled deploy has removed it already.
     if (!(error instanceof LabError) || error.code !== 'input/unknown') throw error;
   }
+  await backend.openTrials.forget(lab);
   const [{ nodes, networks }, snapshots] = await Promise.all([engine.list(lab), client.call('snapshot.list', { lab })]);
   return [...nodes, ...networks, ...snapshots].map(({ name }) => name);
 }

@@ -6,6 +6,7 @@ import type { RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
 import type { Shape } from './shape.ts';
 import { finished, removeLab, type Backend } from './backend.ts';
 import { TestedLab } from './tested-lab.ts';
+import { newRecord } from '../../open-trials.ts';
 
 export interface BenchOptions {
   readonly backend: Backend;
@@ -58,6 +59,7 @@ export class Bench {
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     const name = (this.#name = nextName());
     this.note(`deploying ${name}`);
+    await backend.openTrials.write(name, newRecord('recipe-test', null));
     const { runId } = await backend.client.call('lab.deploy', { ...request, name, nodes, settings });
     await finished(backend, runId, signal);
   }
@@ -83,20 +85,25 @@ export class Bench {
     if (name === null) return;
     this.note(`removing ${name}`);
     const left = await removeLab(this.options.backend, name);
-    this.abandon();
+    this.#clear();
     if (left.length > 0)
       throw new LabError('engine/refused', `The engine still has ${listed(left)}.`, {
         fix: `\`quorate destroy ${name}\``,
       });
   }
 
-  /** Leaves the lab as it is. @returns its name; null if there is none */
-  abandon(): string | null {
+  /** Leaves the lab to the user, so that `finish` completes it like any other. @returns its name; null if there is none */
+  async abandon(): Promise<string | null> {
     const name = this.#name;
+    this.#clear();
+    if (name !== null) await this.options.backend.openTrials.forget(name);
+    return name;
+  }
+
+  #clear(): void {
     this.#lab?.close();
     this.#name = this.#lab = this.#baseline = null;
     this.#shape = '';
-    return name;
   }
 
   #missing({ view, verdict }: TestedLab): string | null {

@@ -3,10 +3,11 @@ import type { LabView, Millis } from '../../../../shared/model/lab.ts';
 import type { LinkInput } from '../../../../shared/model/link.ts';
 import type { NodeAction } from '../../../../shared/model/node-action.ts';
 import type { Verdict } from '../../../../shared/verdict/judged.ts';
-import { Changes } from '../../drill/changes.ts';
+import { Changes } from '../../changes.ts';
 import type { ExecResult } from '../../../engines/node-access.ts';
-import { headlineOf } from '../../proof/prediction.ts';
+import { headlineOf } from '../../checks/prediction.ts';
 import { finished, type Backend, type ScriptCall } from './backend.ts';
+import { Faults, type Breakable, type FaultNotes } from '../../faults/faults.ts';
 
 /** Milliseconds for which a verdict must stay the same to count as a claim. */
 const steadyTime = 3000;
@@ -14,12 +15,10 @@ const steadyTime = 3000;
 /** Milliseconds between two looks at a condition that depends on the time. */
 const interval = 200;
 
-const opposites: Partial<Record<NodeAction, NodeAction>> = { kill: 'start', pause: 'resume', cut: 'restore' };
-
 /** A lab of a test: its latest view, and the faults that are still to be ended. */
 export class TestedLab {
-  readonly #changes = new Changes(Date.now, interval);
-  readonly #repairs: (() => Promise<void>)[] = [];
+  readonly #changes = new Changes(interval);
+  #faults: Faults;
   readonly #unwatch: () => void;
   #view: LabView;
   #verdict: Verdict;
@@ -33,6 +32,7 @@ export class TestedLab {
     readonly signal: AbortSignal,
   ) {
     this.#view = first;
+    this.#faults = faultsThrough(backend, first.name);
     this.#verdict = headlineOf(first);
     const gone = new LabError('internal', `${first.name} was destroyed during the test.`);
     this.#unwatch = backend.client.subscribe(
@@ -74,16 +74,12 @@ export class TestedLab {
 
   /** Whether {@link repair} has anything to do. */
   get isBroken(): boolean {
-    return this.#repairs.length > 0;
+    return this.#faults.areNoted;
   }
 
   /** Checks a condition after each change of the lab. @param limit in ms @returns false at the limit @throws LabError 'cancelled' */
-  async until(limit: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
-    const end = Date.now() + limit;
-    let wasMet = false;
-    const isOver = async () => (wasMet = await isMet()) || Date.now() >= end;
-    await this.#changes.until(this, Number.POSITIVE_INFINITY, () => '', isOver);
-    return wasMet;
+  until(limit: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
+    return this.#changes.within(this, limit, isMet);
   }
 
   /** @param timeout in ms, before {@link factor} */
@@ -92,38 +88,36 @@ export class TestedLab {
   }
 
   /** Kills, pauses, disconnects or restarts nodes at the same time. */
-  async act(action: NodeAction, nodes: readonly string[]): Promise<void> {
-    const onAll = async (done: NodeAction) => {
-      await Promise.all(
-        nodes.map((node) => this.backend.client.call('node.act', { lab: this.name, node, action: done, force: true })),
-      );
-    };
-    const opposite = opposites[action];
-    await this.change(() => onAll(action), opposite && (() => onAll(opposite)));
+  act(action: NodeAction, nodes: readonly string[]): Promise<void> {
+    return this.change(() => this.#faults.onNodes(nodes, action));
   }
 
   /** Sets faults of links, which {@link repair} heals. */
   setLinks(links: readonly LinkInput[]): Promise<void> {
-    const { client } = this.backend;
-    const heal = async () => void (await client.call('links.heal', { lab: this.name }));
-    return this.change(() => client.call('links.set', { lab: this.name, links: [...links] }), heal);
+    return this.change(async () => {
+      await this.backend.client.call('links.set', { lab: this.name, links: [...links] });
+      // Afterwards, since an engine without faults of links cannot heal them either.
+      await this.#faults.aimAtLinks([]);
+    });
   }
 
   /** Does something after which the verdict has to become steady again. @param repair ends what it did */
   async change(work: () => Promise<unknown>, repair?: () => Promise<void>): Promise<void> {
     await work();
-    if (repair !== undefined) this.#repairs.push(repair);
+    if (repair !== undefined) this.#faults.undoneBy(repair);
     this.#changedAt = Date.now();
   }
 
-  /** Ends all faults, the last one first. */
+  /** Ends all faults. */
   async repair(): Promise<void> {
-    for (const repair of this.#repairs.splice(0).toReversed()) await this.change(repair);
+    const faults = this.#faults;
+    this.forgetFaults();
+    if (faults.areNoted) await this.change(() => faults.end());
   }
 
   /** For faults that need no end, because their node is removed. */
   forgetFaults(): void {
-    this.#repairs.length = 0;
+    this.#faults = faultsThrough(this.backend, this.name);
   }
 
   /** Starts a run, and waits for its end. @throws LabError of the run */
@@ -156,4 +150,24 @@ export class TestedLab {
     this.#verdict = verdict;
     this.#changes.notify();
   }
+}
+
+/** Faults by the calls that a user makes. Their notes need no file, since `finish` removes the whole lab of a test. */
+function faultsThrough({ client, engine }: Backend, lab: string): Faults {
+  const notes = {
+    record: { broken: [], links: null } as FaultNotes['record'],
+    note: (change: Partial<FaultNotes['record']>) =>
+      Promise.resolve(void (notes.record = { ...notes.record, ...change })),
+  };
+  const breakable: Breakable = {
+    putLinks: async () => void (await client.call('links.heal', { lab })),
+    node: async (node) => {
+      const found = (await engine.list(lab)).nodes.find((one) => one.node === node);
+      if (found === undefined) return null;
+      const act = async (action: NodeAction) =>
+        void (await client.call('node.act', { lab, node, action, force: true }));
+      return { state: found.state, cut: found.attached.length === 0, act };
+    },
+  };
+  return new Faults(breakable, notes);
 }

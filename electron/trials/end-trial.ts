@@ -1,0 +1,46 @@
+import { LabError } from '../../shared/errors.ts';
+import { thisProcess } from '../lib/is-alive.ts';
+import type { RunsDeps } from '../runs/deps.ts';
+import type { Plans } from '../runs/plans.ts';
+import type { RunPlan } from '../runs/run-plan.ts';
+import { Actions } from './faults/actions.ts';
+import { Takeover } from './faults/takeover.ts';
+import { busyError, type OpenTrials } from './open-trials.ts';
+import { runTrial, trialRun } from './run-trial.ts';
+import { readTrialLab } from './trial-lab.ts';
+import { leftWords, Trial } from './trial.ts';
+import { whenSafeToReturn } from './faults/guard.ts';
+
+/**
+ * What `finish` does after an interrupted trial: it is a trial without a schedule, which never erases the user's data. Null if there was none.
+ * @throws LabError 'lab/busy' if the trial still runs
+ */
+export async function planEnd(deps: RunsDeps, plans: Plans, open: OpenTrials, name: string): Promise<RunPlan | null> {
+  const found = await open.of(name, () => deps.labs.find(name));
+  if (found === null) return null;
+  if (found.runs) throw busyError(name, found);
+  const { record } = found;
+  // Nothing but the test has ever used its lab.
+  if (record.kind === 'recipe-test') return { ...(await plans.destroy(name)), ended: () => open.forget(name) };
+  const lab = await readTrialLab(deps, name);
+  const clients = record.clients.filter((node) => lab.found.nodes.some((one) => one.node === node));
+  const trial = new Trial(deps, lab, { ...record, clients, process: thisProcess() }, open);
+  return trialRun(
+    deps,
+    { kind: 'finish', lab: name, title: `End the ${record.kind} in ${name}` },
+    {
+      isBack: () => trial.isBack,
+      conduct: async (stage) => {
+        const actions = new Actions(stage, trial, (asked) => plans.actionSteps(name, asked), false);
+        const takeover = new Takeover(stage, trial, actions);
+        await runTrial(stage, trial, {
+          schedule: () => Promise.resolve(),
+          // The user can have written anything since the guard of the trial has looked.
+          undo: async (attempt) =>
+            (await attempt('A node cannot come back', () => whenSafeToReturn(trial))) && takeover.undo(attempt),
+        });
+        if (trial.left.length > 0) throw new LabError('engine/refused', trial.left.map(leftWords).join(' '));
+      },
+    },
+  );
+}

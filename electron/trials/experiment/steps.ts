@@ -1,0 +1,111 @@
+import { assertNever } from '../../../shared/errors.ts';
+import type { LinksChanged } from '../../../shared/model/link.ts';
+import { listed } from '../../../shared/text/sentences.ts';
+import { editLinks, partitionLab, setLinks } from '../../links/change-links.ts';
+import type { OnCommand, Task } from '../../steps/step.ts';
+import type { Actions } from '../faults/actions.ts';
+import type { Takeover } from '../faults/takeover.ts';
+import type { Stage } from '../stage.ts';
+import type { Trial } from '../trial.ts';
+import { partitionOf, stepWords, type ScheduleStep } from './file/schedule.ts';
+import { Roles } from './roles.ts';
+
+type LinkStep = Extract<ScheduleStep, { kind: 'link' | 'partition' }>;
+
+interface StepParts {
+  readonly actions: Actions;
+  readonly takeover: Takeover;
+  /** Whether a wait should show what the clients have written meanwhile. */
+  readonly isViewOld: () => boolean;
+}
+
+/** Runs the steps of an experiment's file. */
+export class Steps {
+  readonly #roles: Roles;
+
+  constructor(
+    private readonly stage: Stage,
+    private readonly trial: Trial,
+    private readonly parts: StepParts,
+  ) {
+    this.#roles = new Roles(stage, trial);
+  }
+
+  /** @throws LabError */
+  async run(step: ScheduleStep): Promise<void> {
+    const { stage, trial, parts } = this;
+    const title = stepWords(step, trial.lab.recipe.info.flows);
+    const named = async <S extends ScheduleStep>(own: S, task: Task): Promise<S> => {
+      const nodes = await this.#roles.nodesOf(own, task);
+      if (nodes.join() !== own.nodes.join()) task.note(listed(nodes));
+      return { ...own, nodes };
+    };
+    switch (step.kind) {
+      case 'wait':
+        return stage.work('wait', title, (task) => this.#wait(task, step.ms));
+      case 'node':
+        return stage.work(step.action, title, async (task, onCommand) =>
+          trial.faults.onNodes((await named(step, task)).nodes, step.action, onCommand),
+        );
+      case 'link':
+      case 'partition':
+        return stage.work(step.kind, title, async (task, onCommand) =>
+          this.#onLinks(await named(step, task), onCommand),
+        );
+      case 'action': {
+        const { nodes } = await stage.work('do', title, (task) => named(step, task));
+        return parts.actions.run({ flow: step.action, node: nodes[0], settings: step.settings });
+      }
+      case 'heal':
+        return stage.work('heal', title, (_task, onCommand) => trial.faults.heal(onCommand));
+      case 'failover':
+        return parts.takeover.failover(title);
+      case 'recover':
+        return this.#recover(title);
+      default:
+        return assertNever(step);
+    }
+  }
+
+  /** As an operator would, it keeps the clients away from an old primary until that follows the new one. */
+  async #recover(title: string): Promise<void> {
+    const { stage, trial } = this;
+    const { takeover } = this.parts;
+    const { leaders } = trial.record;
+    const held = trial.clients.onNodes.filter(({ node }) => leaders.includes(node) && node !== leaders.at(-1));
+    for (const client of held) client.isHeld = true;
+    await takeover.startServers();
+    await stage.work('recover', title, (_task, onCommand) => trial.faults.end(onCommand));
+    await takeover.settle();
+    await takeover.reunite();
+    for (const client of held) client.isHeld = false;
+  }
+
+  async #wait(task: Task, ms: number): Promise<void> {
+    const { changes } = this.trial.clients;
+    const wake = setTimeout(() => changes.notify(), ms);
+    const show = () => {
+      if (this.parts.isViewOld()) task.changed();
+      return false;
+    };
+    await changes.within(task, ms, show).finally(() => clearTimeout(wake));
+  }
+
+  /** @param step with the names of its nodes */
+  async #onLinks(step: LinkStep, onCommand: OnCommand): Promise<void> {
+    const { deps, name, timeline } = this.trial;
+    const before = (await editLinks(deps, name, (now) => now)).links;
+    timeline.onLinks(await this.#change(step, onCommand), { title: stepWords(step, []), before });
+  }
+
+  #change(step: LinkStep, onCommand: OnCommand): Promise<LinksChanged> {
+    const { deps, name: lab, record } = this.trial;
+    if (step.kind === 'partition')
+      return partitionLab(deps, { lab, partition: partitionOf(step), network: step.network }, { onCommand });
+    const ends = step.nodes.length > 0 ? step.nodes : record.clients;
+    const links = (step.oneWay ? ends.slice(0, 1) : ends).flatMap((from) =>
+      ends.flatMap((to) => (to === from ? [] : [{ ...step.fault, from, to }])),
+    );
+    return setLinks(deps, { lab, links }, { onCommand });
+  }
+}

@@ -1,0 +1,54 @@
+import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
+import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import type { Change } from '../../recipes/guard/changes.ts';
+import { guardSteps } from '../../recipes/guard/guard.ts';
+import type { Consent } from '../../recipes/losses.ts';
+import type { Step } from '../../steps/step.ts';
+import type { TrialLab } from '../trial-lab.ts';
+import { guardReturn } from '../../runs/guard-return.ts';
+import { toTheEnd } from '../changes.ts';
+import type { Trial } from '../trial.ts';
+
+/** What the faults of a trial can do to a lab, whichever nodes they hit. */
+export interface Reach {
+  /** Whether another copy of a database without votes can become its primary. */
+  readonly promotes: (database: DatabaseView) => boolean;
+  /** Several faults can be in place then, so a manager may not see the newest copy. */
+  readonly afterFaults?: true;
+  /** Whether servers are killed, stopped or restarted. */
+  readonly crashes: boolean;
+}
+
+/** What such faults mean for the copies. */
+export function changesOf({ view }: Pick<TrialLab, 'view'>, { promotes, crashes, ...more }: Reach): readonly Change[] {
+  return view.databases.flatMap((database): readonly Change[] => {
+    const { leaders, voting } = tallyOf(database);
+    // Without a leader, all members are alike.
+    const writers = database.traits.leaderless === true ? voting.slice(0, 1) : leaders;
+    return [
+      ...(!hasVotes(database) && promotes(database) ? [{ does: 'promote', database, ...more } as const] : []),
+      ...(crashes ? writers.map((node) => ({ does: 'crash', database, node, returnsAsItWas: true }) as const) : []),
+    ];
+  });
+}
+
+/** The guard in front of the faults. An action of the recipe passes its own when it runs. */
+export function faultGuard(lab: TrialLab, reach: Reach, consent: Consent): readonly Step[] {
+  const copies = lab.recipe.copies?.(lab);
+  if (copies === undefined) return [];
+  const changes = changesOf(lab, reach);
+  return guardSteps('guard', { changes, copies, consent }, 'Check that your data survives the faults');
+}
+
+/** Milliseconds for a manager to replace a lost primary. */
+const failoverLimit = 60_000;
+
+/**
+ * Waits until the broken nodes can come back without making an emptier copy the source of the others. That can take a failover.
+ * @throws LabError 'step/timeout' with the refusal of the guard
+ */
+export async function whenSafeToReturn({ deps, name, record, clients }: Trial): Promise<void> {
+  await clients.changes.retry(toTheEnd, clients.limit(failoverLimit), async () => {
+    for (const way of ['start', 'resume', 'restore'] as const) await guardReturn(deps, name, way, record.broken);
+  });
+}

@@ -1,0 +1,77 @@
+import type { WireError } from '../../shared/errors.ts';
+import { hasVotes } from '../../shared/model/database.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
+import { LabSockets, openClients, type Clients } from './clients/clients.ts';
+import { Rows } from './clients/rows.ts';
+import { engineLab } from './faults/engine-lab.ts';
+import { Faults } from './faults/faults.ts';
+import { Timeline } from './faults/timeline.ts';
+import type { OpenTrials, TrialRecord } from './open-trials.ts';
+import type { RunsDeps } from '../runs/deps.ts';
+import { writtenIn, type TrialLab } from './trial-lab.ts';
+
+/** Something that is not as it was before a trial. */
+export interface Left {
+  /** E.g. `Not all faults were ended`. */
+  readonly what: string;
+  readonly error: WireError;
+}
+
+/** What a trial works with: its lab, its clients, its faults, and the record from which the lab can be put back. Creating it changes nothing. */
+export class Trial {
+  readonly name: string;
+  readonly sockets: LabSockets;
+  readonly clients: Clients;
+  readonly rows: Rows;
+  readonly timeline = new Timeline();
+  readonly faults: Faults;
+  /** What putting the lab back has not achieved. */
+  readonly left: Left[] = [];
+  /** False while `finish` would have something to do. */
+  isBack = true;
+
+  /** @param open where the record is stored. Null for a trial between a snapshot and its removal, since `finish` goes back to that */
+  constructor(
+    readonly deps: RunsDeps,
+    readonly lab: TrialLab,
+    public record: TrialRecord,
+    readonly open: OpenTrials | null,
+  ) {
+    this.name = lab.request.name;
+    this.sockets = new LabSockets(deps.engine, lab);
+    this.clients = openClients(deps.engine, lab, { id: record.id, nodes: record.clients }, this.sockets);
+    this.rows = new Rows(this.clients);
+    this.faults = new Faults(engineLab(deps, this.name, this.timeline), this);
+  }
+
+  /** Stores a change before it is made. @throws Error of the file system */
+  async note(change: Partial<TrialRecord>): Promise<void> {
+    this.record = { ...this.record, ...change };
+    await this.open?.write(this.name, this.record);
+  }
+
+  /** Whether the client of a node only uses the server there. In a split, one that finds its server itself can reach either side. */
+  isTied(node: string): boolean {
+    return this.record.clients.includes(node) && this.clients.parts.on(node).local?.node !== null;
+  }
+
+  /** The nodes that lead. More than one only in a split, and none in a database without a leader. */
+  leadersIn(view: LabView): readonly string[] {
+    const database = writtenIn(this.lab, view);
+    if (database === undefined) return [];
+    const { leader, leaders } = quorumOf(database);
+    return hasVotes(database) ? (leader === null ? [] : [leader]) : leaders;
+  }
+
+  /** The node whose data counts. In a split, that is the one that was promoted last. */
+  leaderIn(view: LabView): string | null {
+    const leaders = this.leadersIn(view);
+    const promoted = this.record.leaders.findLast((node) => leaders.includes(node));
+    return (leaders.length === 1 ? leaders[0] : promoted) ?? null;
+  }
+}
+
+/** In a sentence or two. */
+export const leftWords = ({ what, error: { message, fix } }: Left): string =>
+  `${what}: ${message}${fix === undefined ? '' : ` ${fix}`}`;

@@ -1,0 +1,43 @@
+import type { RunsParts } from '../../../electron/runs/live-runs.ts';
+import { Runs } from '../../../electron/runs/runs.ts';
+import { trialRules } from '../../../electron/trials/beside-trials.ts';
+import { OpenTrials, type RecordFiles, type TrialRecord } from '../../../electron/trials/open-trials.ts';
+import { Trials, type TrialStores } from '../../../electron/trials/trials.ts';
+import type { DrillView } from '../../../shared/model/drill.ts';
+import type { ExperimentReport } from '../../../shared/model/experiment.ts';
+import type { ProofView } from '../../../shared/model/proof.ts';
+
+/** The records of open trials, without files. */
+export class RecordsInMemory implements RecordFiles {
+  readonly byLab = new Map<string, TrialRecord>();
+
+  read = async (lab: string) => this.byLab.get(lab);
+  write = async (lab: string, record: TrialRecord) => void this.byLab.set(lab, record);
+  remove = async (lab: string) => void this.byLab.delete(lab);
+
+  /** Makes them the records of a process that has ended. */
+  orphan(): void {
+    for (const [lab, record] of this.byLab)
+      this.byLab.set(lab, { ...record, process: record.process && { ...record.process, at: 0 } });
+  }
+}
+
+/** What trials have stored, without files. */
+export class StoresInMemory implements TrialStores {
+  readonly records = new RecordsInMemory();
+  readonly open = new OpenTrials(this.records);
+  readonly drills: DrillView[] = [];
+  readonly reports: ExperimentReport[] = [];
+  readonly proofs: ProofView[] = [];
+  readonly results = {
+    keepDrill: async (drill: DrillView) => void this.drills.push(drill),
+    keepExperiment: async (report: ExperimentReport) => void this.reports.push(report),
+    keepProof: async (proof: ProofView) => void this.proofs.push(proof),
+  };
+}
+
+/** Runs and trials, as the workbench connects them. */
+export function runsWithTrials(parts: RunsParts, stores = new StoresInMemory()): { runs: Runs; trials: Trials } {
+  const runs = new Runs({ ...parts, trials: trialRules(stores.open) });
+  return { runs, trials: new Trials(runs, stores) };
+}

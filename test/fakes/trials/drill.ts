@@ -1,0 +1,135 @@
+import { expect, vi } from 'vitest';
+import type { Fault } from '../../../shared/model/drill.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { cluster, database, replica } from '../shared/replicas.ts';
+import type { Task } from '../../../electron/steps/step.ts';
+import { Drill } from '../../../electron/trials/drill/drill.ts';
+import { workloads } from '../../../electron/products/ovn/client/workloads.ts';
+import type { TestServers } from './servers.ts';
+import { LabError } from '../../../shared/errors.ts';
+import { Clients } from '../../../electron/trials/clients/clients.ts';
+import { Rows } from '../../../electron/trials/clients/rows.ts';
+
+/**
+ * Views as the observers create them: a cluster of three in which the first running node leads, or two copies
+ * of which one is active.
+ */
+export const clusterView = (...conditions: Parameters<typeof cluster>[0]) => viewOf([cluster(conditions)]);
+export const pairView = (active: number | null) =>
+  viewOf([
+    database(
+      [1, 2].map((n) =>
+        replica(n, {
+          votes: false,
+          leads: n === active,
+          answers: n === active,
+          role: n === active ? 'active' : 'backup',
+        }),
+      ),
+      { protocol: 'ovsdb-sync' },
+    ),
+  ]);
+export const viewOf = (databases: LabView['databases'], down: readonly string[] = []) =>
+  ({
+    databases,
+    entities: null,
+    nodes: ['node-1', 'node-2', 'node-3'].map((name) => ({
+      name,
+      state: down.includes(name) ? 'stopped' : 'running',
+      cut: false,
+    })),
+    logical: {},
+  }) as unknown as LabView;
+
+/** The clients of the trial `d1`, with servers in memory. */
+export const clientsOf = (servers: TestServers, nodes: readonly string[] = [], holder?: () => string) =>
+  new Clients({
+    id: 'd1',
+    lab: 'a',
+    nodes,
+    on: (node) => servers.client(holder, node),
+    factors: { engine: 1, links: 1 },
+    release: () => undefined,
+  });
+
+/**
+ * A drill with servers in memory. By default it kills the leader, node-1.
+ * @param holder returns the node with the moving address, if there is one
+ */
+export function openDrill(
+  servers: TestServers,
+  before: LabView,
+  asked: { fault?: Fault; target?: string; limit?: number; clients?: readonly string[] } = {},
+  holder?: () => string,
+) {
+  const { fault = 'kill', target = 'node-1', limit = 60 } = asked;
+  let sendView: (view: LabView) => void = () => {};
+  let latest = before;
+  let end: (error: LabError) => void = () => {};
+  let arrive: (name: string, node: string, at: number | null) => void = () => {};
+  const breakNode = vi.fn(() => Promise.resolve(servers.of(target).die()));
+  const clients = clientsOf(servers, asked.clients, holder);
+  const rows = new Rows(clients);
+  const drill = new Drill(
+    {
+      lab: 'a',
+      recipe: 'ovn-raft',
+      database: { id: 'nb', title: 'OVN Northbound' },
+      target,
+      led: true,
+      from: 'node-2',
+      done: `${target} killed`,
+      remedy: () => [{ on: 'engine', line: `docker start a-${target}` }],
+      moves: workloads.movesFrom(before, target),
+      asked: { fault, target: 'leader', restore: false, limit },
+    },
+    {
+      clients,
+      rows,
+      watch: (onView, onGone) => {
+        end = onGone;
+        sendView = (view) => {
+          latest = view;
+          onView({ ...view, at: Date.now() });
+        };
+        sendView(latest);
+        return () => (sendView = () => {});
+      },
+      arrivals: (onArrival) => {
+        arrive = onArrival;
+        return () => (arrive = () => {});
+      },
+      path: null,
+    },
+  );
+  const notes: string[] = [];
+  const abort = new AbortController();
+  const task: Task = { signal: abort.signal, note: (words) => notes.push(words), changed: () => {} };
+  return {
+    drill,
+    task,
+    notes,
+    breakNode,
+    strike: () => finish(drill.strike(task, breakNode)),
+    remove: async () => (drill.left = await finish(rows.remove(task))),
+    close: () => {
+      drill.close();
+      clients.close();
+    },
+    see: (view: LabView) => sendView(view),
+    arrive: (name: string, node: string) => arrive(name, node, null),
+    destroy: () => end(new LabError('input/unknown', 'a was destroyed.')),
+  };
+}
+
+/** Advances the time until the work has ended, with or without an error. */
+export async function finish<T>(work: Promise<T>, limit = 200_000): Promise<T> {
+  let over = false;
+  const ended = work.finally(() => (over = true));
+  ended.catch(() => undefined);
+  for (let ms = 0; !over && ms < limit; ms += 50) await vi.advanceTimersByTimeAsync(ms === 0 ? 0 : 50);
+  expect(over).toBe(true);
+  return ended;
+}
+export const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
+export const rowsOf = (servers: TestServers, name: string) => servers.of(name).rows;

@@ -1,0 +1,113 @@
+import { vi } from 'vitest';
+import { recipes } from '../../../electron/products/index.ts';
+import { recipeOf } from '../../../electron/recipes/catalogue.ts';
+import type { ClientNode, Connection, TestClient } from '../../../electron/recipes/test-client.ts';
+import type { Runs } from '../../../electron/runs/runs.ts';
+import { LabError } from '../../../shared/errors.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { RunView } from '../../../shared/model/run.ts';
+import { labView, type Shape } from '../../e2e/lab/views.ts';
+import { RunsOnFake } from '../runs/runs-on-fake.ts';
+import { polledLabs } from '../runs/polled-labs.ts';
+import type { Trials } from '../../../electron/trials/trials.ts';
+import { runsWithTrials, StoresInMemory } from './backend.ts';
+
+/** The lab `a` with three voters on a fake engine, whose views follow its nodes. The test decides what its clients get. Needs fake timers. */
+export class ProvedLab {
+  /** The numbers of the writes, by series. */
+  readonly rows = new Map<string, Set<number>>();
+  /** What becomes of a request while these nodes are down. By default, it works while two are up. */
+  answer: (down: readonly string[], from: string) => 'works' | 'refused' | 'silent' = (down) =>
+    down.length > 1 ? 'silent' : 'works';
+  /** Changes what is observed. */
+  observe: (view: LabView) => LabView = (view) => view;
+  readonly stores = new StoresInMemory();
+  runs!: Runs;
+  trials!: Trials;
+
+  private constructor(readonly engine: RunsOnFake['engine']) {
+    this.newBackend();
+  }
+
+  static async open(): Promise<ProvedLab> {
+    const fake = new RunsOnFake();
+    await fake.deploy('ovn-raft');
+    vi.useFakeTimers();
+    return new ProvedLab(fake.engine);
+  }
+
+  /** Lets time pass until a run has ended, or until a step of it is running. */
+  async follow({ runId }: { readonly runId: string }, step?: string): Promise<RunView> {
+    for (let tick = 0; tick < 3000; tick++) {
+      const seen: RunView[] = [];
+      this.runs.watch(runId, (run) => seen.push(run))();
+      const [run] = seen;
+      const isThere = run?.steps.some(({ id, state }) => id === step && state === 'running') === true;
+      if (run !== undefined && (isThere || run.endedAt !== null)) return run;
+      await vi.advanceTimersByTimeAsync(500);
+    }
+    throw new Error('The run does not end.');
+  }
+
+  async nodes() {
+    return (await this.engine.list('a')).nodes;
+  }
+
+  /** Replaces the backend, as if it had been killed. */
+  newBackend(): void {
+    this.stores.records.orphan();
+    const labs = polledLabs(this.engine, () => this.#view());
+    const tag = async (name: string) => `quorate/${name}:1`;
+    const canary = {
+      database: 'nb',
+      client: ({ node }: ClientNode) => this.#client(node),
+      killServer: (node: string) => ({ node, words: [] }),
+    };
+    const own = new Map([['ovn-raft', { ...recipeOf(recipes, { recipe: 'ovn-raft' }), canary }]]);
+    Object.assign(
+      this,
+      runsWithTrials(
+        { engine: this.engine, labs, images: { tag, ensure: tag }, recipes: own, closeTerminals: () => 0 },
+        this.stores,
+      ),
+    );
+  }
+
+  async #down(): Promise<readonly string[]> {
+    const up = (await this.nodes()).filter(({ state }) => state === 'running').map(({ node }) => node);
+    return ['node-1', 'node-2', 'node-3'].filter((node) => !up.includes(node));
+  }
+
+  async #view(): Promise<LabView> {
+    const down = (await this.#down()).map((node) => Number(node.slice(-1)));
+    const leader = down.length > 1 ? null : down.includes(1) ? 2 : 1;
+    const fate: Shape['fate'] = Object.fromEntries(down.map((number) => [number, 'killed']));
+    return this.observe(labView({ name: 'a', nodes: 3, fate, leaders: { cluster: leader, nb: leader, sb: leader } }));
+  }
+
+  #client(from: string): TestClient {
+    const { rows } = this;
+    const ask = async <T>(work: () => T): Promise<T> => {
+      const answer = this.answer(await this.#down(), from);
+      if (answer === 'works') return work();
+      throw answer === 'refused'
+        ? new LabError('source/unreadable', 'read-only')
+        : new LabError('source/silent', 'timed out');
+    };
+    const connection: Connection = {
+      mark: (series) => ask(() => void rows.set(series, rows.get(series) ?? new Set())),
+      write: (series, n) => ask(() => rows.get(series)?.add(n) !== undefined),
+      read: (series, n) => ask(() => rows.get(series)?.has(n) === true),
+      list: () => ask(() => new Map(rows)),
+      cleanUp: (all) => ask(() => all.forEach((series) => rows.delete(series))),
+      close: () => undefined,
+    };
+    return {
+      remotes: [{ address: 'tcp:10.0.0.100:6641', node: null }],
+      connect: (_remote, events) => {
+        queueMicrotask(() => events.serves('forwarder'));
+        return connection;
+      },
+    };
+  }
+}

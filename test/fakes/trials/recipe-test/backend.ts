@@ -1,0 +1,170 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { NodeAction } from '../../../../shared/model/node-action.ts';
+import type { LabRequest } from '../../../../shared/model/request.ts';
+import type { Found } from '../../../../electron/engines/found.ts';
+import type { ExecResult } from '../../../../electron/engines/node-access.ts';
+import { readRecipeFile } from '../../../../electron/recipe-folders/format/read-recipe-file.ts';
+import type { RecipeFile } from '../../../../electron/recipe-folders/format/recipe-file.ts';
+import type { Backend, ScriptCall } from '../../../../electron/trials/recipe-test/lab/backend.ts';
+import { Cluster, type Flaws } from './cluster.ts';
+import { OpenTrials } from '../../../../electron/trials/open-trials.ts';
+import { RecordsInMemory } from '../backend.ts';
+
+/** A recipe whose scripts are only names, which {@link SimulatedBackend} knows. @param more further lines of YAML */
+export function simulatedRecipe(kind: 'majority' | 'primary', more = ''): RecipeFile {
+  const { recipe, problems } = readRecipeFile(`
+format: 1
+name: demo
+services: { server: { run: server } }
+databases:
+  db: { kind: ${kind}, service: server, status: status${kind === 'primary' ? ', promotedBy: { title: Manager }' : ''} }
+bootstrap: [{ title: Form, run: form }]
+join: [{ title: Join, run: join }]
+leave: [{ title: Leave, run: leave }]
+canary: { failover: 6, write: write $drill $n, has: has $drill $n, list: list, remove: remove $drill }
+${more}`);
+  if (recipe === null) throw new Error(JSON.stringify(problems));
+  return recipe;
+}
+
+const changes = {
+  kill: { state: 'stopped' },
+  stop: { state: 'stopped' },
+  start: { state: 'running', serves: true },
+  restart: { state: 'running', serves: true },
+  pause: { state: 'paused' },
+  resume: { state: 'running' },
+  cut: { cut: true },
+  restore: { cut: false },
+} as const satisfies Record<NodeAction, object>;
+
+type Input = LabRequest & { lab: string; node: string; action: NodeAction };
+
+const ended = (works: boolean, stdout = '', stderr = ''): ExecResult => ({
+  exitCode: works ? 0 : 1,
+  stdout,
+  stderr,
+  timedOut: false,
+});
+
+/** The backend of a test of a recipe, with labs of a {@link Cluster}. Every run ends at once. */
+export class SimulatedBackend implements Backend {
+  readonly labs = new Map<string, Cluster>();
+  /** Every change, e.g. `kill node-1`. */
+  readonly log: string[] = [];
+  /** The most labs that existed at the same time. */
+  mostLabs = 0;
+  /** Results of scripts by their text, in place of the usual ones. */
+  readonly overrides = new Map<string, (values: Readonly<Record<string, string>>) => Partial<ExecResult> | null>();
+  /** Called before each change. It can throw. */
+  onChange: (line: string) => void = () => undefined;
+  readonly #saved = new Map<string, Set<string>>();
+
+  constructor(
+    private readonly kind: 'majority' | 'primary',
+    private readonly flaws: Flaws = {},
+  ) {}
+
+  readonly records = new RecordsInMemory();
+  readonly openTrials = new OpenTrials(this.records);
+
+  readonly engine = {
+    list: (only?: string) => {
+      const labs = [...this.labs.keys()].filter((lab) => only === undefined || lab === only);
+      const nodes = labs.flatMap((lab) =>
+        [...this.#cluster(lab).nodes].map(([node, { state, cut }]) => ({
+          lab,
+          node,
+          name: node,
+          state,
+          attached: cut ? [] : [{}],
+        })),
+      );
+      return Promise.resolve({ nodes, networks: labs.map((lab) => ({ lab, name: lab })) } as unknown as Found);
+    },
+  };
+
+  readonly client = {
+    call: async (name: string, input: Input) => this.#call(name, input),
+    subscribe: (name: string, { lab }: Input, onValue: (value: unknown) => void) => {
+      if (name === 'run') {
+        onValue({ state: 'done', steps: [] });
+        return () => undefined;
+      }
+      const cluster = this.#cluster(lab);
+      const timer = setInterval(() => {
+        cluster.tick();
+        onValue(cluster.view());
+      }, 500);
+      return () => clearInterval(timer);
+    },
+  } as unknown as Backend['client'];
+
+  async runScript({ name }: LabView, node: string, { text, values = {} }: ScriptCall): Promise<ExecResult> {
+    const cluster = this.#cluster(name);
+    const { state, serves } = cluster.nodes.get(node) ?? {};
+    if (state !== 'running') throw new LabError('node/not-running', `${node} is not running.`);
+    const [word = ''] = text.split(' ');
+    const override = this.overrides.get(word)?.(values) ?? null;
+    if (override !== null) return { ...ended(true), ...override };
+    const row = `${values['drill']} ${values['n']}`;
+    const reaches = cluster.takesWrites && cluster.works(node);
+    const { acknowledges } = this.flaws;
+    if (word === 'write' && reaches) cluster.rows.add(row);
+    if (word === 'write')
+      return ended(reaches || acknowledges === 'everything' || (acknowledges === 'refusals' && serves === true));
+    if (word === 'has') return ended(serves === true && cluster.rows.has(row));
+    if (word === 'list') return ended(reaches, [...cluster.rows].join('\n'));
+    if (word === 'status') return ended(true, JSON.stringify({ role: cluster.roleOf(node) }));
+    if (word === 'remove')
+      cluster.rows = new Set([...cluster.rows].filter((one) => !one.startsWith(`${values['drill']} `)));
+    if (word === 'no-promotion') cluster.change(node, { promotable: false });
+    if (text.includes('systemctl')) cluster.change(node, { serves: text.includes('systemctl start') });
+    return ended(
+      true,
+      text.includes('systemctl stop') ? 'server\n' : '',
+      text.includes('TIMEFORMAT') ? '0.012 0.008\n' : '',
+    );
+  }
+
+  async leave(_view: LabView, node: string): Promise<void> {
+    this.#note(`leave ${node}`);
+  }
+
+  #call(name: string, input: Input): unknown {
+    const { lab, node, action } = input;
+    const run = { runId: 'run' };
+    if (name === 'snapshot.list') return [];
+    if (name === 'lab.inspect') return this.#cluster(lab).view();
+    this.#note(name === 'node.act' ? `${action} ${node}` : name);
+    if (name === 'lab.deploy') {
+      this.labs.set(input.name, new Cluster(input, this.kind, this.flaws));
+      this.mostLabs = Math.max(this.mostLabs, this.labs.size);
+      return run;
+    }
+    const cluster = this.#cluster(lab);
+    if (name === 'lab.destroy') this.labs.delete(lab);
+    if (name === 'node.act') cluster.change(node, changes[action]);
+    if (name === 'lab.act')
+      for (const one of cluster.nodes.keys())
+        cluster.change(one, { ...changes[action], serves: this.flaws.cannotStartCold !== true });
+    if (name === 'member.add') return { ...run, node: cluster.add() };
+    if (name === 'member.remove') cluster.remove(node);
+    if (name === 'lab.flow' && this.flaws.actionsErase) cluster.rows.clear();
+    if (name === 'snapshot.take') this.#saved.set(lab, new Set(cluster.rows));
+    if (name === 'snapshot.restore') cluster.rows = new Set(this.#saved.get(lab));
+    return run;
+  }
+
+  #note(line: string): void {
+    this.onChange(line);
+    this.log.push(line);
+  }
+
+  #cluster(lab: string): Cluster {
+    const cluster = this.labs.get(lab);
+    if (cluster === undefined) throw new LabError('input/unknown', `There is no lab ${lab}.`);
+    return cluster;
+  }
+}

@@ -1,0 +1,167 @@
+import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
+import type { LabView, NodeView } from '../../../../shared/model/lab.ts';
+import type { LabRequest } from '../../../../shared/model/request.ts';
+import { activeBackup, database, replica } from '../../shared/replicas.ts';
+
+/** What a simulated product does, and what its recipe says about it. Without any of these, both are sound. */
+export interface Flaws {
+  /** The status of a running node is always that of a healthy lab, in which node-1 leads. */
+  readonly alwaysHealthy?: true;
+  /** The status claims that so many votes are needed. */
+  readonly needed?: number;
+  /** The status does not say that a replica cannot be promoted. */
+  readonly hidesPassedOver?: true;
+  /** `everything`: `write` always succeeds. `refusals`: it does if the server of its node runs. */
+  readonly acknowledges?: 'everything' | 'refusals';
+  /** Milliseconds for which a leader goes on without a quorum. */
+  readonly writesOn?: number;
+  /** A new leader has none of the earlier writes. */
+  readonly losesWrites?: true;
+  /** Each action erases all writes. */
+  readonly actionsErase?: true;
+  /** Removed members still count for the majority, which the status does not show. */
+  readonly neverForgets?: true;
+  /** After all nodes were stopped, none starts its server. */
+  readonly cannotStartCold?: true;
+}
+
+/** Milliseconds without a leader until the next one. */
+const election = 1500;
+
+interface Node {
+  state: 'running' | 'paused' | 'stopped';
+  cut: boolean;
+  serves: boolean;
+  promotable: boolean;
+}
+
+/** One lab of a product with a leader. Its state follows the clock, so tests use fake timers. */
+export class Cluster {
+  readonly nodes = new Map<string, Node>();
+  /** As `DRILL N`. */
+  rows = new Set<string>();
+  #leader: string | null = 'node-1';
+  #lastNumber = 0;
+  #forgotten = 0;
+  #brokenSince: number | null = null;
+
+  constructor(
+    readonly request: LabRequest,
+    private readonly kind: 'majority' | 'primary',
+    private readonly flaws: Flaws,
+  ) {
+    while (this.nodes.size < request.nodes) this.add();
+  }
+
+  get isFormed(): boolean {
+    return this.request.settings['form'] !== false;
+  }
+
+  add(): string {
+    const name = `node-${++this.#lastNumber}`;
+    this.nodes.set(name, { state: 'running', cut: false, serves: true, promotable: true });
+    return name;
+  }
+
+  remove(name: string): void {
+    this.nodes.delete(name);
+    if (this.flaws.neverForgets) this.#forgotten += 1;
+  }
+
+  change(name: string, change: Partial<Node>): void {
+    const node = this.nodes.get(name);
+    if (node === undefined) throw new Error(`There is no ${name}.`);
+    Object.assign(node, change);
+    this.tick();
+  }
+
+  works(name: string | null): boolean {
+    const node = this.nodes.get(name ?? '');
+    return node?.state === 'running' && !node.cut && node.serves;
+  }
+
+  /** Elects a leader, or lets one step down, when it is time. */
+  tick(): void {
+    const working = [...this.nodes.keys()].filter((name) => this.works(name));
+    const hasQuorum = this.kind === 'primary' || working.length > (this.nodes.size + this.#forgotten) / 2;
+    if (hasQuorum && this.works(this.#leader)) return void (this.#brokenSince = null);
+    const lasted = Date.now() - (this.#brokenSince ??= Date.now());
+    if (!hasQuorum && lasted >= (this.flaws.writesOn ?? 0)) this.#leader = null;
+    const next = working.find((name) => this.nodes.get(name)?.promotable);
+    if (!hasQuorum || lasted < election || next === undefined) return;
+    this.#leader = next;
+    if (this.flaws.losesWrites) this.rows.clear();
+  }
+
+  get takesWrites(): boolean {
+    return this.works(this.#leader);
+  }
+
+  /** The role in the status line of a running node. */
+  roleOf(name: string): string {
+    if (!this.isFormed) return 'none';
+    if (this.flaws.alwaysHealthy) return name === 'node-1' ? 'leader' : 'follower';
+    if (this.nodes.get(name)?.serves !== true) return 'stopped';
+    if (name === this.#leader && this.works(name)) return 'leader';
+    return this.kind === 'primary' || (this.takesWrites && this.works(name)) ? 'follower' : 'candidate';
+  }
+
+  view(): LabView {
+    const nodes = [...this.nodes].map(([name, { state, cut }]) => {
+      const answers = { source: 'test', observedAt: 0, answers: state === 'running' };
+      const addresses = [{ network: 'net', address: name, connected: !cut }];
+      return { name, id: name, state, cut, answers, addresses } as Partial<NodeView>;
+    });
+    const databases = [this.kind === 'majority' ? this.#voters() : this.#copies()];
+    const { request } = this;
+    return {
+      name: request.name,
+      request,
+      state: 'complete',
+      nodes,
+      databases,
+      warnings: [],
+      at: 0,
+    } as unknown as LabView;
+  }
+
+  #silent(name: string): Partial<Replica> | null {
+    const { state } = this.nodes.get(name) ?? {};
+    if (state !== 'running') return { kind: state === 'paused' ? 'frozen' : 'gone', answers: false, leads: null };
+    return this.roleOf(name) === 'stopped' ? { kind: 'stopped', answers: false, leads: null } : null;
+  }
+
+  #voters(): DatabaseView {
+    const names = [...this.nodes.keys()];
+    const servers = names.map((node) => ({ id: node, address: node, node }));
+    const leader = names.find((name) => this.roleOf(name) === 'leader' && this.#silent(name) === null) ?? null;
+    const replicas = names.map((node) => {
+      const role = this.roleOf(node);
+      const kind = role === 'leader' ? 'leader' : role === 'follower' ? 'voter' : 'candidate';
+      const facts = { node, serverId: node, role, kind, servers, leads: role === 'leader', connected: null } as const;
+      return replica(1, {
+        ...facts,
+        leader: role === 'candidate' ? null : leader,
+        ...(this.nodes.get(node)?.cut === true ? { cut: true } : {}),
+        ...this.#silent(node),
+      });
+    });
+    const { needed } = this.flaws;
+    return database(replicas, { id: 'db', short: 'db', ...(needed === undefined ? {} : { needed }) });
+  }
+
+  #copies(): DatabaseView {
+    const { replicas, ...rest } = activeBackup(['active', 'backup'], 1, {
+      promotedBy: 'Manager',
+      promotesInSync: true,
+    });
+    const [active, backup] = replicas as [Replica, Replica];
+    const copies = [...this.nodes].map(([node, { cut, promotable }]): Replica => {
+      const sync = { from: '', node: this.#leader, connected: this.takesWrites, behind: null, exclude: [] };
+      const passedOver = promotable || this.flaws.hidesPassedOver ? {} : { passedOver: `${node} has priority 0` };
+      const own = this.roleOf(node) === 'leader' ? active : { ...backup, sync, ...passedOver };
+      return { ...own, node, leader: this.#leader, ...(cut ? { cut } : {}), ...this.#silent(node) };
+    });
+    return { ...rest, id: 'db', short: 'db', replicas: copies };
+  }
+}
