@@ -13,6 +13,7 @@ import {
   pidFile,
   promoteServer,
   rewindTo,
+  sql,
   startServer,
   stopServer,
 } from './commands.ts';
@@ -36,7 +37,13 @@ export const canaryOf = (
   settingsNow: (database) => ({
     synchronous: isSynchronous(database) || database.replicas.some(({ sync }) => sync?.synchronous === true),
   }),
-  byHand: { promote: 'promote', follow: (node) => ({ flow: 'rejoin', node }), replaceCopies: [], digest: digestOf },
+  byHand: {
+    promote: 'promote',
+    follow: (node) => ({ flow: 'rejoin', node }),
+    replaceCopies: [],
+    digest: digestOf,
+    holdWrites,
+  },
   promote: (drill) => {
     const successor = heirOf(drill);
     if (successor === null) return [];
@@ -64,6 +71,19 @@ export const canaryOf = (
       ...moved(drill, [target], successor),
     ];
   },
+});
+
+/** New sessions can only read, and libpq passes such a server over. A rewind replaces the setting with that of the new primary. */
+const holdWrites = (node: string) => ({
+  hold: [
+    sql(node, 'ALTER SYSTEM SET default_transaction_read_only = on', 'SELECT pg_reload_conf()'),
+    // In a new session, which the server only starts after the reload. Open transactions could still commit.
+    sql(
+      node,
+      "SELECT count(pg_terminate_backend(pid, 5000)) FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()",
+    ),
+  ],
+  release: [sql(node, 'ALTER SYSTEM RESET default_transaction_read_only', 'SELECT pg_reload_conf()')],
 });
 
 /** Other nodes that run and are connected, so that commands reach them. */

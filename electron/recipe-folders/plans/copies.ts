@@ -7,7 +7,7 @@ import { inSync } from '../../../shared/verdict/activity.ts';
 import { logSize } from '../../../shared/verdict/copy-words.ts';
 import { on } from '../../recipes/commands.ts';
 import type { Copies, Digest, Loss, Pair } from '../../recipes/guard/copies.ts';
-import { haveSameData } from '../../recipes/guard/own-data.ts';
+import { hasOnlyTestRows } from '../../recipes/guard/own-data.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import type { Lab } from '../../recipes/recipe.ts';
 import type { Operator } from '../../steps/step.ts';
@@ -126,7 +126,7 @@ export class FolderCopies implements Copies {
 
   async #areSame(operator: Operator, { database, source, keeper }: Pair): Promise<boolean> {
     const digest = database.id === this.file.canary?.database ? digestOf(this.file) : undefined;
-    return digest !== undefined && haveSameData(digest, operator, [source, keeper]);
+    return digest !== undefined && (await hasOnlyTestRows(digest, operator, { source, keeper }, null)) === true;
   }
 
   #testWrite({ id }: DatabaseView): TestWrite | undefined {

@@ -12,25 +12,24 @@ export async function digestIfReadable(digest: Digest, operator: Operator, node:
   }
 }
 
-/** Whether both copies can be read, and are the same apart from the rows of test clients. */
-export async function haveSameData(
-  digest: Digest,
-  operator: Operator,
-  [a, b]: readonly [string, string],
-): Promise<boolean> {
-  const own = await digestIfReadable(digest, operator, a);
-  return own !== null && own === (await digestIfReadable(digest, operator, b));
-}
-
 /**
- * Copies for which the rows of test clients are no loss. Nothing else is lost if the rest of the data is the same on both nodes, or is what the
- * primary had passed on before the fault.
+ * Whether a copy has nothing of its own but rows of test clients: the rest of its data is the same as on the keeper, or is what the primary had
+ * passed on before the fault. Null if it cannot be read.
  * @param before the digest of that; null if it is not known
  */
+export async function hasOnlyTestRows(
+  digest: Digest,
+  operator: Operator,
+  { source, keeper }: { readonly source: string; readonly keeper: string | null },
+  before: string | null,
+): Promise<boolean | null> {
+  const own = await digestIfReadable(digest, operator, source);
+  if (own === null) return null;
+  return own === before || (keeper !== null && own === (await digestIfReadable(digest, operator, keeper)));
+}
+
+/** Copies for which the rows of test clients are no loss; see {@link hasOnlyTestRows}. */
 export const besidesTestRows = (copies: Copies, digest: Digest, before: string | null): Copies => ({
-  lacks: async (operator, pair) => {
-    const own = await digestIfReadable(digest, operator, pair.source);
-    const isKept = own !== null && (own === before || own === (await digestIfReadable(digest, operator, pair.keeper)));
-    return isKept ? null : copies.lacks(operator, pair);
-  },
+  lacks: async (operator, pair) =>
+    (await hasOnlyTestRows(digest, operator, pair, before)) === true ? null : copies.lacks(operator, pair),
 });

@@ -59,10 +59,11 @@ export class DrillGuard {
   /**
    * The old primary can have got writes of the user that its heir lacks, also while it was disconnected.
    * @param look returns a view in which its server responds
+   * @param isLast nothing checks it again, so it refuses writes from now on, unless the check fails
    * @returns the result in words
    * @throws LabError 'input/invalid'
    */
-  async beforeRejoin(operator: Operator, look: () => Promise<LabView>): Promise<string> {
+  async beforeRejoin(operator: Operator, look: () => Promise<LabView>, isLast: boolean): Promise<string> {
     const { recipe, canary, drill, asked } = this;
     const { byHand } = canary;
     const keeper = this.#heir;
@@ -77,11 +78,19 @@ export class DrillGuard {
     const follow = byHand.follow(drill.target, keeper, true);
     const canForce = recipe.info.flows.some((one) => one.id === follow.flow && hasForce(one));
     const settings = { ...follow.settings, ...(canForce ? { force: true } : {}) };
+    const wasPrimary = drill.view.databases.some(
+      (one) => one.id === database.id && tallyOf(one).leader === drill.target,
+    );
+    const { hold = [], release = [] } = (isLast && wasPrimary ? byHand.holdWrites?.(drill.target) : undefined) ?? {};
+    for (const command of hold) await operator.run(command);
     await guard(operator, {
       changes: [{ does: 'replace', database, source: drill.target, keeper }],
       copies: byHand.digest === undefined ? all : besidesTestRows(all, byHand.digest, this.digest),
       consent: { force: false, howToForce: quoted(view.name, { do: 'flow', ...follow, settings }) },
-      instead: `${drill.target} ${asked.fault === 'cut' ? 'stays disconnected' : 'is back in its old role, so the lab is split'}. Save what you need from it.`,
+      instead: `${drill.target} ${isLast ? 'is back in its old role, so the lab is split' : 'stays disconnected'}. Save what you need from it.`,
+    }).catch(async (error: unknown) => {
+      for (const command of release) await operator.run(command);
+      throw error;
     });
     return 'Nothing but rows of the drill.';
   }

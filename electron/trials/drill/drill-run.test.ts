@@ -81,6 +81,17 @@ test('leaves an old primary disconnected that has got a write of the user', asyn
   expect((await lab.engine.list('a')).nodes.map(({ attached }) => attached.length > 0)).toEqual([false, true, true]);
 });
 
+test.for(['kill', 'cut'] as const)(
+  'loses no write that reaches the old primary after a look at it (%s)',
+  async (fault) => {
+    const acknowledged = lab.writeAfterEachLook('node-1');
+    const { error } = await lab.follow(await start({ fault, restore: true }));
+    expect(error?.code).toBe(fault === 'cut' ? 'input/invalid' : undefined);
+    expect((await lab.state()).rows[0]?.split(',')).toEqual(expect.arrayContaining(['mine', ...acknowledged]));
+    if (fault === 'cut') expect(lab.server('node-1').isHeld).toBe(false);
+  },
+);
+
 test.for(['kill', 'pause', 'cut'] as const)('finish ends a drill that was killed after its %s', async (fault) => {
   await interrupt({ fault });
   expect(await warning()).toBe('drill/interrupted');

@@ -187,11 +187,14 @@ export class DrillRun implements Conducting {
           })
         : typing('wake', title, [fault.start]);
     const whenBack = () => stage.viewWhen(backLimit, (view) => missingAfterRepair(view, database.id, target));
-    const compare = procedureStep('guard-rejoin', `Check what only ${target} has`, (operator) =>
-      guard.beforeRejoin(operator, whenBack),
-    );
-    // The server of a disconnected node runs, so it is compared before clients can reach it again.
-    const checked = asked.fault === 'cut' ? [compare, wake] : [wake, compare];
+    const compare = (id: string, isLast: boolean) =>
+      procedureStep(id, `Check what only ${target} has`, (operator) => guard.beforeRejoin(operator, whenBack, isLast));
+    // The server of a disconnected node runs, so it is compared before clients can reach it again, too.
+    const checked = [
+      ...(asked.fault === 'cut' ? [compare('guard-apart', false)] : []),
+      wake,
+      compare('guard-rejoin', true),
+    ];
     const steps = commands.length === 0 ? [wake] : [...checked, typing('follow', `Let ${target} follow`, commands)];
     try {
       await stage.run(steps, { whole: true });

@@ -183,3 +183,15 @@ test('runs on a database without a leader, and takes a working member for the le
   expect(experiment?.faults.map(({ title }) => title)).toEqual(['Kill node-1']);
   expect(await lab.state()).toMatchObject(clean);
 });
+
+test('lets the old primary refuse writes before it is compared, and accept them again if it is not repaired', async () => {
+  const acknowledged = lab.writeAfterEachLook('node-1');
+  await lab.follow(await lab.start(split));
+  expect([acknowledged, await lab.state()]).toEqual([[], { ...clean, primaries: ['node-2'] }]);
+
+  const started = await lab.start(split);
+  await lab.follow(started, 'Wait 3 s');
+  lab.server('node-2').rows.add('late');
+  await lab.follow(started);
+  expect(lab.server('node-2')).toMatchObject({ source: null, isHeld: false });
+});

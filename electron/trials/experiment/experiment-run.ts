@@ -120,8 +120,8 @@ export class ExperimentRun implements Conducting {
   async #startClients(stage: Stage): Promise<void> {
     const { trial } = this;
     const { lab, rows, clients } = trial;
-    const isNeeded = lab.canary.byHand?.digest !== undefined && mayErase(lab.recipe, this.fitted.steps);
-    const digest = isNeeded ? await new OwnData(stage, trial).read() : null;
+    const digestOf = mayErase(lab.recipe, this.fitted.steps) ? lab.canary.byHand?.digest : undefined;
+    const digest = digestOf === undefined ? null : await new OwnData(stage, trial, digestOf).read();
     await stage.work('clients', `Start a client on ${listed(trial.record.clients)}`, async (task) => {
       await rows.begin(task);
       await rows.refuseOthers(task);

@@ -7,6 +7,9 @@ import type { ActionInput } from '../../requests/read-next.ts';
 import type { RunPlan } from '../../runs/run-plan.ts';
 import { OwnData } from './own-data.ts';
 import type { Stage } from '../stage.ts';
+import { commandsStep } from '../../recipes/commands.ts';
+import type { Step } from '../../steps/step.ts';
+import { whyNot } from '../changes.ts';
 
 /** Plans an action of the recipe for the lab as it is now. @throws LabError 'input/*' */
 export type PlanAction = (asked: ActionInput) => Promise<Pick<RunPlan, 'title' | 'steps'>>;
@@ -31,10 +34,38 @@ export class Actions {
    * @throws LabError of the action; 'input/invalid' if it would erase the user's data
    */
   async run(asked: ActionInput, replaced?: Replaced): Promise<void> {
-    const { lab, name } = this.trial;
+    const { lab } = this.trial;
     const info = lab.recipe.info.flows.find(({ id }) => id === asked.flow);
     const refusesItself = info !== undefined && hasForce(info);
     if (!refusesItself && lab.canary.byHand?.replaceCopies.includes(asked.flow) !== true) return this.runAsItIs(asked);
+    const held = refusesItself && !this.force && info.repairs === 'old primary' ? await this.#hold(asked.node) : [];
+    try {
+      await this.#runChecked(asked, refusesItself, replaced);
+    } catch (error) {
+      // A server that the action has left stopped cannot be asked. The failed step shows that, and the first error is the cause.
+      await whyNot(this.stage.run(held, { whole: true }));
+      throw error;
+    }
+  }
+
+  /**
+   * With `force`, an action also erases what arrives after {@link OwnData} has looked. So an old primary refuses writes from now on.
+   * @returns the steps that end this
+   */
+  async #hold(node: string | undefined): Promise<readonly Step[]> {
+    const { stage, trial } = this;
+    const commands = node === undefined ? undefined : trial.lab.canary.byHand?.holdWrites?.(node);
+    const view = await stage.look();
+    const [leaders, usable] = [trial.leadersIn(view), usableNodes(view)];
+    if (commands === undefined || leaders.length < 2 || !leaders.some((one) => one === node && usable.includes(one)))
+      return [];
+    await stage.run([commandsStep('hold', `Refuse writes on ${node}`, [commands.hold])], { whole: true });
+    return [commandsStep('release', `Accept writes on ${node} again`, [commands.release])];
+  }
+
+  /** @param refusesItself the action has the setting `force` */
+  async #runChecked(asked: ActionInput, refusesItself: boolean, replaced: Replaced | undefined): Promise<void> {
+    const { name } = this.trial;
     const why = this.force ? null : await this.#atStake(asked, replaced);
     if (why !== null && !refusesItself) {
       const { flow, node, settings = {} } = asked;
@@ -57,9 +88,10 @@ export class Actions {
 
   async #atStake(asked: ActionInput, replaced: Replaced | undefined): Promise<string | null> {
     const { stage, trial } = this;
-    if (trial.lab.canary.byHand?.digest === undefined) return 'The data of this recipe cannot be compared.';
+    const digest = trial.lab.canary.byHand?.digest;
+    if (digest === undefined) return 'The data of this recipe cannot be compared.';
     const { nodes, keeper } = replaced ?? (await this.#mayReplace(asked));
-    return new OwnData(stage, trial).atStake(nodes, keeper);
+    return new OwnData(stage, trial, digest).atStake(nodes, keeper);
   }
 
   async #mayReplace({ flow, node }: ActionInput): Promise<Replaced> {

@@ -1,10 +1,10 @@
 import { listed } from '../../../shared/text/sentences.ts';
-import { allEnded } from '../../lib/all-ended.ts';
 import { procedureStep } from '../../recipes/commands.ts';
-import { digestIfReadable } from '../../recipes/guard/own-data.ts';
+import { digestIfReadable, hasOnlyTestRows } from '../../recipes/guard/own-data.ts';
 import type { Operator } from '../../steps/step.ts';
 import type { Stage } from '../stage.ts';
 import type { Trial } from '../trial.ts';
+import type { Digest } from '../../recipes/guard/copies.ts';
 
 /**
  * Tells whether replacing the copy on a node would cost anything but the clients' rows. It would not if the rest of its data is what
@@ -14,6 +14,7 @@ export class OwnData {
   constructor(
     private readonly stage: Stage,
     private readonly trial: Trial,
+    private readonly digest: Digest,
   ) {}
 
   /** The digest of the leader, or null. It only counts once each node is known to have the leader's data. */
@@ -21,7 +22,7 @@ export class OwnData {
     const [leader = ''] = this.trial.record.leaders;
     let digest: string | null = null;
     const read = async (operator: Operator) => {
-      digest = (await this.#digests(operator, [leader])).get(leader) ?? null;
+      digest = await digestIfReadable(this.digest, operator, leader);
       return digest === null ? `${leader} cannot be read.` : '';
     };
     await this.stage.run([procedureStep('own-data', "Take a digest of the lab's own data", read)]);
@@ -36,11 +37,11 @@ export class OwnData {
     const { digest: before } = this.trial.record;
     let why: string | null = null;
     const compare = async (operator: Operator) => {
-      const now = await this.#digests(operator, nodes);
-      const differing = nodes.filter((node) => now.has(node) && now.get(node) !== before);
-      const kept = keeper === null || differing.length === 0 ? undefined : await this.#digests(operator, [keeper]);
-      const changed = differing.filter((node) => now.get(node) !== kept?.get(keeper ?? ''));
-      const unknown = nodes.filter((node) => !now.has(node) || (changed.includes(node) && before === null));
+      const judged = await Promise.all(
+        nodes.map((source) => hasOnlyTestRows(this.digest, operator, { source, keeper }, before)),
+      );
+      const changed = nodes.filter((_, at) => judged[at] === false);
+      const unknown = nodes.filter((_, at) => judged[at] === null || (judged[at] === false && before === null));
       if (unknown.length > 0)
         why = `It is unknown whether ${listed(unknown)} got other writes than those of the clients.`;
       else if (changed.length > 0) why = `${listed(changed)} got other writes than those of the clients.`;
@@ -48,17 +49,5 @@ export class OwnData {
     };
     await this.stage.run([procedureStep('at-stake', `Check what was written to ${listed(nodes)}`, compare)]);
     return why;
-  }
-
-  /** A node that cannot be read has no digest, and so counts as changed. */
-  async #digests(operator: Operator, nodes: readonly string[]): Promise<Map<string, string>> {
-    const digest = this.trial.lab.canary.byHand?.digest;
-    const digests = new Map<string, string>();
-    const read = async (node: string) => {
-      const own = digest === undefined ? null : await digestIfReadable(digest, operator, node);
-      if (own !== null) digests.set(node, own);
-    };
-    await allEnded(nodes.map(read));
-    return digests;
   }
 }

@@ -25,6 +25,8 @@ const names = ['node-1', 'node-2', 'node-3'];
 interface Server {
   rows: Set<string>;
   source: string | null;
+  /** It refuses the writes of the user. */
+  isHeld?: boolean;
 }
 
 function leaderless(areUp: readonly boolean[]) {
@@ -43,6 +45,8 @@ export class ExperimentLab {
   /** The commands of drills that have run, and one that fails. */
   readonly typed: string[] = [];
   failing = '';
+  /** Is called after each digest of a node. */
+  onDigest: (node: string) => void = () => undefined;
   /** Makes it a database whose members vote, elect no leader, and all take writes. */
   isLeaderless = false;
   readonly stores = new StoresInMemory();
@@ -53,6 +57,7 @@ export class ExperimentLab {
     this.newBackend();
     engine.onExec = ({ node: { node }, command }) => {
       const [verb = '', keeper = null] = command;
+      if (verb === 'hold' || verb === 'release') this.server(node).isHeld = verb === 'hold';
       if (!['promote', 'repoint', 'follow'].includes(verb)) return {};
       this.typed.push(`${node}: ${verb}`);
       if (verb === this.failing) return { exitCode: 1 };
@@ -85,6 +90,19 @@ export class ExperimentLab {
       await vi.advanceTimersByTimeAsync(200);
     }
     throw new Error('The run does not end.');
+  }
+
+  /** The user writes to an old primary right after each look at its data. @returns the rows that it has acknowledged */
+  writeAfterEachLook(node: string): readonly string[] {
+    const acknowledged: string[] = [];
+    this.onDigest = (seen) => {
+      const { source, isHeld, rows } = this.server(node);
+      const isSplit = names.filter((one) => this.server(one).source === null).length > 1;
+      if (seen !== node || source !== null || !isSplit || isHeld === true) return;
+      acknowledged.push(`late-${acknowledged.length}`);
+      rows.add(acknowledged.at(-1) ?? '');
+    };
+    return acknowledged;
   }
 
   server(node: string): Server {
@@ -167,7 +185,12 @@ export class ExperimentLab {
           promote: 'promote',
           follow: (node) => ({ flow: 'rejoin', node }),
           replaceCopies: [],
-          digest: async (_operator, node) => [...this.server(node).rows].filter((row) => !row.includes('/')).join(),
+          holdWrites: (node) => ({ hold: [{ node, words: ['hold'] }], release: [{ node, words: ['release'] }] }),
+          digest: async (_operator, node) => {
+            const digest = [...this.server(node).rows].filter((row) => !row.includes('/')).join();
+            this.onDigest(node);
+            return digest;
+          },
         },
       },
     });

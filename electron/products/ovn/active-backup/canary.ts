@@ -19,8 +19,9 @@ import {
   type Server,
 } from './commands.ts';
 import { placeFor } from './actions/guards.ts';
-import { activeAfter, demote, saveRoles, promote, repoint, sourcesNow } from './actions/change.ts';
+import { activeAfter, follow as followSource, saveRoles, promote, repoint, sourcesNow } from './actions/change.ts';
 import { activeNodes, reaches } from './server-state.ts';
+import { holdWrites } from './actions/keep-rows.ts';
 
 /** The columns in which northd reports the state of the Southbound (ovn-nb(5)). They change without any client. */
 const statusColumns: Readonly<Record<string, readonly string[]>> = {
@@ -46,6 +47,7 @@ export const canary: ClientSpec = {
       leads ? { flow: 'mend', node: keeper } : { flow: 'repoint', node, settings: { source: keeper } },
     replaceCopies: ['mend', 'demote'],
     digest: digestOf,
+    holdWrites: (node) => holdWrites({ node, database: databases[0] }),
   },
   heir: (drill) => promotionOf(drill)?.successor ?? null,
   promote: (drill) => {
@@ -130,7 +132,7 @@ function follow(
       ? []
       : [on(lost, 'wait-for', ...promoted.map(control), ...(northd === null ? [] : [northdPid]))]),
     ...(northd === null ? [] : [stopNorthd(lost)]),
-    ...promoted.map((database) => demote(lost, database, there)),
+    ...promoted.flatMap((database) => followSource(drill.view, lost, database, there)),
     roles(lost, there),
     ...onSuccessor.filter((command) => !isDone(command)),
   ];

@@ -15,7 +15,7 @@ export interface OvnDatabase {
   readonly port: number;
 }
 
-export const databases: readonly OvnDatabase[] = [
+export const databases: readonly [OvnDatabase, OvnDatabase] = [
   { id: 'nb', short: 'OVN NB', name: 'OVN_Northbound', port: 6641 },
   { id: 'sb', short: 'OVN SB', name: 'OVN_Southbound', port: 6642 },
 ];

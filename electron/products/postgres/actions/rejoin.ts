@@ -19,7 +19,7 @@ import { runningNode } from './guards.ts';
 import { byCopy, byRewind, whyNoRewind } from './replace-data.ts';
 import { checkLogin, provideSlot, stopStep } from './standby-steps.ts';
 import { refuseCutSource } from '../../../recipes/across-cuts.ts';
-import { haveSameData } from '../../../recipes/guard/own-data.ts';
+import { hasOnlyTestRows } from '../../../recipes/guard/own-data.ts';
 import { digestOf } from '../own-data.ts';
 import { apart } from '../../../recipes/bring-back.ts';
 
@@ -88,7 +88,8 @@ function plan(asked: NodeActionRequest): readonly Step[] {
   async function compare(operator: Operator, copy: Copy | null, isFirst: boolean, role = kind): Promise<string> {
     const keeper = await askServer(operator, primary);
     const commits = await lossOf(operator, node, copy, keeper);
-    if (commits !== null && isFirst && !isStopped && (await haveSameData(digestOf, operator, [node, primary])))
+    const pair = { source: node, keeper: primary };
+    if (commits !== null && isFirst && !isStopped && (await hasOnlyTestRows(digestOf, operator, pair, null)) === true)
       harmless = commits;
     const obstacle = isFirst && !copies ? await whyNoRewind(operator, copy, keeper) : null;
     const now = back !== null && role === 'standby' ? `${node} runs again, and can only be read. ` : '';

@@ -1,6 +1,6 @@
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
-import type { NodeCommand, Step, StepOf } from '../../../../steps/step.ts';
+import type { Step, StepOf } from '../../../../steps/step.ts';
 import { difference, rowWords } from '../../observe/sync/behind.ts';
 import { isHeld, nowhere } from '../../observe/sync/held.ts';
 import { commandsStep, on, procedureStep } from '../../../../recipes/commands.ts';
@@ -47,19 +47,24 @@ export function compareStep(
   });
 }
 
-/** Makes active servers refuse writes, so that none is acknowledged after the last comparison. They keep their rows and still serve their backups. */
-export function holdWritesStep(servers: readonly Server[]): StepOf<'commands'> {
-  const hold = ({ node, database }: Server): readonly NodeCommand[] => [
+/** Makes an active server refuse writes, and accept them again. It keeps its rows, and still serves its backups. */
+export const holdWrites = ({ node, database }: Server) => ({
+  hold: [
     appctl(node, database, 'set-active-ovsdb-server', `unix:${nowhere}`),
     appctl(node, database, 'connect-active-ovsdb-server'),
-  ];
+  ],
+  release: [appctl(node, database, 'disconnect-active-ovsdb-server')],
+});
+
+/** {@link holdWrites} as a step, so that no write is acknowledged after the last comparison. */
+export function holdWritesStep(servers: readonly Server[]): StepOf<'commands'> {
   return commandsStep(
     'hold',
     `Refuse writes on ${listed([...new Set(servers.map(({ node }) => node))])}`,
-    servers.map(hold),
+    servers.map((server) => holdWrites(server).hold),
     {
       note: 'A backup whose source does not exist can only be read.',
-      undo: servers.map(({ node, database }) => appctl(node, database, 'disconnect-active-ovsdb-server')),
+      undo: servers.flatMap((server) => holdWrites(server).release),
       undoAtOnce: true,
       nothingToUndo: () => false,
     },
