@@ -29,7 +29,9 @@ it.each(ofAllReleases<Verb>('verbs'))('accepts $verb of $release, with all optio
   for (const { flags, choices = ['1'], default: usual } of released.options) {
     const names = flags.match(/(?<=^| )-[\w-]+/g) ?? [];
     const key = plain?.options.find(({ long }) => long === names.at(-1))?.attributeName() ?? flags;
-    if (usual !== undefined) expect(plain?.opts()[key], flags).toEqual(usual);
+    // Seconds can be written with their unit.
+    const same = flags.endsWith('<seconds>') ? [usual, `${String(usual)}s`] : [usual];
+    if (usual !== undefined) expect(same, flags).toContainEqual(plain?.opts()[key]);
     for (const name of names)
       for (const value of flags.includes('<') ? choices : [true]) {
         const command = await parse([...verb, ...required, name, ...(typeof value === 'string' ? [value] : [])]);

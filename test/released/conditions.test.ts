@@ -1,20 +1,29 @@
 import { expect, it } from 'vitest';
-import { recipes } from '../../electron/products/index.ts';
 import { whyNoField } from '../../electron/walkthroughs/parsing/check-fields.ts';
 import { readCondition } from '../../electron/walkthroughs/checks/conditions.ts';
+import { quorateRecipes as recipes } from '../fakes/quorate-recipes.ts';
 import { readStep } from '../fakes/walkthroughs/read.ts';
 import { recorded, releases } from './recordings.ts';
 
-/** The mistakes of a walkthrough with this check. Its lab has every node that a released one named. */
-const mistakesOf = (condition: string, recipe = 'ovn-raft') =>
-  readStep(`'''bash node-1\ntrue\n'''\n\n- [ ] Done \`${condition}\``, { recipe, front: 'nodes: 5' }).mistakes;
+interface Released {
+  readonly recipe: string;
+  /** What the condition needs of the front matter. Without it, the lab has every node that a released one named. */
+  readonly front?: object;
+  readonly text: string;
+  readonly read: object;
+}
 
-const conditions = recorded<{ recipe: string; text: string; read: object }>('57292c8', 'conditions');
+const withConditions = releases.slice(1);
 
-it.each(conditions)('understands $text in $recipe', ({ recipe, text, read }) => {
-  expect(readCondition(text)).toMatchObject(read);
-  expect(mistakesOf(text, recipe)).toEqual([]);
-});
+it.each(withConditions.flatMap((release) => recorded<Released>(release, 'conditions')))(
+  'understands $text in $recipe',
+  ({ recipe, front: needs = { nodes: 5 }, text, read }) => {
+    expect(readCondition(text)).toMatchObject(read);
+    const front = Object.entries(needs).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);
+    const step = `'''bash node-1\ntrue\n'''\n\n- [ ] Done \`${text}\``;
+    expect(readStep(step, { recipe, front: front.join('\n'), recipes }).mistakes).toEqual([]);
+  },
+);
 
 /** Whether a lab of any recipe has what a condition names. */
 function isKnown(text: string): boolean {
@@ -23,8 +32,8 @@ function isKnown(text: string): boolean {
   return [...recipes.values()].some(({ info }) => whyNoField(condition, { recipe: info, recipes, nodes: [] }) === null);
 }
 
-it('knows every field that conditions could use', () => {
-  const fields = recorded<string>('57292c8', 'fields');
+it.each(withConditions)('knows every field that conditions could use in %s', (release) => {
+  const fields = recorded<string>(release, 'fields');
   expect([...fields, 'nodes.*.gone'].filter((field) => !isKnown(field))).toEqual(['nodes.*.gone']);
 });
 

@@ -1,18 +1,48 @@
 import { expect, it } from 'vitest';
+import { jsonOf, type OutputName } from '../../electron/cli/json/outputs.ts';
 import { readPublicTypes, type JsonType } from '../reference/json-type.ts';
-import { ofAllReleases, type Printed } from './recordings.ts';
+import { asModel } from './as-model.ts';
+import { ofAllReleases, recorded, type Printed } from './recordings.ts';
 
 /**
- * These outputs need real nodes, so they are compared with the types that the compiler holds the code to. `stored-labs.test.ts` has the other
- * commands, and the recipe tests in `test/engine/` compare `inspect` of real labs.
+ * Most outputs need real nodes, so they are compared with the public types, and sent through today's keys. `stored-labs.test.ts` runs the
+ * commands that need none, and the recipe tests in `test/engine/` compare `inspect` of real labs.
  */
-const types = readPublicTypes('Inspection', 'Drill', 'LabEvent');
-const byCommand: Readonly<Record<string, JsonType>> = {
-  inspect: types.Inspection,
-  drill: types.Drill,
-  deploy: types.LabEvent,
-  events: types.LabEvent,
+const outputs = readPublicTypes('Outputs').Outputs.keys ?? [];
+const typeOf = (output: string) => outputs.find(({ name }) => name === output)?.type;
+
+/** The commands of each output, apart from the one with its name. */
+const commands: Partial<Record<OutputName, readonly string[]>> = {
+  event: ['deploy', 'events', 'finish'],
+  log: ['logs'],
+  packet: ['capture'],
+  recipe: ['recipes NAME'],
+  snapshot: ['snapshot take'],
+  snapshots: ['snapshot list'],
+  'snapshot-change': ['snapshot restore', 'snapshot remove'],
+  actions: ['do'],
+  do: ['do ACTION'],
+  member: ['member add', 'member remove'],
+  'node-change': ['kill', 'cut', 'restore', 'pause', 'resume'],
+  partition: ['heal'],
+  forecast: ['partition --forecast'],
+  experiments: ['experiment'],
+  'experiment-preview': ['experiment --dry-run'],
+  experiment: ['experiment NAME', 'experiment --seed'],
+  reports: ['report'],
+  'recipe-cases': ['recipe test --list'],
+  removed: ['recipe remove'],
+  walkthroughs: ['walkthrough list'],
+  validate: ['walkthrough validate'],
+  remotes: ['remote list'],
 };
+
+/** Each document or line that a command printed, with the name of its output. */
+function documentsOf({ command, after, output }: Printed): { name: OutputName; documents: readonly unknown[] } {
+  const listed = Object.entries(commands).find(([, all]) => all.includes(command))?.[0];
+  const name = after === 'mistake' ? 'walkthrough-mistakes' : ((listed ?? command.replace(' ', '-')) as OutputName);
+  return { name, documents: ['event', 'log', 'packet'].includes(name) ? (output as unknown[]) : [output] };
+}
 
 /** The paths in a value that the type does not allow. */
 function misfits(value: unknown, type: JsonType | undefined, path: string): string[] {
@@ -27,14 +57,33 @@ function misfits(value: unknown, type: JsonType | undefined, path: string): stri
   );
 }
 
-it.each(ofAllReleases<Printed>('printed').filter(({ command }) => command in byCommand))(
-  'can print what $command printed for $recipe in $release',
-  ({ command, output }) => {
-    expect([output].flat().flatMap((one) => misfits(one, byCommand[command], ''))).toEqual([]);
-  },
-);
+it.each(ofAllReleases<Printed>('printed'))('prints what $command printed for $recipe in $release', (printed) => {
+  const { name, documents } = documentsOf(printed);
+  for (const document of documents) {
+    expect(misfits(document, typeOf(name), '')).toEqual([]);
+    expect(JSON.parse(jsonOf(name, asModel(document) as never))).toEqual(document);
+  }
+});
 
 it('would notice a key that is gone, another type, and a word that is gone', () => {
   const output = { gone: null, name: 1, nodes: [{ state: 'asleep', cut: true }] };
-  expect(misfits(output, types.Inspection, '')).toEqual(['.gone', '.name', '.nodes[].state']);
+  expect(misfits(output, typeOf('inspect'), '')).toEqual(['.gone', '.name', '.nodes[].state']);
 });
+
+/** @param path e.g. `.nodes[].state`, `.config.*` */
+const typeAt = (top: JsonType | undefined, path: string) =>
+  (path.match(/\[]|\.[^.[]+/g) ?? []).reduce((type, part) => {
+    if (part === '[]') return type?.items;
+    return part === '.*' ? type?.values : type?.keys?.find(({ name }) => `.${name}` === part)?.type;
+  }, top);
+
+it.each(recorded<{ output: string; keys: Record<string, string> }>('19e4a0b2', 'keys'))(
+  'has every key that $output could have in 19e4a0b2, with its types and words',
+  ({ output, keys }) => {
+    const gone = Object.entries(keys).filter(([path, released]) => {
+      const now = typeAt(typeOf(output), path)?.plain ?? [];
+      return released.split('|').some((one) => !now.includes(one.replaceAll("'", '"')));
+    });
+    expect(gone).toEqual([]);
+  },
+);

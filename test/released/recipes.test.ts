@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { recipes } from '../../electron/products/index.ts';
 import type { Parameter, Setting } from '../../shared/model/request.ts';
+import { quorateRecipes as recipes } from '../fakes/quorate-recipes.ts';
 import { ofAllReleases } from './recordings.ts';
 
 interface ReleasedSetting {

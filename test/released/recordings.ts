@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The released commits, oldest first. `test/fixtures/released/README.md` describes their recordings. */
-export const releases = ['6e241ea', '57292c8'] as const;
-export type Release = (typeof releases)[number] | '19e4a0b2';
+export const releases = ['6e241ea', '57292c8', '19e4a0b2'] as const;
+export type Release = (typeof releases)[number];
 
 export const recordingPath = (release: Release, name: string): string =>
   join(import.meta.dirname, '..', 'fixtures', 'released', release, name);
@@ -22,8 +22,8 @@ export const ofAllReleases = <T extends object>(name: string) =>
 export interface Printed {
   readonly command: string;
   readonly recipe: string;
-  /** Missing if the lab was healthy. */
-  readonly after?: 'kill';
+  /** What had gone wrong, e.g. `kill`. Missing if the lab was healthy. */
+  readonly after?: string;
   readonly output: unknown;
 }
 

@@ -9,7 +9,7 @@ import { createWorkbench, type Workbench } from '../../electron/workbench.ts';
 import type { Snapshot } from '../../shared/model/snapshot.ts';
 import { commandLine } from '../fakes/cli/command-line.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';
-import { ofAllReleases, recorded, recordingPath } from './recordings.ts';
+import { ofAllReleases, recordingPath } from './recordings.ts';
 
 /** A line of `labs.jsonl`. */
 export interface StoredLab {
@@ -30,10 +30,7 @@ export interface StoredSnapshot {
 export const lab = 'demo';
 
 /** The labs of all releases. */
-export const storedLabs = [
-  ...ofAllReleases<StoredLab>('labs'),
-  ...recorded<StoredLab>('19e4a0b2', 'labs').map((one) => ({ release: '19e4a0b2', ...one })),
-];
+export const storedLabs = ofAllReleases<StoredLab>('labs');
 
 /** The lab of a recipe from a release, by default the newest. */
 export const labOf = (recipe: string, release?: string): StoredLab =>

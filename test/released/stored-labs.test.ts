@@ -5,7 +5,7 @@ import { recordVolume, savedImage, savedVolume } from '../../electron/engines/sn
 import { toWireError } from '../../shared/errors.ts';
 import { commandLine } from '../fakes/cli/command-line.ts';
 import { missingKeys } from './missing-keys.ts';
-import { ofAllReleases, printedFor, recorded } from './recordings.ts';
+import { ofAllReleases, printedFor, recorded, releases } from './recordings.ts';
 import { lab, labOf, storedLabs, useBackend, type StoredSnapshot } from './stored-lab.ts';
 
 const backend = useBackend('stored-labs');
@@ -33,7 +33,8 @@ it.each(storedLabs)('opens, reconnects and destroys a lab of $recipe from $relea
   await quorate('start', lab, 'node-1');
   await quorate('cut', lab, 'node-1');
   expect(await attached()).toEqual([]);
-  await quorate('restore', lab, 'node-1');
+  // The command would first wait for the roles of a database without votes, which fake nodes never report.
+  await client.call('node.act', { lab, node: 'node-1', action: 'restore' });
   expect(await attached()).toEqual(before);
 
   await quorate('destroy', lab, '--yes');
@@ -53,46 +54,59 @@ it.each([
   const [first = ''] = await load(labOf(recipe));
   if (words.includes('node-1')) await backend.engine.nodes.start(first);
   const released = printedFor(command, recipe);
-  expect(released).toHaveLength(2);
-  expect(missingKeys(released, await quorate(command, ...words))).toEqual([]);
+  expect(released).toHaveLength(releases.length);
+  const missing = missingKeys(released, await quorate(command, ...words));
+  // A lab whose nodes are stopped can lose none.
+  expect(missing.filter((key) => !key.includes('expendable[]'))).toEqual([]);
 });
 
-const snapshots = recorded<StoredSnapshot>('57292c8', 'snapshots');
+const snapshots = releases
+  .slice(1)
+  .flatMap((release) => recorded<StoredSnapshot>(release, 'snapshots').map((one) => ({ release, ...one })));
 const saved = { lab, name: 'saved' };
 
-it.each(snapshots)('looks for the parts of a snapshot of $recipe under their names', ({ recipe, volumes, images }) => {
-  const { nodes } = labOf(recipe);
-  expect(images).toEqual(nodes.map(({ labels }) => savedImage(saved, labels[label.node] ?? '')));
-  const own = { [label.snapshotOf]: lab, [label.snapshot]: saved.name };
-  expect(volumes).toEqual([
-    ...nodes.flatMap((node) =>
-      node.volumes.map(({ name }) => ({
-        name: savedVolume(name, saved),
-        labels: { ...own, [label.copyOf]: name, [label.node]: node.labels[label.node] },
-      })),
-    ),
-    { name: recordVolume(saved), labels: { ...own, [label.record]: expect.any(String) as string } },
-  ]);
-});
+it.each(snapshots)(
+  'looks for the parts of a snapshot of $recipe from $release under their names',
+  ({ release, recipe, volumes, images }) => {
+    const { nodes } = labOf(recipe, release);
+    expect(images).toEqual(nodes.map(({ labels }) => savedImage(saved, labels[label.node] ?? '')));
+    const own = { [label.snapshotOf]: lab, [label.snapshot]: saved.name };
+    expect(volumes).toEqual([
+      ...nodes.flatMap((node) =>
+        node.volumes.map(({ name }) => ({
+          name: savedVolume(name, saved),
+          labels: { ...own, [label.copyOf]: name, [label.node]: node.labels[label.node] },
+        })),
+      ),
+      { name: recordVolume(saved), labels: { ...own, [label.record]: expect.any(String) as string } },
+    ]);
+  },
+);
 
-it.each(snapshots)('lists a snapshot of $recipe, and creates its lab again', async ({ recipe, volumes, listed }) => {
-  const stored = labOf(recipe);
-  const { engine } = backend;
-  await backend.save(saved.name, volumes.at(-1)?.labels[label.record] ?? '', await load(stored));
-  await quorate('destroy', lab, '--yes', '--keep-snapshots');
-  expect(await quorate('snapshot', 'list')).toMatchObject([{ ...listed, bytes: 0 }]);
+it.each(snapshots)(
+  'lists a snapshot of $recipe from $release, and creates its lab again',
+  async ({ release, recipe, volumes, listed }) => {
+    if (recipe === 'mine') await backend.restartWithState();
+    const stored = labOf(recipe, release);
+    const { engine } = backend;
+    await backend.save(saved.name, volumes.at(-1)?.labels[label.record] ?? '', await load(stored));
+    await quorate('destroy', lab, '--yes', '--keep-snapshots');
+    expect(await quorate('snapshot', 'list')).toMatchObject([{ ...listed, bytes: 0 }]);
 
-  // The restore then waits for leaders, which fake nodes never elect.
-  const { runId } = await client.call('snapshot.restore', saved);
-  await expect
-    .poll(() => engine.list(lab), { timeout: 10_000 })
-    .toMatchObject({
-      networks: stored.networks.map(({ name, subnet }) => ({ name, subnet })),
-      nodes: stored.nodes.map(({ name, labels }) => ({ name, labels, state: 'running' })),
-    });
-  expect(await engine.volumes.list(lab)).toEqual(stored.nodes.flatMap((node) => node.volumes.map(({ name }) => name)));
-  await backend.cancel(runId);
-});
+    // The restore then waits for leaders, which fake nodes never elect.
+    const { runId } = await client.call('snapshot.restore', saved);
+    await expect
+      .poll(() => engine.list(lab), { timeout: 10_000 })
+      .toMatchObject({
+        networks: stored.networks.map(({ name, subnet }) => ({ name, subnet })),
+        nodes: stored.nodes.map(({ name, labels }) => ({ name, labels, state: 'running' })),
+      });
+    expect(await engine.volumes.list(lab)).toEqual(
+      stored.nodes.flatMap((node) => node.volumes.map(({ name }) => name)),
+    );
+    await backend.cancel(runId);
+  },
+);
 
 it.each(ofAllReleases<{ line: string; exitCode: number }>('exit-codes'))(
   'ends $line with the exit code of $release',

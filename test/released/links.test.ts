@@ -1,0 +1,49 @@
+import { expect, it } from 'vitest';
+import type { DockerApi } from '../../electron/engines/docker/api.ts';
+import { readHeld } from '../../electron/engines/docker/sidecars/held-links.ts';
+import type { FoundNode } from '../../electron/engines/found.ts';
+import { label } from '../../electron/engines/labels.ts';
+import { recorded } from './recordings.ts';
+import { lab, labOf, useBackend, type StoredSnapshot } from './stored-lab.ts';
+
+const backend = useBackend('links');
+
+it('reads the faults in the labels of the sidecars of 19e4a0b2', async () => {
+  const stored = recorded<{ name: string; labels: Record<string, string> }>('19e4a0b2', 'sidecars');
+  const sidecars = stored.map(({ name, labels }) => ({
+    id: name,
+    name,
+    labels,
+    lab: labels[label.sidecarOf] ?? '',
+    node: labels[label.node] ?? '',
+  }));
+  const nodes = sidecars.map(({ node }) => ({ lab, node, state: 'running', since: 0 }) as FoundNode);
+  const at = new Date(1000).toISOString();
+  const running = { Created: at, State: { Status: 'running', StartedAt: at }, HostConfig: {}, Config: {} };
+  const held = await readHeld(
+    { ask: () => Promise.resolve(running) } as unknown as DockerApi,
+    sidecars as never,
+    nodes,
+  );
+  const slow = { network: 'mgmt', delayMs: 20, jitterMs: 5, loss: 0, rateKbit: 10_000 };
+  expect(held.flatMap(({ links }) => links)).toEqual([
+    { from: 'node-1', to: 'node-2', ...slow },
+    { from: 'node-2', to: 'node-1', ...slow },
+    { from: 'node-2', to: 'node-3', network: 'mgmt', delayMs: 0, loss: 1, port: 9999, until: 1_798_365_303_949 },
+  ]);
+});
+
+it('restores the faults of links in a snapshot of 19e4a0b2', async () => {
+  const snapshot = recorded<StoredSnapshot>('19e4a0b2', 'snapshots').find(({ recipe }) => recipe === 'postgres');
+  const record = snapshot?.volumes.at(-1)?.labels[label.record] ?? '';
+  await backend.save('saved', record, await backend.load(labOf('postgres', '19e4a0b2')));
+  const { runId } = await backend.client.call('snapshot.restore', { lab, name: 'saved' });
+  const slow = { delayMs: 20, jitterMs: 5, loss: 0, rateKbit: 10_000 };
+  await expect
+    .poll(async () => (await backend.engine.list(lab)).networks[0]?.links, { timeout: 20_000 })
+    .toEqual([
+      { from: 'node-1', to: 'node-2', ...slow },
+      { from: 'node-2', to: 'node-1', ...slow },
+    ]);
+  await backend.cancel(runId);
+});
