@@ -16,7 +16,7 @@ export function nodeLines(
   addresses: readonly NodeAddress[] = [],
 ): readonly string[] {
   const named = lines[action].map((line) => line.replaceAll('{node}', node));
-  if (action !== 'cut' && action !== 'restore') return named;
+  if (action !== 'cut' && action !== 'reconnect') return named;
   return addresses
     .filter(({ connected }) => connected === (action === 'cut'))
     .flatMap(({ network, address }) =>

@@ -80,7 +80,7 @@ it.each<[NodeAction, NodeState, string[]]>([
   ['resume', 'running', []],
   ['cut', 'running', ['disconnect id-n a-mgmt', 'disconnect id-n a-underlay']],
   ['cut', 'stopped', ['disconnect id-n a-mgmt', 'disconnect id-n a-underlay']],
-  ['restore', 'running', []],
+  ['reconnect', 'running', []],
 ])('%s of a %s node makes only the necessary calls', async (action, state, expected) => {
   await actOnNode(deps(node('n', state)), 'a', 'n', action);
   expect(calls).toEqual(expected);
@@ -116,10 +116,10 @@ it('does not resume a node while a snapshot is being taken', async () => {
 });
 
 it('restores the missing networks of a node with their addresses', async () => {
-  await actOnNode(deps(node('n', 'running', both.slice(0, 1))), 'a', 'n', 'restore');
+  await actOnNode(deps(node('n', 'running', both.slice(0, 1))), 'a', 'n', 'reconnect');
   expect(calls).toEqual(['connect id-n a-underlay 10.0.1.11']);
   calls = [];
-  await actOnNode(deps(node('n', 'stopped', [])), 'a', 'n', 'restore');
+  await actOnNode(deps(node('n', 'stopped', [])), 'a', 'n', 'reconnect');
   expect(calls).toEqual(['connect id-n a-mgmt 10.0.0.11', 'connect id-n a-underlay 10.0.1.11']);
 });
 

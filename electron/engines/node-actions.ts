@@ -74,7 +74,7 @@ export async function actOnFound(deps: NodeActionDeps, node: FoundNode, action: 
     case 'cut':
       for (const { network } of node.attached) await engine.nodes.disconnect(node.id, network);
       return;
-    case 'restore':
+    case 'reconnect':
       await reconnect(deps, node);
       return;
     default:

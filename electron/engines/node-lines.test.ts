@@ -15,7 +15,7 @@ test.each<[NodeAction, string]>([
   ['stop', 'podman stop -t 10 a-node-1'],
   ['resume', 'podman unpause a-node-1'],
   ['cut', 'podman network disconnect a-mgmt a-node-1'],
-  ['restore', 'podman network connect --ip 172.28.1.11 a-underlay a-node-1'],
+  ['reconnect', 'podman network connect --ip 172.28.1.11 a-underlay a-node-1'],
 ])('returns the command for %s', (action, line) => {
   expect(lines(action)).toEqual([line]);
 });
@@ -23,7 +23,7 @@ test.each<[NodeAction, string]>([
 test('returns the commands for a node of an Incus cluster', () => {
   const addresses = [{ network: 'a-mgmt', address: '172.28.0.11', connected: false }];
   expect(nodeLines(incusLines.actions, 'kill', 'a-node-1', addresses)).toEqual(['incus stop --force a-node-1']);
-  expect(nodeLines(incusLines.actions, 'restore', 'a-node-1', addresses)).toEqual([
+  expect(nodeLines(incusLines.actions, 'reconnect', 'a-node-1', addresses)).toEqual([
     'incus config device add a-node-1 a-mgmt nic network="$(incus profile get a-mgmt user.quorate.bridge)" hwaddr=02:42:ac:1c:00:0b',
     'incus exec a-node-1 -- init address',
   ]);

@@ -2,11 +2,15 @@ import type { Warning } from '../../shared/model/lab.ts';
 import type { Quote } from '../../shared/model/quote.ts';
 import type * as Json from '../../shared/public/index.ts';
 import type { Advice, Remedy } from '../../shared/verdict/remedy.ts';
-import type { Keys } from './keys.ts';
+import { computed, type Keys } from './keys.ts';
+
+/** JSON calls a reconnection `restore`. */
+export const releasedVerb = <Verb extends string>(verb: Verb) =>
+  (verb === 'reconnect' ? 'restore' : verb) as Exclude<Verb, 'reconnect'> | 'restore';
 
 /** Something that repairs a lab. */
 export const remedyKeys: Keys<Remedy, Json.Remedy> = {
-  do: 'text',
+  do: computed('text', (remedy: Remedy) => releasedVerb(remedy.do)),
   nodes: ['text'],
   caution: 'text',
   flow: 'text',

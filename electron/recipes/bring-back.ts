@@ -47,12 +47,14 @@ export function apart(
   const isConnected = addresses.some(({ connected }) => connected);
   return {
     wake: [
-      ...(isConnected ? [step('cut', `Keep clients away from ${node}`, undoneBy('restore'))] : []),
+      ...(isConnected ? [step('cut', `Keep clients away from ${node}`, undoneBy('reconnect'))] : []),
       ...(state === 'paused' && starts ? [step('kill', `Kill ${node}, which is paused`)] : []),
       ...(state === 'paused' && !starts ? [step('resume', `Resume ${node}`, undoneBy('pause'))] : []),
       ...(starts ? [step('start', `Start ${node}`, file === undefined ? undoneBy('stop') : { file })] : []),
     ],
-    reconnect: step('restore', `Reconnect ${node}`, {
+    reconnect: step('reconnect', `Reconnect ${node}`, {
+      // As released.
+      id: 'restore-node',
       addresses: addresses.map((one) => ({ ...one, connected: false })),
     }),
     starts,

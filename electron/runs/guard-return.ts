@@ -37,7 +37,7 @@ export async function guardReturn(
   const copies = recipe.copies({ request, subnets, found, view: null, ...(await imageTags(deps.images, recipe)) });
   const returning = found.nodes
     .filter((one) => (names?.includes(one.node) ?? true) && comesBack(one, action, names === undefined))
-    .map(({ node, state }) => ({ node, keepsMemory: action === 'restore' || state === 'paused' }));
+    .map(({ node, state }) => ({ node, keepsMemory: action === 'reconnect' || state === 'paused' }));
   const canLose = ({ keepsMemory }: (typeof returning)[number]) =>
     copies.takesOver !== undefined ||
     (!keepsMemory && (copies.startsEmpty !== undefined || (action === 'restart' && copies.unsaved !== undefined)));
@@ -54,7 +54,7 @@ export async function guardReturn(
 /** @param isWholeLab starting a lab also resumes its paused nodes */
 function comesBack(node: FoundNode, way: WayBack, isWholeLab: boolean): boolean {
   const { state } = node;
-  if (way === 'restore') return state === 'running' && isCut(node);
+  if (way === 'reconnect') return state === 'running' && isCut(node);
   if (state === 'paused') return way === 'resume' || (way === 'start' && isWholeLab);
   return state === 'stopped' ? way !== 'resume' : state === 'running' && way === 'restart';
 }

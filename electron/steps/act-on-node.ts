@@ -30,7 +30,7 @@ export async function undoNodeStep({ node, undo }: StepOf<'node'>, { engine, lab
   if (undo === undefined) return false;
   const found = await engine.list(lab);
   // Clients would reach it in its old role.
-  if (undo === 'restore' && found.nodes.some((one) => one.node === node && one.state === 'running')) return false;
+  if (undo === 'reconnect' && found.nodes.some((one) => one.node === node && one.state === 'running')) return false;
   await actOnNode({ engine, labs: { find: () => Promise.resolve(found) } }, lab, node, undo);
   return true;
 }

@@ -118,7 +118,7 @@ export async function undoExecution(
   const failures: { step: string; why: string }[] = [];
   for (const step of begun.toReversed()) {
     const noWayBack = step.step.kind === 'commands' ? step.step.noWayBack : undefined;
-    const isReconnect = step.step.kind === 'node' && step.step.action === 'restore';
+    const isReconnect = step.step.kind === 'node' && step.step.action === 'reconnect';
     if ((noWayBack !== undefined || isReconnect) && step.state === 'done') break;
     try {
       if (isDue(step) && (await undoStep(step, execution))) {

@@ -186,13 +186,13 @@ export type Step =
   | (StepBase & {
       readonly kind: 'node';
       readonly node: string;
-      readonly action: 'start' | 'kill' | 'resume' | 'cut' | 'restore';
+      readonly action: 'start' | 'kill' | 'resume' | 'cut' | 'reconnect';
       /** Of the node before the step, for the commands that are shown. */
       readonly addresses: readonly NodeAddress[];
       /** Written before a start. Not every engine can do that: the note then says so, and later steps must not rely on it. */
       readonly file?: StartFile;
       /** Runs without a question if the run fails before the node is reconnected. `restore` is left out if the node still runs. */
-      readonly undo?: 'stop' | 'pause' | 'restore';
+      readonly undo?: 'stop' | 'pause' | 'reconnect';
     })
   /** Runs a function of the backend instead of commands in a node, e.g. a drill's fault. `lines` are the commands a user would type for it. */
   | (StepBase & {

@@ -9,5 +9,5 @@ export const nodeVerbs: Readonly<Record<NodeAction, string>> = {
   pause: 'Pause',
   resume: 'Resume',
   cut: 'Disconnect',
-  restore: 'Reconnect',
+  reconnect: 'Reconnect',
 };

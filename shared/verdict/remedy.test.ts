@@ -3,7 +3,7 @@ import { commandOf, readRemedy, type Remedy } from './remedy.ts';
 
 test.each<[string, Remedy]>([
   ['quorate start a node-1', { do: 'start', nodes: ['node-1'] }],
-  ['quorate reconnect a node-1', { do: 'restore', nodes: ['node-1'] }],
+  ['quorate reconnect a node-1', { do: 'reconnect', nodes: ['node-1'] }],
   ['quorate do a cleanup', { do: 'flow', flow: 'cleanup' }],
   [
     'quorate do a remove-raft-node --set address=x:1',

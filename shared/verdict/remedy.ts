@@ -3,12 +3,12 @@ import type { Quote } from '../model/quote.ts';
 import type { Setting } from '../model/request.ts';
 import { shellLine } from '../text/shell-line.ts';
 
-const nodeRemedies = ['start', 'resume', 'restore', 'restart', 'kill'] as const;
+const nodeRemedies = ['start', 'resume', 'reconnect', 'restart', 'kill'] as const;
 
 /** Something that helps a lab. The app shows it as a button, and the command line as a command. */
 export type Remedy =
   | {
-      /** What to do. `restore` is `quorate reconnect`, `flow` an action of the recipe, and `type` a command of the product. */
+      /** What to do. `flow` is an action of the recipe, and `type` a command of the product. */
       readonly do: (typeof nodeRemedies)[number];
       /** The nodes to start, resume, reconnect, restart or kill. */
       readonly nodes: readonly string[];
@@ -60,9 +60,6 @@ export const actionRemedy = (flow: string, node?: string): Remedy => ({
   ...(node === undefined ? {} : { node }),
 });
 
-/** On the command line, `restore` could be taken for that of a snapshot. */
-const verbOf = (action: (typeof nodeRemedies)[number]) => (action === 'restore' ? 'reconnect' : action);
-
 /** `exec` starts no shell, so the user's own would run what comes after `&&`, and expand `$(…)` and `*` on the wrong machine. */
 const onNode = (command: string): string =>
   /[|&;<>$(){}*?~\n]|^\w+=/.test(command) ? shellLine(['sh', '-c', command]) : command;
@@ -78,10 +75,10 @@ export function commandOf(lab: string, remedy: Remedy): string {
   switch (remedy.do) {
     case 'start':
     case 'resume':
-    case 'restore':
+    case 'reconnect':
     case 'restart':
     case 'kill':
-      return remedy.nodes.map((node) => `quorate ${verbOf(remedy.do)} ${lab} ${node}`).join(' && ');
+      return remedy.nodes.map((node) => `quorate ${remedy.do} ${lab} ${node}`).join(' && ');
     case 'flow': {
       const sets = Object.entries(remedy.settings ?? {}).map(([key, value]) => `--set ${key}=${String(value)}`);
       return ['quorate do', lab, remedy.flow, ...(remedy.node === undefined ? [] : [remedy.node]), ...sets].join(' ');
@@ -123,7 +120,7 @@ export const offers = (sentences: string, lab: string, remedy: Remedy): boolean 
 
 function remedyOf(verb: string, words: readonly string[]): Remedy | null {
   const [first = '', second] = words;
-  const action = nodeRemedies.find((one) => verbOf(one) === verb);
+  const action = nodeRemedies.find((one) => one === verb);
   if (action !== undefined) return { do: action, nodes: [first] };
   switch (verb) {
     case 'do': {

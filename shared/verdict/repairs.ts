@@ -61,7 +61,7 @@ function nodeRepairs(lab: Judged): readonly Remedy[] {
   const ways = [
     ['start', named(({ state }) => state === 'stopped')],
     ['resume', named(({ state }) => state === 'paused')],
-    ['restore', named((node) => node.cut === true && node.state === 'running' && !isManagedSplit)],
+    ['reconnect', named((node) => node.cut === true && node.state === 'running' && !isManagedSplit)],
   ] as const;
   return ways.flatMap(([way, names]): readonly Remedy[] => {
     const second = secondPrimary(lab, way, names, []);

@@ -38,7 +38,7 @@ test('goes by the files of a stopped node, also if it was never seen running', (
 
 test('has nothing against voters, or against what leaves a node as it is', () => {
   expect(secondPrimary(lab(oneDown, dqlite(['gone', 'up', 'up'])), 'start', ['node-1'], actions)).toBeNull();
-  expect(secondPrimary(lab(oneDown, failedOver, { cut: true }), 'restore', ['node-1'], actions)).toBeNull();
+  expect(secondPrimary(lab(oneDown, failedOver, { cut: true }), 'reconnect', ['node-1'], actions)).toBeNull();
   const split = lab(['running', 'running'], activeBackup(['active', 'active']));
   expect(secondPrimary(split, 'start', ['node-1', 'node-2'], actions)).toBeNull();
 });

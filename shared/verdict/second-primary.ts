@@ -12,11 +12,11 @@ type Lab = Pick<Judged, 'nodes' | 'databases'>;
 type Actions = readonly Pick<ActionInfo, 'id' | 'repairs'>[];
 
 /** A way to let the servers of a node run and be reached again. `start` of a paused node resumes it, as when a whole lab is started. */
-export type WayBack = 'start' | 'resume' | 'restore' | 'restart';
+export type WayBack = 'start' | 'resume' | 'reconnect' | 'restart';
 
 /** Whether an action on a node is a {@link WayBack}. */
 export const isWayBack = (action: string): action is WayBack =>
-  ['start', 'resume', 'restore', 'restart'].includes(action);
+  ['start', 'resume', 'reconnect', 'restart'].includes(action);
 
 /** What speaks against bringing nodes back as they are. */
 export interface SecondPrimary {
@@ -98,9 +98,9 @@ function cautionFor(lab: Lab, database: DatabaseView, node: string, way: WayBack
   const { promotedBy, short } = database;
   if (hasVotes(database) || own === undefined || returnsLeading(own) === false) return null;
   const state = stateOf(lab, node);
-  const starts = way !== 'restore' && state !== 'paused';
+  const starts = way !== 'reconnect' && state !== 'paused';
   const changesNothing =
-    way === 'restore'
+    way === 'reconnect'
       ? state !== 'running' || own.cut !== true || own.kind === 'stopped'
       : way === 'restart'
         ? own.answers

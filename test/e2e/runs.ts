@@ -21,7 +21,7 @@ export async function repairLab(client: Client, lab: string): Promise<void> {
   for (const { name: node, state, cut } of view.nodes) {
     if (state === 'paused') await client.call('node.act', { lab, node, action: 'resume' });
     if (state === 'stopped') await client.call('node.act', { lab, node, action: 'start' });
-    if (cut) await client.call('node.act', { lab, node, action: 'restore' });
+    if (cut) await client.call('node.act', { lab, node, action: 'reconnect' });
   }
   await until(client, lab, (seen) => verdictOf(seen, seen.at).text === 'Can lose any 1 node');
 }

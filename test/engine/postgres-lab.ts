@@ -62,7 +62,8 @@ export async function openPostgres(name: string): Promise<PostgresLab> {
             lab.open.runs.flow(name, { flow: remedy.flow, node: remedy.node ?? '', settings: remedy.settings ?? {} }),
           );
         else if (remedy?.do === 'finish') await lab.open.done(lab.open.runs.finish(name));
-        else if (remedy?.do === 'restore' || remedy?.do === 'restart') await lab.act(remedy.nodes[0] ?? '', remedy.do);
+        else if (remedy?.do === 'reconnect' || remedy?.do === 'restart')
+          await lab.act(remedy.nodes[0] ?? '', remedy.do);
         else expect.fail(`Cannot follow: ${fix}`);
       }
     },

@@ -81,7 +81,7 @@ it('switches over although another standby is paused, and fences a primary that 
   await lab.warned('database/no-active');
   await lab.flow('promote', 'node-2');
   await lab.write('node-2', 'after the cut');
-  await lab.act('node-1', 'restore');
+  await lab.act('node-1', 'reconnect');
   await lab.flow('rejoin', 'node-1');
   await has('node-1', 'after the cut');
 });

@@ -55,7 +55,7 @@ export function basics(lab: RecipeLab): void {
   it('forgives a cut network', async () => {
     await lab.act('node-3', 'cut');
     await lab.waitFor((view) => (view.nodes.some((node) => node.name === 'node-3' && node.cut) ? null : 'not cut'));
-    await lab.act('node-3', 'restore');
+    await lab.act('node-3', 'reconnect');
     await lab.repaired();
   });
 }

@@ -99,7 +99,7 @@ it('shows a paused and a disconnected active server as not usable', async () => 
     ['node-1'],
     ['node-1'],
   ]);
-  await lab.act('node-1', 'restore');
+  await lab.act('node-1', 'reconnect');
   await lab.healthy();
 });
 

@@ -165,7 +165,7 @@ it('shows that clients cannot reach the databases without the balancer', async (
   await waitFor(ofBalancer);
   await act('balancer', 'cut');
   await waitFor(away('is cut off'));
-  await act('balancer', 'restore');
+  await act('balancer', 'reconnect');
   await waitFor((now) => missingHealth(now, two) ?? ofBalancer(now));
   const [, standby] = await pair();
   expect((await nbctl(standby, '--may-exist', 'ls-add', 'again')).exitCode).toBe(0);

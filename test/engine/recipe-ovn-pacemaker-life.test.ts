@@ -116,7 +116,7 @@ function moreOfThree(shared: RecipeLab): void {
       leads: true,
       cut: true,
     });
-    await lab.act(node, 'restore');
+    await lab.act(node, 'reconnect');
     await healthy();
   });
 

@@ -134,7 +134,7 @@ it('shows two promoted nodes after a network failure and the rows that only one 
     const each = [`Only on ${old}: 1 row: Logical_Switch left.`, `Only on ${other}: 1 row: Logical_Switch right.`];
     return each.every((part) => message?.includes(part)) ? null : (message ?? 'no warning about a split');
   });
-  for (const action of ['kill', 'restore', 'start'] as const) await lab.act(old, action);
+  for (const action of ['kill', 'reconnect', 'start'] as const) await lab.act(old, action);
   await healthy(two);
   expect(await lab.promoted()).toBe(other);
   for (const node of two) await lab.copyIs(node, 'before right');
@@ -147,7 +147,7 @@ it('demotes the node that lost its address when the network returns, and gives i
     () => `${old} has not found that its address is gone`,
     30_000,
   );
-  await lab.act(old, 'restore');
+  await lab.act(old, 'reconnect');
   await healthy(two);
   expect(await lab.promoted()).toBe(other);
   for (const node of two) await lab.copyIs(node, 'before kept right');

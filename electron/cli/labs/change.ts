@@ -1,6 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import type { FoundNode } from '../../engines/found.ts';
+import { releasedVerb } from '../../json/advice.ts';
 import { isCut } from '../../labs/lab-view.ts';
 import { requireConsent, needEngine, note, print, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
@@ -19,7 +20,7 @@ const done: Readonly<Record<NodeAction, string>> = {
   pause: 'paused',
   resume: 'resumed',
   cut: 'disconnected from its networks',
-  restore: 'reconnected to its networks',
+  reconnect: 'reconnected to its networks',
 };
 
 /** Breaks or repairs one node, or all nodes of a lab at once. */
@@ -32,7 +33,7 @@ export async function change(
 ): Promise<void> {
   await needEngine(cli);
   const withHint = (error: unknown): never => {
-    throw action === 'restore' && word !== undefined ? withSnapshotHint(error, lab, word) : error;
+    throw action === 'reconnect' && word !== undefined ? withSnapshotHint(error, lab, word) : error;
   };
   const node = await namedNode(cli, lab, word).catch(withHint);
   const nodes = node === undefined ? await allNodes(cli, lab) : [node];
@@ -52,7 +53,9 @@ export async function change(
       action,
       before.find((one) => one.node === name),
     ) ?? done[action];
-  print(cli, 'node-change', { lab, nodes, action }, () => nodes.map((name) => `${lab} ${name}: ${resultOf(name)}`));
+  print(cli, 'node-change', { lab, nodes, action: releasedVerb(action) }, () =>
+    nodes.map((name) => `${lab} ${name}: ${resultOf(name)}`),
+  );
   if (action !== 'start' && action !== 'restart') return;
   for (const { node: name } of before.filter((one) => one.state !== 'created' && isCut(one)))
     note(cli, `${name} is still disconnected: \`quorate reconnect ${lab} ${name}\` connects it.`);

@@ -17,15 +17,15 @@ const actionHelp: Readonly<Record<NodeAction, string>> = {
   pause: 'freeze nodes: they keep running but do not respond',
   resume: 'resume paused nodes',
   cut: 'disconnect nodes from their networks',
-  restore: 'reconnect nodes to their networks, with the same addresses',
+  reconnect: 'reconnect nodes to their networks, with the same addresses',
 };
 
 /** Adds the commands that break and repair nodes and links. */
 export function addFaultVerbs(program: Command, runner: Runner): void {
   for (const action of Object.keys(actionHelp) as NodeAction[]) {
     const command = program
-      .command(action === 'restore' ? 'reconnect' : action)
-      .aliases(action === 'restore' ? [action] : [])
+      .command(action)
+      .aliases(action === 'reconnect' ? ['restore'] : [])
       .description(actionHelp[action])
       .argument('<lab>')
       .argument('[node]', `${nodeHelp}; default: all nodes of the lab`);

@@ -25,7 +25,7 @@ export function dockerLines(cli: string, lacks: readonly Lack[] = []): ScriptLin
       pause: [`${cli} pause {node}`],
       resume: [`${cli} unpause {node}`],
       cut: [`${cli} network disconnect {network} {node}`],
-      restore: [`${cli} network connect --ip {address} {network} {node}`],
+      reconnect: [`${cli} network connect --ip {address} {network} {node}`],
     },
     findImage: (tag) => line('image', 'inspect', tag),
     createNetwork: (network) => networkLine(cli, network),

@@ -27,7 +27,7 @@ export const incusLines: EngineLines = {
     pause: ['incus pause {node}'],
     resume: ['incus resume {node}'],
     cut: ['incus config device remove {node} {network}'],
-    restore: [attachLine('{node}', '{network}', '{mac}'), 'incus exec {node} -- init address'],
+    reconnect: [attachLine('{node}', '{network}', '{mac}'), 'incus exec {node} -- init address'],
   },
   findImage: (tag, vm) => line('image', 'info', aliasOf(tag, vm)),
   createNetwork: ({ name }) => line('profile', 'create', name),

@@ -79,7 +79,7 @@ export class DirectChanges {
       kill: (id) => call('kill', id, nodes.kill(id)),
       pause: (id) => call('pause', id, nodes.pause(id)),
       unpause: (id) => call('resume', id, nodes.unpause(id)),
-      connect: (id, network, address) => call('restore', id, nodes.connect(id, network, address), network, address),
+      connect: (id, network, address) => call('reconnect', id, nodes.connect(id, network, address), network, address),
       disconnect: (id, network) => call('cut', id, nodes.disconnect(id, network), network),
     };
     await entry.until(work({ engine: { nodes: noting, snapshots }, labs: { find: () => Promise.resolve(found) } }));

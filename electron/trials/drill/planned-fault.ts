@@ -49,7 +49,7 @@ export function planFault(
         title: `Disconnect ${name} from its networks`,
         done: `${name} disconnected`,
         by: fault,
-        remedy: typed('restore'),
+        remedy: typed('reconnect'),
       };
     case 'process': {
       const start = server.startServer?.(name);

@@ -91,7 +91,7 @@ export class Faults {
     if (node === null) return;
     if (node.state === 'paused') await node.act('resume', onCommand);
     // Its servers need their addresses when they start.
-    if (node.cut) await node.act('restore', onCommand);
+    if (node.cut) await node.act('reconnect', onCommand);
     if (node.state !== 'paused' && node.state !== 'running') await node.act('start', onCommand);
   }
 }

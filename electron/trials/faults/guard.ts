@@ -49,6 +49,6 @@ const failoverLimit = 60_000;
  */
 export async function whenSafeToReturn({ deps, name, record, clients }: Trial): Promise<void> {
   await clients.changes.retry(toTheEnd, clients.limit(failoverLimit), async () => {
-    for (const way of ['start', 'resume', 'restore'] as const) await guardReturn(deps, name, way, record.broken);
+    for (const way of ['start', 'resume', 'reconnect'] as const) await guardReturn(deps, name, way, record.broken);
   });
 }

@@ -11,7 +11,7 @@ const ends: Readonly<Partial<Record<NodeAction, readonly NodeAction[]>>> = {
   resume: ['pause'],
   kill: ['pause'],
   stop: ['pause'],
-  restore: ['cut'],
+  reconnect: ['cut'],
 };
 
 /** When the faults and actions of an experiment began and ended. */
@@ -34,7 +34,7 @@ export class Timeline {
     const now = Date.now();
     const open = this.#entries.filter(({ span }) => span.kind === 'node' && span.to === null && span.nodes[0] === node);
     for (const { span, cause } of open) if (ends[action]?.some((ended) => ended === cause)) span.to = now;
-    if (['start', 'resume', 'restore'].includes(action) || open.some(({ cause }) => cause === action)) return;
+    if (['start', 'resume', 'reconnect'].includes(action) || open.some(({ cause }) => cause === action)) return;
     const to = action === 'restart' ? now : null;
     this.#entries.push({ span: { kind: 'node', title, nodes: [node], from, inPlace: now, to }, cause: action });
   }

@@ -132,7 +132,7 @@ it('bases the forecast of a removal on the voters that respond', () => {
 it('offers what the state of the node allows', () => {
   const node = (state: NodeView['state'], cut = false): NodeView => ({ state, cut }) as unknown as NodeView;
   expect(actionsFor(node('running'))).toEqual(['stop', 'restart', 'kill', 'pause', 'cut']);
-  expect(actionsFor(node('running', true))).toEqual(['restore', 'stop', 'restart', 'kill', 'pause']);
+  expect(actionsFor(node('running', true))).toEqual(['reconnect', 'stop', 'restart', 'kill', 'pause']);
   expect(actionsFor(node('paused'))).toEqual(['resume', 'stop', 'kill']);
   expect(actionsFor(node('stopped'))).toEqual(['start']);
   expect(actionsFor(node('unreachable'))).toEqual([]);

@@ -20,7 +20,7 @@ export function actionsFor(node: NodeView): readonly NodeAction[] {
   switch (node.state) {
     case 'running':
       return [
-        ...(node.cut ? (['restore'] as const) : []),
+        ...(node.cut ? (['reconnect'] as const) : []),
         'stop',
         'restart',
         'kill',
@@ -28,10 +28,10 @@ export function actionsFor(node: NodeView): readonly NodeAction[] {
         ...(node.cut ? [] : (['cut'] as const)),
       ];
     case 'paused':
-      return ['resume', 'stop', 'kill', ...(node.cut ? (['restore'] as const) : [])];
+      return ['resume', 'stop', 'kill', ...(node.cut ? (['reconnect'] as const) : [])];
     case 'created':
     case 'stopped':
-      return ['start', ...(node.cut ? (['restore'] as const) : [])];
+      return ['start', ...(node.cut ? (['reconnect'] as const) : [])];
     case 'gone':
     case 'unreachable':
       return [];

@@ -35,7 +35,7 @@ const icons: Readonly<Record<NodeAction, LucideIcon>> = {
   pause: Pause,
   resume: CirclePlay,
   cut: Unplug,
-  restore: Plug,
+  reconnect: Plug,
 };
 const words = labWords.break;
 

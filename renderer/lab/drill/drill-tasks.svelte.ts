@@ -18,7 +18,7 @@ const words = labWords.drill;
 const remedies: Readonly<Record<Fault, WayBack | null>> = {
   kill: 'start',
   pause: 'resume',
-  cut: 'restore',
+  cut: 'reconnect',
   process: null,
 };
 

@@ -29,10 +29,10 @@ export function nodeToBreak(view: LabView): string | null {
 /** A node that is down or disconnected, and the action that repairs it. */
 export function repairOf({
   nodes,
-}: LabView): { readonly node: string; readonly action: 'start' | 'resume' | 'restore' } | null {
+}: LabView): { readonly node: string; readonly action: 'start' | 'resume' | 'reconnect' } | null {
   const broken = nodes.find(({ state, cut }) => cut || state === 'stopped' || state === 'paused');
   if (broken === undefined) return null;
-  const action = broken.state === 'stopped' ? 'start' : broken.state === 'paused' ? 'resume' : 'restore';
+  const action = broken.state === 'stopped' ? 'start' : broken.state === 'paused' ? 'resume' : 'reconnect';
   return { node: broken.name, action };
 }
 

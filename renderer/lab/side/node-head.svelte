@@ -27,7 +27,7 @@
   const words = labWords.node;
   const card = $derived(lab.cards.get(node.name));
   const hasShell = $derived(node.state === 'running');
-  const repair = $derived(tasks.allowed(node).find((action) => ['start', 'resume', 'restore'].includes(action)));
+  const repair = $derived(tasks.allowed(node).find((action) => ['start', 'resume', 'reconnect'].includes(action)));
   const back = $derived(tasks.bringBack(node.name));
   const state = $derived.by(() => {
     const since = node.since === null ? '' : words.since(lab.now - node.since);

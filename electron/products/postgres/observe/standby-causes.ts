@@ -23,7 +23,7 @@ export function standbyAdvice(
   const quote = error === null ? {} : { quote: error };
   const { leader } = quorumOf(database);
   if (leader === null) return quote;
-  if (cut === true) return { ...advise(lab, `Reconnect ${node}`, { do: 'restore', nodes: [node] }), ...quote };
+  if (cut === true) return { ...advise(lab, `Reconnect ${node}`, { do: 'reconnect', nodes: [node] }), ...quote };
   // It then never connects again. If too low a limit has paused it, which is an impairment, resuming would shut it down.
   if (sync?.paused === true && replica.impaired === undefined)
     return { ...typed('Its replay is paused', node, psqlLine('SELECT pg_wal_replay_resume()')), ...quote };

@@ -147,7 +147,7 @@ const nodeSteps: Readonly<Record<string, NodeAction>> = {
   start: 'start',
   restart: 'restart',
   resume: 'resume',
-  reconnect: 'restore',
+  reconnect: 'reconnect',
 };
 
 const onNode = (key: string, action: NodeAction) =>

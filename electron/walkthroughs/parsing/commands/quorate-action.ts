@@ -13,7 +13,7 @@ import { shellWords } from './shell-text.ts';
 
 const verbs = [
   ...nodeActions,
-  'reconnect',
+  'restore',
   'member',
   'do',
   'drill',
@@ -66,7 +66,7 @@ function checked(read: () => AskedAction | string): AskedAction | string {
 }
 
 function actionOf(verb: string, sub: string, args: string[]): AskedAction | string {
-  const action = nodeActions.find((known) => known === (verb === 'reconnect' ? 'restore' : verb));
+  const action = nodeActions.find((known) => known === (verb === 'restore' ? 'reconnect' : verb));
   if (action !== undefined) {
     const [node = null, ...more] = parse(args, {}).positionals;
     return more.length > 0 ? tooMany(more) : { verb: 'node', action, node };

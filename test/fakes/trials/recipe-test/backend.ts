@@ -36,7 +36,7 @@ const changes = {
   pause: { state: 'paused' },
   resume: { state: 'running' },
   cut: { cut: true },
-  restore: { cut: false },
+  reconnect: { cut: false },
 } as const satisfies Record<NodeAction, object>;
 
 type Input = LabRequest & { lab: string; node: string; action: NodeAction };
