@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
 import type { ActionInfo, RecipeInfo } from '../../shared/model/recipe.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
+import { memberActions } from '../../shared/model/member-actions.ts';
 import { readRequest } from './request.ts';
 
 const text = { type: 'text', title: '', help: '', max: 5, default: '3' } as const;
@@ -99,4 +100,9 @@ describe('the actions after a deploy', () => {
   it('are at most 50', () => {
     expect(failure(Array.from({ length: 51 }, () => ({ do: 'max-voters' })))).toMatchObject({ field: 'then' });
   });
+});
+
+it('takes a role for the node of an action, but not for one that is removed', () => {
+  expect(read([{ do: 'evacuate', on: 'leader' }]).then).toEqual([{ do: 'evacuate', on: 'leader', with: {} }]);
+  expect(failure([{ do: memberActions.remove.id, on: 'leader' }]).field).toBe('then.0.on');
 });

@@ -97,9 +97,9 @@ describe('an action of a lab', () => {
     const complete = async (...words: string[]) =>
       (await quorate('__complete', '--', 'do', ...words)).stdout.trim().split('\n');
     expect(await complete(own, '')).toContain('max-voters');
-    expect(await complete(own, 'evacuate', '')).toEqual(['node-1']);
+    expect(await complete(own, 'evacuate', '')).toEqual(['node-1', 'leader', 'follower']);
     expect(await complete(own, 'max-voters', '')).toEqual(['']);
-    expect(await complete(own, '--set', 'a=b', 'evacuate', '')).toEqual(['node-1']);
+    expect(await complete(own, '--set', 'a=b', 'evacuate', '')).toEqual(['node-1', 'leader', 'follower']);
     expect(await complete(own, 'evacuate', 'node-1', '-')).toContain('--set');
   });
 

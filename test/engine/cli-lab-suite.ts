@@ -179,7 +179,7 @@ export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
     };
     expect(await complete('de')).toBe('deploy destroy');
     expect(await complete('inspect', lab.slice(0, 9))).toBe(lab);
-    expect(await complete('shell', lab, '')).toBe('node-1');
+    expect(await complete('shell', lab, '')).toMatch(/^node-1\sleader\sfollower/);
     expect(await complete('member', 'a')).toBe('add');
     expect(await complete('destroy', '--')).toBe('--mine --all --keep-snapshots --yes --json');
   });

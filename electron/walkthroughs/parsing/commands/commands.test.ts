@@ -119,6 +119,7 @@ describe('what cannot work is a mistake in its line', () => {
     [fence('sql node-1', 'SELECT 1;'), /^10: This is SQL/],
     [fence('yaml node-1', 'key: value'), /^10: This is yaml/],
     [fence('node1', 'ls'), /^10: There is no node "node1"/],
+    [fence('bash leader', 'ls'), /^10: A block needs the name of a node/],
     [fence('bash all', 'ls'), /^10: There is no node "all"/],
     [fence('bash node-1 node-2', 'ls'), /^10: A command runs on one node/],
     [fence('bash node-1 fail', 'ls'), /^10: "fail" is not an option/],
