@@ -11,7 +11,7 @@ use Links::Clock qw(now);
 use Links::Devices;
 
 use constant { AF_PACKET => 17, SO_MARK => 36, IFF_TAP_NO_PI => 0x1002, IFF_UP => 1 };
-use constant { SIOCSIFFLAGS => 0x8914, SIOCGIFINDEX => 0x8933, SIOCSIFTXQLEN => 0x8943 };
+use constant { SIOCSIFFLAGS => 0x8914, SIOCGIFINDEX => 0x8933 };
 
 # The mark of frames that have waited. Those that have to wait get one of their tap, with the same first half.
 use constant PASSED => 0x7175ffff;
@@ -38,6 +38,8 @@ sub new {
   my $name = unpack 'Z16', $request;
   # Without an IPv6 address the tap sends nothing of its own. This fails on a kernel without IPv6.
   eval { Links::Devices::run(qw(ip link set), $name, qw(addrgenmode none)) };
+  # The ioctl for this needs NET_ADMIN outside of all user namespaces, which a rootless engine does not have. Netlink does not.
+  Links::Devices::run(qw(ip link set), $name, qw(txqueuelen 10000));
   socket my $out, AF_PACKET, SOCK_RAW, 0 or die "packet socket: $!\n";
   setsockopt $out, SOL_SOCKET, SO_MARK, PASSED or die "SO_MARK: $!\n";
   bind $out, pack('S n i x12', AF_PACKET, 0, $index) or die "packet socket: $!\n";
@@ -46,7 +48,6 @@ sub new {
     ioctl $out, $_[0], $answer or die "Cannot set up $name: $!\n";
     return unpack 'x16 i', $answer;
   };
-  $ask->(SIOCSIFTXQLEN, pack 'i', 10_000);
   $ask->(SIOCSIFFLAGS, pack 's', IFF_UP);
   # No two taps of a namespace have the same index, not even one after the other.
   my $own_index = $ask->(SIOCGIFINDEX, '');
