@@ -80,9 +80,9 @@ export class ContractLab {
     };
   }
 
-  async twoNetworks(): Promise<void> {
+  async twoNetworks({ isUnderlayInternal = true } = {}): Promise<void> {
     await this.engine.networks.create(this.network('mgmt', 31), signal);
-    await this.engine.networks.create(this.network('underlay', 32, true), signal);
+    await this.engine.networks.create(this.network('underlay', 32, isUnderlayInternal), signal);
   }
 
   /** A node as the engine lists it. */

@@ -1,5 +1,6 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { EngineEvent } from '../../electron/engines/found.ts';
+import { lackOf } from '../../electron/engines/lacks.ts';
 import { ContractLab, signal } from './contract-lab.ts';
 import { fault, LinkLab } from './link-lab.ts';
 import { testSidecars } from './sidecar-contract.ts';
@@ -13,7 +14,8 @@ export function testLinks(source: SubjectSource): void {
   const lab = new LinkLab(at);
   beforeAll(async () => {
     await at.open();
-    await at.twoNetworks();
+    // Docker's packet filter drops all traffic in the internal networks of a Podman beside it. Faults act the same in other networks.
+    await at.twoNetworks({ isUnderlayInternal: lackOf(at.engine, ['internal-traffic']) === undefined });
     await Promise.all([1, 2, 3].map((node) => lab.add(node)));
   }, 600_000);
   afterEach(() => lab.change(() => []).then(() => undefined));
@@ -57,11 +59,22 @@ export function testLinks(source: SubjectSource): void {
     });
   });
 
-  if (source.name !== 'fake') describe('real packets', () => testPackets(at, lab));
-  if (source.name !== 'fake' && source.name !== 'vm') describe('sidecars', () => testSidecars(at, lab));
+  const withTraffic = (define: typeof testPackets) => () => {
+    beforeEach(({ skip }) => {
+      const lack = lackOf(at.engine, ['traffic']);
+      skip(lack !== undefined, `${lack?.message} ${lack?.why}`);
+    });
+    define(at, lab);
+  };
+  if (source.name !== 'fake') describe('real packets', withTraffic(testPackets));
+  if (source.name !== 'fake' && source.name !== 'vm') describe('sidecars', withTraffic(testSidecars));
 }
 
 function testPackets(at: ContractLab, lab: LinkLab): void {
+  it.each(['mgmt', 'underlay'] as const)('pass in %s without a fault', async (network) => {
+    expect([await lab.arrived(1, 2, { network }), await lab.arrived(2, 3, { network })]).toEqual([1, 1]);
+  });
+
   it.each(['mgmt', 'underlay'] as const)(
     'a cut in %s stops one direction of one link, until it is healed',
     async (network) => {
