@@ -21,6 +21,8 @@ export type Prepare = (plans: Plans, deps: RunsDeps) => Promise<RunPlan>;
 
 /** What the runs of a lab have to do about its trial, which can be that of another process. */
 export interface TrialRules {
+  /** Whether a trial has made this lab for itself, and was interrupted. `finish` then destroys it. */
+  isAbandoned(lab: string): Promise<boolean>;
   /** What `finish` does after an interrupted trial. Null if there was none. */
   planEnd(deps: RunsDeps, plans: Plans, lab: string): Promise<RunPlan | null>;
   /** @throws LabError 'lab/busy' if a trial would take a change for the effect of its faults */

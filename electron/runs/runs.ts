@@ -55,6 +55,7 @@ export class Runs extends LiveRuns {
    * @throws LabError 'input/invalid' with field `from` if an action was interrupted, because the user has to decide about it
    */
   async finish(lab: string, from?: number): Promise<{ readonly runId: string }> {
+    if ((await this.deps.trials?.isAbandoned(lab)) === true) return this.destroy(lab);
     const runId = await this.begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab, 'running');
       const plan = async () =>

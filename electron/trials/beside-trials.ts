@@ -12,6 +12,10 @@ const remedies = [{ do: 'finish' }] as const;
 
 /** What the other runs of a lab have to do about its trial. */
 export const trialRules = (open: OpenTrials): TrialRules => ({
+  isAbandoned: async (lab) => {
+    const trial = await open.of(lab, () => Promise.resolve({ nodes: [] }));
+    return trial?.record.kind === 'recipe-test' && !trial.runs;
+  },
   planEnd: (deps, plans, lab) => planEnd(deps, plans, open, lab),
   refuseWhileRunning: async ({ labs }, lab) => {
     const trial = await open.of(lab, () => labs.find(lab));

@@ -20,8 +20,6 @@ export async function planEnd(deps: RunsDeps, plans: Plans, open: OpenTrials, na
   if (found === null) return null;
   if (found.runs) throw busyError(name, found);
   const { record } = found;
-  // Nothing but the test has ever used its lab.
-  if (record.kind === 'recipe-test') return { ...(await plans.destroy(name)), ended: () => open.forget(name) };
   const lab = await readTrialLab(deps, name);
   const clients = record.clients.filter((node) => lab.found.nodes.some((one) => one.node === node));
   const trial = new Trial(deps, lab, { ...record, clients, process: thisProcess() }, open);

@@ -37,7 +37,7 @@ test('does not forget the trial that has replaced one', async () => {
 });
 
 test('takes over the record of an experiment from a released version', async () => {
-  const { kind: _kind, ...released } = { ...newRecord('experiment', labWith('c1')), process: null };
+  const released = { ...newRecord('experiment', labWith('c1')), kind: undefined, process: null };
   await mkdir(join(folder, 'experiments', 'open'), { recursive: true });
   await writeFile(join(folder, 'experiments', 'open', 'a.json'), JSON.stringify(released));
   const { record } = (await trialIn('c1')) ?? expect.fail('not read');

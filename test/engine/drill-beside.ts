@@ -51,7 +51,7 @@ export async function runDrillWithWitness(
   lab: OpenLab,
   broken: string,
   servers: readonly string[],
-  asked: Pick<DrillAsked, 'fault' | 'restore'>,
+  asked: Pick<DrillAsked, 'fault' | 'restore' | 'force'>,
 ): Promise<RunView & { readonly drill: DrillView }> {
   const seen = await startWitness(lab, broken, servers);
   try {

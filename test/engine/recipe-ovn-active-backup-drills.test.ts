@@ -6,6 +6,8 @@ import { runDrillWithWitness, northboundServers } from './drill-beside.ts';
 /** Drills, in which Quorate promotes a backup with the commands of an operator. */
 const name = `rec-act-drill-${process.pid}`;
 let lab: ActiveBackupLab;
+/** For the guard, a witness is a user, whose last write may only be on the old active server. */
+const force = true;
 
 beforeAll(async () => {
   lab = await openActiveBackup(name);
@@ -17,6 +19,7 @@ it('loses no acknowledged write in a drill that kills the active node, which the
   const { drill } = await runDrillWithWitness(lab.open, 'node-1', await northboundServers(lab.open), {
     fault: 'kill',
     restore: true,
+    force,
   });
   expect(drill.writes.lost).toEqual([]);
   await lab.healthy();
@@ -29,7 +32,7 @@ it('loses no acknowledged write in a drill that kills the active node, which the
 });
 
 it('loses none if the active node is paused, and restored by the drill later', async () => {
-  const asked = { fault: 'pause', restore: false } as const;
+  const asked = { fault: 'pause', restore: false, force } as const;
   const ended = await runDrillWithWitness(lab.open, 'node-2', await northboundServers(lab.open), asked);
   expect(ended.drill.remedy.map(({ on: where }) => where)).toEqual(expect.arrayContaining(['engine', 'node-2']));
   const restored = await lab.open.done(lab.open.trials.repair(ended.id));

@@ -116,3 +116,11 @@ test('the next test removes what a killed one has left', long, async () => {
   expect((await recipeTest('valkey', '--only', 'file')).stderr).toContain(`Removing ${lab} of an earlier test`);
   expect(await left()).toEqual([]);
 });
+
+test('finish removes what a killed test has left', long, async () => {
+  const { child, ended, lab, left } = await testWithSnapshot();
+  child.kill('SIGKILL');
+  await ended;
+  expect(await quorate('finish', lab)).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('is removed') });
+  expect(await left()).toEqual([]);
+});

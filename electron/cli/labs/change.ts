@@ -116,8 +116,9 @@ export async function finish(
   await needEngine(cli);
   const from = options.from === undefined ? {} : { from: readFrom(options.from) };
   const { runId } = await withApproval(cli, options, () => cli.client.call('lab.finish', { lab, ...from }));
-  await followRun(cli, runId, { keep: true, lines: true });
-  if (!cli.json) note(cli, `${lab} is complete.`);
+  const { kind } = await followRun(cli, runId, { keep: true, lines: true });
+  if (!cli.json)
+    note(cli, kind === 'destroy' ? `${lab} was left by a recipe test, and is removed.` : `${lab} is complete.`);
 }
 
 function readFrom(text: string): number {

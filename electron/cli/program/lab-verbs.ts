@@ -84,7 +84,9 @@ export function addLabVerbs(program: Command, runner: Runner): void {
     );
   program
     .command('finish')
-    .description('complete a deploy or restore that was interrupted, including the actions in `then:` of its lab file')
+    .description(
+      'complete an interrupted deploy or restore, with the actions in `then:` of its lab file, or put a lab back after an interrupted trial',
+    )
     .argument('<lab>')
     .option('--from <number>', 'continue with this action of `then:` (1 is the first), and skip the ones before it')
     .addOption(yes())

@@ -230,6 +230,19 @@ describe('labs', () => {
     const { report, backend, error } = await tested({ flaws: { losesWrites: true }, keep: true, only: ['verdict'] });
     expect([error, [...backend.labs.keys()]]).toEqual([undefined, report.kept]);
     expect([report.kept.length, backend.log.at(-1)]).toEqual([1, 'kill node-1']);
+    // Otherwise `finish` would remove it.
+    expect(backend.records.byLab.size).toBe(0);
+  });
+
+  test('have a record for finish as long as they exist', async () => {
+    const seen = new Set<string>();
+    const prepare = (backend: SimulatedBackend) => {
+      backend.onChange = (line) => {
+        if (line !== 'lab.deploy') seen.add([...backend.records.byLab.values()].map(({ kind }) => kind).join());
+      };
+    };
+    const { backend } = await tested({ only: ['verdict/healthy'], prepare });
+    expect([[...seen], backend.records.byLab.size]).toEqual([['recipe-test'], 0]);
   });
 
   test("of a killed test are removed, but not those of a running one, another user's, or any others", async () => {

@@ -194,8 +194,9 @@ export class ExperimentLab {
         },
       },
     });
-    const { byHand: _byHand, ...automatic } = recipe.canary ?? ({} as never);
-    return this.isLeaderless ? { ...recipe, canary: automatic } : recipe;
+    if (!this.isLeaderless || recipe.canary === undefined) return recipe;
+    const { database, client, killServer } = recipe.canary;
+    return { ...recipe, canary: { database, client, killServer } };
   }
 
   /** The running nodes that this one reaches, including itself. None if it is down. */

@@ -7,6 +7,7 @@ import type { Shape } from './shape.ts';
 import { finished, removeLab, type Backend } from './backend.ts';
 import { TestedLab } from './tested-lab.ts';
 import { newRecord } from '../../open-trials.ts';
+import { allEnded } from '../../../lib/all-ended.ts';
 
 export interface BenchOptions {
   readonly backend: Backend;
@@ -59,9 +60,8 @@ export class Bench {
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     const name = (this.#name = nextName());
     this.note(`deploying ${name}`);
-    await backend.openTrials.write(name, newRecord('recipe-test', null));
     const { runId } = await backend.client.call('lab.deploy', { ...request, name, nodes, settings });
-    await finished(backend, runId, signal);
+    await allEnded([backend.openTrials.write(name, newRecord('recipe-test', null)), finished(backend, runId, signal)]);
   }
 
   /** Begins to watch the lab of {@link deploy}. */
