@@ -45,11 +45,11 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     LXD: 'A stopped node that is not a member is removed without a check.',
     'recipe folders': 'The guard cannot stop writes. The steps of the recipe have to, which `recipe test` checks.',
     trials:
-      'A write of yours that reaches an old primary in the seconds between the check and its rejoin is erased without a question. Under a manager, what you write in the last moment before a fault, or to a primary that is cut off, is lost as in production.',
+      'In a recipe folder whose steps do not stop the writes first, one that reaches an old primary between the check and its rejoin is erased without a question. Under a manager, what you write in the last moment before a fault, or to a primary that is cut off, is lost as in production.',
   },
   Trials: {
     '`--limit`': `From ${drillLimit.min} to ${drillLimit.max} s.`,
-    results: `The last ${maxStoredExperiments} drills and ${maxStoredExperiments} experiments are kept.`,
+    results: `The last ${maxStoredExperiments} of each kind are kept: drills, proofs and experiments.`,
     'a write': 'It is unknown after 2 s, or longer on slow links. A slow script of a recipe folder gets up to 8 s.',
     'clients of an experiment':
       "Each writes with pauses of 200 ms, and reads all rows every 400 ms, less often as they grow. In a recipe folder, the pauses are 500 ms and 1 s, and a failed write is only refused if its output has one of the recipe's `refused` texts. Such a client cannot choose its server, so the result is unknown if the lab stays split.",
@@ -58,7 +58,7 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'other databases':
       'The client writes to one database. For the others, a proof relies on the headline after the kill.',
     'time of a proof':
-      'Writes only count from 4 s after a kill, with Pacemaker from 15 s. If they are predicted to stop, it waits 6 s where a person promotes, 20 s for LXD and Incus, 40 s for Pacemaker, and three election timers, but at least 10 s, for OVN on Raft.',
+      'Writes only count from 4 s after a kill, and from 15 s under a manager such as Pacemaker. If they are predicted to stop, it waits 6 s where a person promotes, 40 s under a manager, and otherwise three election timers but at least 10 s, or 20 s if the timer is unknown.',
     'your own faults':
       'A node that you kill or start during a trial is not in its result, and can make it meaningless.',
     'LXD and Incus':

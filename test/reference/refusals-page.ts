@@ -21,9 +21,9 @@ const builtIn = ({ action }: Names): readonly string[] => [
       [
         '`postgres`, `openattic`',
         action('postgres', 'promote'),
-        'a running node has commits that the standby lacks, or the standby has `default_transaction_read_only`. With `others=false`, nothing is compared',
+        'a running node has commits that the standby lacks, the old primary has rows in unlogged tables, or the standby has `default_transaction_read_only`. With `others=false`, nothing is compared',
       ],
-      ['', action('postgres', 'rejoin'), 'the node has commits that the primary lacks'],
+      ['', action('postgres', 'rejoin'), 'the node has commits that the primary lacks, or rows in unlogged tables'],
       [
         '`ovn-active-backup`',
         action('ovn-active-backup', 'promote'),
@@ -39,6 +39,11 @@ const builtIn = ({ action }: Names): readonly string[] => [
         '`ovn-pacemaker`',
         `${['move', 'standby', 'stop-cluster'].map((id) => action('ovn-pacemaker', id)).join(', ')}, removing the promoted node`,
         'a backup that Pacemaker could promote lacks rows',
+      ],
+      [
+        '',
+        `${['unstandby', 'start-cluster', 'cleanup'].map((id) => action('ovn-pacemaker', id)).join(', ')}, starting a node`,
+        'a constraint would promote the node that comes back, before it has copied the rows that it lacks',
       ],
       [
         '`postgres`, `openattic`, `ovn-active-backup`',
@@ -127,7 +132,7 @@ const oldPrimary = [
     [
       [
         '`postgres`, `openattic`, `ovn-active-backup`',
-        'starts read-only. A paused one is killed first, so that it commits nothing that clients have sent meanwhile. Unlogged tables are only counted if its server runs',
+        'starts read-only. A paused one is killed first, so that it commits nothing that clients have sent meanwhile.',
         'it keeps its writes, and stays read-only or disconnected',
       ],
       [
