@@ -16,7 +16,9 @@ export function connectionsOf(
   connections: readonly Connection[],
   { name: lab, request, nodes, databases }: Pick<LabView, 'name' | 'request' | 'nodes' | 'databases'>,
 ): readonly LabConnection[] {
-  const running = nodes.filter(({ state, aside, outside }) => state === 'running' && aside === undefined && !outside);
+  const running = nodes.filter(
+    ({ state, auxiliary, outside }) => state === 'running' && auxiliary === undefined && !outside,
+  );
   const node = (running.find(({ cut }) => !cut) ?? running[0])?.name;
   if (node === undefined) return [];
   return connections

@@ -5,7 +5,7 @@ import type * as Json from '../../shared/public/index.ts';
 import type { VerdictSummary } from '../../shared/verdict/summary.ts';
 import { warningKeys } from './advice.ts';
 import { databaseKeys, observedKeys } from './database.ts';
-import type { Keys } from './keys.ts';
+import { from, type Keys } from './keys.ts';
 
 /** A view with its verdict. The words of `headline` can depend on the time. */
 export interface JudgedView extends LabView {
@@ -31,7 +31,7 @@ const factKeys: Keys<Fact, Json.Fact> = { label: 'text', value: 'text', explains
 
 const nodeKeys: Keys<NodeView, Json.Node> = {
   name: 'text',
-  aside: 'text',
+  aside: from('auxiliary', 'text'),
   entry: 'flag',
   client: 'flag',
   outside: 'flag',

@@ -2,7 +2,7 @@ import type { LabSummary } from '../../shared/model/lab.ts';
 import type { Endings } from './endings.ts';
 import type { Found } from '../engines/found.ts';
 import { ownerOf } from '../engines/owner.ts';
-import { asideOf, createdAt, isCut, labelledRequest, labState, nodeWarnings, targetOf } from './lab-view.ts';
+import { auxiliaryOf, createdAt, isCut, labelledRequest, labState, nodeWarnings, targetOf } from './lab-view.ts';
 import type { LabWatch } from './lab-watch.ts';
 import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
 
@@ -29,7 +29,7 @@ export function labSummary(
       name: node.node,
       state: node.state,
       cut: isCut(node),
-      ...asideOf(node, recipe?.info.entryRole),
+      ...auxiliaryOf(node, recipe?.info.entryRole),
       ...(lastSeen?.outside?.includes(node.node) === true ? { outside: true as const } : {}),
       ...(node.host === undefined ? {} : { host: node.host }),
     })),

@@ -138,10 +138,13 @@ export function labState(
 }
 
 /** What a node is if it is not meant to be a member. */
-export function asideOf({ labels }: FoundNode, entryRole: string | undefined): Pick<NodeView, 'aside' | 'entry'> {
-  const aside = auxiliaryRole(labels);
-  if (aside === null) return {};
-  return aside === entryRole ? { aside, entry: true } : { aside };
+export function auxiliaryOf(
+  { labels }: FoundNode,
+  entryRole: string | undefined,
+): Pick<NodeView, 'auxiliary' | 'entry'> {
+  const auxiliary = auxiliaryRole(labels);
+  if (auxiliary === null) return {};
+  return auxiliary === entryRole ? { auxiliary, entry: true } : { auxiliary };
 }
 
 function nodeView(node: FoundNode, parts: ViewParts, isOutside: boolean): NodeView {
@@ -154,7 +157,7 @@ function nodeView(node: FoundNode, parts: ViewParts, isOutside: boolean): NodeVi
   }));
   return {
     name: node.node,
-    ...asideOf(node, parts.entryRole),
+    ...auxiliaryOf(node, parts.entryRole),
     ...(observations?.clients?.includes(node.node) === true ? { client: true as const } : {}),
     ...(isOutside ? { outside: true as const } : {}),
     ...(observations?.unfinished?.has(node.node) === true ? { unfinished: true as const } : {}),

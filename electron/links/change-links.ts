@@ -77,8 +77,8 @@ async function planSplit(deps: LinkDeps, input: CallInput<'links.partition'>): P
   const { lab, partition, network, seconds } = input;
   const found = await deps.labs.find(lab);
   const nodes = found.nodes.map(({ node, labels }) => {
-    const aside = auxiliaryRole(labels);
-    return aside === null ? { name: node } : { name: node, aside };
+    const auxiliary = auxiliaryRole(labels);
+    return auxiliary === null ? { name: node } : { name: node, auxiliary };
   });
   const hasOnlyNames = wordsOf(partition).every((word) => nodes.some(({ name }) => name === word));
   const view = hasOnlyNames

@@ -6,7 +6,7 @@ import { isWholeCut, labLinks, sidesOf } from './reach.ts';
 
 /** What an overview needs to know of a lab. A `LabView` has it. */
 export interface LinkedLab {
-  readonly nodes: readonly Pick<NodeView, 'name' | 'aside' | 'addresses'>[];
+  readonly nodes: readonly Pick<NodeView, 'name' | 'auxiliary' | 'addresses'>[];
   readonly networks: readonly Pick<NetworkView, 'name' | 'role' | 'title' | 'links'>[];
 }
 
@@ -64,7 +64,7 @@ function sidesBetween(cuts: readonly BadLink[], nodes: LinkedLab['nodes']): Side
     links,
     nodes.map(({ name }) => name).filter((name) => ends.has(name)),
   );
-  const untouched = nodes.filter(({ name, aside }) => !ends.has(name) && aside === undefined);
+  const untouched = nodes.filter(({ name, auxiliary }) => !ends.has(name) && auxiliary === undefined);
   const bridges = untouched.map(({ name }) => name);
   if (groups.length < 2 || (bridges.length > 0 && cuts.length <= fewCuts)) return null;
   return { groups, bridges, only: cuts[0]?.only ?? [] };

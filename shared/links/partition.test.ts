@@ -7,7 +7,7 @@ import { canTalk, sidesOf } from './reach.ts';
 const namesOf = (count: number) => Array.from({ length: count }, (_, at) => `n${at + 1}`);
 
 /** @param leaders the nodes that say that they lead */
-function lab(count: number, leaders = ['n2'], aside: readonly string[] = []): PartitionedLab {
+function lab(count: number, leaders = ['n2'], auxiliary: readonly string[] = []): PartitionedLab {
   const replicas = namesOf(count).map((node): Replica => {
     const leads = leaders.includes(node);
     return replicaWith({ node, kind: leads ? 'active' : 'standby', leads, source: '', observedAt: 1, answers: true });
@@ -17,7 +17,10 @@ function lab(count: number, leaders = ['n2'], aside: readonly string[] = []): Pa
     traits: { decides: 'promotion', label: '', words: raftWords },
     replicas,
   } as unknown as DatabaseView;
-  const nodes = [...namesOf(count).map((name) => ({ name })), ...aside.map((name) => ({ name, aside: 'balancer' }))];
+  const nodes = [
+    ...namesOf(count).map((name) => ({ name })),
+    ...auxiliary.map((name) => ({ name, auxiliary: 'balancer' })),
+  ];
   return { name: 'a', nodes, databases: [database] };
 }
 

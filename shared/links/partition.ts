@@ -5,7 +5,7 @@ import { mainDatabases, resolveNodes, type Resolved, type RoledLab } from '../ve
 
 /** What a partition needs to know of a lab. A `LabView` has it. */
 export interface PartitionedLab extends RoledLab {
-  readonly nodes: readonly (RoledLab['nodes'][number] & { readonly aside?: string })[];
+  readonly nodes: readonly (RoledLab['nodes'][number] & { readonly auxiliary?: string })[];
 }
 
 export interface PlannedPartition {
@@ -48,14 +48,14 @@ export function planPartition(lab: PartitionedLab, asked: Partition): PlannedPar
   const isCut = (name: string) => links.some(({ from, to }) => from === name || to === name);
   const isBridge = (name: string) => partition.shape === 'bridge' && partition.node === name;
   const spared = lab.nodes
-    .filter(({ name, aside }) => aside !== undefined && !isCut(name) && !isBridge(name))
+    .filter(({ name, auxiliary }) => auxiliary !== undefined && !isCut(name) && !isBridge(name))
     .map(({ name }) => name);
   if (spared.length === 0) return { title, links };
   return { title: `${title}; ${listed(spared)} ${plural(spared.length, 'keeps its', 'keep their')} links`, links };
 }
 
 function planShape(lab: PartitionedLab, partition: Partition): PlannedPartition {
-  const members = lab.nodes.filter(({ aside }) => aside === undefined).map(({ name }) => name);
+  const members = lab.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
   if (partition.shape === 'groups') {
     const groups = groupsOf(members, partition.groups);
     return partition.oneWay === true ? splitOneWay(groups) : split(groups);

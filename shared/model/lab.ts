@@ -38,7 +38,7 @@ export interface NodeView {
   /** Short name and host name, e.g. `node-1`. */
   readonly name: string;
   /** The role of a node that is not meant to be a member of the cluster, e.g. `balancer`. Missing for members. */
-  readonly aside?: string;
+  readonly auxiliary?: string;
   /** All clients connect through this node, so the cluster cannot lose it. */
   readonly entry?: true;
   /** It belongs to the cluster even without a database server, e.g. as a chassis. */
@@ -343,8 +343,8 @@ export interface LabSummary {
     readonly name: string;
     readonly state: NodeState;
     readonly cut: boolean;
-    /** See `NodeView.aside`. */
-    readonly aside?: string;
+    /** See `NodeView.auxiliary`. */
+    readonly auxiliary?: string;
     /** See `NodeView.entry`. */
     readonly entry?: true;
     /** See `NodeView.outside`. */

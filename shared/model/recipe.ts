@@ -27,8 +27,8 @@ export interface RecipeInfo {
   readonly parameters: readonly Parameter[];
   /** Commands to suggest in the side panel of a node. */
   readonly console: readonly string[];
-  /** Commands for nodes that are not members, by their role (`NodeView.aside`). */
-  readonly asideConsole?: Readonly<Record<string, readonly string[]>>;
+  /** Commands for nodes that are not members, by their role (`NodeView.auxiliary`). */
+  readonly auxiliaryConsole?: Readonly<Record<string, readonly string[]>>;
   /** How programs on the user's computer connect. Missing if the recipe does not say. */
   readonly connections?: readonly Connection[];
   /** The role of the node through which all clients connect, if labs can have one, e.g. `balancer`. */

@@ -7,7 +7,7 @@ export function beyondCut(view: LabView | null, node: string): readonly string[]
   const links = new KnownLinks(view);
   const near = new Set([node]);
   const passesOn = (name: string) =>
-    view.nodes.some((one) => one.name === name && one.state === 'running' && !one.cut && one.aside === undefined);
+    view.nodes.some((one) => one.name === name && one.state === 'running' && !one.cut && one.auxiliary === undefined);
   for (const one of near)
     if (one === node || passesOn(one)) for (const { name } of view.nodes) if (!links.isCut(one, name)) near.add(name);
   return view.nodes.map(({ name }) => name).filter((name) => !near.has(name));

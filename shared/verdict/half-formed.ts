@@ -15,7 +15,7 @@ export function withState({ state, nodes, warnings = [] }: Judged, verdict: Verd
   const detail = verdict.detail || note;
   if (state === 'incomplete' && verdict.mark !== 'danger') {
     const isUnfinished =
-      outside.length === nodes.filter(({ aside }) => aside === undefined).length ||
+      outside.length === nodes.filter(({ auxiliary }) => auxiliary === undefined).length ||
       nodes.some((node) => node.state === 'created') ||
       warnings.some(({ remedies = [] }) => remedies.some((remedy) => remedy.do === 'finish'));
     if (isUnfinished) return { ...verdict, detail: detail || 'The lab is incomplete', mark: 'warn', ground: 'warn' };

@@ -31,7 +31,7 @@ export interface Judged {
     readonly name: string;
     readonly state: NodeState;
     readonly cut?: boolean;
-    readonly aside?: string;
+    readonly auxiliary?: string;
     /** See `NodeView.entry`. */
     readonly entry?: true;
     /** See `NodeView.outside`. */

@@ -4,12 +4,12 @@ import { verdictOf } from './verdict.ts';
 import type { Judged } from './judged.ts';
 
 /** The headline of a lab whose nodes are on these hosts. */
-function headline(hosts: readonly string[], databases: Judged['databases'], aside?: number): string {
+function headline(hosts: readonly string[], databases: Judged['databases'], auxiliary?: number): string {
   const nodes = hosts.map((host, index) => ({
     name: `node-${index + 1}`,
     state: 'running' as const,
     host,
-    ...(index + 1 === aside ? { aside: 'balancer', entry: true as const } : {}),
+    ...(index + 1 === auxiliary ? { auxiliary: 'balancer', entry: true as const } : {}),
   }));
   return verdictOf({ state: 'complete', nodes, databases }, 0).text;
 }

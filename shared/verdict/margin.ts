@@ -17,19 +17,19 @@ export function marginVerdict(
   cells: readonly StripCell[],
   needs: readonly Need[],
 ): Omit<Verdict, 'cells' | 'healthy'> {
-  const members = lab.nodes.filter(({ aside, outside }) => aside === undefined && outside !== true);
+  const members = lab.nodes.filter(({ auxiliary, outside }) => auxiliary === undefined && outside !== true);
   const running = members.filter(({ state }) => state === 'running').map(({ name }) => name);
   const losses = running.map((node) => obstaclesOf(needs, [node]));
   const expendable = running.filter((_, at) => losses[at]?.length === 0);
-  const aside = lab.nodes.filter((node) => node.aside !== undefined).map(({ name }) => name);
-  const margin = Math.min(marginOf(needs, aside), Math.max(0, members.length - 1));
+  const auxiliary = lab.nodes.filter((node) => node.auxiliary !== undefined).map(({ name }) => name);
+  const margin = Math.min(marginOf(needs, auxiliary), Math.max(0, members.length - 1));
   const numbers = { expendable, margin };
   const fault = faultOf(lab);
   const best = fault === null ? green : amber;
 
   if (cells.every(({ quorum }) => (quorum.votes ? quorum.voters : quorum.members.length) === 1)) {
     // During a run, the other nodes may be about to get their copies.
-    if (lab.state === 'forming' && lab.nodes.length - aside.length > 1)
+    if (lab.state === 'forming' && lab.nodes.length - auxiliary.length > 1)
       return { text: 'One copy, no redundancy', detail: '', mark: 'run', ground: 'none', ...numbers };
     if (lab.nodes.filter(({ outside }) => outside !== true).length === 1)
       return { text: 'Single node, no redundancy', detail: fault ?? '', ...best, ...numbers };

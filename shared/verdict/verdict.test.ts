@@ -223,7 +223,7 @@ test('seconds formats a duration', () => {
 });
 
 describe('the verdict with a load balancer', () => {
-  const balancer = { name: 'balancer', aside: 'balancer', entry: true as const, state: 'running' as const };
+  const balancer = { name: 'balancer', auxiliary: 'balancer', entry: true as const, state: 'running' as const };
   const verdictWith = (facts: object) => {
     const members = lab([cluster(up)], 3);
     return verdictOf({ ...members, nodes: [...members.nodes, { ...balancer, ...facts }] }, 0);

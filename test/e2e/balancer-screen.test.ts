@@ -29,7 +29,7 @@ function view(up: readonly string[], facts: Partial<NodeView> = {}, more: Partia
     ...first,
     name: 'balancer',
     id: 'ba1a',
-    aside: 'balancer',
+    auxiliary: 'balancer',
     entry: true,
     services: ['haproxy'],
     addresses: [{ network: 'microovn-1-mgmt', address: '172.28.31.100', connected: true }],

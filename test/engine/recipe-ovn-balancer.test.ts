@@ -66,7 +66,7 @@ it('deploys in one run, and accepts writes through the balancer', async () => {
   expect(missingHealth(view, two)).toBeNull();
   expect([view.state, view.warnings]).toEqual(['complete', []]);
   expect(view.nodes.find(({ name }) => name === 'balancer')).toMatchObject({
-    aside: 'balancer',
+    auxiliary: 'balancer',
     entry: true,
     services: ['haproxy'],
     memoryLimitMiB: 128,

@@ -87,7 +87,7 @@ async function pingAll(nodes: readonly string[], exec: Exec): Promise<void> {
 export function expectTunnels({ request, networks, nodes }: LabView, exec: Exec): Promise<void> {
   const { demo, form } = request.settings;
   const hasWorkloads = demo === true && form !== false && networks.some(({ role }) => role === 'underlay');
-  const up = nodes.filter(({ state, cut, aside }) => state === 'running' && !cut && aside === undefined);
+  const up = nodes.filter(({ state, cut, auxiliary }) => state === 'running' && !cut && auxiliary === undefined);
   return expectWorkloads(hasWorkloads ? up.map(({ name }) => name) : [], exec);
 }
 

@@ -1,5 +1,5 @@
 /** Public keys that have another name in the model. */
-const renamed: Readonly<Record<string, string>> = {};
+const renamed: Readonly<Record<string, string>> = { aside: 'auxiliary', asideConsole: 'auxiliaryConsole' };
 
 /** Public JSON in the words of the model. The releases printed their model as it was, so this makes a value of today's from their output. */
 export function asModel(json: unknown): unknown {

@@ -5,7 +5,7 @@ import type * as Json from '../../../shared/public/index.ts';
 import type { VerdictSummary } from '../../../shared/verdict/summary.ts';
 import { remedyKeys, warningKeys } from '../../json/advice.ts';
 import { databaseKeys, observedKeys } from '../../json/database.ts';
-import type { Keys } from '../../json/keys.ts';
+import { from, type Keys } from '../../json/keys.ts';
 import { entityKeys, labKeys, nextActionKeys, verdictKeys } from '../../json/lab.ts';
 import type { Inspection } from '../labs/inspection.ts';
 
@@ -35,7 +35,17 @@ export const labSummaryKeys: Keys<ListedLab, Json.LabSummary> = {
   recipe: 'text',
   recipeTitle: 'text',
   createdAt: 'number',
-  nodes: [{ name: 'text', state: 'text', cut: 'boolean', aside: 'text', entry: 'flag', outside: 'flag', host: 'text' }],
+  nodes: [
+    {
+      name: 'text',
+      state: 'text',
+      cut: 'boolean',
+      aside: from('auxiliary', 'text'),
+      entry: 'flag',
+      outside: 'flag',
+      host: 'text',
+    },
+  ],
   databases: [databaseKeys],
   state: 'text',
   runId: 'text',

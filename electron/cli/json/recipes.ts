@@ -4,7 +4,7 @@ import type { Parameter } from '../../../shared/model/request.ts';
 import type * as Json from '../../../shared/public/index.ts';
 import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
 import { databaseInfoKeys } from '../../json/database.ts';
-import type { Keys } from '../../json/keys.ts';
+import { from, type Keys } from '../../json/keys.ts';
 import { recipeVersionKeys } from './labs.ts';
 import { failureKeys } from './runs.ts';
 
@@ -57,7 +57,7 @@ export const recipeKeys: Keys<RecipeCard, Json.Recipe> = {
   warnings: 'any',
   parameters: [parameterKeys],
   console: ['text'],
-  asideConsole: 'any',
+  asideConsole: from('auxiliaryConsole', 'any'),
   connections: [{ title: 'text', port: 'value', commands: ['text'], where: whereKeys }],
   entryRole: 'text',
   privileges: [{ text: 'text', overHost: 'flag', with: 'text' }],

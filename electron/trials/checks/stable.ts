@@ -40,8 +40,8 @@ export function instability(view: LabView, database: string, ignored: string | n
 /** What is still missing after a node was brought back. Null once it works again. */
 export function missingAfterRepair(view: LabView | null, database: string, node: string): string | null {
   // A load balancer has no copy of the database. It is back once it responds.
-  const aside = view?.nodes.find(({ name, aside }) => name === node && aside !== undefined);
-  if (aside?.answers.answers === true) return null;
+  const auxiliary = view?.nodes.find(({ name, auxiliary }) => name === node && auxiliary !== undefined);
+  if (auxiliary?.answers.answers === true) return null;
   const found = view?.databases.find(({ id }) => id === database);
   const replica = found?.replicas.find((one) => one.node === node);
   return replica?.answers === true && replica.connected !== false ? null : `${node} does not respond yet.`;

@@ -23,7 +23,7 @@ export function fit(deps: RunsDeps, lab: TrialLab, named: NamedExperiment, force
     links: engine.traits.whyNoLinks ?? null,
     pause: lackOf(engine, ['pause'])?.message ?? null,
   };
-  const nodes = usableNodes({ nodes: lab.view.nodes.filter(({ aside }) => aside === undefined) });
+  const nodes = usableNodes({ nodes: lab.view.nodes.filter(({ auxiliary }) => auxiliary === undefined) });
   const { schedule } = named.experiment;
   const drawnFor = { nodes, hasLinks: lacks.links === null, canPause: lacks.pause === null };
   const steps = 'steps' in schedule ? schedule.steps : drawSteps(schedule.seed, schedule.faults, drawnFor);

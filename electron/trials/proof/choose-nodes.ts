@@ -17,7 +17,10 @@ export function writersWithout(view: LabView, database: string, killed: readonly
     return replica === undefined ? 2 : Number(replica.leads === true);
   };
   return view.nodes
-    .filter(({ state, cut, aside, outside }) => state === 'running' && !cut && aside === undefined && outside !== true)
+    .filter(
+      ({ state, cut, auxiliary, outside }) =>
+        state === 'running' && !cut && auxiliary === undefined && outside !== true,
+    )
     .map(({ name }) => name)
     .filter((name) => !killed.includes(name))
     .toSorted((a, b) => rank(a) - rank(b));
@@ -51,9 +54,9 @@ export function chooseNodes(
   return { nodes: nodes.toSorted((a, b) => rank(a) - rank(b)), skipped };
 }
 
-function whyNot({ state, outside, aside, entry }: NodeView, writers: readonly string[]): string | null {
+function whyNot({ state, outside, auxiliary, entry }: NodeView, writers: readonly string[]): string | null {
   if (state !== 'running') return state === 'paused' ? 'it is paused' : 'it is not running';
   // The headline says nothing about these.
-  if (outside === true || (aside !== undefined && entry !== true)) return 'it is not a member';
+  if (outside === true || (auxiliary !== undefined && entry !== true)) return 'it is not a member';
   return writers.length === 0 ? 'no other member is left to write from' : null;
 }

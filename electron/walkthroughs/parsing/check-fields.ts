@@ -1,7 +1,7 @@
 import { genericWarnings } from '../../../shared/model/warning-codes.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import { readCondition, type ViewCondition } from '../checks/conditions.ts';
-import { isAside } from './node-names.ts';
+import { isAuxiliary } from './node-names.ts';
 import type { Reading } from './reading.ts';
 import { allFields, type Field, type Fields } from '../checks/view-facts.ts';
 
@@ -48,7 +48,7 @@ export function whyNoField({ path, compare }: ViewCondition, lab: Lab): readonly
 
 /** @param fields of the items */
 function whyNoItem(list: string, name: string, fields: Fields, lab: Lab): readonly [string, string] | null {
-  if (name === '*' || isAside(name, lab)) return null;
+  if (name === '*' || isAuxiliary(name, lab)) return null;
   if (list === 'tunnels' || list === 'links')
     return [
       `${list === 'links' ? 'Links' : 'Tunnels'} have no names.`,

@@ -3,7 +3,7 @@ import { didYouMean } from '../../lib/did-you-mean.ts';
 import { unknownName, warningCodes, type Lab } from './check-fields.ts';
 import { allFields, type Field, type Fields } from '../checks/view-facts.ts';
 import type { Operator, ViewCondition } from '../checks/conditions.ts';
-import { isAside, whyNoNode } from './node-names.ts';
+import { isAuxiliary, whyNoNode } from './node-names.ts';
 import type { Why } from './problems.ts';
 import { variablesIn } from '../variables.ts';
 
@@ -135,7 +135,7 @@ function whyNoValue({ key, field, operator, value }: Comparison, lab: Lab): Why 
   if (known !== undefined && /[<>]/.test(operator)) return [`"${name}" is not a number.`, 'Use `=` or `!=`.'];
   // A state is never missing.
   if (known === undefined || (value === 'none' && name !== 'state')) return null;
-  if (known === 'node') return isAside(value, lab) ? null : whyNoNode(value, lab);
+  if (known === 'node') return isAuxiliary(value, lab) ? null : whyNoNode(value, lab);
   if (has(known, value)) return null;
   return unknownName(value, known, `"${name}" is never`);
 }

@@ -37,8 +37,8 @@ export function refuseUnknownWord(word: string, reading: Reading, add: Add): voi
 }
 
 /** Nodes that are not members, e.g. a load balancer, are named after their role. */
-export const isAside = (node: string, { recipe }: Pick<Reading, 'recipe'>): boolean =>
-  Object.hasOwn(recipe?.asideConsole ?? {}, node);
+export const isAuxiliary = (node: string, { recipe }: Pick<Reading, 'recipe'>): boolean =>
+  Object.hasOwn(recipe?.auxiliaryConsole ?? {}, node);
 
 /** `node-1` up to this number. */
 export const nodeNames = (count: number): string[] => Array.from({ length: count }, (_, index) => `node-${index + 1}`);

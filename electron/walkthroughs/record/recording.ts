@@ -45,7 +45,8 @@ export class Recording {
 
 /** What Quorate did to the nodes between two views, as its own commands. */
 function deedsBetween(before: LabView, after: LabView): readonly string[] {
-  const members = ({ nodes }: LabView) => nodes.filter(({ aside, state }) => aside === undefined && state !== 'gone');
+  const members = ({ nodes }: LabView) =>
+    nodes.filter(({ auxiliary, state }) => auxiliary === undefined && state !== 'gone');
   const was = new Map(members(before).map((node) => [node.name, node]));
   const is = new Map(members(after).map((node) => [node.name, node]));
   return [

@@ -33,7 +33,9 @@
   const shell = getShell();
   const action = untrack(() => asked.action);
   const nodes = $derived(
-    lab.live?.nodes.filter(({ state, aside }) => state !== 'gone' && aside === undefined).map(({ name }) => name) ?? [],
+    lab.live?.nodes
+      .filter(({ state, auxiliary }) => state !== 'gone' && auxiliary === undefined)
+      .map(({ name }) => name) ?? [],
   );
   let values = $state(
     valuesOf(

@@ -56,7 +56,7 @@ export class ActionTasks {
 
   /** Actions need a member of the cluster. A load balancer is none. */
   #isMember(node: string): boolean {
-    return this.lab.live?.nodes.find(({ name }) => name === node)?.aside === undefined;
+    return this.lab.live?.nodes.find(({ name }) => name === node)?.auxiliary === undefined;
   }
 
   /** Opens the dialog of an action. It changes the present, so the present is shown. */
@@ -147,7 +147,7 @@ export class ActionTasks {
       ...unavailable,
       run: () => this.ask(action, node),
     });
-    const members = view.nodes.filter(({ aside }) => aside === undefined);
+    const members = view.nodes.filter(({ auxiliary }) => auxiliary === undefined);
     const of = (on: ActionInfo['on']) => this.#actions.filter((action) => action.on === on);
     return [
       ...of('lab').map((action) => entry(action, null)),

@@ -96,7 +96,7 @@ export class RepairTasks {
   }
 
   #type(command: string, on: string | undefined): void {
-    const members = this.lab.live?.nodes.filter((one) => one.aside === undefined && one.outside !== true) ?? [];
+    const members = this.lab.live?.nodes.filter((one) => one.auxiliary === undefined && one.outside !== true) ?? [];
     const node = on ?? members.find(({ answers, cut }) => answers.answers && !cut)?.name ?? members[0]?.name;
     if (node !== undefined) this.parts.typeInto(node, command);
   }

@@ -41,7 +41,7 @@ const three = view(database('OVN NB', 'leader', 'voter', 'voter'), database('OVN
 
 describe('forecast', () => {
   it('does not mention votes if the load balancer is lost', () => {
-    const balanced = { ...three, nodes: [{ name: 'balancer', aside: 'balancer', entry: true } as NodeView] };
+    const balanced = { ...three, nodes: [{ name: 'balancer', auxiliary: 'balancer', entry: true } as NodeView] };
     expect(forecast(balanced, ['balancer'])).toEqual(['Clients can no longer reach the databases']);
     expect(consequences(balanced, 'balancer')).toBe('Clients can no longer reach the databases.');
     expect(forecast(balanced, ['node-1'])).toHaveLength(2);

@@ -167,8 +167,8 @@ export class NodeTasks {
     };
   }
 
-  #removeItem({ name: node, aside }: NodeView): readonly MenuItem[] {
-    if (this.lab.recipe?.canResize !== true || aside !== undefined) return [];
+  #removeItem({ name: node, auxiliary }: NodeView): readonly MenuItem[] {
+    if (this.lab.recipe?.canResize !== true || auxiliary !== undefined) return [];
     return [
       {
         id: 'remove',

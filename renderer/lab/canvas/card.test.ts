@@ -97,7 +97,7 @@ describe('cardsOf', () => {
     });
     const balancer = (on: readonly string[], state = 'UP', answers = true) => {
       const entities = { source: 'test', observedAt: 1, answers, entities: [backend(on, state)] };
-      const lab = { ...view([node(1), node(2), { ...node(3), name: 'balancer', aside: 'balancer' }]), entities };
+      const lab = { ...view([node(1), node(2), { ...node(3), name: 'balancer', auxiliary: 'balancer' }]), entities };
       return cardsOf(lab).get('balancer');
     };
     expect(balancer(['node-1'])).toMatchObject({

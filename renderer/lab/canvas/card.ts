@@ -98,7 +98,7 @@ export function cardsOf(view: LabView, before: ReadonlyMap<string, Card> = noCar
   const domains = domainsOf(view.members);
   return new Map(
     view.nodes.map((node) => {
-      const roles = (node.aside === undefined ? view.databases : []).map((database) => {
+      const roles = (node.auxiliary === undefined ? view.databases : []).map((database) => {
         const key = `${database.id} ${node.name}`;
         return roleOf(node, database, replicas.get(key), odd.has(key));
       });
@@ -116,7 +116,7 @@ function stateOf(view: LabView, node: NodeView, roles: readonly CardRole[]): Car
   if (node.state === 'created') return 'stopped';
   if (node.state === 'stopped') return node.ended === 'stopped' ? 'stopped' : 'dead';
   if (node.cut) return 'cut';
-  if (!node.answers.answers) return node.aside === undefined && isOutside(view, node) ? 'waiting' : 'silent';
+  if (!node.answers.answers) return node.auxiliary === undefined && isOutside(view, node) ? 'waiting' : 'silent';
   const outside = roles.length > 0 && roles.every((role) => role.kind === 'none' || role.kind === 'joining');
   return outside && node.client !== true ? 'waiting' : 'running';
 }
@@ -209,7 +209,7 @@ function cardOf(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit
   const seen = node.answers.observedAt;
   const usage = node.usage;
   const holds = holdsOf(view.entities, node.name, view.nodes.length);
-  const routes = node.aside === undefined ? [] : routesOf(view);
+  const routes = node.auxiliary === undefined ? [] : routesOf(view);
   return {
     name: node.name,
     host: node.host ?? '',

@@ -5,7 +5,7 @@ import { quorumOf } from '../../../shared/verdict/quorum.ts';
 
 /** The node whose shell is opened: not the first one, because commands work on every node. Null for a lab without members. */
 export function shellNodeOf({ nodes }: LabView): string | null {
-  const members = nodes.filter(({ aside }) => aside === undefined);
+  const members = nodes.filter(({ auxiliary }) => auxiliary === undefined);
   return (members[1] ?? members[0])?.name ?? null;
 }
 
@@ -15,7 +15,9 @@ export function shellNodeOf({ nodes }: LabView): string | null {
  */
 export function nodeToBreak(view: LabView): string | null {
   const shell = shellNodeOf(view);
-  const others = view.nodes.filter(({ name, aside }) => aside === undefined && name !== shell).map(({ name }) => name);
+  const others = view.nodes
+    .filter(({ name, auxiliary }) => auxiliary === undefined && name !== shell)
+    .map(({ name }) => name);
   const leaderOf = (all: LabView['databases']) => all.map((database) => quorumOf(database).leader);
   const isReplaced = (database: LabView['databases'][number]) =>
     hasVotes(database) || database.promotedBy !== undefined;

@@ -34,7 +34,7 @@
   const words = labWords.links.partition;
   const shapes = Object.keys(words.shapes) as Partition['shape'][];
   const failure = new OwnFailure();
-  const members = $derived(view.nodes.filter(({ aside }) => aside === undefined).map(({ name }) => name));
+  const members = $derived(view.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name));
 
   const begun = untrack(() => {
     // By name, so that the partition is the one of the forecast even if another node leads by then.

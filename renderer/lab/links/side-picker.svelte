@@ -3,7 +3,7 @@
   import { labWords } from '../words.ts';
 
   interface Props {
-    nodes: readonly Pick<NodeView, 'name' | 'aside'>[];
+    nodes: readonly Pick<NodeView, 'name' | 'auxiliary'>[];
     /** The side of each node, from 0. An auxiliary node that has none reaches all sides. */
     sides: Record<string, number | undefined>;
   }
@@ -17,10 +17,10 @@
 
 <div class="nodes t12">
   <p class="sub">{words.sameSide}</p>
-  {#each nodes as { name, aside } (name)}
+  {#each nodes as { name, auxiliary } (name)}
     <span class="cut" title={name}>{name}</span>
     <div role="radiogroup" aria-label={words.sideOf(name)}>
-      {#each [...Array(offered).keys(), ...(aside === undefined ? [] : [undefined])] as side (side ?? -1)}
+      {#each [...Array(offered).keys(), ...(auxiliary === undefined ? [] : [undefined])] as side (side ?? -1)}
         <label>
           <input type="radio" name="{id} {name}" checked={sides[name] === side} onchange={() => (sides[name] = side)} />
           {side === undefined ? words.allSides : side + 1}

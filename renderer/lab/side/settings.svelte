@@ -21,7 +21,7 @@
     { name: words.recipe, value: view.recipeTitle, plain: true },
     {
       name: words.nodes,
-      value: words.asked(view.nodes.filter(({ aside }) => aside === undefined).length, view.request.nodes),
+      value: words.asked(view.nodes.filter(({ auxiliary }) => auxiliary === undefined).length, view.request.nodes),
       plain: true,
     },
     { name: words.memory, value: words.memoryEach(view.request.memoryMiB), plain: true },

@@ -44,7 +44,9 @@
   /** A database that is split or takes no writes concerns each of its nodes. */
   const isAboutAll = ({ code }: Warning): boolean => /^database\/(?:split|no-active|no-quorum)$/.test(code);
   const services = $derived(lab.view === null ? [] : serviceFacts(lab.view, node, rows));
-  const own = $derived(node.aside === undefined ? lab.recipe?.console : lab.recipe?.asideConsole?.[node.aside]);
+  const own = $derived(
+    node.auxiliary === undefined ? lab.recipe?.console : lab.recipe?.auxiliaryConsole?.[node.auxiliary],
+  );
   const container = $derived(containerFacts(lab.name, node));
   const commands = $derived(node.state === 'running' && lab.past.shown === null ? (own ?? []) : []);
   const given = $derived(made.documents.filter((one) => one.node === node.name));
@@ -101,7 +103,7 @@
   </Section>
 {/if}
 
-{#if lab.view?.entities && node.aside !== undefined}<Entities entities={lab.view.entities} kind="backend" />
+{#if lab.view?.entities && node.auxiliary !== undefined}<Entities entities={lab.view.entities} kind="backend" />
 {:else if lab.view?.entities}<Entities entities={lab.view.entities} node={node.name} />{/if}
 
 {#if given.length > 0}<Documents title={labWords.made.gave} documents={given} onOpen={onDocument} />{/if}

@@ -37,7 +37,7 @@ export function linkedLab(
     observed: true,
     nodes: [...names, ...(entry === undefined ? [] : [entry])].map((name, at) => ({
       name,
-      ...(name === entry ? { aside: 'balancer', entry: true } : {}),
+      ...(name === entry ? { auxiliary: 'balancer', entry: true } : {}),
       id: name,
       state: 'running',
       since: 0,

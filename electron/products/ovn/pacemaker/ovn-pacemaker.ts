@@ -58,7 +58,7 @@ const info: Omit<RecipeInfo, 'flows'> = {
     byProtocol(id, `${id}_master_port`, `${id}_master_protocol`, certificateOf('$node')),
   ),
   entryRole: 'balancer',
-  asideConsole: {
+  auxiliaryConsole: {
     [balancer]: [
       "echo 'show stat' | socat - /var/lib/haproxy/stats.sock | cut -d, -f1,2,5,18,24,37",
       "echo 'show servers state' | socat - /var/lib/haproxy/stats.sock",

@@ -3,7 +3,7 @@ import { nodeLimits, type LabRequest, type RequestInput } from '../../../../shar
 import type { CommandBlock, LabAction } from '../../../../shared/walkthrough/walkthrough.ts';
 import { readRequestedAction } from '../../../requests/read-next.ts';
 import { isRecipePath, readRequest } from '../../../requests/request.ts';
-import { nodeNames, refuseUnknownWord, isAside, isRole } from '../node-names.ts';
+import { nodeNames, refuseUnknownWord, isAuxiliary, isRole } from '../node-names.ts';
 import type { Add } from '../problems.ts';
 import { nodesOfLinks } from './fault-actions.ts';
 import { readAction } from './quorate-action.ts';
@@ -33,7 +33,7 @@ export function readOwn(
     if (added !== undefined && !removed.delete(added)) nodes.push(added);
   } else if (action.verb === 'flow') {
     if (recipe !== null) refuseUnknownAction(action, reading, recipe, add);
-  } else for (const word of wordsIn(action)) if (!isAside(word, reading)) refuseUnknownWord(word, reading, add);
+  } else for (const word of wordsIn(action)) if (!isAuxiliary(word, reading)) refuseUnknownWord(word, reading, add);
   if (action.verb === 'remove-member' && !fails) removed.add(action.node);
   return action;
 }

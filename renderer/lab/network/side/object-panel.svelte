@@ -45,7 +45,7 @@
   });
   /** Any member that can reach the databases will do. */
   const node = $derived(
-    lab.live?.nodes.find(({ state, aside, cut }) => state === 'running' && aside === undefined && !cut)?.name,
+    lab.live?.nodes.find(({ state, auxiliary, cut }) => state === 'running' && auxiliary === undefined && !cut)?.name,
   );
 </script>
 
