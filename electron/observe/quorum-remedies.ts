@@ -1,8 +1,8 @@
-import type { DatabaseView } from '../../shared/model/database.ts';
+import type { DatabaseView, Replica } from '../../shared/model/database.ts';
 import type { Warning } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../shared/model/quorum.ts';
-import { quoted, type AdviceWithRemedy } from '../../shared/verdict/remedy.ts';
+import { advise, quoted, type AdviceWithRemedy } from '../../shared/verdict/remedy.ts';
 import type { Lasts } from './lasting.ts';
 
 /** Milliseconds that a disagreement must last, since followers do not learn about a new leader at the same time. */
@@ -14,6 +14,19 @@ export function disagreement(database: DatabaseView, lasts: Lasts): readonly War
   if (sentence === null || !lasts(`${database.id} disagreement`, disagreementLasts)) return [];
   return [{ code: 'database/disagreement', message: sentence, database: database.id }];
 }
+
+/** The warning about a server of another cluster. */
+export const foreignWarning = (lab: string, { id, short }: DatabaseView, { node, clusterId }: Replica): Warning => ({
+  code: 'replica/foreign',
+  message: `${short} on ${node} is in another cluster${clusterId === null ? '' : ` (ID ${clusterId})`}. The other nodes never see what clients write to it.`,
+  ...advise(lab, 'Save what you need from it, then remove it', { do: 'remove-member', node, force: true }),
+  node,
+  database: id,
+});
+
+/** {@link foreignWarning} for each such server. */
+export const foreignWarnings = (lab: string, database: DatabaseView): readonly Warning[] =>
+  database.replicas.filter(({ foreign }) => foreign === true).map((one) => foreignWarning(lab, database, one));
 
 /** A warning for each server that cannot vote although it responds. */
 export function impairments({ id, replicas }: DatabaseView): readonly Warning[] {

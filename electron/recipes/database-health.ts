@@ -68,7 +68,9 @@ function reason({ nodes }: LabView, name: string): string {
  */
 export function serversOn(database: DatabaseView, node: string, which: 'all' | 'old'): readonly string[] {
   const { leader } = quorumOf(database);
-  const telling = database.replicas.filter(({ answers, servers }) => answers && servers.length > 0);
+  const telling = database.replicas.filter(
+    ({ answers, servers, foreign }) => answers && servers.length > 0 && foreign !== true,
+  );
   const list = telling.find((replica) => replica.node === leader) ?? telling[0];
   const own = database.replicas.find((replica) => replica.node === node && replica.answers)?.serverId;
   return (list?.servers ?? [])

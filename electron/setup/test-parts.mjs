@@ -94,7 +94,7 @@ export const parts = [
     images: 'etcd patroni valkey net',
     packages: 'curl etcd-client postgresql-client',
   },
-  { name: 'guard', files: 'engine/guard-*', images: 'etcd patroni valkey postgres pacemaker ovn net' },
+  { name: 'guard', files: 'engine/guard-*', images: 'etcd patroni valkey postgres pacemaker ovn microovn lxd net' },
   { name: 'patroni', files: 'endurance/recipe-test-patroni', images: 'patroni net' },
   { name: 'valkey', files: 'endurance/recipe-test-valkey', images: 'valkey net' },
   { name: 'recipe-examples', files: 'endurance/recipe-test-examples', images: 'node net' },

@@ -175,6 +175,8 @@ export interface Replica extends Observed {
   readonly serverId: string | null;
   /** Id of the cluster that it belongs to, as printed. */
   readonly clusterId: string | null;
+  /** It is in another cluster than the rest of the lab, so it has no vote in this one, whatever it is there. */
+  readonly foreign?: true;
   /**
    * The engine has disconnected the node from the network of this address, so no peer can reach it, even if
    * nobody has noticed yet.

@@ -73,7 +73,8 @@ function tooEarly(
 
 /** The replica on a node whose server id is still unknown. Not one that says itself that it has no vote yet. */
 function unknownServerOn(database: DatabaseView, node: string | null): readonly Replica[] {
-  const isOut = ({ kind, votes }: Replica) => votes === false && (kind === 'none' || kind === 'joining');
+  const isOut = ({ kind, votes, foreign }: Replica) =>
+    votes === false && (kind === 'none' || kind === 'joining' || foreign === true);
   return database.replicas.filter((replica) => replica.node === node && replica.serverId === null && !isOut(replica));
 }
 

@@ -7,7 +7,7 @@ import {
 } from '../../../shared/model/database.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
 import { nodeLimits } from '../../../shared/model/request.ts';
-import { foreignIn } from '../../../shared/verdict/foreign.ts';
+import { withoutForeign } from '../../../shared/verdict/foreign.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { observedBy, type Seen } from '../../observe/poll-nodes.ts';
 import { databaseInfo } from '../database-info.ts';
@@ -58,13 +58,6 @@ export function databaseView(
     ...(outage === undefined ? {} : { outage: { why: outage }, replicas: view.replicas.map(withoutRefusal) }),
     ...(count === 0 ? {} : { needsFollowers: { count } }),
   };
-}
-
-/** A server of another cluster has no vote in this one, whatever it is there. */
-function withoutForeign(view: DatabaseView): DatabaseView {
-  const foreign = foreignIn(view);
-  const outside = { kind: 'spare', votes: false, leads: false, leader: null, status: 'in another cluster' } as const;
-  return { ...view, replicas: view.replicas.map((one) => (foreign.includes(one) ? { ...one, ...outside } : one)) };
 }
 
 function withoutRefusal(replica: Replica): Replica {

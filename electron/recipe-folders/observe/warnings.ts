@@ -4,11 +4,10 @@ import type { WarningCodes } from '../../../shared/model/warning-codes.ts';
 import { listed, plural } from '../../../shared/text/sentences.ts';
 import { followingOf } from '../../../shared/verdict/activity.ts';
 import { copyWords } from '../../../shared/verdict/copy-words.ts';
-import { foreignIn } from '../../../shared/verdict/foreign.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { actionRemedy, advise, quoted, type Advice } from '../../../shared/verdict/remedy.ts';
 import type { Lasts } from '../../observe/lasting.ts';
-import { disagreement, remedies } from '../../observe/quorum-remedies.ts';
+import { disagreement, foreignWarning, remedies } from '../../observe/quorum-remedies.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import type { RecipeFile } from '../format/recipe-file.ts';
 import { startServicesId } from '../plans/actions.ts';
@@ -17,7 +16,6 @@ import type { NodeReport } from './database-view.ts';
 /** The warnings that only labs of recipe folders have. */
 export const folderWarnings: WarningCodes = {
   'node/unfinished': 'A node has not run all steps of its recipe. Finishing the lab completes it.',
-  'replica/foreign': 'A server is in another cluster than the other nodes, and takes writes that they never see.',
   'replica/learner': 'A member copies the data, but has no vote.',
   'status/failed': "The recipe's status script fails, hangs, or prints an invalid line. The server's role is unknown.",
   'status/outage': 'The status script reports that clients cannot write.',
@@ -170,14 +168,11 @@ function serverWarnings(facts: WarningFacts, report: NodeReport, lasts: Lasts): 
   // A server that keeps crashing changes between these states, so they share one delay.
   if (!replica.answers && !report.asking && !lasts(`down ${node}`, delays.server)) return [];
   const start = file.actions.find(({ repairs }) => repairs === 'server')?.id ?? startServicesId;
-  if (foreignIn(view).includes(replica))
-    return warn(
-      'replica/foreign',
-      `${view.short} on ${node} is in another cluster${replica.clusterId === null ? '' : ` (ID ${replica.clusterId})`}. The other nodes never see what clients write to it.`,
-      file.join.length === 0
-        ? { fix: 'Save what you need from it. Then erase its data, and let it join again.' }
-        : advise(lab, 'Save what you need from it, then remove it', { do: 'remove-member', node, force: true }),
-    );
+  if (replica.foreign === true) {
+    const { code, message, ...advice } = foreignWarning(lab, view, replica);
+    const byHand = { fix: 'Save what you need from it. Then erase its data, and let it join again.' };
+    return warn(code, message, file.join.length === 0 ? byHand : advice);
+  }
   if (report.isMarked !== false && isRemoved(view, replica) && lasts(`removed ${node}`, delays.server))
     return warn(
       'node/removed',

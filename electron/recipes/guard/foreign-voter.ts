@@ -5,7 +5,7 @@ import type { Lab } from '../recipe.ts';
 import { guardSteps } from './guard.ts';
 
 /**
- * The guard in front of removing a node, for the databases with votes of any recipe. Only a server of another cluster has writes that a majority
+ * The guard in front of removing or resetting a node, for the databases with votes of any recipe. Only a server of another cluster has writes that a majority
  * lacks. Recipes guard their other databases, whose copies they can compare.
  */
 export function foreignVoterGuard(
@@ -16,5 +16,9 @@ export function foreignVoterGuard(
   const changes = (view?.databases ?? [])
     .filter((database) => foreignIn(database).some((one) => one.node === node))
     .map((database) => ({ does: 'erase', database, node }) as const);
-  return guardSteps('guard', { changes, copies: undefined, consent: consentToRemove(request.name, node, force) });
+  return guardSteps(`foreign:${node}`, {
+    changes,
+    copies: undefined,
+    consent: consentToRemove(request.name, node, force),
+  });
 }

@@ -147,3 +147,12 @@ test('a voter that the leader cannot reach does not count', () => {
   // If the leader reaches nobody, the others are about to elect another one.
   expect(assessed(servers, { unreachable: new Set([addressOf(2), addressOf(3)]) }).canLose).toBe(0);
 });
+
+test.each([1, 3])('node-%i in a cluster of its own is left out, and the others stay the cluster', (alone) => {
+  const [first, second] = [1, 2, 3].filter((n) => n !== alone);
+  const raft = raftOf(...[first ?? 0, second ?? 0, alone].map(addressOf));
+  const servers = [1, 2, 3].map((n) => server(n, n === alone ? raftOf(addressOf(n)) : raft));
+  const { kinds, ...quorum } = assessed(servers);
+  expect(quorum).toMatchObject({ state: 'quorum', voters: 3, answering: 2, canLose: 0, impaired: [] });
+  expect(kinds[alone - 1]).toBe('spare leader');
+});

@@ -1,5 +1,6 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Observed } from '../../../../shared/model/lab.ts';
+import { withoutForeign } from '../../../../shared/verdict/foreign.ts';
 import type { FoundNode } from '../../../engines/found.ts';
 import { detachedAddresses, hostOf, labelledAddresses } from '../../../nodes/addresses.ts';
 import type { DaemonSource } from './daemon-source.ts';
@@ -47,10 +48,36 @@ export function leads({ dqlite, self }: Pick<DaemonFacts, 'dqlite' | 'self'>): b
   return dqlite !== null && self !== null && dqlite.leader === self.address;
 }
 
+/**
+ * The nodes whose servers follow a leader of another cluster, e.g. after a reinstallation. dqlite has no id of a cluster, and every first server has
+ * the id 1. So two leaders are apart if one does not list the other, and the lab's cluster is that with more servers.
+ */
+export function foreignNodes(servers: readonly Server[]): readonly string[] {
+  const running = servers.flatMap(({ node, daemon }) =>
+    node.state === 'running' && daemon?.answers === true ? [{ node, daemon }] : [],
+  );
+  const [own, ...others] = running
+    .filter(({ node, daemon }) => leads(daemon) && detachedAddresses(node).length === 0)
+    .map(({ daemon }) => daemon)
+    .toSorted((a, b) => (b.raft?.length ?? 0) - (a.raft?.length ?? 0));
+  if (own === undefined) return [];
+  const omits = (one: DaemonFacts, other: DaemonFacts) =>
+    one.raft?.every(({ address }) => address !== other.self?.address) === true;
+  const apart = others.filter((one) => omits(one, own) || omits(own, one)).map(({ self }) => self?.address);
+  // A follower of the lab's cluster can still name the address under which a reinstalled node was its leader.
+  return running
+    .filter(
+      ({ daemon }) =>
+        daemon !== own && apart.includes(daemon.dqlite?.leader ?? '') && (leads(daemon) || omits(daemon, own)),
+    )
+    .map(({ node }) => node.node);
+}
+
 /** Servers of the database according to the leader; null if there is none. */
 export function leaderServerList(servers: readonly Server[]): readonly RaftNode[] | null {
+  const foreign = foreignNodes(servers);
   const leading = servers
-    .filter(({ node }) => node.state === 'running')
+    .filter(({ node }) => node.state === 'running' && !foreign.includes(node.node))
     .toSorted((a, b) => detachedAddresses(a.node).length - detachedAddresses(b.node).length)
     .find(({ daemon }) => daemon !== null && leads(daemon));
   return leading?.daemon?.raft ?? null;
@@ -68,13 +95,14 @@ export function databaseView({ servers, rows, lasts, about }: DatabaseFacts): Da
   };
   const isOf = (row: Row, name: string) =>
     textOf(row, 'name') === name || nodeAt(servers, textOf(row, 'address')) === name;
-  return {
+  const foreign = foreignNodes(servers);
+  const view: DatabaseView = {
     ...about,
     replicas: servers.map(({ node, api, daemon }) => {
       const own = daemon?.self ?? null;
       // A server that was demoted while it was down may not know it yet.
       const byLeader = raft?.find(({ address }) => nodeAt(servers, address) === node.node) ?? null;
-      const former = formerMember(node.node, own, byLeader);
+      const former = foreign.includes(node.node) ? null : formerMember(node.node, own, byLeader);
       return replicaOf({
         node: node.node,
         state: node.state,
@@ -87,7 +115,7 @@ export function databaseView({ servers, rows, lasts, about }: DatabaseFacts): Da
         asking: api.asking === true,
         lastAnswerAt: daemon?.lastAnswerAt ?? null,
         raft: daemon?.raft ?? null,
-        self: byLeader ?? own,
+        self: foreign.includes(node.node) ? own : (byLeader ?? own),
         dqlite: daemon?.dqlite ?? null,
         metadata: daemon?.metadata ?? null,
         ...(former === null ? {} : { former }),
@@ -96,4 +124,5 @@ export function databaseView({ servers, rows, lasts, about }: DatabaseFacts): Da
       });
     }),
   };
+  return withoutForeign(view, foreign);
 }

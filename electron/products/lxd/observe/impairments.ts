@@ -48,7 +48,7 @@ export function impairmentsOf(facts: ImpairmentFacts): ReadonlyMap<string, Membe
   // If the leader itself is Offline, it has not written any heartbeats yet, and the list is older than its election.
   const isCurrent = memberOn(leader)?.status !== 'Offline';
   const found = database.replicas.flatMap((replica) => {
-    if (replica.cut === true || replica.kind === 'none') return [];
+    if (replica.cut === true || replica.kind === 'none' || replica.foreign === true) return [];
     const evidence = facts.evidence.members.find(({ node }) => node === replica.node);
     const fault = evidence === undefined ? null : faultOf({ ...facts, leader }, evidence);
     const isUpgrade = fault?.cause === 'blocked' && fault.effect === 'now' && facts.upgrade !== null;

@@ -18,7 +18,7 @@ import { clusterConfig } from './cluster-config.ts';
 import { ClusterSource } from './cluster-source.ts';
 import { memberView } from './cluster-members.ts';
 import { DaemonSource } from './daemon-source.ts';
-import { leads, nodeAt, leaderServerList, type Server } from './database-view.ts';
+import { foreignNodes, leads, nodeAt, leaderServerList, type Server } from './database-view.ts';
 import { onNodes, readEntities } from './entities.ts';
 import type { RaftNode } from './raft-node.ts';
 import type { LxdSources } from './sources.ts';
@@ -192,9 +192,10 @@ class LxdWatch implements Watch {
    * and those that serve no requests yet, are only used if there is no other.
    */
   #answeringMembers(): readonly DaemonSource[] {
+    const foreign = foreignNodes(this.#servers());
     const all = this.lab.nodes.all.flatMap((node) => {
       const daemon = this.#answering(node);
-      if (daemon === null || daemon.self === null) return [];
+      if (daemon === null || daemon.self === null || foreign.includes(node.node)) return [];
       const isCut = detachedAddresses(node).length > 0;
       return [{ daemon, rank: (daemon.serves ? 0 : 4) + (isCut ? 2 : 0) + (leads(daemon) ? 0 : 1) }];
     });
@@ -244,9 +245,12 @@ class LxdWatch implements Watch {
 
   #evidenceOf(servers: readonly Server[]): Evidence {
     const { value, observed } = this.#cluster.contents;
-    return this.#evidence.current(observed.answers ? (value?.rows ?? null) : null, (address) =>
+    const all = this.#evidence.current(observed.answers ? (value?.rows ?? null) : null, (address) =>
       nodeAt(servers, address),
     );
+    // The certificates of another cluster say nothing about this one.
+    const foreign = foreignNodes(servers);
+    return { ...all, members: all.members.filter(({ node }) => !foreign.includes(node)) };
   }
 
   /** Whether something that runs does not work, so that the logs may explain it. A node that is switched off needs no explanation. */

@@ -6,7 +6,7 @@ import type { Quorum } from '../../../../shared/model/quorum.ts';
 import { advise, actionRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { Lasts } from '../../../observe/lasting.ts';
-import { disagreement, impairments, joinAdvice, remedies } from '../../../observe/quorum-remedies.ts';
+import { disagreement, foreignWarnings, impairments, joinAdvice, remedies } from '../../../observe/quorum-remedies.ts';
 import { explain } from '../../../recipes/causes.ts';
 import { knownCauses } from './causes.ts';
 import { logged, type Evidence } from './evidence.ts';
@@ -55,6 +55,7 @@ export interface WarningFacts {
 export function lxdWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   return [
     ...quorumWarning(facts),
+    ...foreignWarnings(facts.lab, facts.database),
     ...impairmentWarnings(facts),
     ...domainWarning(facts),
     ...disagreement(facts.database, lasts),
@@ -114,7 +115,9 @@ function nonMembers(
   const known = new Set([
     ...members.map(({ address }) => nodeAt(address)),
     // These have their own warnings.
-    ...database.replicas.filter(({ role }) => role === 'removed' || role === 'leftover').map(({ node }) => node),
+    ...database.replicas
+      .filter(({ role, foreign }) => role === 'removed' || role === 'leftover' || foreign === true)
+      .map(({ node }) => node),
   ]);
   return running
     .filter((node) => !known.has(node) && lasts(`member ${node}`, delays.member))

@@ -1,5 +1,6 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import type { Millis, Warning } from '../../../../../shared/model/lab.ts';
+import { foreignIn, withoutForeign } from '../../../../../shared/verdict/foreign.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { hostOf } from '../../../../nodes/addresses.ts';
 import { Leaderless } from '../../../../observe/leaderless.ts';
@@ -131,9 +132,10 @@ export class DatabaseWatch {
 
   /** Takes over what the leader reports about the others, and reads the files of servers with a problem. */
   #readLeader(): void {
-    const claims = this.sources.filter(
-      ({ answers, row, status }) => answers && row?.leads && status?.role === 'leader',
-    );
+    const all = this.sources.filter(({ answers, row, status }) => answers && row?.leads && status?.role === 'leader');
+    // The terms of two clusters do not compare.
+    const foreign = all.length < 2 ? [] : foreignIn(this.#build()).map(({ node }) => node);
+    const claims = all.filter(({ node }) => !foreign.includes(node));
     // A leader that is cut off hears nobody until it steps down, which says nothing about the others.
     const able = claims.filter((source) => source.status?.status !== 'failed' && !this.#isCut(source));
     const leader = able.toSorted((a, b) => (b.status?.term ?? 0) - (a.status?.term ?? 0))[0] ?? null;
@@ -252,7 +254,7 @@ export class DatabaseWatch {
       ...(this.#leaderless.since === null ? {} : { leaderlessSince: this.#leaderless.since }),
     };
     const full = this.#fullLeader();
-    const linked = withBrokenLinks(view);
+    const linked = withBrokenLinks(withoutForeign(view));
     return full === null ? linked : withFullLeader(linked, full);
   }
 

@@ -5,7 +5,7 @@ import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../../shared/model/quorum.ts';
 import { quoted, type Advice, type Remedy } from '../../../../../shared/verdict/remedy.ts';
 import type { Lasts } from '../../../../observe/lasting.ts';
-import { disagreement, impairments, remedies } from '../../../../observe/quorum-remedies.ts';
+import { disagreement, foreignWarnings, impairments, remedies } from '../../../../observe/quorum-remedies.ts';
 import { unknownCause } from '../../../../recipes/causes.ts';
 import { appctl } from '../ovsdb/appctl.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
@@ -34,6 +34,7 @@ export function databaseWarnings(facts: DatabaseFacts, lasts: Lasts): readonly W
     ...noQuorum(database, quorum),
     // Without the leftover the number may be odd.
     ...(left.length > 0 ? left : evenVoters(database, quorum)),
+    ...foreignWarnings(facts.lab, database),
     ...impairments(database),
     ...disagreement(database, lasts),
     ...kicked(facts, quorum, lasts),
