@@ -17,8 +17,8 @@ export const formTimeout = 180_000;
 /** Milliseconds for which a status line may be invalid, e.g. while its server starts. */
 const invalidTimeout = 15_000;
 
-/** Milliseconds for which a member that was set up earlier may go without replicating, after the warning about that. */
-const reconnectTimeout = 20_000;
+/** Milliseconds for which a member that was set up earlier may run beside a primary without replicating. */
+const reconnectTimeout = 30_000;
 
 /**
  * What is missing until a database takes writes, each of these nodes leads or follows in it, and their lists of members agree. Null if nothing is.
@@ -106,13 +106,20 @@ function invalidStatus({ databases }: LabView, nodes: readonly string[]) {
 }
 
 /** A follower that runs beside a primary without replicating. */
-function notReplicating({ warnings }: LabView, nodes: readonly string[]) {
-  const warning = warnings.find(({ code, node }) => code === 'replica/not-in-sync' && nodes.includes(node ?? ''));
-  if (warning === undefined) return null;
-  return {
-    message: warning.message,
-    fix: `${warning.node} is set up, so it was left as it is. Repair its replication, or remove it.`,
-  };
+function notReplicating({ databases }: LabView, nodes: readonly string[]) {
+  const [broken] = databases
+    .filter((database) => tallyOf(database).leader !== null)
+    .flatMap((database) =>
+      database.replicas.flatMap((replica) => {
+        const following = nodes.includes(replica.node) && replica.answers ? followingOf(replica, database) : null;
+        if (following?.state !== 'outOfSync') return [];
+        return {
+          message: `${database.short} on ${replica.node} does not replicate: ${following.why}.`,
+          fix: `${replica.node} is set up, so it was left as it is. Repair its replication, or remove it.`,
+        };
+      }),
+    );
+  return broken ?? null;
 }
 
 /**
