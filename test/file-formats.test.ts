@@ -1,4 +1,6 @@
+import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { problemsOf } from '../electron/files/mistakes.ts';
 import { recipes } from '../electron/products/index.ts';
 import { readRecipeFile } from '../electron/recipe-folders/format/read-recipe-file.ts';
@@ -6,6 +8,7 @@ import { checkLabFile, readLabFile } from '../electron/requests/lab-file.ts';
 import { readExperiment } from '../electron/trials/experiment/file/read-experiment.ts';
 import { readWalkthrough } from '../electron/walkthroughs/parsing/read-walkthrough.ts';
 import type { Problem } from '../shared/walkthrough/walkthrough.ts';
+import { experimentSchema, labFileSchema, recipeSchema } from './reference/schemas.ts';
 
 /** A text, a boolean and an amount, as a file has them or as they are read. */
 interface Values<T = unknown> {
@@ -104,13 +107,15 @@ describe.each(Object.entries(formats))('%s', (_name, format) => {
   });
 
   it('reads yes and no', () => {
-    const words = ['yes', 'On', 'TRUE', 'no', '"off"', 'False'];
+    const words = ['yes', 'On', '1', 'no', '"off"', '0'];
     expect(words.map((truth) => valuesIn(file({ truth })).truth)).toEqual([true, true, true, false, false, false]);
   });
 
+  const wide = key.replaceAll(/./g, (letter) => String.fromCharCode(letter.charCodeAt(0) + 0xfee0));
   const typo = key.slice(0, 2) + key.slice(3);
   it.each([
     ['a misspelled key', `${typo}: ${value}\n${file()}`, `"${typo}" is not a key of`, `Did you mean "${key}"?`],
+    ['a key in wide letters', `${wide}: ${value}\n${file()}`, 'is not a key of', `Did you mean "${key}"?`],
     ['a key twice', `${key}: ${value}\n${key}: ${value}\n${file()}`, 'appears twice', 'Remove one of them.'],
     ['a word that is no boolean', file({ truth: 'maybe' }), 'must be true or false, not "maybe"', '`true` or `false`'],
     ['a word that is no amount', file({ amount: 'much' }), 'not "much"', 'Write a number with its unit'],
@@ -133,4 +138,19 @@ it('a setting of a recipe takes other units for its default and its limits', () 
   const setting = 'settings: { ttl: { type: integer, unit: s, default: 1m30s, min: 2000ms, max: 1h } }\n';
   const base = formats['recipe.yaml']?.write({ text: 'a', truth: 'no', amount: '1' });
   expect(readRecipeFile(`${setting}${base}`).recipe?.settings).toMatchObject([{ default: 90, min: 2, max: 3600 }]);
+});
+
+const infos = [...recipes.values()].map(({ info }) => info);
+
+it.each([
+  ['a lab file', labFileSchema(infos)],
+  ['an experiment', experimentSchema(infos)],
+  ['recipe.yaml', recipeSchema],
+])('the schema of %s agrees with its reader on amounts and keys', (name, schema) => {
+  const format = formats[name] as Format;
+  const fits = new Ajv2020({ strict: false }).compile(schema);
+  const file = (amount: string) => format.write({ text: 'a', truth: 'true', amount });
+  const right = file(format.amount[0]);
+  const files = [right, `x-a: 1\n${right}`, `bananas: 1\n${right}`, file('5 apples')];
+  expect(files.map((text) => fits(parse(text)))).toEqual([true, true, false, false]);
 });

@@ -7,6 +7,6 @@ import type { Setting } from '../../shared/model/request.ts';
 export const asTyped = (value: unknown, text: string): Setting =>
   (typeof value === 'number' || typeof value === 'boolean') && String(value) === text ? value : text;
 
-/** True or false, also in the words of YAML 1.1, which people type everywhere. Undefined for any other word. */
+/** True or false, also as 1 and 0 and in the words of YAML 1.1, which people type everywhere. Undefined for any other word. */
 export const truthIn = (text: string): boolean | undefined =>
-  /^(?:true|yes|on)$/i.test(text) ? true : /^(?:false|no|off)$/i.test(text) ? false : undefined;
+  /^(?:true|yes|on|1)$/i.test(text) ? true : /^(?:false|no|off|0)$/i.test(text) ? false : undefined;

@@ -99,6 +99,8 @@ test('the options show the default memory, and enter a suggested value with one 
   await show({ calls: { 'lab.check': check } });
   await page.getByRole('button', { name: 'Options… MicroOVN' }).click();
   await expect(page.getByLabel('Memory per node')).toHaveAccessibleDescription(/^Default: 384 MiB/);
+  await page.getByLabel('Memory per node').fill('1G');
+  await expect(page.getByText('= 1024 MiB')).toBeVisible();
   for (const [label, wrong, right] of [
     ['Nodes', '10', '9'],
     ['Name', 'a_b', 'a-b'],

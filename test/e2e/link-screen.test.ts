@@ -21,9 +21,9 @@ test('the keyboard delays a link one way after a question, and reaches its line 
   await expect(form.getByLabel('Cut')).toBeFocused();
   await form.getByLabel('Jitter').fill('300');
   await expect(form).toContainText('Jitter cannot be more than the delay.');
-  await form.getByLabel('Delay').fill('350');
+  await form.getByLabel('Delay').fill('0.35s');
   await form.getByLabel('Direction').selectOption('only node-1 → node-2');
-  await form.getByLabel('Heal after').fill('30');
+  await form.getByLabel('Heal after').fill('0.5 min');
   await expect(form).toContainText(`quorate link ${lab} node-1 node-2 --delay 350 --jitter 300 --one-way --for 30s`);
   await page.keyboard.press('Enter');
   const question = page.getByRole('dialog');

@@ -47,7 +47,7 @@ export function filesPage(): string {
     'Lab files, experiments, `recipe.yaml` and the front matter of walkthroughs are YAML 1.2, and are read in the same way:',
     [
       '- Text stays as it is typed: `10.10` is not `10.1`, and `no` is only false where true or false is wanted.',
-      '- `yes`, `no`, `on` and `off` are `true` and `false`.',
+      '- `yes`, `on` and `1` are `true`. `no`, `off` and `0` are `false`.',
       '- An optional key without a value counts as missing. A setting without a value is a mistake.',
       '- Anchors, aliases and `<<` work. Keys that begin with `x-` are skipped, so they can hold anchors, except among names that you choose, such as those of settings.',
       '- Any other unknown key is a mistake. Only front matter can have keys of other programs.',

@@ -148,7 +148,7 @@ export function numberOr<W extends string>(number: Shape<number>, other: Shape<W
   };
 }
 
-/** Also `yes`, `no`, `on` and `off`. */
+/** Also `yes`, `no`, `on`, `off`, 1 and 0. */
 export const truth: Shape<boolean> = {
   what: '`true`, `false`',
   blank: false,
