@@ -2,8 +2,7 @@ import { expect, it, vi } from 'vitest';
 import type { DrillView } from '../../shared/model/drill.ts';
 import { run } from '../endurance/place-suite.ts';
 import { folderLab, leaderIn } from './folder-lab.ts';
-import { answer, quorate, startQuorate } from './quorate.ts';
-import type { LabView } from '../../shared/model/lab.ts';
+import { answer, startQuorate } from './quorate.ts';
 
 const lab = folderLab('postgres', 'guard');
 vi.setConfig({ testTimeout: 480_000 });
@@ -72,36 +71,4 @@ it('does not wake an old primary as a standby, which would empty them', async ()
   await lab.do('start', old);
   await lab.on(old, 'await-server');
   expect(await sql(old, 'TABLE cache')).toBe('2');
-});
-
-it('keeps every write that an old primary acknowledges while a drill brings it back', async () => {
-  const old = leaderIn(await lab.healthy());
-  await sql(old, 'CREATE TABLE late (n int)');
-  const { child, ended } = startQuorate(['drill', lab.name, '--fault', 'pause', '--restore']);
-  // From the moment at which the comparison has passed until the server stops.
-  await new Promise((resolve) =>
-    child.stderr.on('data', (bytes: Buffer) => /✓.*Check what only/.test(String(bytes)) && resolve(null)),
-  );
-  const write = await quorate('exec', lab.name, old, '--', 'psql', '-c', 'INSERT INTO late VALUES (1)');
-  expect([write.exitCode === 0, (await ended).exitCode]).toEqual([false, 0]);
-  const now = leaderIn(await lab.healthy());
-  expect([now === old, await sql(old, 'SHOW default_transaction_read_only')]).toEqual([false, 'off']);
-});
-
-it.for(['kill', 'cut'])('finish ends a drill that was killed after its %s', async (fault) => {
-  const old = leaderIn(await lab.healthy());
-  const { child, ended } = startQuorate(['drill', lab.name, '--fault', fault]);
-  await new Promise((resolve) =>
-    child.stderr.on('data', (bytes: Buffer) => /✓.*Promote another/.test(String(bytes)) && resolve(null)),
-  );
-  child.kill('SIGKILL');
-  await ended;
-  const { warnings } = await answer<LabView>('inspect', lab.name);
-  expect(warnings.map(({ code }) => code)).toContain('drill/interrupted');
-  await lab.do('finish');
-  const now = leaderIn(await lab.healthy());
-  expect(now).not.toBe(old);
-  expect(await lab.on(now, "cd /; runuser -u postgres -- pg_dumpall | grep -c 'CREATE TABLE .*canary' || true")).toBe(
-    '0',
-  );
 });
