@@ -149,11 +149,7 @@ export const callSchemas = {
     force: v.optional(v.boolean()),
   }),
   /** The nodes that names and roles such as `leader` mean now. With `port`, roles are those of the database that serves it. */
-  'node.resolve': v.strictObject({
-    lab: v.string(),
-    words: v.pipe(v.array(v.string()), v.maxLength(1000)),
-    port: v.optional(v.number()),
-  }),
+  'node.resolve': v.strictObject({ lab: v.string(), words: v.array(v.string()), port: v.optional(v.number()) }),
   /** Those of the names that exist in a folder of a node. */
   'upload.existing': v.strictObject(uploadTarget),
   /** Begins to copy files into a node, which changes at `upload.end`. It is cancelled after a minute without a part. */
