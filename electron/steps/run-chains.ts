@@ -13,7 +13,7 @@ import { known, type NodeCommand, type StepOf } from './step.ts';
 type CommandsStep = StepOf<'commands'>;
 
 /** A command in a chain, with its record. */
-interface Link {
+interface ChainEntry {
   readonly nodeCommand: NodeCommand;
   readonly command: CommandRecord;
 }
@@ -22,14 +22,14 @@ interface Link {
 export async function runChains(step: CommandsStep, record: StepRecord, execution: Execution): Promise<void> {
   let next = 0;
   const chains = step.chains.map((chain) => {
-    const links = chain.flatMap((nodeCommand) => {
+    const entries = chain.flatMap((nodeCommand) => {
       const command = record.commands[next++];
       if (command === undefined) return [];
       const { nodeFrom } = nodeCommand;
       if (nodeFrom !== undefined) command.on = execution.record.captured.get(nodeFrom) ?? command.on;
       return [{ nodeCommand: nodeFrom === undefined ? nodeCommand : { ...nodeCommand, node: command.on }, command }];
     });
-    return runChain(step, record, links, execution);
+    return runChain(step, record, entries, execution);
   });
   await allEnded(chains);
 }
@@ -37,25 +37,25 @@ export async function runChains(step: CommandsStep, record: StepRecord, executio
 async function runChain(
   step: CommandsStep,
   record: StepRecord,
-  links: readonly Link[],
+  entries: readonly ChainEntry[],
   execution: Execution,
 ): Promise<void> {
-  const node = links[0]?.nodeCommand.node ?? '';
+  const node = entries[0]?.nodeCommand.node ?? '';
   // 'cancelled', because the step that starts the node reports the actual error.
   if ((await execution.starting.get(node)?.promise) === false)
     throw new LabError('cancelled', `${node} is not running.`);
-  await runLinks(step, record, links, execution, true);
+  await runEntries(step, record, entries, execution, true);
 }
 
 /** @param canRetry whether the step's `again` may be used after a failure */
-async function runLinks(
+async function runEntries(
   step: CommandsStep,
   record: StepRecord,
-  links: readonly Link[],
+  entries: readonly ChainEntry[],
   execution: Execution,
   canRetry: boolean,
 ): Promise<void> {
-  for (const group of groups(links, step)) {
+  for (const group of groups(entries, step)) {
     execution.signal.throwIfAborted();
     await runGroup(step, group, execution).catch((error: unknown) =>
       retry(step, record, group, execution, { error, canRetry }),
@@ -70,7 +70,7 @@ const busyDelay = 500;
 async function retry(
   step: CommandsStep,
   record: StepRecord,
-  group: readonly Link[],
+  group: readonly ChainEntry[],
   execution: Execution,
   { error, canRetry }: { readonly error: unknown; readonly canRetry: boolean },
 ): Promise<void> {
@@ -79,46 +79,46 @@ async function retry(
   if (failed === undefined || !(error instanceof LabError)) throw error;
   if (step.busy?.(failed.command.output) === true) {
     await retryWhileBusy(step, record, failed, execution, error);
-    return runLinks(step, record, group.slice(at + 1), execution, canRetry);
+    return runEntries(step, record, group.slice(at + 1), execution, canRetry);
   }
   if (!canRetry) throw error;
   const first = step.again?.(failed.nodeCommand, failed.command.output, error.code === 'command/timeout') ?? null;
   if (first === null) throw error;
-  const more = [...first, failed.nodeCommand].map((nodeCommand) => freshLink(nodeCommand, execution));
+  const more = [...first, failed.nodeCommand].map((nodeCommand) => freshEntry(nodeCommand, execution));
   record.commands.splice(record.commands.indexOf(failed.command) + 1, 0, ...more.map(({ command }) => command));
   record.note = `${error.message} Retried once.`;
-  await runLinks(step, record, [...more, ...group.slice(at + 1)], execution, false);
+  await runEntries(step, record, [...more, ...group.slice(at + 1)], execution, false);
 }
 
 /** Repeats a command that is temporarily refused. The record keeps the first and the last attempt. @throws the last refusal at the step's limit */
 async function retryWhileBusy(
   step: CommandsStep,
   record: StepRecord,
-  { nodeCommand, command }: Link,
+  { nodeCommand, command }: ChainEntry,
   execution: Execution,
   refusal: LabError,
 ): Promise<void> {
   const limit = Date.now() + step.timeout;
-  const link = freshLink(nodeCommand, execution);
-  record.commands.splice(record.commands.indexOf(command) + 1, 0, link.command);
+  const entry = freshEntry(nodeCommand, execution);
+  record.commands.splice(record.commands.indexOf(command) + 1, 0, entry.command);
   const note = `${refusal.message} Trying again until it is accepted.`;
   record.note = note;
   for (;;) {
     execution.changed();
     await pause(busyDelay, undefined, { signal: execution.signal });
-    link.command.output = '';
-    link.command.exitCode = null;
+    entry.command.output = '';
+    entry.command.exitCode = null;
     try {
-      await runGroup(step, [link], execution);
+      await runGroup(step, [entry], execution);
       if (record.note === note) record.note = step.note ?? '';
       return;
     } catch (error) {
-      if (step.busy?.(link.command.output) !== true || Date.now() >= limit) throw error;
+      if (step.busy?.(entry.command.output) !== true || Date.now() >= limit) throw error;
     }
   }
 }
 
-function freshLink(nodeCommand: NodeCommand, { record }: Execution): Link {
+function freshEntry(nodeCommand: NodeCommand, { record }: Execution): ChainEntry {
   const { node: on, capture } = nodeCommand;
   const line = commandLine(nodeCommand, record.captured);
   return { nodeCommand, command: freshCommand({ on, line }, capture?.secret === true) };
@@ -129,25 +129,25 @@ function freshLink(nodeCommand: NodeCommand, { record }: Execution): Link {
  * only one input, so only one command per group can read it. If the step has `again`, a command that reads input (a preseed) is the one
  * that can hang, and runs alone to have the full time limit for itself.
  */
-function groups(links: readonly Link[], { again }: CommandsStep): readonly (readonly Link[])[] {
-  const all: Link[][] = [];
-  for (const link of links) {
+function groups(entries: readonly ChainEntry[], { again }: CommandsStep): readonly (readonly ChainEntry[])[] {
+  const all: ChainEntry[][] = [];
+  for (const entry of entries) {
     const group = all.at(-1) ?? [];
     const [first] = group;
-    const together = first?.nodeCommand.node === link.nodeCommand.node && [...group, link].every(isPlain);
-    const readers = [...group, link].filter(reads).length;
-    if (together && readers <= (again === undefined ? 1 : 0)) group.push(link);
-    else all.push([link]);
+    const together = first?.nodeCommand.node === entry.nodeCommand.node && [...group, entry].every(isPlain);
+    const readers = [...group, entry].filter(reads).length;
+    if (together && readers <= (again === undefined ? 1 : 0)) group.push(entry);
+    else all.push([entry]);
   }
   return all;
 }
 
-const isPlain = ({ nodeCommand: { capture, refused, environment } }: Link) =>
+const isPlain = ({ nodeCommand: { capture, refused, environment } }: ChainEntry) =>
   capture === undefined && refused === undefined && environment === undefined;
 
-const reads = ({ nodeCommand }: Link) => nodeCommand.stdin !== undefined;
+const reads = ({ nodeCommand }: ChainEntry) => nodeCommand.stdin !== undefined;
 
-async function runGroup(step: CommandsStep, group: readonly Link[], execution: Execution): Promise<void> {
+async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execution: Execution): Promise<void> {
   const { captured, secrets } = execution.record;
   const argv = group.map(({ nodeCommand, command }) => {
     command.line = commandLine(nodeCommand, captured);
@@ -163,14 +163,14 @@ async function runGroup(step: CommandsStep, group: readonly Link[], execution: E
       if (current !== undefined && current.command.state !== 'running') begin(current.command);
     },
     output: (index, text) => {
-      const link = group[index];
-      if (link !== undefined) addOutput(link.command, text);
+      const entry = group[index];
+      if (entry !== undefined) addOutput(entry.command, text);
     },
     end: (index, exitCode) => {
-      const link = group[index];
-      if (link === undefined) return;
-      link.command.exitCode = exitCode;
-      if (exitCode === 0) end(link.command);
+      const entry = group[index];
+      if (entry === undefined) return;
+      entry.command.exitCode = exitCode;
+      if (exitCode === 0) end(entry.command);
     },
   });
   const { nodeCommand, command } = current;
@@ -202,9 +202,9 @@ async function runGroup(step: CommandsStep, group: readonly Link[], execution: E
       throw commandFailure(step, current.nodeCommand, current.command, result);
     if (capture !== undefined) captured.set(capture.name, printed);
     // The exec succeeded, so all its commands did, even if a marker is missing.
-    for (const link of group) {
-      link.command.exitCode ??= 0;
-      if (link.command.state !== 'done') end(link.command);
+    for (const entry of group) {
+      entry.command.exitCode ??= 0;
+      if (entry.command.state !== 'done') end(entry.command);
     }
   } catch (error) {
     end(current.command, execution.signal.aborted ? new LabError('cancelled', 'Cancelled.') : error);

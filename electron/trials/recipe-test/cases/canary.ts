@@ -69,7 +69,7 @@ function whyWrongList(stored: ReadonlySet<number> | null, rows: ReadonlySet<numb
 async function whyNotRemoved(client: CanaryClient, other: CanaryClient): Promise<string | null> {
   if ((await client.succeed('remove')) === null) return 'it fails';
   if ((await client.succeed('remove')) === null) return 'it fails if there are none';
-  if (!(await client.lab.until(client.patience, async () => (await client.list())?.size === 0)))
+  if (!(await client.lab.until(client.timeout, async () => (await client.list())?.size === 0)))
     return 'list fails, or still has them';
   return (await other.lostRows()) === 0 ? null : 'those of another drill are gone, too';
 }

@@ -91,7 +91,7 @@ async function tryFailover(trying: Trying): Promise<void> {
   const others = lab.usable.filter((one) => one !== node && one !== leader);
   const isCopied = async () => (await client.having(written.at(-1) ?? 0, others)).length > 0;
   const what = `kill ${roles.named(leader)} while ${node} is stalled`;
-  if (!(await lab.until(client.patience, isCopied)))
+  if (!(await lab.until(client.timeout, isCopied)))
     report({
       what,
       claimed: 'the newest copy is promoted',
@@ -174,7 +174,7 @@ async function tryChange(
     await lab.repair();
   };
   const meanwhile = await writeDuring(client, node, async () => void (await allEnded([change(), heal()])));
-  await lab.until(client.patience, () => lab.isSteady);
+  await lab.until(client.timeout, () => lab.isSteady);
   const wrong = await whyNotKept(client, [...client.rows, ...written, ...meanwhile]);
   const wasRefused = ended.failure?.code.startsWith('input/') === true;
   const how = wasRefused ? 'refused' : ended.failure === undefined ? 'done' : 'it fails';

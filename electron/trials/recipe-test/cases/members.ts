@@ -96,7 +96,7 @@ async function removeDead(trying: Trying): Promise<void> {
   const node = client.roles.pick('follower');
   await lab.act('kill', [node]);
   lab.forgetFaults();
-  await lab.until(client.patience, () => lab.isSteady);
+  await lab.until(client.timeout, () => lab.isSteady);
   await remove(trying, client, node, `kill ${node}, and remove it`, true);
 }
 
@@ -108,7 +108,7 @@ async function leaveTwice(trying: Trying): Promise<void> {
   for (const time of ['first', 'second']) {
     trying.note(`leave for ${node}, the ${time} time`);
     await lab.leave(node);
-    await lab.until(client.patience, () => lab.isSteady);
+    await lab.until(client.timeout, () => lab.isSteady);
   }
   await remove(trying, client, node, `run leave twice for ${node}, and remove it`, true);
 }

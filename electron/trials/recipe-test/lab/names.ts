@@ -10,7 +10,7 @@ import { removeLab, type Backend } from './backend.ts';
 const ownerCode = (): string => createHash('sha256').update(currentOwner()).digest('hex').slice(0, 4);
 
 /** Milliseconds to wait for the lock of a run that is just ending. */
-const patience = 50;
+const timeout = 50;
 
 export interface LabNames {
   next(): string;
@@ -21,7 +21,7 @@ export interface LabNames {
 /** Reserves names for the labs of one run. */
 export async function reserveNames(): Promise<LabNames> {
   const run = `recipe-test-${ownerCode()}${randomBytes(2).toString('hex')}`;
-  const release = await takeProcessLock(run, patience);
+  const release = await takeProcessLock(run, timeout);
   if (release === null) throw new LabError('lab/busy', `Another test uses the name ${run}.`, { fix: 'Try again.' });
   let count = 0;
   return { next: () => `${run}-${++count}`, release };
@@ -36,7 +36,7 @@ export async function removeAbandonedLabs(backend: Backend, note: (words: string
   const pattern = new RegExp(`^(recipe-test-${ownerCode()}[0-9a-f]{4})-\\d+$`);
   for (const lab of new Set([...networks, ...nodes, ...snapshots].map((one) => one.lab))) {
     const run = pattern.exec(lab)?.[1];
-    const release = run === undefined ? null : await takeProcessLock(run, patience);
+    const release = run === undefined ? null : await takeProcessLock(run, timeout);
     if (release === null) continue;
     try {
       note(`Removing ${lab} of an earlier test.`);

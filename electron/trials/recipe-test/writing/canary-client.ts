@@ -49,7 +49,7 @@ export class CanaryClient {
   }
 
   /** Milliseconds for what needs no failover, e.g. for a write to reach a copy. */
-  get patience(): number {
+  get timeout(): number {
     return Math.max(this.failover, scriptTimeout * this.lab.factor);
   }
 
@@ -146,7 +146,7 @@ export class CanaryClient {
 
   #retry(attempt: () => Promise<boolean>): Promise<boolean> {
     let nextAt = 0;
-    return this.lab.until(this.patience, async () => {
+    return this.lab.until(this.timeout, async () => {
       if (Date.now() < nextAt) return false;
       const isDone = await attempt();
       nextAt = Date.now() + retryPause;

@@ -81,13 +81,13 @@ export async function tryRounds(given: Trying, state: State): Promise<void> {
 }
 
 /** Waits for a verdict that is steady and known. Without one no kill proves anything, which must not look like a pass. */
-async function awaitClaim({ report }: Trying, state: State, { lab, patience }: CanaryClient): Promise<void> {
+async function awaitClaim({ report }: Trying, state: State, { lab, timeout }: CanaryClient): Promise<void> {
   const isHealthy = state.reach === undefined;
   const isClaim = () => {
     const now = canWrite(lab.view, []);
     return lab.isSteady && (now.can || (!isHealthy && now.cause !== 'unknown'));
   };
-  if (await lab.until(patience, isClaim)) return;
+  if (await lab.until(timeout, isClaim)) return;
   const happened = lab.isSteady ? headlineWords(lab) : `it keeps changing, now ${headlineWords(lab)}`;
   report({ what: 'read the verdict', claimed: 'it is steady', happened, result: isHealthy ? 'failed' : 'warning' });
 }

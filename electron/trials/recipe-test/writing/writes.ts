@@ -24,7 +24,7 @@ export async function writeDuring(
     return hasEnded;
   });
   const whileWriting = async () => {
-    if (await client.lab.until(client.patience, () => writes.history.acknowledged().length > 0)) return change();
+    if (await client.lab.until(client.timeout, () => writes.history.acknowledged().length > 0)) return change();
     throw new LabError('command/failed', 'No write is acknowledged, so none could be lost.', {
       detail: client.lastFailure.join('\n'),
     });
