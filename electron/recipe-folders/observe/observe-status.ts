@@ -1,6 +1,8 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import { LabError } from '../../../shared/errors.ts';
+import { markLinks } from '../../../shared/verdict/mark-links.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 import { addressOn } from '../../nodes/addresses.ts';
 import type { Lasts } from '../../observe/lasting.ts';
@@ -9,17 +11,18 @@ import type { WatchedNode } from '../../observe/node-sources.ts';
 import { observeWith, type ObservedLab, type Watch } from '../../observe/observed-lab.ts';
 import type { Observations, ObserveContext, Observer } from '../../observe/observer.ts';
 import { observedBy } from '../../observe/poll-nodes.ts';
-import { quoteOf } from '../../recipes/causes.ts';
+import { quoteOf, unknownCause } from '../../recipes/causes.ts';
 import { readLines } from '../../recipes/log-file.ts';
 import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
 import { serviceLog } from '../logs.ts';
 import { forms } from '../plans/nodes.ts';
-import { network } from '../run-script.ts';
+import { network, lastLine, memberValues, scriptWords } from '../run-script.ts';
+import { probeClients, type Probed } from '../../observe/client-probe.ts';
+import { foreignText } from '../foreign-text.ts';
 import { askStatus } from './ask-status.ts';
 import { databaseView, type NodeReport } from './database-view.ts';
 import { withFailsafe } from './failsafe.ts';
 import { Lag } from './lag.ts';
-import { probeWith } from './probe.ts';
 import { StatusSource } from './status-source.ts';
 import { databaseWarnings, nodeWarnings } from './warnings.ts';
 
@@ -191,4 +194,34 @@ async function lastError(
     lines.findLast(({ level }) => level === 'error') ??
     lines.slice(-1).find(({ text }) => !/\b(?:info|notice)\b/i.test(text));
   return line === undefined ? null : quoteOf(line);
+}
+
+/** Adds to a database what its links mean, and what the canary's `probe` says about the way of clients. */
+function probeWith({ canary, databases }: RecipeFile, lab: ObservedLab): (database: DatabaseView) => Probed {
+  const unprobed = (database: DatabaseView): Probed => ({ database: markLinks(database, lab.links), warnings: [] });
+  const script = canary?.probe ?? null;
+  const probed = databases.find(({ id }) => id === canary?.database);
+  if (canary === null || script === null || probed === undefined) return unprobed;
+  const addressOf = (node: string) => addressOn(lab.nodes.named(node), network.role) ?? '';
+  let clients: readonly string[] = [];
+  const judge = probeClients(lab, {
+    addressOf: ({ node }, writes) => (writes || probed.forwardsWrites || probed.leaderless ? addressOf(node) : null),
+    canRunOn: (node) => clients.includes(node),
+    explain: ({ quote }) => ({ ...unknownCause(), quote }),
+    attempt: async ({ from, address, timeout }) => {
+      const environment = { ...memberValues(lab.nodes.names.map((node) => [node, addressOf(node)])), server: address };
+      const words = scriptWords(script, canary.user, timeout);
+      const result = await lab.engine.exec(lab.nodes.named(from)?.id ?? '', words, { timeout, environment });
+      if (result.timedOut) throw new LabError('source/silent', `No response within ${timeout / 1000} s.`);
+      if (result.exitCode === 0) return;
+      const why = foreignText(lastLine(result.stderr) || lastLine(result.stdout));
+      throw new LabError('source/unreadable', why || `the probe ended with exit code ${result.exitCode}`);
+    },
+  });
+  return (database) => {
+    if (database.id !== probed.id) return unprobed(database);
+    // A node that is still joining may lack what a client needs, e.g. a password.
+    clients = database.replicas.filter(({ kind }) => kind !== 'none' && kind !== 'joining').map(({ node }) => node);
+    return judge(database);
+  };
 }

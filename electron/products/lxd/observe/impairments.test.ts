@@ -7,7 +7,7 @@ import { verdictOf } from '../../../../shared/verdict/verdict.ts';
 import { readClusterMembers, type ClusterMember } from './cluster-members.ts';
 import { impairmentsOf, secondsSinceHeartbeat, withImpairments, type ImpairmentFacts } from './impairments.ts';
 import { Lasting } from '../../../observe/lasting.ts';
-import { diskProblem } from './disk.ts';
+import { diskProblem } from './member-files.ts';
 import { credibleMembers } from './evidence.ts';
 import { rollingUpgrade } from './rolling-upgrade.ts';
 

@@ -7,7 +7,6 @@ import { readFolder, type Folder } from '../../../nodes/read-folder.ts';
 import type { SourceOptions } from '../../../observe/observed-lab.ts';
 import { PolledSource } from '../../../observe/polled-source.ts';
 import { lastLines } from '../../../recipes/causes.ts';
-import { diskProblem, type DiskProblem } from './disk.ts';
 import { recentErrors } from './log-errors.ts';
 import type { LxdSources } from './sources.ts';
 
@@ -19,6 +18,19 @@ export interface Certificate {
   readonly fingerprint: string;
   readonly validFrom: Millis;
   readonly validTo: Millis;
+}
+
+/** Bytes. dqlite appends to files `open-N` of this size, which it allocates up to three at a time (src/uv.h and uv_prepare.c of raft). */
+const segment = 8 * 1024 * 1024;
+
+/** Why dqlite cannot add a file to its folder. It logs nothing about that. */
+interface DiskProblem {
+  /** E.g. `its disk has no free inodes`. */
+  readonly why: string;
+  /** What helps, for the folder to follow, e.g. `Delete files on the disk with`. */
+  readonly help: string;
+  /** It has no segment left to append to. Otherwise it goes on until those are full, or until its daemon starts again. */
+  readonly isStopped: boolean;
 }
 
 /** What the files of a node say about its member. The daemon reports none of it. */
@@ -149,4 +161,15 @@ export function readCertificate(text: string): Certificate | null {
   } catch {
     return null;
   }
+}
+
+/** Null if there is none. */
+export function diskProblem({ names, freeBytes, freeInodes, refusal }: Folder): DiskProblem | null {
+  const isStopped = !names.some((name) => name.startsWith('open-'));
+  if (refusal !== null)
+    return { why: `its database folder is not writable (${refusal})`, help: 'Allow writes to', isStopped };
+  if (freeInodes === 0) return { why: 'its disk has no free inodes', help: 'Delete files on the disk with', isStopped };
+  if (freeBytes >= segment) return null;
+  const why = 'its disk is full (less than 8 MiB free)';
+  return { why, help: 'Free at least 32 MiB on the disk with', isStopped };
 }

@@ -1,21 +1,60 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { hasVotes } from '../../../../shared/model/database.ts';
 import type { Advice } from '../../../../shared/verdict/remedy.ts';
+import type { Json } from '../../../../shared/ovsdb/session.ts';
+import type { Millis } from '../../../../shared/model/lab.ts';
 import { addressOn } from '../../../nodes/addresses.ts';
 import type { NodeSockets } from '../../../nodes/node-sockets.ts';
 import { readFile } from '../../../nodes/read-file.ts';
-import type { ClientProbe, Target } from '../../../observe/client-probe.ts';
+import type { ClientProbe, Target, Attempt } from '../../../observe/client-probe.ts';
 import type { ObservedLab } from '../../../observe/observed-lab.ts';
 import { explain } from '../../../recipes/causes.ts';
 import type { OvnDatabase } from '../observe/ovsdb/database-server.ts';
-import { attemptOvsdb } from './attempt.ts';
 import { certificateCauses, listenerAdvice, type OvsdbClients } from './causes.ts';
-import { Handshakes } from './handshakes.ts';
 import { readListeners } from './listeners.ts';
+import { askPeer } from './peer-session.ts';
+import { resultsOf } from './rows.ts';
+import type { Tls } from './test-client.ts';
 
 const ports = { nb: 6641, sb: 6642 } as const;
 /** Milliseconds for which a success over TLS holds: with the leader of each database, and with the others. */
 const rests = { nb: 9000, sb: 19_000, follower: 59_000 } as const;
+
+/** A row that clients may insert. Every chassis may add to `MAC_Binding`, also with role-based access control. */
+const probed = {
+  nb: { schema: 'OVN_Northbound', table: 'DNS' },
+  sb: { schema: 'OVN_Southbound', table: 'MAC_Binding' },
+} as const;
+
+export interface OvsdbAttempt {
+  readonly database: keyof typeof probed;
+  /** The files of the client in its node. Null for plain TCP. */
+  readonly tls: Tls | null;
+  /** A backup refuses every write, so it is only asked for the empty transaction. */
+  readonly isBackup: boolean;
+}
+
+/**
+ * Spares attempts over TLS. One takes 30 times the processor time of a question on an open socket, which an idle lab must not spend
+ * every few seconds for each of its servers.
+ */
+export class Handshakes {
+  readonly #worked = new Map<string, { readonly at: Millis; readonly state: string }>();
+
+  constructor(private readonly now: () => Millis) {}
+
+  /**
+   * Runs an attempt, unless the last one to this server has worked within `rest` milliseconds, and in the same `state`.
+   * @param state everything that is cheap to see and could change the result
+   */
+  async run(server: string, state: string, rest: number, attempt: () => Promise<void>): Promise<void> {
+    const last = this.#worked.get(server);
+    if (last?.state === state && this.now() - last.at < rest) return;
+    this.#worked.delete(server);
+    await attempt();
+    this.#worked.set(server, { at: this.now(), state });
+  }
+}
 
 /**
  * Asks the servers of the Northbound or the Southbound as their clients do, for `probeClients`. It uses OVN's usual port on the management
@@ -73,5 +112,22 @@ async function readCertificate(sockets: NodeSockets, path: string): Promise<stri
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     return null;
+  }
+}
+
+/**
+ * A transaction with an insert and `abort` (RFC 7047, 5.2.8). The server checks the insert like any other, and then drops it. That reaches
+ * neither the Raft log nor the server's own, and a follower does it without its leader.
+ * @throws LabError as `ClientProbe.attempt` describes
+ */
+export async function attemptOvsdb(attempt: Attempt, { database, tls, isBackup }: OvsdbAttempt): Promise<void> {
+  const { sockets, address, timeout } = attempt;
+  const { schema, table } = probed[database];
+  const operations: readonly Json[] = isBackup ? [] : [{ op: 'insert', table, row: {} }, { op: 'abort' }];
+  const answer = await askPeer({ sockets, address, tls, timeout, method: 'transact', params: [schema, ...operations] });
+  try {
+    resultsOf(answer);
+  } catch (error) {
+    if (!(error instanceof LabError) || error.detail !== 'aborted') throw error;
   }
 }

@@ -24,7 +24,7 @@ export interface ServerFacts {
   /** Why it is stopped. */
   readonly stop?: Stop | null;
   readonly lowDisk?: LowDisk | null;
-  /** See `stalls.ts`. */
+  /** See `withStalls`. */
   readonly isStalled?: boolean;
 }
 

@@ -6,7 +6,7 @@ import { createServer as createTlsServer } from 'node:tls';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { localNode, type LocalNode } from '../../../../test/fakes/engines/local-node.ts';
 import { NodeSockets } from '../../../nodes/node-sockets.ts';
-import { attemptOvsdb, type OvsdbAttempt } from './attempt.ts';
+import { attemptOvsdb, Handshakes, type OvsdbAttempt } from './probe.ts';
 
 let node: LocalNode;
 let sockets: NodeSockets;
@@ -94,4 +94,19 @@ test("fails if the server's certificate is foreign, or the client's does not fit
   });
   const tls = { certificate: path('ours'), key: path('foreign.key'), authority: path('foreign') };
   await expect(attempt(address, { tls })).rejects.toThrow(`${path('ours')}: key values mismatch`);
+});
+
+test('an attempt is only spared after a recent success in the same state', async () => {
+  let now = 0;
+  const handshakes = new Handshakes(() => now);
+  const attempt = vi.fn(() => Promise.resolve());
+  const callsAfter = async (at: number, state: string) => {
+    now = at;
+    await handshakes.run('node-1', state, 1000, attempt);
+    return attempt.mock.calls.length;
+  };
+  expect([await callsAfter(0, 'a'), await callsAfter(999, 'a'), await callsAfter(1000, 'a')]).toEqual([1, 1, 2]);
+  attempt.mockRejectedValueOnce(new Error('refused'));
+  await expect(callsAfter(1001, 'b')).rejects.toThrow('refused');
+  expect(await callsAfter(1002, 'a')).toBe(4);
 });

@@ -3,7 +3,7 @@ import { Lasting } from '../../../observe/lasting.ts';
 import { readCommits } from './commits.ts';
 import { readReplicas } from './database-view.ts';
 import { place, server, standby } from '../../../../test/fakes/products/postgres-servers.ts';
-import { withStalls } from './stalls.ts';
+import { withStalls } from './observe-postgres.ts';
 
 /** A primary with one synchronous standby, after it has reported these positions of the standby five seconds apart. */
 function after(...reports: readonly (readonly (string | null)[])[]) {
