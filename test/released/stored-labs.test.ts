@@ -34,7 +34,7 @@ it.each(storedLabs)('opens, reconnects and destroys a lab of $recipe from $relea
   await quorate('cut', lab, 'node-1');
   expect(await attached()).toEqual([]);
   // The command would first wait for the roles of a database without votes, which fake nodes never report.
-  await client.call('node.act', { lab, node: 'node-1', action: 'restore' });
+  await client.call('node.act', { lab, node: 'node-1', action: 'reconnect' });
   expect(await attached()).toEqual(before);
 
   await quorate('destroy', lab, '--yes');
