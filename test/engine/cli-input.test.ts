@@ -86,7 +86,7 @@ describe('deploy refuses bad input before it needs an engine', () => {
       ['a negative number of nodes', ['--nodes', '-1'], 'must be at least'],
       ['one and a half nodes', ['--nodes', '1.5'], 'whole number'],
       ['a billion nodes', ['--nodes', '1000000000'], 'must be at most'],
-      ['a number of nodes with an exponent', ['--nodes', '1e9'], 'whole number'],
+      ['a number of nodes with an exponent', ['--nodes', '1e9'], 'must be at most'],
       ['a word for the number of nodes', ['--nodes', 'three'], 'whole number'],
       ['too little memory', ['--memory', '1'], 'must be at least'],
       ['an unknown setting', ['--set', 'colour=red'], 'no setting "colour"'],
