@@ -42,6 +42,10 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'It has no log positions. If two backups differ in a row, the one whose file was written later counts as newer. After a compaction that is unknown, so each needs `force`. A row that the newer backup has deleted counts as a loss, too.',
     'PostgreSQL timelines':
       'Two standbys that were promoted at the same position are told apart by their first record or their length. If that record is gone and one of them has crashed, they can be taken for one.',
+    'what is not checked':
+      "`heal`, `stop` of a lab whose data is only in memory, a supervisor's own restart of a server, and the start of a node whose recipe folder has no `onDisk`. Nor is Valkey's `CONFIG SET appendonly no` without `CONFIG REWRITE` seen on a primary that is already down.",
+    'unlogged tables':
+      'They do not count after a crash, since PostgreSQL empties them anyway. One that only a stopped second primary knows is not seen.',
     LXD: 'A stopped node that is not a member is removed without a check.',
     'recipe folders': 'The guard cannot stop writes. The steps of the recipe have to, which `recipe test` checks.',
     trials:

@@ -48,7 +48,8 @@ const statusFields: Readonly<Record<keyof Status, string>> = {
     'For a `primary`: true while it goes on without the quorum of `promotedBy.needs`, because all other nodes respond. The lab can then lose no node.',
   outage: 'Why clients cannot write, although there is a leader.',
   warning: 'Any other problem.',
-  repair: 'The id of the action that is offered for `outage` or `warning`.',
+  repair:
+    'The id of the action that is offered for `outage` or `warning`. In a split, if it names the action with `repairs: old primary`, that is offered for this node only.',
   facts: 'Labels with values, for the side panel.',
 };
 

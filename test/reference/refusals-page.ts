@@ -32,7 +32,7 @@ const builtIn = ({ action }: Names): readonly string[] => [
       ['', action('ovn-active-backup', 'repoint'), 'no server is active, and the new source lacks rows of this backup'],
       [
         '',
-        action('ovn-active-backup', 'start-servers'),
+        `${action('ovn-active-backup', 'start-servers')}, starting a node`,
         'the file of a server is gone, and backups would copy its empty database',
       ],
       [
@@ -42,7 +42,7 @@ const builtIn = ({ action }: Names): readonly string[] => [
       ],
       [
         '',
-        `${['unstandby', 'start-cluster', 'cleanup'].map((id) => action('ovn-pacemaker', id)).join(', ')}, starting a node`,
+        `${['unstandby', 'start-cluster', 'cleanup'].map((id) => action('ovn-pacemaker', id)).join(', ')}, starting or adding a node`,
         'a constraint would promote the node that comes back, before it has copied the rows that it lacks',
       ],
       [
@@ -63,7 +63,7 @@ const builtIn = ({ action }: Names): readonly string[] => [
       ],
     ],
   ),
-  'The `promote` of `postgres` and `ovn-active-backup` compares again after it has stopped the writes, so it also accepts a copy that is complete but not connected. In `ovn-raft` and `microovn`, a majority has every acknowledged write, and a removal is refused if no majority would remain.',
+  'The `promote` of `postgres` and `ovn-active-backup` compares again after it has stopped the writes, so it also accepts a copy that is complete but not connected. In `ovn-raft` and `microovn`, a majority has every acknowledged write, and a removal is refused if no majority would remain. There and in `lxd` and `incus`, removing a voter of another cluster needs `force`.',
 ];
 
 const folders = [
@@ -94,7 +94,11 @@ const finish = [
     ['the lab has', '`finish`'],
     [
       ['passwords', 'keeps them'],
-      ['stopped nodes', 'starts them, but none if one would come back as a second primary or active server'],
+      [
+        'stopped nodes',
+        'starts them, but none if one would come back as a second primary, or make the others copy its empty or old data',
+      ],
+      ['a replica of a recipe folder that is set up but does not replicate', 'fails after 30 s, with the cause'],
       ['an LXD node with instances or volumes', 'does not reset it'],
       [
         'a stopped server in `ovn-active-backup`',
