@@ -146,7 +146,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'capture.file': async ({ id, from }) => captures.need(id).file(from),
       'member.add': ({ lab }) => runs.addMember(lab),
       'member.remove': ({ lab, node, force }) => runs.removeMember(lab, node, force ?? false),
-      'lab.flow': ({ lab, ...asked }) => runs.flow(lab, asked),
+      'lab.action': ({ lab, ...asked }) => runs.action(lab, asked),
       'lab.possibleActions': ({ lab, node }) => runs.possibleActions(lab, node ?? null),
       'lab.drill': ({ lab, ...asked }) => trials.drill(lab, asked),
       'drill.repair': ({ runId }) => trials.repair(runId),

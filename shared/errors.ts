@@ -37,6 +37,9 @@ export type ErrorReason =
   | 'empty-file' // a file of the user has no text
   | 'no-machines'; // this place has no virtual machines
 
+/** The `field` of an error about an action of a recipe. Scripts know it by this word. */
+export const actionField = 'flow';
+
 /** A place in a text. Both numbers count from 1. */
 export interface TextPosition {
   readonly line: number;

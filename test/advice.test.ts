@@ -54,16 +54,16 @@ test('no warning or error names a command of the command line as the only way', 
 });
 
 test('every action that a remedy names exists', () => {
-  const known = new Set([...recipes.values()].flatMap(({ info }) => info.flows.map(({ id }) => id)));
+  const known = new Set([...recipes.values()].flatMap(({ info }) => info.actions.map(({ id }) => id)));
   const named = lines.flatMap(({ text }) =>
-    [...text.matchAll(/(?:actionRemedy\(|consentTo\(|do: 'flow', flow: )'([^']+)'/g)].map(([, id = '']) => id),
+    [...text.matchAll(/(?:actionRemedy\(|consentTo\(|do: 'action', action: )'([^']+)'/g)].map(([, id = '']) => id),
   );
   expect(named).toContain('recover-quorum');
   expect(named.filter((id) => !known.has(id))).toEqual([]);
 });
 
 test('no text names an action by its id in brackets, which the app does not show', () => {
-  const known = [...recipes.values()].flatMap(({ info }) => info.flows.map(({ id }) => id));
+  const known = [...recipes.values()].flatMap(({ info }) => info.actions.map(({ id }) => id));
   const named = lines.filter(({ text }) => known.some((id) => text.replaceAll('\\', '').includes(`(\`${id}\`)`)));
   expect(named.map(({ place }) => place)).toEqual([]);
 });

@@ -2,7 +2,7 @@ import type { Warning } from '../../shared/model/lab.ts';
 import type { Quote } from '../../shared/model/quote.ts';
 import type * as Json from '../../shared/public/index.ts';
 import type { Advice, Remedy } from '../../shared/verdict/remedy.ts';
-import { computed, type Keys } from './keys.ts';
+import { computed, from, type Keys } from './keys.ts';
 
 /** JSON calls a reconnection `restore`. */
 export const releasedVerb = <Verb extends string>(verb: Verb) =>
@@ -10,10 +10,10 @@ export const releasedVerb = <Verb extends string>(verb: Verb) =>
 
 /** Something that repairs a lab. */
 export const remedyKeys: Keys<Remedy, Json.Remedy> = {
-  do: computed('text', (remedy: Remedy) => releasedVerb(remedy.do)),
+  do: computed('text', (remedy: Remedy) => (remedy.do === 'action' ? 'flow' : releasedVerb(remedy.do))),
   nodes: ['text'],
   caution: 'text',
-  flow: 'text',
+  flow: from('action', 'text'),
   node: 'text',
   settings: 'any',
   backAs: 'text',

@@ -50,7 +50,7 @@ export function refuseCutSource(lab: string, database: DatabaseView | undefined,
 /** @throws LabError 'input/invalid' if a copy that is to be promoted is cut off alone, while the others still work together */
 export function refuseAlone(lab: string, database: DatabaseView | undefined, node: string): void {
   if (database === undefined || !isCutOffAlone(database, node)) return;
-  const anyway = quoted(lab, { do: 'flow', flow: 'promote', node, settings: { others: false } });
+  const anyway = quoted(lab, { do: 'action', action: 'promote', node, settings: { others: false } });
   throw cutError(lab, `${node} is cut off, so no other server could follow it`, `To cause split brain: ${anyway}`);
 }
 

@@ -26,11 +26,11 @@ export interface Consent {
 }
 
 /** The consent for an action with {@link forceParameter}. @param settings that its command needs */
-export function consentTo(flow: string, asked: ActionRequest, settings: ActionRequest['settings'] = {}): Consent {
+export function consentTo(action: string, asked: ActionRequest, settings: ActionRequest['settings'] = {}): Consent {
   const on = asked.node === null ? {} : { node: asked.node };
   return {
     force: asked.settings[forceParameter.key] === true,
-    howToForce: quoted(asked.request.name, { do: 'flow', flow, ...on, settings: { ...settings, force: true } }),
+    howToForce: quoted(asked.request.name, { do: 'action', action, ...on, settings: { ...settings, force: true } }),
   };
 }
 

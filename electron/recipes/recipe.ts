@@ -81,17 +81,17 @@ export interface Recipe {
 
 type Optional = 'actions' | 'addMember' | 'removeMember';
 
-/** A recipe as it is written. `info.flows` is derived from `actions`. Only with `info.canResize` does it need plans for members. */
+/** A recipe as it is written. `info.actions` is derived from `actions`. Only with `info.canResize` does it need plans for members. */
 export function defineRecipe(
   recipe: Omit<Recipe, 'info' | Optional> &
-    Partial<Pick<Recipe, Optional>> & { readonly info: Omit<RecipeInfo, 'flows'> },
+    Partial<Pick<Recipe, Optional>> & { readonly info: Omit<RecipeInfo, 'actions'> },
 ): Recipe {
   const { info, actions = [] } = recipe;
   const refuse = (): never => {
     throw new LabError('input/invalid', `${info.title} cannot add or remove nodes.`, { field: 'lab' });
   };
-  const flows = actions.map((action) => action.info);
-  return { addMember: refuse, removeMember: refuse, ...recipe, actions, info: { ...info, flows } };
+  const infos = actions.map((action) => action.info);
+  return { addMember: refuse, removeMember: refuse, ...recipe, actions, info: { ...info, actions: infos } };
 }
 
 /** Everything a plan is made from: what the user asked for, what exists, and what was observed. */
@@ -217,7 +217,7 @@ export interface ByHand {
     node: string,
     keeper: string,
     leads: boolean,
-  ): { readonly flow: string; readonly node: string; readonly settings?: ActionRequest['settings'] };
+  ): { readonly action: string; readonly node: string; readonly settings?: ActionRequest['settings'] };
   /** Ids of the actions without the setting `force` that lose nothing but what only some copies have. */
   readonly replaceCopies: readonly string[];
   /** Missing if copies cannot be compared without the rows of test clients. */

@@ -24,7 +24,7 @@ const info = {
   console: [],
   privileges: [],
   canResize: true,
-  flows: [action('max-voters', 'lab', ['value']), action('evacuate', 'node', [])],
+  actions: [action('max-voters', 'lab', ['value']), action('evacuate', 'node', [])],
 } satisfies RecipeInfo;
 const context = { recipes: new Map([['lxd', { info }]]), taken: [] };
 

@@ -1,4 +1,4 @@
-import { LabError, toWireError } from '../../shared/errors.ts';
+import { actionField, LabError, toWireError } from '../../shared/errors.ts';
 import { actionsToFollow, memberActions } from '../../shared/model/member-actions.ts';
 import type { ActionInfo, RecipeInfo } from '../../shared/model/recipe.ts';
 import {
@@ -17,7 +17,7 @@ import type { Recipe, RecipeAction } from '../recipes/recipe.ts';
 
 /** A requested action. Missing settings get their defaults. */
 export interface ActionInput {
-  readonly flow: string;
+  readonly action: string;
   readonly node?: string | undefined;
   readonly settings?: Readonly<Record<string, Setting>> | undefined;
 }
@@ -31,17 +31,17 @@ export interface RequestedAction {
 
 /** Names of the fields in the caller's input, for error messages. */
 interface Fields {
-  readonly flow: string;
+  readonly action: string;
   readonly node: string;
   readonly settings: string;
 }
 
-const callFields: Fields = { flow: 'flow', node: 'node', settings: 'settings' };
+const callFields: Fields = { action: actionField, node: 'node', settings: 'settings' };
 
 /**
  * Validates a requested action.
  * @param nodes nodes that the lab has, or will have when the action runs
- * @throws LabError 'input/unknown' | 'input/invalid' with the field `flow`, `node` or `settings.KEY`, or its
+ * @throws LabError 'input/unknown' | 'input/invalid' with the field `actionField`, `node` or `settings.KEY`, or its
  * name in `fields`
  */
 export function readRequestedAction(
@@ -50,8 +50,8 @@ export function readRequestedAction(
   asked: ActionInput,
   fields: Fields = callFields,
 ): RequestedAction {
-  const info = recipe.flows.find(({ id }) => id === asked.flow);
-  if (info === undefined) throw unknownAction(recipe, asked.flow, fields.flow);
+  const info = recipe.actions.find(({ id }) => id === asked.action);
+  if (info === undefined) throw unknownAction(recipe, asked.action, fields.action);
   const settings = readSettings(asked.settings ?? {}, info.parameters, 'action', fields.settings);
   if (info.on === 'lab') {
     if (asked.node === undefined) return { info, node: null, settings };
@@ -62,7 +62,7 @@ export function readRequestedAction(
   const fix = `Available nodes: ${nodes.join(', ')}.`;
   if (asked.node === undefined) {
     // In a lab file the missing node has no position, so the error points to the action.
-    const field = fields === callFields ? fields.node : fields.flow;
+    const field = fields === callFields ? fields.node : fields.action;
     throw new LabError('input/invalid', `"${info.id}" needs a node.`, { field, fix });
   }
   if (!nodes.includes(asked.node))
@@ -71,7 +71,7 @@ export function readRequestedAction(
 }
 
 function unknownAction(recipe: RecipeInfo, asked: string, field: string): LabError {
-  const known = recipe.flows.map(({ id }) => id);
+  const known = recipe.actions.map(({ id }) => id);
   const near = didYouMean(asked, known);
   const all = known.length === 0 ? 'It has no actions.' : `Available actions: ${known.join(', ')}.`;
   return new LabError('input/unknown', `${recipe.title} has no action "${shorten(asked)}".`, {
@@ -95,12 +95,12 @@ export function readFollowUps(
   request: LabRequest,
   errors: AllErrors,
 ): readonly NextAction[] {
-  const info = { ...recipe.info, flows: actionsToFollow(recipe.info) };
+  const info = { ...recipe.info, actions: actionsToFollow(recipe.info) };
   let nodes = named(request.nodes);
   const read = (next: (typeof asked)[number], index: number): NextAction => {
     const at = `then.${index}`;
-    const fields = { flow: `${at}.do`, node: `${at}.on`, settings: `${at}.with` };
-    const action = { flow: next.do, node: next.on, settings: next.with };
+    const fields = { action: `${at}.do`, node: `${at}.on`, settings: `${at}.with` };
+    const action = { action: next.do, node: next.on, settings: next.with };
     // Which nodes are left after a removal has to follow from the file alone.
     const takesRole = next.do !== memberActions.remove.id && roleOf(next.on ?? '', info.databases) !== undefined;
     const known = takesRole ? [...nodes, next.on ?? ''] : nodes;
@@ -108,9 +108,9 @@ export function readFollowUps(
     const { max } = nodeLimitsOf(info);
     if (found.id === memberActions.add.id && nodes.length >= max) {
       const message = `The lab already has ${max} nodes at that point, which is the maximum.`;
-      throw new LabError('input/invalid', message, { field: fields.flow });
+      throw new LabError('input/invalid', message, { field: fields.action });
     }
-    nodes = nodesAfter(nodes, found.id, node, fields.flow);
+    nodes = nodesAfter(nodes, found.id, node, fields.action);
     const check = recipe.actions?.find((one) => one.info.id === found.id)?.check;
     try {
       check?.({ request, settings });
@@ -158,7 +158,8 @@ export function nodeAddedBy({ nodes, then = [] }: Pick<LabRequest, 'nodes' | 'th
 function withFieldOf(error: unknown, fields: Fields): unknown {
   if (!(error instanceof LabError) || error.field === undefined) return error;
   const [first, ...rest] = error.field.split('.');
-  const known = first === 'flow' || first === 'node' || first === 'settings' ? fields[first] : error.field;
+  const name = first === actionField ? 'action' : first === 'node' || first === 'settings' ? first : null;
+  const known = name === null ? error.field : fields[name];
   return new LabError(error.code, error.message, {
     ...toWireError(error),
     cause: error,

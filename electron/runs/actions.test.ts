@@ -14,8 +14,8 @@ beforeEach(async () => {
 
 describe('an action', () => {
   it('runs the commands of its plan, and is in the event history of the lab', async () => {
-    const run = await toy.flow({ flow: 'set', settings: { value: '5' } });
-    expect(run).toMatchObject({ state: 'done', kind: 'flow', title: 'set' });
+    const run = await toy.action({ action: 'set', settings: { value: '5' } });
+    expect(run).toMatchObject({ state: 'done', kind: 'action', title: 'set' });
     expect(toy.typed).toEqual(['set 5', 'show']);
     expect(toy.events.map(({ action, attributes }) => [action, attributes['kind'], attributes['step']])).toEqual([
       ['start', 'flow', undefined],
@@ -25,30 +25,30 @@ describe('an action', () => {
     ]);
   });
 
-  it.each<[string, Parameters<Runs['flow']>[1], object]>([
-    ['the flow is unknown', { flow: 'sett' }, { code: 'input/unknown', field: 'flow' }],
-    ['its node is missing', { flow: 'cut' }, { code: 'input/invalid', field: 'node' }],
-    ['the lab has no such node', { flow: 'cut', node: 'node-3' }, { code: 'input/unknown', field: 'node' }],
-    ['a flow of the lab gets a node', { flow: 'set', node: 'node-1' }, { code: 'input/invalid', field: 'node' }],
-    ['a setting is unknown', { flow: 'cut', node: 'node-1', settings: { a: 1 } }, { field: 'settings.a' }],
-    ['its own check refuses', { flow: 'set', settings: { value: 'never' } }, { message: 'Never.' }],
+  it.each<[string, Parameters<Runs['action']>[1], object]>([
+    ['the action is unknown', { action: 'sett' }, { code: 'input/unknown', field: 'flow' }],
+    ['its node is missing', { action: 'cut' }, { code: 'input/invalid', field: 'node' }],
+    ['the lab has no such node', { action: 'cut', node: 'node-3' }, { code: 'input/unknown', field: 'node' }],
+    ['an action of the lab gets a node', { action: 'set', node: 'node-1' }, { code: 'input/invalid', field: 'node' }],
+    ['a setting is unknown', { action: 'cut', node: 'node-1', settings: { a: 1 } }, { field: 'settings.a' }],
+    ['its own check refuses', { action: 'set', settings: { value: 'never' } }, { message: 'Never.' }],
   ])('is refused before anything runs if %s', async (_what, asked, error) => {
-    await expect(toy.runs.flow('a', asked)).rejects.toMatchObject(error);
+    await expect(toy.runs.action('a', asked)).rejects.toMatchObject(error);
     expect([toy.typed, toy.events]).toEqual([[], []]);
   });
 
   it('is refused while another run changes the lab', async () => {
     const hold = deferred();
     toy.answer = () => hold.promise.then(() => ({}));
-    const { runId } = await toy.runs.flow('a', { flow: 'set' });
-    await expect(toy.runs.flow('a', { flow: 'set' })).rejects.toMatchObject({ code: 'lab/busy' });
+    const { runId } = await toy.runs.action('a', { action: 'set' });
+    await expect(toy.runs.action('a', { action: 'set' })).rejects.toMatchObject({ code: 'lab/busy' });
     hold.resolve();
     expect((await toy.runs.done(runId)).state).toBe('done');
   });
 
   it('runs all its steps again if it is retried after a failure', async () => {
     toy.answer = (words) => (words === 'show' ? { exitCode: 1, stderr: 'no' } : {});
-    const failed = await toy.flow({ flow: 'set' });
+    const failed = await toy.action({ action: 'set' });
     expect([failed.state, ...stepStates(failed)]).toEqual(['failed', 'set done', 'show failed']);
     toy.answer = () => ({});
     expect((await toy.retry(failed.id)).state).toBe('done');
@@ -57,7 +57,7 @@ describe('an action', () => {
 
   it('only undoes its steps, and does not remove nodes or close terminals', async () => {
     toy.answer = (words) => (words === 'show' ? { exitCode: 1 } : {});
-    const run = await toy.undo((await toy.flow({ flow: 'set' })).id);
+    const run = await toy.undo((await toy.action({ action: 'set' })).id);
     expect(run.state).toBe('undone');
     expect(run.receipt).toBeUndefined();
     expect(toy.typed).toEqual(['set x', 'show', 'unset']);
@@ -68,7 +68,7 @@ describe('an action', () => {
   it('reports a failed undo, unless there was nothing to undo', async () => {
     const undo = async (stderr: string) => {
       toy.answer = (words) => (words === 'show' || words === 'unset' ? { exitCode: 1, stderr } : {});
-      return toy.undo((await toy.flow({ flow: 'set' })).id);
+      return toy.undo((await toy.action({ action: 'set' })).id);
     };
     expect(await undo('member is down')).toMatchObject({
       state: 'failed',
@@ -79,7 +79,7 @@ describe('an action', () => {
 
   it('can kill a node, which undoing it restores, and shows the result of a wait', async () => {
     toy.answer = (words) => (words === 'after' ? { exitCode: 1 } : {});
-    const failed = await toy.flow({ flow: 'cut', node: 'node-2' });
+    const failed = await toy.action({ action: 'cut', node: 'node-2' });
     expect(failed.title).toBe('cut on node-2');
     expect(failed.steps.map(({ note, commands: [first] }) => [note, first?.line])).toEqual([
       ['', 'docker kill a-node-2'],

@@ -12,7 +12,7 @@ beforeEach(async () => {
 /** Runs the switchover of the toy recipe, in which these commands fail. */
 function switchOver(...failing: readonly string[]) {
   toy.answer = (words) => (failing.includes(words) ? { exitCode: 1, stderr: `no ${words}` } : { stdout: 'far' });
-  return toy.flow({ flow: 'switch' });
+  return toy.action({ action: 'switch' });
 }
 
 it('shows the commands and the result of a procedure', async () => {
@@ -63,7 +63,7 @@ it.each([
     await cancelled.promise;
     return {};
   };
-  const { runId } = await toy.runs.flow('a', { flow: 'switch' });
+  const { runId } = await toy.runs.action('a', { action: 'switch' });
   await reached.promise;
   const ended = toy.runs.cancel(runId);
   cancelled.resolve();

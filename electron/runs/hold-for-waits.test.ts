@@ -8,7 +8,7 @@ const commands: Step = { kind: 'commands', id: 'c', title: 'c', timeout: 1, chai
 const wait: Step = { kind: 'wait', id: 'w', title: 'w', timeout: 1, unmet: () => null, script: [] };
 
 /** Whether the status sources are open: before the run, when each step starts, and after the run. */
-function openDuring(kind: 'deploy' | 'flow', ...steps: readonly Step[]): readonly boolean[] {
+function openDuring(kind: 'deploy' | 'action', ...steps: readonly Step[]): readonly boolean[] {
   const record = new ExecutionRecord(steps, dockerLines('docker'), 'a');
   let isOpen = false;
   let changed: () => void = () => undefined;
@@ -33,7 +33,7 @@ function openDuring(kind: 'deploy' | 'flow', ...steps: readonly Step[]): readonl
 }
 
 it('opens the status sources one step before the first wait', () => {
-  expect(openDuring('flow', commands, commands, commands, wait, wait)).toEqual([
+  expect(openDuring('action', commands, commands, commands, wait, wait)).toEqual([
     false,
     false,
     false,
@@ -52,5 +52,5 @@ it.each([
   ['starts with a wait', [wait, commands]],
   ['has no wait', [commands, commands]],
 ])('opens the status sources at the start of a run that %s', (_words, steps) => {
-  expect(openDuring('flow', ...steps)).toEqual([true, true, true, false]);
+  expect(openDuring('action', ...steps)).toEqual([true, true, true, false]);
 });

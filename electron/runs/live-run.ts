@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers';
 import { LabError, toWireError } from '../../shared/errors.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
-import type { Receipt, RunKind, RunState, RunView } from '../../shared/model/run.ts';
+import { publicKind, type Receipt, type RunKind, type RunState, type RunView } from '../../shared/model/run.ts';
 import { deferred } from '../lib/deferred.ts';
 import { ExecutionRecord } from '../steps/execution-record.ts';
 import { undoExecution } from '../steps/execute.ts';
@@ -158,7 +158,7 @@ export class LiveRun {
       if (this.record.steps.some(({ step }) => step.kind === 'remove-nodes' && step.again !== undefined))
         await this.plan.nodesMade?.().catch(() => undefined);
       // The others create nothing in the engine. Their steps show what was undone.
-      if (this.kind !== 'flow' && this.kind !== 'take-snapshot') await this.#takeReceipt(before, begun, made);
+      if (this.kind !== 'action' && this.kind !== 'take-snapshot') await this.#takeReceipt(before, begun, made);
       const [failure] = failures;
       this.#error =
         failure === undefined ? null : new LabError('engine/refused', `Not everything could be undone: ${failure.why}`);
@@ -252,7 +252,7 @@ export class LiveRun {
       action,
       actor_id: this.id,
       actor_name: this.plan.title,
-      attributes: { kind: this.kind, ...this.#snapshot, ...attributes },
+      attributes: { kind: publicKind(this.kind), ...this.#snapshot, ...attributes },
     });
   }
 

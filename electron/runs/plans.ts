@@ -125,7 +125,7 @@ export class Plans {
     if (action.do === memberActions.remove.id && action.on !== undefined)
       return this.#removeSteps(lab, action.on, action.with['force'] === true);
     const [on] = await resolveWords(this.deps, { lab, words: action.on === undefined ? [] : [action.on] });
-    return (await this.actionSteps(lab, { flow: action.do, node: on?.node, settings: action.with })).steps;
+    return (await this.actionSteps(lab, { action: action.do, node: on?.node, settings: action.with })).steps;
   }
 
   async #addSteps(lab: string, node: string): Promise<readonly Step[]> {
@@ -183,7 +183,7 @@ export class Plans {
   }
 
   /** An action of the recipe. @throws LabError 'input/*' before anything runs */
-  async flow(lab: string, asked: ActionInput): Promise<RunPlan> {
+  async action(lab: string, asked: ActionInput): Promise<RunPlan> {
     const { title, steps } = await this.actionSteps(lab, asked);
     const replan = async () => {
       // If an upgrade failed after it had removed a container, the node is missing.
@@ -192,7 +192,7 @@ export class Plans {
     };
     const nodesMade = await this.#preserveRecords(lab, steps);
     // Terminals stay open, because the nodes stay.
-    return { kind: 'flow', lab, title, steps, replan, nodesMade, closeTerminals: () => 0 };
+    return { kind: 'action', lab, title, steps, replan, nodesMade, closeTerminals: () => 0 };
   }
 
   /** The steps of an action, for the lab as it is now. @throws LabError 'input/*' */

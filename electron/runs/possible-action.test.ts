@@ -34,9 +34,9 @@ it.each([
   ['works with the default settings', () => null, true],
   ['is refused for this node', () => 'node', false],
   ['works with another choice', ({ database }: Record<string, Setting>) => (database === 'sb' ? null : 'node'), true],
-  ['works with the switch on', ({ force }: Record<string, Setting>) => (force === true ? null : 'flow'), true],
+  ['works with the switch on', ({ force }: Record<string, Setting>) => (force === true ? null : 'action'), true],
   ['only lacks a valid name, which the user enters', () => 'settings.name', true],
-] as const)('a flow that %s', (_what, refuses, possible) => {
+] as const)('an action that %s', (_what, refuses, possible) => {
   expect(isPossible(action(refuses), asked)).toBe(possible);
 });
 
@@ -58,7 +58,7 @@ it.each([
   ['elects a leader', cluster(['up', 'up', 'up'], false), true],
   ['has no quorum', cluster(['up', 'silent', 'silent'], false), false],
   ['has no active copy', activeBackup(['dead', 'backup']), false],
-])('a flow that needs a database which %s', (_what, needed, possible) => {
+])('an action that needs a database which %s', (_what, needed, possible) => {
   const lab = { ...asked, view: { nodes: [], networks: [], databases: [needed] } as unknown as LabView };
   expect(isPossible({ ...action(() => null), needs: needed.id }, lab)).toBe(possible);
   expect(

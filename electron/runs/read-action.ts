@@ -6,7 +6,7 @@ import { readRequestedAction, type ActionInput } from '../requests/read-next.ts'
 
 /**
  * Finds the requested action, and checks its node and settings. Missing settings get their defaults.
- * @throws LabError 'input/unknown' | 'input/invalid' with fields `flow`, `node`, `settings.KEY`
+ * @throws LabError 'input/unknown' | 'input/invalid' with fields `actionField`, `node`, `settings.KEY`
  */
 export function readAction(
   recipe: Recipe,

@@ -95,9 +95,9 @@ export class Runs extends LiveRuns {
   }
 
   /** Runs an action of the recipe. @throws LabError 'input/*' before anything runs */
-  async flow(lab: string, asked: ActionInput): Promise<{ readonly runId: string }> {
+  async action(lab: string, asked: ActionInput): Promise<{ readonly runId: string }> {
     const { title } = await (await this.#plansOf(lab)).readAction(lab, asked);
-    return { runId: await this.change({ kind: 'flow', lab, title }, (plans) => plans.flow(lab, asked)) };
+    return { runId: await this.change({ kind: 'action', lab, title }, (plans) => plans.action(lab, asked)) };
   }
 
   /** Ids of the actions that can be started now on a node, or without a node for the whole lab. */

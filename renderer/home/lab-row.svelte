@@ -52,7 +52,7 @@
       databases: view?.databases ?? lab.databases,
       engineAnswers,
       nodes: view?.nodes,
-      flows: shell.stores.recipe(lab.recipe)?.flows,
+      actions: shell.stores.recipe(lab.recipe)?.actions,
       isWatched: watched,
       restoring,
     }),

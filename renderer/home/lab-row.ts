@@ -58,7 +58,7 @@ export interface RowFacts {
   /** The nodes of the current observation, which also say whether they respond. */
   readonly nodes?: Judged['nodes'] | undefined;
   /** Of the recipe. */
-  readonly flows?: readonly ActionInfo[] | undefined;
+  readonly actions?: readonly ActionInfo[] | undefined;
   readonly engineAnswers: boolean;
   /** Whether this row observes its lab now. If not, a missing answer stays missing. */
   readonly isWatched: boolean;
@@ -95,7 +95,7 @@ export function rowContent(lab: LabSummary, facts: RowFacts): RowContent {
   const judged = { ...lab, nodes: facts.nodes ?? lab.nodes, databases };
   const verdict = verdictOf(judged, 0);
   const severity = severityOf(verdict);
-  const actions = facts.flows ?? [];
+  const actions = facts.actions ?? [];
   const [remedy] = repairsOf(judged, actions);
   const help: Help = remedy === undefined ? open : { do: 'remedy', title: remedyTitle(remedy, actions), remedy };
   const meters = databases.map((database) => meterOf(database, isWatched));

@@ -21,7 +21,7 @@
 
   interface Props {
     tasks: NodeTasks;
-    flows: ActionTasks;
+    actions: ActionTasks;
     breaks: BreakList;
     walkthrough: WalkthroughState;
     recording: RecordingState;
@@ -31,7 +31,7 @@
     /** Opens the ways to break a node. */
     onBreakNode: (node: string) => void;
   }
-  let { tasks, flows, breaks, walkthrough, recording, covering, items, onBreakNode }: Props = $props();
+  let { tasks, actions, breaks, walkthrough, recording, covering, items, onBreakNode }: Props = $props();
 
   const words = labWords.lab;
   const lab = getLab();
@@ -52,10 +52,10 @@
           {#snippet trigger()}<Icon icon={Zap} />{labWords.break.item}{/snippet}
         </Menu>
       {/if}
-      {#if flows.has('lab')}
-        {@const head = flows.head(lab.node)}
-        <Menu items={flows.items(lab.node)} {head} name={head.title} kind="plain">
-          {#snippet trigger()}<Icon icon={ListChecks} />{labWords.flows.item}{/snippet}
+      {#if actions.has('lab')}
+        {@const head = actions.head(lab.node)}
+        <Menu items={actions.items(lab.node)} {head} name={head.title} kind="plain">
+          {#snippet trigger()}<Icon icon={ListChecks} />{labWords.actions.item}{/snippet}
         </Menu>
       {/if}
       {#if lab.recipe?.canResize === true}

@@ -31,7 +31,7 @@ export class LabParts {
   readonly labTasks: LabTasks;
   readonly made: Made;
   readonly network: NetworkState;
-  readonly flows: ActionTasks;
+  readonly actions: ActionTasks;
   readonly repairs: RepairTasks;
   readonly drills: DrillTasks;
   readonly experiments: ExperimentTasks;
@@ -67,7 +67,7 @@ export class LabParts {
     this.made = new Made(lab);
     this.network = new NetworkState(lab, this.dock);
     this.repairs = new RepairTasks(shell, lab, this);
-    this.flows = new ActionTasks(shell, lab, this.repairs);
+    this.actions = new ActionTasks(shell, lab, this.repairs);
     this.drills = new DrillTasks(shell, lab);
     this.experiments = new ExperimentTasks(shell, lab);
     this.links = new LinkTasks(shell, lab);
@@ -78,7 +78,7 @@ export class LabParts {
       openCapture: (node) => this.captures.open({ nodes: [node] }),
       openUpload: this.openUpload,
       openNodeActions: (node) => this.menus.openNodeActions(node),
-      hasActions: (node) => this.flows.has('node', node),
+      hasActions: (node) => this.actions.has('node', node),
       openBreak: (node) => this.menus.breakNode(node),
       bringBack: (node) => this.repairs.bringBack(node),
     });

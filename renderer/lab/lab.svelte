@@ -46,18 +46,18 @@
     /** Shows the files that the lab was made from, beginning with `file`. */
     onDocuments: (lab: string, recipe: RecipeCard, file?: string) => void;
     /** Id of the run whose steps are shown at the left, or null. */
-    flow: string | null;
+    shownRun: string | null;
     /** Id of the drill's run that is shown instead of the side panel, or null. */
     drill: string | null;
   }
-  let { lab: name, client, onScript, onDocuments, flow, drill }: Props = $props();
+  let { lab: name, client, onScript, onDocuments, shownRun, drill }: Props = $props();
 
   const shell = getShell();
   const lab = untrack(() => new LabState(client, name, localStorage, (kind) => shell.stores.recipe(kind)));
   setLab(lab);
   let recorder = $state<ReturnType<typeof Recorder> | null>(null);
   const parts = new LabParts(shell, lab, (way) => recorder?.step(way));
-  const { dock, flows, drills, experiments, tasks, breaks, made, menus, keys, first, walkthrough, recording } = parts;
+  const { dock, actions, drills, experiments, tasks, breaks, made, menus, keys, first, walkthrough, recording } = parts;
   const walkthroughTasks = new WalkthroughTasks(shell);
   made.follow();
   setNetwork(parts.network);
@@ -67,9 +67,9 @@
 
   const menu = $derived(menus.open);
   /** Steps that the user asked for take the place of the walkthrough while they run, and after a failure. */
-  const hasSteps = $derived(flow !== null && walkthrough.yieldsTo(flow));
+  const hasSteps = $derived(shownRun !== null && walkthrough.yieldsTo(shownRun));
   const left = $derived.by((): LeftPlace | null => {
-    if (hasSteps) return { content: steps, splitter: labWords.flows.width, width: { wide: 440, narrow: 372 } };
+    if (hasSteps) return { content: steps, splitter: labWords.actions.width, width: { wide: 440, narrow: 372 } };
     if (walkthrough.view === null) return null;
     return { content: pane, splitter: words.walkthrough.width, width: { wide: 384, narrow: 328 } };
   });
@@ -100,7 +100,7 @@
     };
   });
   $effect(() => drills.watch());
-  $effect(flows.watch);
+  $effect(actions.watch);
   $effect(parts.captures.watch);
   $effect(parts.network.watch);
   $effect(parts.network.followRecorder);
@@ -116,7 +116,7 @@
   $effect(() =>
     shell.actions.offer(
       () => [
-        ...labActions(lab, dock, tasks, flows, parts),
+        ...labActions(lab, dock, tasks, actions, parts),
         ...parts.links.actions(),
         ...parts.network.actions(),
         ...parts.captures.actions(),
@@ -137,8 +137,8 @@
 <svelte:window onkeydown={(event) => keys.onkeydown(event)} />
 
 {#snippet steps()}
-  {#if flow !== null}<ActionRun
-      runId={flow}
+  {#if shownRun !== null}<ActionRun
+      runId={shownRun}
       {lab}
       onShell={parts.openShell}
       onReport={experiments.showReports}
@@ -160,7 +160,7 @@
   {:else}
     <Side
       {tasks}
-      {flows}
+      {actions}
       {made}
       {breaks}
       onOpenShell={parts.openShell}
@@ -190,16 +190,16 @@
   <Highlight {walkthrough} />
   <LabBar
     {tasks}
-    {flows}
+    {actions}
     {breaks}
     {items}
     {walkthrough}
     {recording}
-    covering={hasSteps ? flow : null}
+    covering={hasSteps ? shownRun : null}
     onBreakNode={menus.breakNode}
   />
-  {#if flows.asked !== null}
-    {#key flows.asked}<ActionDialog asked={flows.asked} tasks={flows} />{/key}
+  {#if actions.asked !== null}
+    {#key actions.asked}<ActionDialog asked={actions.asked} tasks={actions} />{/key}
   {/if}
   {#if parts.captures.asked !== null}<CaptureDialog asked={parts.captures.asked} />{/if}
   <NodeDrop onDrop={parts.openUpload} />

@@ -21,7 +21,7 @@ interface OpenMenu {
 /** What the menus consist of. */
 interface Parts {
   readonly tasks: NodeTasks;
-  readonly flows: ActionTasks;
+  readonly actions: ActionTasks;
   readonly breaks: BreakList;
 }
 
@@ -72,9 +72,9 @@ export class PointMenus {
 
   /** Called from a menu, like {@link breakNode}. */
   readonly openNodeActions = (node: string): void => {
-    const { flows } = this.parts;
-    const content = () => ({ head: flows.head(node), items: flows.items(node) });
-    requestAnimationFrame(() => this.#show({ name: labWords.flows.actionsFor(node), at: placeUnder(node), content }));
+    const { actions } = this.parts;
+    const content = () => ({ head: actions.head(node), items: actions.items(node) });
+    requestAnimationFrame(() => this.#show({ name: labWords.actions.actionsFor(node), at: placeUnder(node), content }));
   };
 }
 

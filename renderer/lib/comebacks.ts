@@ -25,13 +25,13 @@ export async function checkComeback(shell: Shell, lab: string, remedy: OnNodes, 
   if (remedy.do === 'kill' || recipe?.databases.every(hasVotes) === true) return { to: 'go', asked: false };
   const view = await presentView(shell, lab);
   if (view === undefined) return { to: 'cancel' };
-  const flows = shell.stores.recipe(view.request.recipe)?.flows ?? [];
-  const second = secondPrimaryBy(view, remedy, flows);
+  const actions = shell.stores.recipe(view.request.recipe)?.actions ?? [];
+  const second = secondPrimaryBy(view, remedy, actions);
   // Of several primaries that are down, each alone is only a risk if it is the older one.
   const caution = second?.caution ?? remedy.caution;
   if (caution === undefined) return { to: 'go', asked: false };
   const safe = second?.safe ?? null;
-  const question = questionOf(does ?? remedyTitle(remedy, flows), caution, safe && remedyTitle(safe, flows));
+  const question = questionOf(does ?? remedyTitle(remedy, actions), caution, safe && remedyTitle(safe, actions));
   const answer = await shell.questions.choose(question);
   if (answer === 'instead' && safe !== null) return { to: 'instead', remedy: safe };
   return answer === 'yes' ? { to: 'go', asked: true } : { to: 'cancel' };

@@ -13,12 +13,12 @@
   const shell = getShell();
   const recipe = $derived(shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? ''));
   // The list of labs can arrive after the view of one.
-  const flows = $derived(recipe?.flows ?? shell.stores.recipes?.flatMap((one) => one.flows) ?? []);
+  const actions = $derived(recipe?.actions ?? shell.stores.recipes?.flatMap((one) => one.actions) ?? []);
 </script>
 
 <!-- A button in a sentence, where the command line shows a command. -->
 <button type="button" data-remedy={remedy.do} onclick={() => void new Remedies(shell).apply(lab, remedy)}
-  >{remedyTitle(remedy, flows)}</button
+  >{remedyTitle(remedy, actions)}</button
 >
 
 <style>

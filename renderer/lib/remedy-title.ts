@@ -10,18 +10,18 @@ const asksFirst = (remedy: Extract<Remedy, { nodes: unknown }>): boolean =>
 
 /** Whether an action runs without its dialog: it brings back an old primary, and is refused if that would erase writes. */
 export const runsAtOnce = (
-  { flow, backAs, settings }: Extract<Remedy, { do: 'flow' }>,
+  { action, backAs, settings }: Extract<Remedy, { do: 'action' }>,
   actions: readonly ActionInfo[],
 ): boolean =>
   backAs !== undefined &&
   settings === undefined &&
-  actions.some(({ id, parameters }) => id === flow && parameters.some(({ key }) => key === 'force'));
+  actions.some(({ id, parameters }) => id === action && parameters.some(({ key }) => key === 'force'));
 
 /** The title of a remedy's button, e.g. `Start node-1`, `Promote node-2…`. @param actions of the lab's recipe */
 export function remedyTitle(remedy: Remedy, actions: readonly ActionInfo[]): string {
   switch (remedy.do) {
-    case 'flow': {
-      const action = actions.find(({ id }) => id === remedy.flow) ?? { title: remedy.flow };
+    case 'action': {
+      const action = actions.find(({ id }) => id === remedy.action) ?? { title: remedy.action };
       const forced = String(remedy.settings?.['force']) === 'true';
       const { node = null, backAs } = remedy;
       const title = node === null || backAs === undefined ? actionTitle(action, node) : bringBackTitle(node, backAs);

@@ -25,12 +25,12 @@
   // Plain values, so that a new list with the same run changes nothing.
   const runId = $derived(shell.runOf(lab)?.id ?? null);
   const kind = $derived(shell.runOf(lab)?.kind ?? null);
-  const isBeside = $derived(kind === 'flow' || kind === 'prove' || kind === 'experiment');
+  const isBeside = $derived(kind === 'action' || kind === 'prove' || kind === 'experiment');
   /** Runs that keep the lab on the screen. The steps of an action and of a restore are shown beside it. */
   const staysOnLab = $derived(isBeside || kind === 'drill' || isAboutSnapshot(kind));
   const hasFailed = $derived(shell.stores.runs?.some((run) => run.id === runId && run.state === 'failed') === true);
   const hasSteps = $derived(isBeside || kind === 'restore-snapshot' || (kind === 'take-snapshot' && hasFailed));
-  const flow = $derived(hasSteps ? runId : null);
+  const shownRun = $derived(hasSteps ? runId : null);
   const isSetAside = $derived(runId !== null && setAside === runId);
   const drill = $derived(kind === 'drill' ? runId : null);
 
@@ -77,7 +77,7 @@
         <Button small onclick={() => (setAside = null)}>{words.run.showSteps}</Button>
       </div>
     {/if}
-    <Lab {lab} client={shell.client} {onScript} {onDocuments} {flow} {drill} />
+    <Lab {lab} client={shell.client} {onScript} {onDocuments} {shownRun} {drill} />
   </div>
 {/if}
 

@@ -120,7 +120,7 @@ test('a failed restore leaves the lab partly restored, a failed snapshot does no
 });
 
 test('says whether a failed action has changed the lab', () => {
-  const failed = (...steps: StepView[]) => run({ kind: 'flow', state: 'failed', steps });
+  const failed = (...steps: StepView[]) => run({ kind: 'action', state: 'failed', steps });
   expect(runNote(failed(step('undone'), step('failed')), 0, null)).toMatch(/ Earlier steps were undone\.$/);
   const error = { code: 'input/invalid', message: 'Data would be lost.' } as const;
   expect(runNote({ ...failed({ ...step('failed'), error }), error }, 0, null)).toMatch(/^a itself did not change\.$/);

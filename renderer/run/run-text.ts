@@ -8,7 +8,7 @@ import type { MarkKind } from '../parts/kinds.ts';
 /** Why a check of an action or a removal has refused it. Null for a run in which something went wrong, and for any other. */
 export function refusalOf(run: RunView): WireError | null {
   const error = failedStep(run)?.error ?? run.error;
-  const isChecked = run.kind === 'flow' || run.kind === 'remove-node';
+  const isChecked = run.kind === 'action' || run.kind === 'remove-node';
   return isChecked && run.state === 'failed' && error?.code === 'input/invalid' ? error : null;
 }
 
@@ -62,7 +62,7 @@ function wasCancelled(run: RunView): boolean {
 
 /** Whether a failed action has started again what it had stopped. */
 const wentBack = ({ kind, state, steps }: RunView) =>
-  kind === 'flow' && state === 'failed' && steps.some((step) => step.state === 'undone');
+  kind === 'action' && state === 'failed' && steps.some((step) => step.state === 'undone');
 
 /** The state of the lab after a run that stopped. */
 function labAfter(run: RunView): string {
@@ -104,7 +104,7 @@ export function footerText(run: RunView): string {
   if (kind === 'take-snapshot' && isOpen) return state === 'running' ? words.run.saving : words.run.notSaved;
   if (refusalOf(run) !== null) return title;
   const hasCreated = made.containers + made.networks > 0;
-  if (kind === 'flow' && !hasCreated) return wentBack(run) ? title : words.run.actionChanges;
+  if (kind === 'action' && !hasCreated) return wentBack(run) ? title : words.run.actionChanges;
   if (!isOpen) return title;
   if (!hasCreated) return words.run.createdNothing;
   const objects = createdObjects(run);

@@ -31,7 +31,7 @@
   const stopped = $derived(step.state === 'failed' && run.state !== 'running' && !isRefused);
   /** The output of an action is its result. */
   const hasResult = $derived(
-    run.kind === 'flow' && step.state === 'done' && step.commands.some((command) => command.output.trim() !== ''),
+    run.kind === 'action' && step.state === 'done' && step.commands.some((command) => command.output.trim() !== ''),
   );
   /** What the user chose. Until then, the running step, the failed step, and the result of an action are open. */
   let chosen = $state<boolean | null>(null);
@@ -91,7 +91,7 @@
           {index}
           {command}
           showNode={severalNodes}
-          showOutput={run.kind === 'flow' && command.output.trim() !== ''}
+          showOutput={run.kind === 'action' && command.output.trim() !== ''}
           alone={commands.length === 1}
         />
       {/each}

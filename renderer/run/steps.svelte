@@ -41,7 +41,7 @@
   const nodes = $derived(summary?.nodes.length ?? 0);
   const times = new LastTime(localStorage);
   // Different actions and drills take very different times.
-  const task = $derived(run.kind === 'flow' || run.kind === 'drill' ? run.title : run.kind);
+  const task = $derived(run.kind === 'action' || run.kind === 'drill' ? run.title : run.kind);
   const lastTime = $derived(recipe === '' ? null : times.get(task, recipe, nodes));
   $effect(() => {
     if (run.state === 'done' && run.endedAt !== null && recipe !== '')
@@ -115,7 +115,7 @@
       {#if run.state === 'running'}
         <Button small busy={cancelling} onclick={() => void cancel()}>{words.run.cancel}</Button>
       {:else if run.state !== 'failed' && run.state !== 'undoing' && onClose !== undefined}
-        <Button small kind="quiet" icon={X} name={labWords.flows.close} onclick={onClose} />
+        <Button small kind="quiet" icon={X} name={labWords.actions.close} onclick={onClose} />
       {:else if run.state !== 'failed' && run.state !== 'undoing'}
         {#if hasLab}
           <Button

@@ -10,7 +10,7 @@ const text = words.walkthrough.action;
 
 /** What actions are called by their recipes. */
 export interface ActionNames {
-  flow(id: string): string | undefined;
+  action(id: string): string | undefined;
   recipe(kind: string): string | undefined;
 }
 
@@ -23,10 +23,10 @@ export function actionTitle(action: LabAction, names: ActionNames): string {
       return text.add;
     case 'remove-member':
       return text.remove(nodeOrRole(action.node), action.force);
-    case 'flow': {
+    case 'do': {
       const settings = Object.entries(action.settings).map(([key, value]) => `${key}=${value}`);
-      return text.flow(
-        recipeActionTitle({ title: names.flow(action.flow) ?? action.flow }, action.node && nodeOrRole(action.node)),
+      return text.do(
+        recipeActionTitle({ title: names.action(action.id) ?? action.id }, action.node && nodeOrRole(action.node)),
         settings,
       );
     }

@@ -35,7 +35,7 @@ export function promotionQuestion(
   promotes: Promotes | undefined,
   title: string,
 ): Question | null {
-  if (action.verb !== 'flow' || action.node == null || promotes === undefined) return null;
+  if (action.verb !== 'do' || action.node == null || promotes === undefined) return null;
   const { node, settings } = action;
   const forecast = promotionForecast(view.databases, { node, promotes, settings, far: beyondCut(view, node) });
   if (forecast === null) return null;

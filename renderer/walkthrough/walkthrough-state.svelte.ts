@@ -154,7 +154,7 @@ export class WalkthroughState {
   /** E.g. `Kill node-1`. */
   titleOf(action: LabAction): string {
     return actionTitle(action, {
-      flow: (id) => this.lab.recipe?.flows.find((flow) => flow.id === id)?.title,
+      action: (id) => this.lab.recipe?.actions.find((action) => action.id === id)?.title,
       recipe: (kind) => this.shell.stores.recipe(kind)?.title,
     });
   }
@@ -184,14 +184,14 @@ export class WalkthroughState {
   #question(action: LabAction, id: string, view: LabView | null): Question {
     if (action.verb === 'node' && isHarm(action.action) && action.node !== null && view !== null)
       return harmQuestion(view, action.node, action.action, { lines: this.lab.nodeLines, measured: false });
-    const flow = action.verb === 'flow' ? this.lab.recipe?.flows.find((one) => one.id === action.flow) : undefined;
+    const info = action.verb === 'do' ? this.lab.recipe?.actions.find((one) => one.id === action.id) : undefined;
     const command = [text.ownCommand, `\`${this.#view?.commands[id]?.line ?? ''}\``] as const;
-    const promotion = view && promotionQuestion(view, action, flow?.promotes, this.titleOf(action));
+    const promotion = view && promotionQuestion(view, action, info?.promotes, this.titleOf(action));
     if (promotion !== null) return { ...promotion, facts: [command] };
     return {
       title: `${this.titleOf(action)}?`,
-      lead: flow?.help ?? text.actionLead[action.verb],
-      facts: [...(flow?.loses === undefined ? [] : [[text.loses, flow.loses] as const]), command],
+      lead: info?.help ?? text.actionLead[action.verb],
+      facts: [...(info?.loses === undefined ? [] : [[text.loses, info.loses] as const]), command],
       keep: words.common.cancel,
       go: text.act,
       danger: true,

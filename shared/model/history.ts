@@ -21,7 +21,7 @@ export type HistoryRow = v.InferOutput<typeof row>;
 /** One change of a lab, with the commands that it has begun. */
 export const historyEntry = v.object({
   id: v.string(),
-  /** A `RunKind`, or `action` for a change without a plan, e.g. a kill. */
+  /** The `publicKind` of a run, or `action` for a change without a plan, e.g. a kill. */
   kind: v.string(),
   title: v.string(),
   state: outcome,

@@ -35,6 +35,6 @@ export const memberActions = {
 /** The actions that a lab file can run after a deploy: those that add and remove nodes, and the actions of the recipe. */
 export const actionsToFollow = ({
   canResize,
-  flows,
-}: Pick<RecipeInfo, 'canResize' | 'flows'>): readonly ActionInfo[] =>
-  canResize ? [memberActions.add, memberActions.remove, ...flows] : flows;
+  actions,
+}: Pick<RecipeInfo, 'canResize' | 'actions'>): readonly ActionInfo[] =>
+  canResize ? [memberActions.add, memberActions.remove, ...actions] : actions;

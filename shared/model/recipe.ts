@@ -40,7 +40,7 @@ export interface RecipeInfo {
   /** Its labs have a logical network, which can be drawn and traced (`network/network.ts`). */
   readonly hasNetwork?: true;
   /** Actions for running labs, in the order of the menu. */
-  readonly flows: readonly ActionInfo[];
+  readonly actions: readonly ActionInfo[];
   /**
    * Title and description of the files that labs are deployed with, e.g. `Preseeds`. Missing if there are none.
    * `none`: why a lab may have none. `where`: the setting that a lab needs to have files.

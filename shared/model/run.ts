@@ -46,13 +46,16 @@ export type RunKind =
   | 'finish'
   | 'add-node'
   | 'remove-node'
-  | 'flow'
+  | 'action'
   | 'drill'
   | 'experiment'
   | 'prove'
   | 'take-snapshot'
   | 'restore-snapshot'
   | 'destroy';
+
+/** The kind of a run in JSON, events and the stored command history, which have an older word for an action. */
+export const publicKind = (kind: RunKind) => (kind === 'action' ? 'flow' : kind);
 
 /**
  * `failed`: waits until the user chooses to retry, keep or undo it. `kept`: failed, and nothing was removed.

@@ -196,10 +196,10 @@ export const callSchemas = {
   'capture.file': v.strictObject({ id: v.string(), from: index }),
   'member.add': labName,
   'member.remove': v.strictObject({ lab: v.string(), node: v.string(), force: v.optional(v.boolean()) }),
-  /** Runs an action of the recipe (`RecipeInfo.flows`). */
-  'lab.flow': v.strictObject({
+  /** Runs an action of the recipe (`RecipeInfo.actions`). */
+  'lab.action': v.strictObject({
     lab: v.string(),
-    flow: v.string(),
+    action: v.string(),
     node: v.optional(v.string()),
     settings: v.optional(settingsInput),
   }),
@@ -359,8 +359,8 @@ interface Outputs {
   'capture.file': { readonly base64: string; readonly next: number | null };
   'member.add': { readonly runId: string; readonly node: string };
   'member.remove': { readonly runId: string };
-  'lab.flow': { readonly runId: string };
-  /** Ids, as in `RecipeInfo.flows`. */
+  'lab.action': { readonly runId: string };
+  /** Ids, as in `RecipeInfo.actions`. */
   'lab.possibleActions': readonly string[];
   'lab.drill': { readonly runId: string };
   'drill.repair': { readonly runId: string };

@@ -4,14 +4,14 @@ import { commandOf, readRemedy, type Remedy } from './remedy.ts';
 test.each<[string, Remedy]>([
   ['quorate start a node-1', { do: 'start', nodes: ['node-1'] }],
   ['quorate reconnect a node-1', { do: 'reconnect', nodes: ['node-1'] }],
-  ['quorate do a cleanup', { do: 'flow', flow: 'cleanup' }],
+  ['quorate do a cleanup', { do: 'action', action: 'cleanup' }],
   [
     'quorate do a remove-raft-node --set address=x:1',
-    { do: 'flow', flow: 'remove-raft-node', settings: { address: 'x:1' } },
+    { do: 'action', action: 'remove-raft-node', settings: { address: 'x:1' } },
   ],
   [
     'quorate do a rejoin node-1 --set how=copy --set force=true',
-    { do: 'flow', flow: 'rejoin', node: 'node-1', settings: { how: 'copy', force: 'true' } },
+    { do: 'action', action: 'rejoin', node: 'node-1', settings: { how: 'copy', force: 'true' } },
   ],
   [
     `quorate exec a node-1 -- sh -c 'rm '\\''a b'\\'' && sv up $(cat name)'`,

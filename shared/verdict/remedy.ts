@@ -8,7 +8,7 @@ const nodeRemedies = ['start', 'resume', 'reconnect', 'restart', 'kill'] as cons
 /** Something that helps a lab. The app shows it as a button, and the command line as a command. */
 export type Remedy =
   | {
-      /** What to do. `flow` is an action of the recipe, and `type` a command of the product. */
+      /** What to do. `action` is an action of the recipe, and `type` a command of the product. */
       readonly do: (typeof nodeRemedies)[number];
       /** The nodes to start, resume, reconnect, restart or kill. */
       readonly nodes: readonly string[];
@@ -16,9 +16,9 @@ export type Remedy =
       readonly caution?: string;
     }
   | {
-      readonly do: 'flow';
+      readonly do: 'action';
       /** The action of the recipe. */
-      readonly flow: string;
+      readonly action: string;
       /** The node that it is for. */
       readonly node?: string;
       /** The settings of the action. */
@@ -54,9 +54,9 @@ export type Remedy =
     };
 
 /** An action of the recipe with its default settings. */
-export const actionRemedy = (flow: string, node?: string): Remedy => ({
-  do: 'flow',
-  flow,
+export const actionRemedy = (action: string, node?: string): Remedy => ({
+  do: 'action',
+  action,
   ...(node === undefined ? {} : { node }),
 });
 
@@ -79,9 +79,9 @@ export function commandOf(lab: string, remedy: Remedy): string {
     case 'restart':
     case 'kill':
       return remedy.nodes.map((node) => `quorate ${remedy.do} ${lab} ${node}`).join(' && ');
-    case 'flow': {
+    case 'action': {
       const sets = Object.entries(remedy.settings ?? {}).map(([key, value]) => `--set ${key}=${String(value)}`);
-      return ['quorate do', lab, remedy.flow, ...(remedy.node === undefined ? [] : [remedy.node]), ...sets].join(' ');
+      return ['quorate do', lab, remedy.action, ...(remedy.node === undefined ? [] : [remedy.node]), ...sets].join(' ');
     }
     case 'type':
       return remedy.node === undefined
@@ -126,8 +126,8 @@ function remedyOf(verb: string, words: readonly string[]): Remedy | null {
     case 'do': {
       const sets = words.filter((_, at) => words[at - 1] === '--set').map((set) => set.split(/=(.*)/s, 2));
       return {
-        do: 'flow',
-        flow: first,
+        do: 'action',
+        action: first,
         ...(second === undefined || second === '--set' ? {} : { node: second }),
         ...(sets.length === 0 ? {} : { settings: Object.fromEntries(sets) as Record<string, string> }),
       };

@@ -57,7 +57,7 @@ test('finishes a lab with nodes that were never started', () => {
 
 test('starting the old primary comes before a promotion, because it loses nothing', () => {
   const warnings = [
-    { code: 'database/no-active', message: '', remedies: [{ do: 'flow', flow: 'promote', node: 'node-2' }] },
+    { code: 'database/no-active', message: '', remedies: [{ do: 'action', action: 'promote', node: 'node-2' }] },
   ] as const;
   const judged = lab(['stopped', 'running', 'running'], activeBackup(['dead', 'backup', 'backup']), { warnings });
   expect(offered(judged)).toEqual(['start a node-1', 'do a promote node-2']);
@@ -127,8 +127,8 @@ test.for([
 });
 
 test('the advice of a warning gets a caution if it would make a second primary', () => {
-  const advising = (flow: string, node: string) => ({
-    warnings: [{ code: 'database/no-active', message: '', remedies: [{ do: 'flow', flow, node }] }] as const,
+  const advising = (action: string, node: string) => ({
+    warnings: [{ code: 'database/no-active', message: '', remedies: [{ do: 'action', action, node }] }] as const,
   });
   const stopped = changed(activeBackup(['stopped', 'active'], 2), { leads: true });
   expect(offered(lab(['running', 'running'], stopped, advising('start-server', 'node-1')), byHand)).toEqual([

@@ -39,17 +39,17 @@ export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
 
 /** The remedy with what the user has to know: that it would make a second primary, or that it is the way to avoid one. */
 function described(lab: Judged, remedy: Remedy, actions: Actions): Remedy {
-  if (remedy.do === 'flow' && remedy.node !== undefined) {
-    const { flow, node, settings = {} } = remedy;
+  if (remedy.do === 'action' && remedy.node !== undefined) {
+    const { action, node, settings = {} } = remedy;
     const back = bringBack(lab, node, actions);
-    if (back?.flow === flow) return { ...back, ...remedy };
-    const promotes = actions.find(({ id }) => id === flow)?.promotes;
+    if (back?.action === action) return { ...back, ...remedy };
+    const promotes = actions.find(({ id }) => id === action)?.promotes;
     const far = lab.databases.flatMap(({ replicas }) => replicas.find((one) => one.node === node)?.cutFrom ?? []);
     const split = promotes && promotionForecast(lab.databases, { node, promotes, settings, far })?.split;
     if (split != null) return { ...remedy, caution: split };
   }
   const caution = secondPrimaryBy(lab, remedy, actions)?.caution;
-  return caution === undefined || !(remedy.do === 'flow' || 'nodes' in remedy) ? remedy : { ...remedy, caution };
+  return caution === undefined || !(remedy.do === 'action' || 'nodes' in remedy) ? remedy : { ...remedy, caution };
 }
 
 /** Brings back members that are stopped, paused or disconnected. Several are started together, so that the one with the newest data can lead. */
@@ -87,8 +87,8 @@ function serverRepairs({ nodes, databases, warnings = [] }: Judged, actions: Act
         if (!usable.some(({ name }) => name === node)) return [];
         // Its server may work, and the warning has the remedies.
         if (warnings.some((one) => one.code === 'status/failed' && one.node === node)) return [];
-        const flow = (leads === true ? actionFor('old primary') : undefined) ?? actionFor('server');
-        return [flow === undefined ? { do: 'restart', nodes: [node] } : { do: 'flow', flow, node }];
+        const action = (leads === true ? actionFor('old primary') : undefined) ?? actionFor('server');
+        return [action === undefined ? { do: 'restart', nodes: [node] } : { do: 'action', action, node }];
       }),
     );
 }

@@ -24,7 +24,7 @@ test('names both primaries, and offers to bring the old one back as a backup', (
     caution: expect.stringMatching(
       /^node-1 was the active server .* although node-2 is active now\. This is split brain/,
     ),
-    safe: { do: 'flow', flow: 'rejoin', node: 'node-1', backAs: 'backup' },
+    safe: { do: 'action', action: 'rejoin', node: 'node-1', backAs: 'backup' },
   });
 });
 

@@ -61,14 +61,14 @@ export function secondPrimary(
 /** The same for any remedy, also for an action that starts a server. */
 export function secondPrimaryBy(lab: Lab, remedy: Remedy, actions: Actions): SecondPrimary | null {
   if ('nodes' in remedy) return remedy.do === 'kill' ? null : secondPrimary(lab, remedy.do, remedy.nodes, actions);
-  if (remedy.do !== 'flow' || remedy.node === undefined) return null;
-  const startsServer = actions.some(({ id, repairs }) => id === remedy.flow && repairs === 'server');
+  if (remedy.do !== 'action' || remedy.node === undefined) return null;
+  const startsServer = actions.some(({ id, repairs }) => id === remedy.action && repairs === 'server');
   return startsServer ? secondPrimary(lab, 'restart', [remedy.node], actions) : null;
 }
 
 /** The action that brings back a replaced primary as a follower. Null unless it is away, and there is one primary that it can reach. */
-export function bringBack(lab: Lab, node: string, actions: Actions): Extract<Remedy, { do: 'flow' }> | null {
-  const flow = actions.find(({ repairs }) => repairs === 'old primary')?.id;
+export function bringBack(lab: Lab, node: string, actions: Actions): Extract<Remedy, { do: 'action' }> | null {
+  const action = actions.find(({ repairs }) => repairs === 'old primary')?.id;
   const byHand = lab.databases.filter((one) => !hasVotes(one) && one.promotedBy === undefined);
   const database = byHand.find((one) => {
     const own = replicaOf(one, node);
@@ -80,8 +80,8 @@ export function bringBack(lab: Lab, node: string, actions: Actions): Extract<Rem
     if (primary === undefined || another !== undefined) return false;
     return replicaOf(one, primary)?.cut !== true && !isCutFrom(replicaOf(one, node), primary);
   };
-  if (flow === undefined || database === undefined || !byHand.every(hasPrimary)) return null;
-  return { do: 'flow', flow, node, backAs: copyWords(database).backup };
+  if (action === undefined || database === undefined || !byHand.every(hasPrimary)) return null;
+  return { do: 'action', action, node, backAs: copyWords(database).backup };
 }
 
 const replicaOf = ({ replicas }: DatabaseView, node: string) => replicas.find((one) => one.node === node);

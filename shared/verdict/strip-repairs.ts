@@ -7,10 +7,10 @@ import type { Judged, Verdict } from './judged.ts';
 export function stripRepairs(
   lab: Judged,
   { mark, ground, healthy }: Verdict,
-  recipe: Pick<RecipeInfo, 'flows' | 'canResize'> | undefined,
+  recipe: Pick<RecipeInfo, 'actions' | 'canResize'> | undefined,
 ): readonly Remedy[] {
   if (mark === 'ok' || mark === 'run') return [];
-  const repairs = repairsOf(lab, recipe?.flows ?? []);
+  const repairs = repairsOf(lab, recipe?.actions ?? []);
   const isTooSmall = ground === 'warn' && healthy && recipe?.canResize === true;
   return repairs.length === 0 && isTooSmall && lab.state !== 'forming' ? [{ do: 'add-member' }] : repairs;
 }

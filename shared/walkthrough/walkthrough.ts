@@ -110,8 +110,9 @@ export type LabAction =
   | { readonly verb: 'add-member' }
   | { readonly verb: 'remove-member'; readonly node: string; readonly force: boolean }
   | {
-      readonly verb: 'flow';
-      readonly flow: string;
+      readonly verb: 'do';
+      /** Of an action of the recipe. */
+      readonly id: string;
       readonly node: string | null;
       readonly settings: Readonly<Record<string, string>>;
     }

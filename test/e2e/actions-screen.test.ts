@@ -14,7 +14,7 @@ const choose = async (page: Page, title: string, group?: string) => {
   if (group !== undefined) await page.getByRole('menuitem', { name: group }).click();
   await page.getByRole('menuitem', { name: title }).click();
 };
-const actionCalls = (door: Door) => door.calls.filter(({ name }) => name === 'lab.flow').map(({ input }) => input);
+const actionCalls = (door: Door) => door.calls.filter(({ name }) => name === 'lab.action').map(({ input }) => input);
 
 test('a lab whose recipe has no actions has no menu for them', async ({ page }) => {
   const view = lxdView({ nodes: 3 });
@@ -27,7 +27,7 @@ test('an action can be found, filled in and started with the keyboard, and its s
   page,
 }) => {
   const door = await openView(page, lxdView({ nodes: 3 }));
-  door.answers['lab.flow'] = () => ({ runId: 'run-7' });
+  door.answers['lab.action'] = () => ({ runId: 'run-7' });
   door.run(poolRun('running'));
   await menuOf(page).focus();
   await page.keyboard.press('Enter');
@@ -43,7 +43,7 @@ test('an action can be found, filled in and started with the keyboard, and its s
   await page.keyboard.press('Enter');
   const steps = page.getByRole('region', { name: 'Create a storage pool' });
   await expect(steps).toContainText('Step 3 of 3');
-  expect(actionCalls(door)).toEqual([{ lab: 'lxd-1', flow: 'pool', settings: { name: 'datafast', early: true } }]);
+  expect(actionCalls(door)).toEqual([{ lab: 'lxd-1', action: 'pool', settings: { name: 'datafast', early: true } }]);
   const box = await page.locator('.canvas').boundingBox();
   expect(box?.width).toBeGreaterThan(600);
   await expect(nodeOn(page, 'node-3')).toBeVisible();
@@ -62,7 +62,7 @@ test('an invalid setting is explained at its field, which gets the focus, and th
   page,
 }) => {
   const door = await openView(page, lxdView({ nodes: 3 }));
-  door.answers['lab.flow'] = () => {
+  door.answers['lab.action'] = () => {
     throw Object.assign(new Error(), {
       code: 'input/invalid',
       message: '`value` is 4000: 99 are the most.',
@@ -97,7 +97,7 @@ test('an action for a node starts on the selected one, and says what will be los
   await expect(page.getByRole('option', { selected: true })).toContainText('Force-remove a dead member on node-3…');
   await page.keyboard.press('Enter');
   await page.getByRole('dialog').getByRole('button', { name: 'Force-remove a dead member' }).click();
-  await expect.poll(() => actionCalls(door)).toEqual([{ lab: 'lxd-1', flow: 'force-remove', node: 'node-3' }]);
+  await expect.poll(() => actionCalls(door)).toEqual([{ lab: 'lxd-1', action: 'force-remove', node: 'node-3' }]);
 });
 
 test('the menu is about the selected node, and offers only what the backend calls possible', async ({ page }) => {
@@ -124,7 +124,7 @@ test('the menu is about the selected node, and offers only what the backend call
 
 test('the result of an action is its headline', async ({ page }) => {
   const door = await openView(page, lxdView({ nodes: 3 }));
-  door.answers['lab.flow'] = () => ({ runId: 'run-7' });
+  door.answers['lab.action'] = () => ({ runId: 'run-7' });
   const run = poolRun('done');
   const note = 'node-3 took over the role, because it is in another failure domain than node-1 and node-2';
   door.run({ ...run, steps: run.steps.map((step) => ({ ...step, note, hasResult: true as const })) });
@@ -139,7 +139,7 @@ for (const colorScheme of ['light', 'dark'] as const) {
   test(`axe finds no serious problem in actions, ${colorScheme}`, async ({ page }) => {
     await page.emulateMedia({ colorScheme });
     const door = await openView(page, lxdView({ nodes: 3, called: { 2: 'Offline' }, separate: true }));
-    door.answers['lab.flow'] = () => ({ runId: 'run-7' });
+    door.answers['lab.action'] = () => ({ runId: 'run-7' });
     door.run(poolRun('done'));
     await expectAccessible(page, 'the lab');
     await menuOf(page).click();

@@ -204,7 +204,7 @@ test('a switch gets a workload, the node of a gateway is broken, and the palette
   await expect(page.getByRole('main')).toContainText('1 switch: ls0');
   await choose('Show the network');
 
-  door.answers['lab.flow'] = () => ({ runId: 'run-1' });
+  door.answers['lab.action'] = () => ({ runId: 'run-1' });
   await drawn(page, 'Switch db').click();
   await button(page, 'Add a workload…').click();
   const dialog = page.getByRole('dialog');
@@ -214,8 +214,8 @@ test('a switch gets a workload, the node of a gateway is broken, and the palette
   await dialog.getByLabel('Name of the port').fill('replica');
   await page.keyboard.press('Enter');
   await expect
-    .poll(() => sent('lab.flow'))
-    .toMatchObject([{ flow: 'add-workload', node: 'node-3', settings: { switch: 'db', name: 'replica' } }]);
+    .poll(() => sent('lab.action'))
+    .toMatchObject([{ action: 'add-workload', node: 'node-3', settings: { switch: 'db', name: 'replica' } }]);
 
   await drawn(page, 'Router edge').click();
   await button(page, 'Break node-2…').click();

@@ -35,9 +35,9 @@ function viewOf(all: readonly ServerFacts[]): LabView {
 
 const open = (page: Page, all: readonly ServerFacts[]) =>
   openView(page, viewOf(all), {
-    'recipe.list': () => [{ ...recipe, flows: postgres.info.flows }],
+    'recipe.list': () => [{ ...recipe, actions: postgres.info.actions }],
     'lab.possibleActions': () => [],
-    'lab.flow': () => ({ runId: 'run-1' }),
+    'lab.action': () => ({ runId: 'run-1' }),
   });
 
 const noPrimary = [
@@ -66,8 +66,8 @@ test('without a primary, the strip and the menu of any node offer to start it, o
   await expect(dialog).toContainText('node-1, which was the primary, is down');
   await dialog.getByRole('button', { name: 'Promote node-3' }).click();
   await expect
-    .poll(() => inputsOf(door, 'lab.flow'))
-    .toEqual([{ lab: 'microovn-1', flow: 'promote', node: 'node-3', settings: { others: true, force: false } }]);
+    .poll(() => inputsOf(door, 'lab.action'))
+    .toEqual([{ lab: 'microovn-1', action: 'promote', node: 'node-3', settings: { others: true, force: false } }]);
   expect(door.complaints).toEqual([]);
 });
 
@@ -81,7 +81,9 @@ test('after a failover, the primary button brings the old primary back as a stan
   await nodeOn(page, 'node-1').click({ position: { x: 4, y: 4 } });
   await expect(primaryIn(page.locator('body'))).toHaveText([back, back]);
   await buttons(page).first().click();
-  await expect.poll(() => inputsOf(door, 'lab.flow')).toEqual([{ lab: 'microovn-1', flow: 'rejoin', node: 'node-1' }]);
+  await expect
+    .poll(() => inputsOf(door, 'lab.action'))
+    .toEqual([{ lab: 'microovn-1', action: 'rejoin', node: 'node-1' }]);
   expect(inputsOf(door, 'node.act')).toEqual([]);
 });
 
@@ -139,7 +141,7 @@ test('a warning has buttons instead of commands, with their values', async ({ pa
   await expect.poll(() => typed(door)).toEqual(['node-2: sv up x']);
   await warning.getByRole('button').first().click();
   await page.getByRole('dialog').getByRole('button', { name: 'Make node-2 a standby' }).click();
-  await expect.poll(() => inputsOf(door, 'lab.flow')).toMatchObject([{ settings: { how: 'copy', force: true } }]);
+  await expect.poll(() => inputsOf(door, 'lab.action')).toMatchObject([{ settings: { how: 'copy', force: true } }]);
 });
 
 test('a refusal shows its reason first, and the question before a forced repair repeats it', async ({ page }) => {

@@ -96,7 +96,7 @@ test('the pane returns when an action is done, and its button brings it back bef
   await expect(pane(page).getByRole('note')).toContainText('You skipped steps 1 and 2');
   const act = async (id: string) => {
     door.run({ ...poolRun('running'), id });
-    door.answers['lab.flow'] = () => ({ runId: id });
+    door.answers['lab.action'] = () => ({ runId: id });
     await page.getByRole('button', { name: /^Actions/ }).click();
     await page.getByRole('menuitem', { name: 'Create a storage pool…' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Create a storage pool' }).click();

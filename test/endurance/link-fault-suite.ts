@@ -31,7 +31,7 @@ export interface LinkedLab extends ChangedLab {
   /** Kills a node while a client writes. Both the prediction and what happens must be as given. */
   survives(node: string, expected: boolean): Promise<void>;
   /** Runs an action of the recipe. @returns the notes of its steps @throws if it is refused or fails */
-  does(flow: string, node: string, settings?: Readonly<Record<string, Setting>>): Promise<string>;
+  does(action: string, node: string, settings?: Readonly<Record<string, Setting>>): Promise<string>;
   heal(): Promise<void>;
 }
 
@@ -125,8 +125,8 @@ function linkedLab(open: OpenLab, lab: ChangedLab): LinkedLab {
       const result = await checks.kill(node);
       expect([result.predicted, result.happened === 'writes'], JSON.stringify(result)).toEqual([expected, expected]);
     },
-    does: async (flow, node, settings = {}) => {
-      const { steps } = await open.done(runs.flow(name, { flow, node, settings }));
+    does: async (action, node, settings = {}) => {
+      const { steps } = await open.done(runs.action(name, { action, node, settings }));
       return steps.flatMap(({ note }) => note ?? []).join('\n');
     },
     heal: async () => {

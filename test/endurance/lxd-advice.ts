@@ -38,7 +38,7 @@ export function lxdAdvice(dialect: Dialect): void {
 
   async function follow({ remedies = [] }: Warning): Promise<void> {
     const [remedy] = remedies;
-    if (remedy?.do === 'flow') await lab.do(remedy.flow, remedy.node, remedy.settings);
+    if (remedy?.do === 'action') await lab.do(remedy.action, remedy.node, remedy.settings);
     else if (remedy?.do === 'restart') for (const node of remedy.nodes) await act(node, 'restart');
     else expect.fail(`cannot follow ${JSON.stringify(remedy)}`);
   }

@@ -79,9 +79,9 @@ export function adviceSuite({ recipe, settings, end, cases }: AdviceSuite): void
 
   async function follow({ sh }: ChangedLab, { remedies: [remedy] = [] }: Warning): Promise<void> {
     if (remedy?.do === 'type') await sh(remedy.node ?? 'node-1', remedy.command);
-    else if (remedy?.do === 'flow')
+    else if (remedy?.do === 'action')
       await open.done(
-        open.runs.flow(name, { flow: remedy.flow, ...(remedy.node === undefined ? {} : { node: remedy.node }) }),
+        open.runs.action(name, { action: remedy.action, ...(remedy.node === undefined ? {} : { node: remedy.node }) }),
       );
     else throw new Error(`No command to follow: ${seen()}`);
   }

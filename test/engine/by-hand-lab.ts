@@ -25,7 +25,7 @@ export interface ByHandLab {
   warned(code: string): Promise<unknown>;
   /** Runs a command on a node and returns its output. @throws if it fails */
   on(node: string, ...words: string[]): Promise<string>;
-  flow(id: string, node?: string, settings?: Record<string, string | boolean>): Promise<RunView>;
+  action(id: string, node?: string, settings?: Record<string, string | boolean>): Promise<RunView>;
   /** @param id of a database; the first one if it is missing */
   roles(id?: string): Promise<Roles>;
 }
@@ -52,8 +52,8 @@ export async function openByHand(name: string, recipe: Recipe): Promise<ByHandLa
         const all = view.warnings.map((one) => (one.node === undefined ? one.code : `${one.code} ${one.node}`));
         return all.includes(code) ? null : `warnings: ${all.join(', ')}`;
       }),
-    flow: (id, node, settings = {}) =>
-      open.done(open.runs.flow(name, { flow: id, ...(node === undefined ? {} : { node }), settings })),
+    action: (id, node, settings = {}) =>
+      open.done(open.runs.action(name, { action: id, ...(node === undefined ? {} : { node }), settings })),
     roles: async (id) => {
       const { databases } = await inspect();
       const database = databases.find((one) => id === undefined || one.id === id) ?? expect.fail(`no ${id}`);

@@ -44,7 +44,7 @@ describe('an action of a lab', () => {
     expect(stdout).toContain('--set value=text ("3")');
     expect(stdout).toMatch(/\n {2}evacuate NODE {2}/);
     const actions = await answer<readonly ActionInfo[]>('do', own);
-    expect(actions.map(({ id }) => id)).toEqual(recipes.get('lxd')?.info.flows.map(({ id }) => id));
+    expect(actions.map(({ id }) => id)).toEqual(recipes.get('lxd')?.info.actions.map(({ id }) => id));
     expect((await quorate('recipes')).stdout).toContain('evacuate NODE');
     expect((await quorate('do', '--help')).stdout).toContain('quorate do lxd-1 max-voters --set value=5');
   });
@@ -65,7 +65,7 @@ describe('an action of a lab', () => {
 
   it('that deletes data runs without a question if there is no terminal', async () => {
     const run = await answer<RunView>('do', own, 'delete-storage-pool', '--set', 'name=pool-1');
-    expect(run).toMatchObject({ state: 'done', kind: 'flow' });
+    expect(run).toMatchObject({ state: 'done', kind: 'action' });
     expect(run.steps[0]?.commands).toMatchObject([{ line: 'lxc storage delete pool-1', state: 'done' }]);
   });
 

@@ -186,7 +186,7 @@ export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
 
   it('lists the actions of its recipe', async () => {
     const { stdout } = await quorate('do', lab);
-    const [action] = recipes.get(recipe)?.info.flows ?? [];
+    const [action] = recipes.get(recipe)?.info.actions ?? [];
     expect(stdout).toContain(action === undefined ? `The recipe of ${lab} has no actions.\n` : action.id);
   });
 

@@ -24,7 +24,7 @@ export class LxdActionLab {
 
   /** Call this outside of a test. It opens the lab before the first test and removes it after the last one. */
   constructor(readonly dialect: Dialect) {
-    this.name = `flow-${dialect.kind}-${process.pid}`;
+    this.name = `action-${dialect.kind}-${process.pid}`;
     beforeAll(async () => {
       this.#open = await openLab(this.name, dialect.kind, recipes, dialect.log);
     }, 600_000);
@@ -37,20 +37,20 @@ export class LxdActionLab {
 
   /** Runs an action and returns its run, however it ended. */
   async run(input: ActionInput): Promise<RunView> {
-    return this.open.runs.done((await this.open.runs.flow(this.name, input)).runId);
+    return this.open.runs.done((await this.open.runs.action(this.name, input)).runId);
   }
 
   /** Runs an action that must succeed. Returns the notes and the output of its steps, by their id. */
-  async do(flow: string, node?: string, settings: Settings = {}): Promise<Readonly<Record<string, string>>> {
-    const run = await this.run({ flow, node, settings });
+  async do(action: string, node?: string, settings: Settings = {}): Promise<Readonly<Record<string, string>>> {
+    const run = await this.run({ action, node, settings });
     const { error } = run;
     const isLong = (run.endedAt ?? 0) - run.startedAt > 15_000;
     if (isLong) {
       const durations = run.steps.map(({ id, startedAt, endedAt }) => `${id} ${(endedAt ?? 0) - (startedAt ?? 0)}`);
-      console.info(`${this.dialect.kind}: ${flow}: ${durations.join(', ')}`);
+      console.info(`${this.dialect.kind}: ${action}: ${durations.join(', ')}`);
     }
     if (run.state !== 'done' || isLong) await this.open.printLogs();
-    expect({ flow, state: run.state, error }).toEqual({ flow, state: 'done', error: undefined });
+    expect({ action, state: run.state, error }).toEqual({ action, state: 'done', error: undefined });
     return Object.fromEntries(
       run.steps.map((step) => [step.id, step.note + step.commands.map(({ output }) => output).join('')]),
     );

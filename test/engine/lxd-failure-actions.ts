@@ -33,7 +33,7 @@ export function failureActions(lab: LxdActionLab, quick: boolean): void {
     await lab.threeVote();
     const survivor = (await lab.voters()).find((node) => node !== 'node-2') ?? '';
     const lost = (await lab.open.nodes()).filter((node) => node !== survivor);
-    await expect(lab.run({ flow: 'recover-quorum', node: survivor })).rejects.toMatchObject({
+    await expect(lab.run({ action: 'recover-quorum', node: survivor })).rejects.toMatchObject({
       code: 'input/invalid',
       message: expect.stringContaining('There is still a majority') as string,
     });
@@ -57,7 +57,7 @@ export function failureActions(lab: LxdActionLab, quick: boolean): void {
     const now = await lab.leader();
     const voters = await lab.voters();
     const [gone = '', second = ''] = voters.filter((node) => node !== now);
-    await expect(lab.run({ flow: 'remove-raft-node' })).rejects.toMatchObject({ code: 'input/invalid' });
+    await expect(lab.run({ action: 'remove-raft-node' })).rejects.toMatchObject({ code: 'input/invalid' });
     // `list-database` lists only voters, and a lost member soon is none.
     const raft = [...admin, 'sql', 'local', 'SELECT * FROM raft_nodes'];
     const number = Number(gone.replace('node-', ''));
@@ -92,7 +92,7 @@ export function failureActions(lab: LxdActionLab, quick: boolean): void {
   });
 
   it("kill the leader's node and measure the outage", async ({ skip }) => {
-    skip(quick, 'It takes almost a minute, and `lxd-flows` tests the same plan.');
+    skip(quick, 'It takes almost a minute, and `lxd-actions` tests the same plan.');
     await lab.threeVote();
     const old = await lab.leader();
     const output = await lab.do('cut-leader');

@@ -23,7 +23,7 @@ describe.each([lxdDialect, incusDialect])('recovering the quorum of $title', (di
 
     const daemon = async () => /pid \d+/.exec(await lab.ask('node-3', 'sv', 'status', service))?.[0];
     const before = await daemon();
-    const { error } = await lab.run({ flow: 'recover-quorum', node: 'node-3' });
+    const { error } = await lab.run({ action: 'recover-quorum', node: 'node-3' });
     expect(error).toMatchObject({
       code: 'input/invalid',
       message: expect.stringContaining(

@@ -38,8 +38,8 @@ export function resourceActions(lab: LxdActionLab, quick: boolean): void {
       '0',
       "cannot set 'cluster.images_minimal_replica' to '0': Invalid value for image replica count",
     ],
-  ])('show the error of the product for %s %s', async (flow, value, message) => {
-    const { state, error } = await lab.run({ flow, settings: { value } });
+  ])('show the error of the product for %s %s', async (action, value, message) => {
+    const { state, error } = await lab.run({ action, settings: { value } });
     expect({ state, ...error }).toMatchObject({ state: 'failed', code: 'command/failed', message });
     expect(error?.detail).toBe(`Error: ${message}\n`);
     expect(error?.fix).toMatch(/^Allowed: /);
@@ -49,8 +49,8 @@ export function resourceActions(lab: LxdActionLab, quick: boolean): void {
     ['max-voters', 'cluster.max_voters', '5'],
     ['max-standby', 'cluster.max_standby', '3'],
     ['offline-threshold', 'cluster.offline_threshold', '12'],
-  ])('set %s', async (flow, key, value) => {
-    await lab.do(flow, undefined, { value });
+  ])('set %s', async (action, key, value) => {
+    await lab.do(action, undefined, { value });
     expect(await lab.ask('node-2', client, 'config', 'get', key)).toBe(value);
   });
 
@@ -68,7 +68,7 @@ export function resourceActions(lab: LxdActionLab, quick: boolean): void {
     await lab.do('storage-pool', undefined, { name: 'more' });
     const pools = await lab.ask('node-2', client, 'storage', 'list', '--format', 'csv');
     expect(pools.split('\n').map((row) => row.split(',')[0])).toEqual(['data', 'default', 'more']);
-    await expect(lab.run({ flow: 'storage-pool' })).rejects.toMatchObject({ code: 'input/taken' });
+    await expect(lab.run({ action: 'storage-pool' })).rejects.toMatchObject({ code: 'input/taken' });
     await lab.do('delete-storage-pool');
     expect(await lab.ask('node-2', client, 'storage', 'show', 'data')).toContain('not found');
   });
@@ -103,7 +103,7 @@ export function resourceActions(lab: LxdActionLab, quick: boolean): void {
     expect(await lab.do('pull-file', 'node-1')).toEqual({
       pull: (await lab.ask('node-2', client, 'exec', 'c1', '--', 'cat', '/etc/hosts')) + '\n',
     });
-    expect((await lab.run({ flow: 'delete-instance' })).error?.detail).toContain('currently running');
+    expect((await lab.run({ action: 'delete-instance' })).error?.detail).toContain('currently running');
     await lab.do('stop-instance');
     expect(await where()).toMatch(/^c1,STOPPED,node-2\n/);
     await lab.do('delete-instance');

@@ -25,18 +25,18 @@ describe('hosts with one database', () => {
     await expect(lab.on('node-2', 'oaconfig', 'pools')).rejects.toThrow('Connection refused');
     await lab.on('node-1', 'systemctl', 'start', 'postgresql');
     await usesDatabase('node-1', 'node-2');
-    await lab.flow('add-standby', 'node-2');
+    await lab.action('add-standby', 'node-2');
     await lab.act('node-1', 'kill');
     await lab.warned('database/no-active');
-    await lab.flow('promote', 'node-2');
+    await lab.action('promote', 'node-2');
     expect(await lab.on('node-2', 'oaconfig', 'pools')).toContain('pool1');
   });
 
   it('take the old primary back as a standby', async () => {
     await lab.act('node-1', 'start');
     await lab.warned('database/split');
-    await lab.flow('rejoin', 'node-1');
-    await lab.flow('use-primary');
+    await lab.action('rejoin', 'node-1');
+    await lab.action('use-primary');
     expect(await lab.roles()).toEqual({ active: ['node-2'], follow: ['node-1'], state: 'quorum' });
     await usesDatabase('node-1', 'node-2');
     expect((await lab.inspect()).warnings).toEqual([]);

@@ -35,7 +35,7 @@ describe('the example network, with a second router', () => {
       '-ec',
       `ovs-vsctl ${bridge}; ip address add 198.51.100.1/24 dev br-ex; ip link set br-ex up`,
     );
-    await lab.flow('add-workload', 'node-1', { switch: 'web', name: 'say "hi" <b>' });
+    await lab.action('add-workload', 'node-1', { switch: 'web', name: 'say "hi" <b>' });
     await sync(lab);
   }, 120_000);
 
@@ -96,7 +96,7 @@ describe('a network with mistakes', () => {
 
   beforeAll(async () => {
     await build(lab, 'mistakes');
-    await lab.flow('add-workload', 'node-3', { switch: 'app', name: 'app-1' });
+    await lab.action('add-workload', 'node-3', { switch: 'app', name: 'app-1' });
     await sync(lab);
   }, 120_000);
 
@@ -123,9 +123,9 @@ describe('a network with mistakes', () => {
 describe('a network like that of Kubernetes', () => {
   beforeAll(async () => {
     await build(lab, 'kubernetes');
-    for (const n of [1, 2, 3]) await lab.flow('add-workload', `node-${n}`, { switch: `pods-${n}`, name: `pod-${n}` });
-    await lab.flow('add-workload', 'node-3', { switch: 'ext-1', name: 'internet' });
-    await lab.flow('add-workload', 'node-1', { switch: 'ext-2', name: 'client' });
+    for (const n of [1, 2, 3]) await lab.action('add-workload', `node-${n}`, { switch: `pods-${n}`, name: `pod-${n}` });
+    await lab.action('add-workload', 'node-3', { switch: 'ext-1', name: 'internet' });
+    await lab.action('add-workload', 'node-1', { switch: 'ext-2', name: 'client' });
     await sync(lab);
   }, 180_000);
 

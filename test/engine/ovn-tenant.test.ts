@@ -31,7 +31,7 @@ beforeAll(async () => {
   await sh('node-3', 'ip address add 203.0.113.1/24 dev br-ex; ip link set br-ex up');
   const nodes = { 'web-1': 'node-1', 'web-2': 'node-2', 'db-2': 'node-2', 'web-3': 'node-3', 'db-1': 'node-3' };
   for (const [port, node] of Object.entries(nodes))
-    await lab.flow('add-workload', node, { switch: port.replace(/-\d$/, ''), name: port });
+    await lab.action('add-workload', node, { switch: port.replace(/-\d$/, ''), name: port });
   await sync(lab);
 }, 400_000);
 

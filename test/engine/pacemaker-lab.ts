@@ -13,7 +13,7 @@ export interface PacemakerLab {
   look(): Promise<LabView>;
   waitFor(unmet: (view: LabView) => string | null, timeout?: number): Promise<void>;
   act(node: string, action: Parameters<typeof actOnNode>[3]): Promise<void>;
-  flow(flow: string, node?: string, settings?: Readonly<Record<string, Setting>>): Promise<RunView>;
+  action(action: string, node?: string, settings?: Readonly<Record<string, Setting>>): Promise<RunView>;
   /** The promoted node. @throws if there is none, or more than one */
   promoted(): Promise<string>;
   /** Runs `ovn-nbctl` on a node and returns its output. Repeats it if necessary, because the server listens only a moment after its address has moved. */
@@ -67,10 +67,10 @@ export function pacemakerIn(open: OpenLab): PacemakerLab {
     act: async (node, action) => {
       await actOnNode({ engine: open.engine, labs: open.labs }, lab, node, action);
     },
-    flow: (flow, node, settings) =>
+    action: (action, node, settings) =>
       open.done(
-        open.runs.flow(lab, {
-          flow,
+        open.runs.action(lab, {
+          action,
           ...(node === undefined ? {} : { node }),
           ...(settings === undefined ? {} : { settings }),
         }),

@@ -68,9 +68,9 @@ describe('a stopped standby', () => {
     // As a standby, it would fetch the log from its primary.
     await lab.sh('node-2', `${stop}; ${asPostgres(`rm ${walFolder}/0* ${dataFolder}/standby.signal`)}; ${failToStart}`);
     const { remedies, fix } = await lab.warning('replica/stopped', /could not locate a valid checkpoint record/);
-    expect(remedies, fix).toEqual([{ do: 'flow', flow: 'rejoin', node: 'node-2', settings: { how: 'copy' } }]);
+    expect(remedies, fix).toEqual([{ do: 'action', action: 'rejoin', node: 'node-2', settings: { how: 'copy' } }]);
     expect((await lab.refused('rejoin', 'node-2', { how: 'copy' })).fix).toContain('--set how=copy --set force=true');
-    await lab.flow('rejoin', 'node-2', { how: 'copy', force: true });
+    await lab.action('rejoin', 'node-2', { how: 'copy', force: true });
     await replicates();
   });
 });

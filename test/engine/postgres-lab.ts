@@ -57,9 +57,13 @@ export async function openPostgres(name: string): Promise<PostgresLab> {
       for (const [, node, command = ''] of commands) {
         const { remedy } = readRemedy(command) ?? {};
         if (node !== undefined) await sh(node, command);
-        else if (remedy?.do === 'flow')
+        else if (remedy?.do === 'action')
           await lab.open.done(
-            lab.open.runs.flow(name, { flow: remedy.flow, node: remedy.node ?? '', settings: remedy.settings ?? {} }),
+            lab.open.runs.action(name, {
+              action: remedy.action,
+              node: remedy.node ?? '',
+              settings: remedy.settings ?? {},
+            }),
           );
         else if (remedy?.do === 'finish') await lab.open.done(lab.open.runs.finish(name));
         else if (remedy?.do === 'reconnect' || remedy?.do === 'restart')
@@ -85,7 +89,8 @@ export async function openPostgres(name: string): Promise<PostgresLab> {
     },
     until: (node, condition) =>
       lab.on(node, 'sh', '-c', 'until [ "$(psql -Atc "SELECT $0" app)" = t ]; do sleep 0.1; done', condition),
-    refused: (flow, node, settings = {}) => failureOf(lab.open, lab.open.runs.flow(name, { flow, node, settings })),
+    refused: (action, node, settings = {}) =>
+      failureOf(lab.open, lab.open.runs.action(name, { action, node, settings })),
     warning: async (code, words = /./) => {
       let found: Warning | undefined;
       await lab.waitFor(({ warnings }) => {

@@ -32,10 +32,10 @@ it('counts a cascading standby as healthy, unless its source is not', async () =
 });
 
 it('gives a new primary the slot that a standby uses, and creates a missing one', async () => {
-  await lab.flow('rejoin', 'node-3');
+  await lab.action('rejoin', 'node-3');
   await lab.sql('node-1', "SELECT pg_create_physical_replication_slot('n3', true)");
   await lab.set('node-3', "SET primary_slot_name = 'n3'");
-  await lab.flow('promote', 'node-2');
+  await lab.action('promote', 'node-2');
   await lab.write('node-2', 'slot');
   await has('node-3', 'slot');
   await lab.set('node-3', "SET primary_slot_name = 'other'");
@@ -55,7 +55,7 @@ it('advises a copy for a standby whose write-ahead log is gone, and refuses pg_r
   await has('node-3', 'c');
   await lab.sql('node-2', 'CHECKPOINT');
   await lab.set('node-2', 'RESET wal_keep_size');
-  await lab.flow('start-server', 'node-1');
+  await lab.action('start-server', 'node-1');
   expect((await lab.refused('rejoin', 'node-1')).message).toContain('has removed the write-ahead log that it needs');
   await followAdvice(/has already been removed/);
   await has('node-1', 'c');
@@ -74,15 +74,15 @@ it('keeps the old data if a server does not start with the copy', async () => {
 it('switches over although another standby is paused, and fences a primary that is cut off', async () => {
   await lab.healthy();
   await lab.act('node-3', 'pause');
-  await lab.flow('promote', 'node-1');
+  await lab.action('promote', 'node-1');
   await lab.act('node-3', 'resume');
   await lab.healthy();
   await lab.act('node-1', 'cut');
   await lab.warned('database/no-active');
-  await lab.flow('promote', 'node-2');
+  await lab.action('promote', 'node-2');
   await lab.write('node-2', 'after the cut');
   await lab.act('node-1', 'reconnect');
-  await lab.flow('rejoin', 'node-1');
+  await lab.action('rejoin', 'node-1');
   await has('node-1', 'after the cut');
 });
 
@@ -99,7 +99,7 @@ it.each(['hangs', 'is paused'])(
     await lab.waitFor((view) => (responds(databaseOf({ view }), old) ? `${old} still responds` : null));
     if (how === 'hangs')
       expect((await lab.warning('database/no-active', /does not respond/)).fix).toContain('promote node-');
-    await lab.flow('promote', heir);
+    await lab.action('promote', heir);
     await lab.write(heir, `after it ${how}`);
     if (how === 'hangs') {
       expect((await lab.open.exec(old, 'pgrep', '-x', 'postgres')).stdout).toBe('');
@@ -129,10 +129,10 @@ it('also after one of them is stopped, and the other has handed over', async () 
   await lab.service('node-3', 'stop');
   // Positions alone would now say that node-1 has everything.
   await lab.sql('node-1', 'SELECT pg_switch_wal()');
-  await lab.flow('rejoin', 'node-2', { how: 'copy' });
-  await lab.flow('promote', 'node-2');
+  await lab.action('rejoin', 'node-2', { how: 'copy' });
+  await lab.action('promote', 'node-2');
   expect((await lab.refused('rejoin', 'node-3', { how: 'copy' })).message).toContain('node-3 has 1 committed');
-  await lab.flow('rejoin', 'node-3', { how: 'copy', force: true });
+  await lab.action('rejoin', 'node-3', { how: 'copy', force: true });
   await has('node-3', 'e');
 });
 
@@ -141,7 +141,7 @@ it('removes a dead standby, but not a dead primary that was promoted meanwhile',
   await lab.open.done(lab.open.runs.deploy({ recipe: 'postgres', name }));
   await lab.act('node-3', 'kill');
   await lab.open.done(lab.open.runs.removeMember(name, 'node-3', false));
-  await lab.flow('promote', 'node-2', { others: false });
+  await lab.action('promote', 'node-2', { others: false });
   await lab.act('node-2', 'kill');
   const { message } = await failureOf(lab.open, lab.open.runs.removeMember(name, 'node-2', false));
   expect(message).toContain('node-2 is not running, so it is unknown');

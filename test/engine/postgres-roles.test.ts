@@ -15,28 +15,28 @@ it('is split when the old primary comes back, which loses its own writes only by
   await lab.write('node-1', 'first');
   for (const node of ['node-2', 'node-3']) await lab.until(node, 'count(*) = 1 FROM notes');
   await lab.act('node-1', 'kill');
-  await lab.flow('promote', 'node-2');
+  await lab.action('promote', 'node-2');
   await lab.write('node-2', 'second');
   await lab.act('node-1', 'start');
   await lab.warned('database/split');
   await lab.write('node-1', 'only here');
   await expect(lab.open.runs.finish(name)).rejects.toMatchObject({ code: 'input/invalid' });
   expect((await lab.refused('rejoin', 'node-1')).message).toContain('1 committed transaction');
-  await lab.flow('rejoin', 'node-1', { force: true });
+  await lab.action('rejoin', 'node-1', { force: true });
   await lab.healthy();
   expect(await lab.rows('node-1')).toEqual(['first', 'second']);
 });
 
 it('can be switched over without losing a write, and rebuilt from a copy', async () => {
   await lab.write('node-2', 'third');
-  await lab.flow('promote', 'node-1');
+  await lab.action('promote', 'node-1');
   expect(await lab.rows('node-1')).toEqual(['first', 'second', 'third']);
-  await lab.flow('rejoin', 'node-3', { how: 'copy' });
+  await lab.action('rejoin', 'node-3', { how: 'copy' });
   expect(await lab.roles()).toEqual({ active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });
 });
 
 it('knows the timeline of standbys whose primary is gone before their next checkpoint', async () => {
-  await lab.flow('promote', 'node-2');
+  await lab.action('promote', 'node-2');
   await lab.write('node-2', 'fourth');
   for (const node of ['node-1', 'node-3']) await lab.until(node, "count(*) = 1 FROM notes WHERE note = 'fourth'");
   const timelines = async () => (await lab.inspect()).databases[0]?.replicas.map(({ term }) => term);
@@ -47,11 +47,11 @@ it('knows the timeline of standbys whose primary is gone before their next check
   expect([first, third]).toEqual([newest, newest]);
   await lab.service('node-2', 'start');
   await lab.healthy();
-  await lab.flow('promote', 'node-1');
+  await lab.action('promote', 'node-1');
 });
 
 it('waits for a standby with synchronous replication, so it cannot lose the last one', async () => {
-  await lab.flow('synchronous');
+  await lab.action('synchronous');
   await lab.act('node-3', 'kill');
   await lab.waitFor(({ databases }) =>
     databases[0]?.commitsNeed?.join() === 'node-2' ? null : 'node-2 is not needed',
@@ -64,7 +64,7 @@ it('waits for a standby with synchronous replication, so it cannot lose the last
   await lab.act('node-2', 'start');
   await lab.act('node-3', 'start');
   await lab.healthy();
-  await lab.flow('synchronous', undefined, { on: false });
+  await lab.action('synchronous', undefined, { on: false });
 });
 
 it('keeps its roles when all nodes are stopped and started; adds and removes a standby', async () => {
@@ -82,7 +82,7 @@ it('keeps its roles when all nodes are stopped and started; adds and removes a s
 it.each(['process', 'cut'] as const)(
   'loses no acknowledged write in a drill (%s) if replication is synchronous, and the old primary follows',
   async (fault) => {
-    await lab.flow('synchronous');
+    await lab.action('synchronous');
     const { runId } = await lab.open.trials.drill(name, { fault, target: 'leader', restore: true, limit: 60 });
     const { drill } = await lab.open.done(Promise.resolve({ runId }));
     expect(drill).toMatchObject({ outcome: 'recovered', left: null, restored: true, writes: { lost: [] } });

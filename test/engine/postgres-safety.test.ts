@@ -22,7 +22,7 @@ const startedAt = (node: string) => lab.sql(node, 'SELECT pg_postmaster_start_ti
 describe('stopped servers', () => {
   it('are shown as stopped, and can be started', async () => {
     await lab.service('node-2', 'stop');
-    await lab.flow('start-server', 'node-2');
+    await lab.action('start-server', 'node-2');
     await lab.healthy();
   });
 
@@ -103,7 +103,7 @@ describe('a switchover', () => {
     const why = 'max_connections is 100, but 200 on its primary';
     expect((await lab.refused('promote', 'node-2')).message).toContain(why);
     expect((await lab.refused('replay', 'node-2', { paused: false })).message).toContain(why);
-    await lab.flow('start-server', 'node-1');
+    await lab.action('start-server', 'node-1');
     for (const node of ['node-2', 'node-3']) {
       const { fix = '' } = await lab.warning('replica/blocked', new RegExp(`${node} cannot take over`));
       await lab.on(node, 'sh', '-c', fix.split('`')[1] ?? 'false');
@@ -116,7 +116,7 @@ describe('a switchover', () => {
 
 describe('after the primary is killed', () => {
   it('the standby that has most is advised, and the other is refused', async () => {
-    await lab.flow('synchronous');
+    await lab.action('synchronous');
     await lab.service('node-2', 'stop');
     await lab.write('node-1', 'acknowledged');
     await lab.act('node-1', 'kill');
@@ -135,7 +135,7 @@ describe('after the primary is killed', () => {
   });
 
   it('force promotes the other, says what is lost, and rewinds the standby that was ahead', async () => {
-    const { steps } = await lab.flow('promote', 'node-2', { force: true });
+    const { steps } = await lab.action('promote', 'node-2', { force: true });
     expect(steps[0]?.note).toBe('Lost by force: node-3 has 1 committed transaction that node-2 lacks.');
     await lab.write('node-2', 'forced');
     await has('node-3', 'forced');
@@ -158,8 +158,8 @@ describe('after the primary is killed', () => {
     await lab.waitFor(({ databases }) => (databases[0]?.replicas[0]?.kind === 'stopped' ? null : 'not stopped'));
     await expect(lab.open.runs.finish(name)).rejects.toThrow('node-1 would start as a second primary');
     expect((await lab.refused('rejoin', 'node-1')).message).toContain('node-1 has 1 committed transaction');
-    await lab.flow('rejoin', 'node-1', { force: true });
-    await lab.flow('promote', 'node-1');
+    await lab.action('rejoin', 'node-1', { force: true });
+    await lab.action('promote', 'node-1');
     expect(await lab.rows('node-1')).toContain('forced');
     expect(await lab.roles()).toEqual({ active: ['node-1'], follow: ['node-2', 'node-3'], state: 'quorum' });
   });

@@ -15,20 +15,20 @@ beforeAll(async () => {
 afterAll(() => lab.open.close());
 
 it('an unlogged table of a second primary keeps it from being erased', async () => {
-  await lab.flow('promote', 'node-3', { others: false });
+  await lab.action('promote', 'node-3', { others: false });
   await lab.sql('node-3', 'CREATE UNLOGGED TABLE cache AS SELECT 1');
   const loss = 'node-3 has the only copy of the unlogged table postgres.cache.';
   expect((await lab.refused('rejoin', 'node-3')).message).toContain(loss);
   const removal = await failureOf(lab.open, lab.open.runs.removeMember(name, 'node-3', false));
   expect(removal.message).toContain(loss);
-  await lab.flow('rejoin', 'node-3', { force: true });
+  await lab.action('rejoin', 'node-3', { force: true });
 });
 
 it('a promotion compares that rewound node, and does not wait for it while its replay is paused', async () => {
-  await lab.flow('replay', 'node-3', { paused: true });
-  const { steps } = await lab.flow('promote', 'node-2');
+  await lab.action('replay', 'node-3', { paused: true });
+  const { steps } = await lab.action('promote', 'node-2');
   expect(steps.at(-1)?.note).toContain('node-3 follows when its replay is resumed.');
-  await lab.flow('replay', 'node-3', { paused: false });
+  await lab.action('replay', 'node-3', { paused: false });
   await lab.write('node-2', 'resumed');
   await lab.until('node-3', "count(*) > 0 FROM notes WHERE note = 'resumed'");
 });
@@ -39,12 +39,12 @@ it.for([
 ] as const)('after %s, the old primary comes back as a standby, and never takes writes', async ([fault, old, heir]) => {
   const starts = async () => (await lab.sql(old, `SELECT pg_read_file('${serverLog.path}')`)).split(asPrimary).length;
   const before = await starts();
-  await lab.flow('promote', heir, { others: false });
+  await lab.action('promote', heir, { others: false });
   await lab.write(old, fault);
   await lab.act(old, fault);
   expect((await lab.refused('rejoin', old)).message).toContain(`${old} has 1 committed transaction that ${heir} lacks`);
   await lab.until(old, `pg_is_in_recovery() AND count(*) = 1 FROM notes WHERE note = '${fault}'`);
-  await lab.flow('rejoin', old, { force: true });
+  await lab.action('rejoin', old, { force: true });
   await lab.write(heir, `after ${fault}`);
   await lab.until(old, `count(*) > 0 FROM notes WHERE note = 'after ${fault}'`);
   expect(await starts()).toBe(before);

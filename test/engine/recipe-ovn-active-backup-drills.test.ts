@@ -61,6 +61,6 @@ it('starts a killed server again as a backup after a drill, or as active if the 
   expect((await lab.open.runs.done(runId)).state).toBe('undone');
   await lab.healthy();
   expect(await northbound()).toEqual(['node-2']);
-  await lab.flow('promote', 'node-1', { database: 'nb' });
+  await lab.action('promote', 'node-1', { database: 'nb' });
   await lab.healthy();
 });

@@ -12,12 +12,12 @@ beforeAll(async () => {
 }, 600_000);
 afterAll(() => lab.open.close());
 
-const refused = async (flow: string, node: string, settings = {}) =>
-  (await failureOf(lab.open, lab.open.runs.flow(name, { flow, node, settings }))).message;
+const refused = async (action: string, node: string, settings = {}) =>
+  (await failureOf(lab.open, lab.open.runs.action(name, { action, node, settings }))).message;
 const arrived = (node: string, row: string) =>
   lab.on(node, 'ovn-nbctl', '--timeout=20', '--no-leader-only', 'wait-until', 'Logical_Switch', row, `name=${row}`);
 const sets = (node: string) => lab.on(node, 'ovn-nbctl', '--no-leader-only', 'list', 'Address_Set');
-const exclude = (node: string, tables: string) => lab.flow('exclude', node, { tables, show: false });
+const exclude = (node: string, tables: string) => lab.action('exclude', node, { tables, show: false });
 const seenAs = (node: string, kind: string) =>
   lab.waitFor(({ databases }) =>
     databases.every(({ replicas }) => replicas.find((one) => one.node === node)?.kind === kind) ? null : `not ${kind}`,
@@ -28,7 +28,7 @@ it('switches over while a client writes, and loses no acknowledged row', async (
     'i=0; while ovn-nbctl --timeout=5 ls-add busy-$i; do echo busy-$i; i=$((i + 1)); sleep 0.02; done 2>/dev/null';
   const client = lab.on('node-1', 'sh', '-c', write);
   await arrived('node-2', 'busy-0');
-  await lab.flow('promote', 'node-2');
+  await lab.action('promote', 'node-2');
   expect(await lab.switches('node-2')).toEqual(expect.arrayContaining((await client).split('\n')));
   await lab.healthy();
 });
@@ -65,14 +65,14 @@ it('keeps the backup that has most, when the active server is dead', async () =>
     (await failureOf(lab.open, lab.open.runs.removeMember(name, node, false))).message;
   expect(await remove('node-3')).toContain(lacks);
   expect(await remove('node-2')).toContain('so it is unknown whether it has writes of OVN NB');
-  const { steps } = await lab.flow('promote', 'node-1', { force: true });
+  const { steps } = await lab.action('promote', 'node-1', { force: true });
   expect(steps[0]?.note).toContain(`Lost by force: ${lacks}`);
 });
 
 it('keeps the rows that the repair of a split gives up, in a file that can be read', async () => {
   await lab.act('node-2', 'start');
   await seenAs('node-2', 'active');
-  const { steps } = await lab.flow('mend', 'node-1');
+  const { steps } = await lab.action('mend', 'node-1');
   const said = steps.find(({ id }) => id === 'save')?.note ?? '';
   const [, file = ''] = /OVN NB on node-2 gives up \d+ rows?: .*? kept in (\S+)\./.exec(said) ?? expect.fail(said);
   expect(await sets('node-2')).not.toContain('precious');

@@ -14,15 +14,15 @@ beforeAll(async () => {
 afterAll(() => lab.open.close());
 
 it('shows that a backup of a backup is not in sync, until it follows the active server again', async () => {
-  await lab.flow('repoint', 'node-3', { source: 'node-2' });
+  await lab.action('repoint', 'node-3', { source: 'node-2' });
   await lab.warned('replica/backup-of-backup node-3');
   expect((await lab.roles()).follow).toEqual(['node-2']);
-  await lab.flow('repoint', 'node-3', { source: 'node-1' });
+  await lab.action('repoint', 'node-3', { source: 'node-1' });
   await lab.healthy();
 });
 
 it('does not count rows of an excluded table as missing', async () => {
-  await lab.flow('exclude', 'node-3');
+  await lab.action('exclude', 'node-3');
   const rows = (node: string) =>
     lab.on(node, 'ovn-nbctl', '--no-leader-only', '--bare', '--columns=name', 'list', 'Address_Set');
   expect(await rows('node-1')).toBe('shown_on_node_3');
@@ -32,7 +32,7 @@ it('does not count rows of an excluded table as missing', async () => {
   const replica = (await lab.inspect()).databases[0]?.replicas.find(({ node }) => node === 'node-3');
   expect(replica?.sync).toMatchObject({ exclude: ['OVN_Northbound:Address_Set'], behind: 0 });
   await lab.on('node-1', 'ovn-nbctl', 'create', 'Address_Set', 'name=kept');
-  await lab.flow('exclude', 'node-3', { tables: '', show: false });
+  await lab.action('exclude', 'node-3', { tables: '', show: false });
   await lab.healthy();
   // The table is copied again, and the row that only showed the exclusion is gone.
   for (const node of ['node-1', 'node-2', 'node-3']) expect(await rows(node)).toBe('kept');
@@ -67,24 +67,24 @@ it('counts the rows that a backup lacks while its server hangs', async () => {
 });
 
 it('is split after a restart with --active; the demoted server loses its rows', async () => {
-  await lab.flow('start-active', 'node-2', { database: 'nb' });
+  await lab.action('start-active', 'node-2', { database: 'nb' });
   expect(await lab.roles()).toMatchObject({ active: ['node-1', 'node-2'], state: 'split' });
   await lab.on('node-2', 'ovn-nbctl', 'ls-add', 'doomed');
   // A single look shows it too.
   const { warnings } = await lab.open.labs.inspect(name, { timeout: 60_000, warnings: true });
   expect(warnings.find(({ code }) => code === 'database/split')?.message).toContain('Logical_Switch doomed');
-  await lab.flow('demote', 'node-2', { source: 'node-1', database: 'nb' });
+  await lab.action('demote', 'node-2', { source: 'node-1', database: 'nb' });
   await lab.healthy();
   expect(await lab.switches('node-2')).toEqual(['ls0']);
 });
 
 it('is split after a backup was restarted without --sync-from, and can be repaired', async () => {
-  await lab.flow('restart-alone', 'node-3');
+  await lab.action('restart-alone', 'node-3');
   expect(await lab.roles('sb')).toMatchObject({ active: ['node-1', 'node-3'], state: 'split' });
-  await expect(lab.open.runs.flow(name, { flow: 'mend', node: 'node-2' })).rejects.toMatchObject({
+  await expect(lab.open.runs.action(name, { action: 'mend', node: 'node-2' })).rejects.toMatchObject({
     code: 'input/invalid',
   });
-  await lab.flow('mend', 'node-1');
+  await lab.action('mend', 'node-1');
   await lab.healthy();
 });
 
@@ -108,6 +108,6 @@ it('does not restart a killed server until somebody starts it', async () => {
   await lab.waitFor((view) =>
     followers(view.databases[0] ?? expect.fail('no nb')).includes('node-3') ? 'follows' : null,
   );
-  await lab.flow('start-servers', 'node-3');
+  await lab.action('start-servers', 'node-3');
   await lab.healthy();
 });

@@ -65,7 +65,7 @@ it('shows that there is no active server after a kill, although the backups stil
 });
 
 it('can be promoted by hand: the other backup follows, and no acknowledged row is lost', async () => {
-  const run = await lab.flow('promote', 'node-2');
+  const run = await lab.action('promote', 'node-2');
   expect(run.steps.at(-1)?.note).toContain('node-1 did not respond');
   await lab.on('node-2', 'ovn-nbctl', '--wait=sb', '--timeout=10', 'ls-add', 'after');
   await lab.waitFor((view) => missingRoles(view, 'nb', ['node-2', 'node-3']));
@@ -92,7 +92,7 @@ it('is split when the old active server comes back, and shows which rows only on
 });
 
 it('can be repaired: one server keeps its rows, and the other follows it', async () => {
-  await lab.flow('mend', 'node-2');
+  await lab.action('mend', 'node-2');
   await lab.healthy();
   for (const node of ['node-1', 'node-2', 'node-3'])
     expect(await lab.switches(node)).toEqual(['after', 'ls0', 'written']);
@@ -102,7 +102,7 @@ it('can be repaired: one server keeps its rows, and the other follows it', async
 });
 
 it('can be switched over while it is healthy, together with northd', async () => {
-  await lab.flow('promote', 'node-3');
+  await lab.action('promote', 'node-3');
   await lab.healthy();
   expect(await lab.roles()).toEqual({ active: ['node-3'], follow: ['node-1', 'node-2'], state: 'quorum' });
   expect((await lab.inspect()).nodes.find(({ name }) => name === 'node-3')?.services).toContain('northd');
@@ -113,7 +113,7 @@ it('can be switched over while it is healthy, together with northd', async () =>
 
 it('refuses to remove the only active copy, or to let a server follow itself', async () => {
   const refused = (actionId: string, node: string, source: string) =>
-    expect(lab.open.runs.flow(name, { flow: actionId, node, settings: { source } })).rejects.toMatchObject({
+    expect(lab.open.runs.action(name, { action: actionId, node, settings: { source } })).rejects.toMatchObject({
       code: expect.stringMatching(/^input/) as string,
     });
   await refused('demote', 'node-3', 'node-1');

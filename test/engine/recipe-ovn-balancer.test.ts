@@ -101,11 +101,11 @@ it('shows that a check that only connects sends clients to backups', async () =>
       .find(({ id }) => id === 'writes')
       ?.commands.map((command) => command.output)
       .join('\n') ?? '';
-  const plain = output(await open.done(open.runs.flow(lab, { flow: 'plain-check' })));
+  const plain = output(await open.done(open.runs.action(lab, { action: 'plain-check' })));
   expect([plain.includes('written'), plain.includes('refused')]).toEqual([true, true]);
   expect(plain).toContain('not allowed');
   expect(codes(await look())).toContain('balancer/several-servers');
-  const asked = output(await open.done(open.runs.flow(lab, { flow: 'transact-check' })));
+  const asked = output(await open.done(open.runs.action(lab, { action: 'transact-check' })));
   expect([asked.match(/written/g)?.length, asked.includes('refused')]).toEqual([6, false]);
   // The action does not wait for the backups, which are reconnecting. The next test needs them.
   await waitFor((view) => missingHealth(view, two));

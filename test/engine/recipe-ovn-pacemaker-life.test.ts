@@ -41,7 +41,7 @@ function moreOfThree(shared: RecipeLab): void {
 
   it('shows its databases and resources without a warning', async () => {
     await healthy();
-    await lab.flow('cleanup');
+    await lab.action('cleanup');
     const view = await lab.look();
     expect(view.databases.map(({ id }) => id)).toEqual(['corosync', 'nb', 'sb']);
     expect(view.entities?.entities.map(({ kind, name, state }) => [kind, name, state])).toEqual([
@@ -122,7 +122,7 @@ function moreOfThree(shared: RecipeLab): void {
 
   it('moves the promoted role away from a node in standby, which later returns as a backup', async () => {
     const node = await lab.promoted();
-    await lab.flow('standby', node);
+    await lab.action('standby', node);
     const view = await lab.look();
     expect(view.members.filter(({ status }) => status === 'standby').map(({ name }) => name)).toEqual([node]);
     expect(promotedIn(view)).toHaveLength(1);
@@ -130,7 +130,7 @@ function moreOfThree(shared: RecipeLab): void {
     await lab.waitFor(({ warnings }) =>
       warnings.some(({ fix }) => fix === `pcs node unstandby ${node}`) ? null : JSON.stringify(warnings),
     );
-    await lab.flow('unstandby', node);
+    await lab.action('unstandby', node);
     await healthy();
   });
 

@@ -21,10 +21,10 @@ beforeAll(async () => {
 }, 600_000);
 afterAll(() => lab.open.close());
 
-it.each(['move', 'standby', 'stop-cluster'])('refuses %s', async (flow) => {
+it.each(['move', 'standby', 'stop-cluster'])('refuses %s', async (action) => {
   const { message } = await failureOf(
     lab.open,
-    lab.open.runs.flow(name, { flow, node: flow === 'move' ? backup : active }),
+    lab.open.runs.action(name, { action, node: action === 'move' ? backup : active }),
   );
   expect(message).toContain(`OVN NB on ${backup} lacks writes of ${active} to 1 row: Address_Set precious.`);
   expect(await lab.promoted()).toBe(active);
@@ -38,13 +38,13 @@ it('refuses to remove the promoted node', async () => {
 it('moves the role when the backup has all rows again', async () => {
   await exclude('');
   await lab.waitFor((view) => missingHealth(view, ['node-1', 'node-2']));
-  await lab.flow('move', backup);
+  await lab.action('move', backup);
   expect(await lab.nbctl(backup, 'list', 'Address_Set')).toContain('precious');
 });
 
 it('keeps what was written while no backup replicated, when that is repaired', async () => {
-  await lab.flow('silent-notify');
+  await lab.action('silent-notify');
   await lab.nbctl(await lab.promoted(), 'create', 'Address_Set', 'name=meanwhile');
-  await lab.flow('mend-notify');
+  await lab.action('mend-notify');
   expect(await lab.nbctl(await lab.promoted(), 'list', 'Address_Set')).toContain('meanwhile');
 });

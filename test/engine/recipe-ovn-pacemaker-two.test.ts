@@ -68,17 +68,17 @@ it('deploys with certificates: backups and clients can only use the Northbound o
 it('moves the promoted role together with the address, and warns about a constraint that a move left behind', async () => {
   const from = await lab.promoted();
   const to = otherThan(from);
-  await lab.flow('move', to);
+  await lab.action('move', to);
   expect(await lab.promoted()).toBe(to);
   expect([await hasAddress(from), await hasAddress(to)]).toEqual([false, true]);
   await lab.nbctl(from, '--may-exist', 'ls-add', 'moved');
   await lab.copyIs(from, 'formed moved');
   expect(await constraints(from)).not.toContain('cli-');
-  await lab.flow('move', from, { keep: true });
+  await lab.action('move', from, { keep: true });
   expect(await lab.promoted()).toBe(from);
   expect(await constraints(to)).toContain('cli-prefer-ovndb_servers-master');
   await lab.waitFor((view) => (view.warnings.some(({ code }) => code === 'resource/moved') ? null : 'no warning yet'));
-  await lab.flow('clear');
+  await lab.action('clear');
   expect(await constraints(to)).not.toContain('cli-');
   await lab.waitFor((view) => view.warnings.find(({ code }) => code === 'resource/moved')?.message ?? null);
 });
@@ -86,12 +86,12 @@ it('moves the promoted role together with the address, and warns about a constra
 it('restarts a killed server with its rows, and shows the failure until it is cleaned up', async () => {
   const node = await lab.promoted();
   const pid = await lab.output(node, 'cat /var/run/ovn/ovnsb_db.pid');
-  await lab.flow('kill-server', node, { database: 'sb' });
+  await lab.action('kill-server', node, { database: 'sb' });
   expect(await lab.output(node, 'cat /var/run/ovn/ovnsb_db.pid')).not.toBe(pid);
   expect(await codes()).toContain('resource/failed');
   expect(await lab.output(otherThan(node), 'crm_mon -1')).toContain('Failed Resource Actions');
   for (const one of two) await lab.copyIs(one, 'formed moved');
-  await lab.flow('cleanup');
+  await lab.action('cleanup');
   expect(await lab.output(otherThan(node), 'crm_mon -1')).not.toContain('Failed Resource Actions');
   expect(await codes()).not.toContain('resource/failed');
 });
@@ -110,7 +110,7 @@ it('shows that it cannot lose the active node while it is in maintenance', async
 });
 
 it('shows backups that replicate nothing although Pacemaker sees no problem, and repairs them', async () => {
-  await lab.flow('silent-notify');
+  await lab.action('silent-notify');
   const standby = otherThan(await lab.promoted());
   const mon = await lab.output(standby, 'crm_mon -1');
   expect(mon).toContain(`Unpromoted: [ ${standby} ]`);
@@ -119,7 +119,7 @@ it('shows backups that replicate nothing although Pacemaker sees no problem, and
   await lab.nbctl(standby, '--may-exist', 'ls-add', 'unseen');
   expect(await lab.copyOn(standby)).toBe('formed moved');
   expect(await codes()).toEqual(expect.arrayContaining(['resource/silent-notify', 'resource/role-differs']));
-  await lab.flow('mend-notify');
+  await lab.action('mend-notify');
   for (const node of two) await lab.copyIs(node, 'formed moved unseen');
   await lab.waitFor((view) => missingHealth(view, two) ?? view.warnings[0]?.message ?? null);
 });
@@ -152,7 +152,7 @@ it('demotes the node that lost its address when the network returns, and gives i
   expect(await lab.promoted()).toBe(other);
   for (const node of two) await lab.copyIs(node, 'before kept right');
   // The address could not start there, so it cannot return before the failure is cleaned up.
-  await lab.flow('cleanup');
+  await lab.action('cleanup');
   await lab.waitFor((view) => view.warnings[0]?.message ?? null);
 });
 
@@ -168,7 +168,7 @@ it('gets a third node, whose password is masked; then one node alone has no quor
 
 it('loses no acknowledged row while the promoted DC is paused; once resumed, it is demoted', async () => {
   const dc = (await lab.look()).members.find(({ role }) => role === 'DC')?.name ?? '';
-  if ((await lab.promoted()) !== dc) await lab.flow('move', dc);
+  if ((await lab.promoted()) !== dc) await lab.action('move', dc);
   await lab.act(dc, 'pause');
   await lab.waitFor((view) => {
     const [now] = promotedIn(view);
@@ -187,7 +187,7 @@ it('loses no acknowledged row while the promoted DC is paused; once resumed, it 
 
 it('goes back to two nodes, of which one alone has quorum', async () => {
   // node-1 must stay, because it has the certificate authority.
-  if ((await lab.promoted()) === 'node-1') await lab.flow('move', 'node-2');
+  if ((await lab.promoted()) === 'node-1') await lab.action('move', 'node-2');
   const node = await lab.promoted();
   const left = three.filter((one) => one !== node);
   await lab.open.done(lab.open.runs.removeMember(name, node, false));

@@ -42,7 +42,7 @@ it('has no primary after a kill, until somebody promotes a standby', async () =>
   await lab.act('node-1', 'kill');
   await lab.warned('database/no-active');
   expect(await lab.headline()).toBe('PostgreSQL has no primary');
-  const run = await lab.flow('promote', 'node-2');
+  const run = await lab.action('promote', 'node-2');
   expect(run.steps.at(-1)?.note).toMatch(/^node-2 is the primary on timeline 2\. node-1 does not respond/);
   await lab.write('node-2', 'second');
   expect(await lab.roles()).toEqual({ active: ['node-2'], follow: ['node-3'], state: 'quorum' });

@@ -15,6 +15,6 @@ export function namesOf(recipes: readonly RecipeInfo[]): Names {
     return code(name);
   };
   const warnings = [genericWarnings, ...recipes.map(({ warnings: own = {} }) => own)].flatMap(Object.keys);
-  const actionsOf = (recipe: string) => recipes.find(({ kind }) => kind === recipe)?.flows.map(({ id }) => id) ?? [];
+  const actionsOf = (recipe: string) => recipes.find(({ kind }) => kind === recipe)?.actions.map(({ id }) => id) ?? [];
   return { action: (recipe, id) => checked(id, actionsOf(recipe)), warning: (name) => checked(name, warnings) };
 }

@@ -23,8 +23,8 @@ export function recipesPage(recipes: readonly Recipe[]): string {
 }
 
 function section({ info, logs = [] }: Recipe): string[] {
-  const { kind, purpose, summary, recreated, databases, parameters, flows } = info;
-  const groups = [...new Set(flows.map(({ group }) => group))];
+  const { kind, purpose, summary, recreated, databases, parameters, actions } = info;
+  const groups = [...new Set(actions.map(({ group }) => group))];
   return [
     `## ${kind}`,
     prose([purpose, summary, recreated].filter((text) => text !== undefined).join(' ')),
@@ -35,10 +35,10 @@ function section({ info, logs = [] }: Recipe): string[] {
       ['setting', 'values', 'default', 'meaning'],
       parameters.map((one) => [code(one.key), valuesOf(one), defaultOf(one), meaningOf(one)]),
     ),
-    flows.length === 0 ? '' : `### Actions of ${kind}`,
+    actions.length === 0 ? '' : `### Actions of ${kind}`,
     ...groups.flatMap((group) => [
       groups.length === 1 ? '' : `**${group}**`,
-      flows
+      actions
         .filter((action) => action.group === group)
         .flatMap(actionLines)
         .join('\n'),

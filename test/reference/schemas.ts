@@ -18,7 +18,7 @@ export const recipeSchema = {
 
 /** The JSON Schema of experiments. It offers the actions of these recipes. */
 export function experimentSchema(recipes: readonly RecipeInfo[]): object {
-  const actions = new Set(recipes.flatMap(({ flows }) => flows.map(({ id }) => id)));
+  const actions = new Set(recipes.flatMap(({ actions }) => actions.map(({ id }) => id)));
   return {
     $schema: draft,
     title: 'Quorate experiment',

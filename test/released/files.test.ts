@@ -11,9 +11,11 @@ it('reads a walkthrough as the release did, with the ids that stored progress ha
   expect(readWalkthrough(fixture('walkthrough.md'), recipes)).toMatchObject({
     problems: [],
     warnings: [],
-    // The recording has the word that the model had for a reconnection.
+    // The recording has the words that the model had for a reconnection and an action.
     walkthrough: JSON.parse(
-      fixture('walkthrough.json').replace('"action":"restore"', '"action":"reconnect"'),
+      fixture('walkthrough.json')
+        .replace('"action":"restore"', '"action":"reconnect"')
+        .replace('"verb":"flow","flow":', '"verb":"do","id":'),
     ) as unknown,
   });
 });

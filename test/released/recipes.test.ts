@@ -40,7 +40,7 @@ it.each(ofAllReleases<ReleasedRecipe>('recipes'))('has the settings and actions 
   const { info } = recipes.get(released.kind) ?? expect.fail('There is no such recipe.');
   expectSettings(released.parameters, info.parameters, 'the recipe');
   for (const { id, on, parameters } of released.flows) {
-    const action = info.flows.find((one) => one.id === id) ?? expect.fail(`There is no action ${id}.`);
+    const action = info.actions.find((one) => one.id === id) ?? expect.fail(`There is no action ${id}.`);
     expect(action.on, id).toBe(on);
     expectSettings(parameters, action.parameters, id);
   }

@@ -63,7 +63,7 @@ export const recipeKeys: Keys<RecipeCard, Json.Recipe> = {
   privileges: [{ text: 'text', overHost: 'flag', with: 'text' }],
   canResize: 'boolean',
   hasNetwork: 'flag',
-  flows: [actionKeys],
+  flows: from('actions', [actionKeys]),
   documents: { title: 'text', help: 'text', none: 'text', where: whereKeys },
   image: 'text',
   imageError: failureKeys,

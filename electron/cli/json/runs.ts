@@ -1,8 +1,8 @@
 import type { WireError } from '../../../shared/errors.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
-import type { Receipt, RunView } from '../../../shared/model/run.ts';
+import { publicKind, type Receipt, type RunView } from '../../../shared/model/run.ts';
 import type * as Json from '../../../shared/public/index.ts';
-import type { Keys } from '../../json/keys.ts';
+import { computed, type Keys } from '../../json/keys.ts';
 
 /** An error. */
 export const failureKeys: Keys<WireError, Json.Failure> = {
@@ -32,7 +32,7 @@ export const receiptKeys: Keys<Receipt, Json.Receipt> = {
 export const runKeys: Keys<RunView, Json.Run> = {
   id: 'text',
   lab: 'text',
-  kind: 'text',
+  kind: computed('text', ({ kind }: RunView) => publicKind(kind)),
   title: 'text',
   state: 'text',
   startedAt: 'number',

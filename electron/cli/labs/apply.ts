@@ -145,15 +145,15 @@ type Started = { readonly runId: string };
 async function start(
   cli: Cli,
   lab: string,
-  { do: flow, on: word, with: settings }: NextAction,
+  { do: action, on: word, with: settings }: NextAction,
   options: ApplyOptions,
 ): Promise<Started> {
   const { client } = cli;
   const node = await namedNode(cli, lab, word);
-  if (flow === memberActions.add.id) return withApproval(cli, options, () => client.call('member.add', { lab }));
-  if (flow === memberActions.remove.id)
+  if (action === memberActions.add.id) return withApproval(cli, options, () => client.call('member.add', { lab }));
+  if (action === memberActions.remove.id)
     return client.call('member.remove', { lab, node: node ?? '', force: settings['force'] === true });
-  return client.call('lab.flow', { lab, flow, ...(node === undefined ? {} : { node }), settings });
+  return client.call('lab.action', { lab, action, ...(node === undefined ? {} : { node }), settings });
 }
 
 /** Its events are left out, so that the output with `--json` stays one document. */

@@ -1,4 +1,4 @@
-import { LabError } from '../../../shared/errors.ts';
+import { actionField, LabError } from '../../../shared/errors.ts';
 import { actionTitle } from '../../../shared/text/action-title.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { RunView } from '../../../shared/model/run.ts';
@@ -24,22 +24,22 @@ export interface DoOptions {
 export async function doAction(
   cli: Cli,
   lab: string,
-  flow: string | undefined,
+  action: string | undefined,
   word: string | undefined,
   options: DoOptions,
 ): Promise<void> {
   await needEngine(cli);
-  const flows = await actionsOf(cli, lab);
-  if (flow === undefined) return print(cli, 'actions', flows, () => listLines(lab, flows));
-  const info = flows.find(({ id }) => id === flow);
-  if (info === undefined) throw unknownAction(lab, flow, flows);
+  const actions = await actionsOf(cli, lab);
+  if (action === undefined) return print(cli, 'actions', actions, () => listLines(lab, actions));
+  const info = actions.find(({ id }) => id === action);
+  if (info === undefined) throw unknownAction(lab, action, actions);
   // The backend refuses any node for an action of the whole lab.
   const node = info.on === 'lab' ? word : await namedNode(cli, lab, word);
   const question = `${actionTitle(info, node ?? null)}? ${info.loses ?? ''}`.trimEnd();
   if (info.loses !== undefined) await requireConsent(cli, options, question, 'Nothing was changed.');
   const settings = Object.fromEntries(options.set.map((text) => readSet(text)));
-  const asked = { lab, flow, ...(node === undefined ? {} : { node }), settings };
-  const { runId } = await cli.client.call('lab.flow', asked);
+  const asked = { lab, action, ...(node === undefined ? {} : { node }), settings };
+  const { runId } = await cli.client.call('lab.action', asked);
   const run = await followRun(cli, runId, { keep: options.keep === true, lines: false });
   print(cli, 'do', run, () => transcript(run));
 }
@@ -48,27 +48,29 @@ export async function doAction(
 export async function actionsOf(cli: Cli, lab: string): Promise<readonly ActionInfo[]> {
   const { card, problem = '' } = await cli.client.call('lab.recipe', { lab });
   if (card === null) throw new LabError('source/unreadable', problem);
-  return card.flows;
+  return card.actions;
 }
 
-function unknownAction(lab: string, flow: string, flows: readonly ActionInfo[]): LabError {
-  const known = flows.map(({ id }) => id);
-  const near = didYouMean(flow, known);
+function unknownAction(lab: string, action: string, actions: readonly ActionInfo[]): LabError {
+  const known = actions.map(({ id }) => id);
+  const near = didYouMean(action, known);
   const there = known.length === 0 ? 'its recipe has none' : `available: ${known.join(', ')}`;
-  return new LabError('input/unknown', `There is no action "${flow}" for ${lab}; ${there}.`, {
-    field: 'flow',
+  return new LabError('input/unknown', `There is no action "${action}" for ${lab}; ${there}.`, {
+    field: actionField,
     fix: near === null ? `\`quorate do ${lab}\` describes each of them` : `\`quorate do ${lab} ${near}\``,
   });
 }
 
 /** The actions by group, each with its argument and its settings. */
-function listLines(lab: string, flows: readonly ActionInfo[]): string[] {
-  if (flows.length === 0) return [`The recipe of ${lab} has no actions.`];
-  const groups = [...new Set(flows.map(({ group }) => group))];
+function listLines(lab: string, actions: readonly ActionInfo[]): string[] {
+  if (actions.length === 0) return [`The recipe of ${lab} has no actions.`];
+  const groups = [...new Set(actions.map(({ group }) => group))];
   return groups.flatMap((group, index) => [
     ...(index === 0 ? [] : ['']),
     group,
-    ...flows.filter((flow) => flow.group === group).flatMap((flow) => actionLines(flow).map((line) => `  ${line}`)),
+    ...actions
+      .filter((action) => action.group === group)
+      .flatMap((action) => actionLines(action).map((line) => `  ${line}`)),
   ]);
 }
 

@@ -1,6 +1,6 @@
 import { LabError, fromWireError, type WireError } from '../../../shared/errors.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
-import type { RunKind, RunView, StepView } from '../../../shared/model/run.ts';
+import { publicKind, type RunKind, type RunView, type StepView } from '../../../shared/model/run.ts';
 import { note, type Cli } from '../cli.ts';
 import { jsonOf } from '../json/outputs.ts';
 
@@ -76,7 +76,7 @@ const cancelled: Readonly<Record<RunKind, string>> = {
   finish: 'Cancelled; everything that `finish` created was removed.',
   'add-node': 'Cancelled; the node was removed.',
   'remove-node': 'Cancelled; the node may be partly removed.',
-  flow: 'Cancelled; the steps that can be undone were undone.',
+  action: 'Cancelled; the steps that can be undone were undone.',
   drill: "Cancelled; the broken node was brought back, and the canary's rows were removed.",
   experiment: 'Cancelled; the faults were ended, and the rows of the clients were removed.',
   prove: 'Cancelled; the lab was put back.',
@@ -137,7 +137,7 @@ function jsonLines(cli: Cli): Reporter {
     cli.write(`${jsonOf('event', event)}\n`);
   };
   return (run, cause) => {
-    if (state === null) write(run, 'start', run.startedAt, { lab: run.lab, kind: run.kind });
+    if (state === null) write(run, 'start', run.startedAt, { lab: run.lab, kind: publicKind(run.kind) });
     for (const step of run.steps) {
       if (reported.get(step.id) === step.state || step.state === 'todo') continue;
       reported.set(step.id, step.state);

@@ -23,13 +23,13 @@ export async function warnOfSecondPrimary(
   if (info === undefined || !isPromotedByHand(info)) return;
   try {
     const view = await cli.client.call('lab.inspect', { lab, usage: false, warnings: false }, cli.signal);
-    const second = secondPrimary(view, action, nodes, info.flows);
+    const second = secondPrimary(view, action, nodes, info.actions);
     if (second === null) return;
     note(cli, `warning: ${second.caution}`);
-    const flow = info.flows.find(({ repairs }) => repairs === 'old primary')?.id;
+    const repair = info.actions.find(({ repairs }) => repairs === 'old primary')?.id;
     const [node, another] = second.nodes;
-    if (flow !== undefined && node !== undefined && another === undefined)
-      note(cli, `To end the split: ${quoted(lab, { do: 'flow', flow, node })}`);
+    if (repair !== undefined && node !== undefined && another === undefined)
+      note(cli, `To end the split: ${quoted(lab, { do: 'action', action: repair, node })}`);
   } catch (thrown) {
     const { code, message } = toWireError(thrown);
     if (code === 'cancelled') throw thrown;
@@ -37,4 +37,4 @@ export async function warnOfSecondPrimary(
   }
 }
 
-const isPromotedByHand = ({ flows }: RecipeInfo) => flows.some(({ promotes }) => promotes !== undefined);
+const isPromotedByHand = ({ actions }: RecipeInfo) => actions.some(({ promotes }) => promotes !== undefined);

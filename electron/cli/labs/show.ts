@@ -17,11 +17,11 @@ export async function recipes(cli: Cli, name?: string): Promise<void> {
   const { kind } = findRecipe(name, cli).info;
   for (const card of cards.filter((one) => one.kind === kind))
     print(cli, 'recipe', card, () => [
-      ...recipeLines({ ...card, parameters: [], flows: [] }),
+      ...recipeLines({ ...card, parameters: [], actions: [] }),
       ...(card.parameters.length === 0 ? [] : ['', `Settings (\`quorate deploy ${kind}\`):`]),
       ...card.parameters.flatMap((one) => [...parameterLines([one]), `      ${one.help}`]),
-      ...(card.flows.length === 0 ? [] : ['', 'Actions (`quorate do LAB ACTION`):']),
-      ...card.flows.flatMap((action) => actionLines(action).map((line) => `  ${line}`)),
+      ...(card.actions.length === 0 ? [] : ['', 'Actions (`quorate do LAB ACTION`):']),
+      ...card.actions.flatMap((action) => actionLines(action).map((line) => `  ${line}`)),
     ]);
 }
 
@@ -46,11 +46,11 @@ function recipeLines(card: RecipeCard): string[] {
     ...card.summary.split('\n').map((line) => `  ${line}`),
     ...versionLines(card),
     ...parameterLines(card.parameters),
-    ...(card.flows.length === 0
+    ...(card.actions.length === 0
       ? []
       : [
           '  Actions (`quorate do LAB ACTION`):',
-          ...card.flows.map((action) => `    ${usageOf(action)}  ${action.title}`),
+          ...card.actions.map((action) => `    ${usageOf(action)}  ${action.title}`),
         ]),
   ];
 }

@@ -5,7 +5,7 @@ import { labView } from '../../../test/e2e/lab/views.ts';
 import { commandLine } from '../../../test/fakes/cli/command-line.ts';
 
 const view = labView({ name: 'a', nodes: 3, leaders: { cluster: 2, nb: 2, sb: 2 } });
-const card = { databases: view.databases, flows: [{ id: 'promote', on: 'node', title: 'Promote' }] };
+const card = { databases: view.databases, actions: [{ id: 'promote', on: 'node', title: 'Promote' }] };
 const answers: Readonly<Record<string, unknown>> = {
   'engine.look': { state: 'ready' },
   'lab.recipe': { card },

@@ -12,7 +12,7 @@ const databaseOf = ({ title }: Dialect) =>
   ({ id: 'dqlite', title: `${title} database`, short: 'dqlite', ...dqlite }) as const;
 
 /** The description of LXD or Incus for Home and the command line. */
-export function infoOf(dialect: Dialect): Omit<RecipeInfo, 'flows'> {
+export function infoOf(dialect: Dialect): Omit<RecipeInfo, 'actions'> {
   const { kind, title, client } = dialect;
   const admin = dialect.admin.join(' ');
   return {

@@ -24,7 +24,7 @@ import { psql } from '../postgres/psql.ts';
 
 const database = { id: 'postgres', title: 'Shared database', short: 'Database', ...streaming } as const;
 
-const info: Omit<RecipeInfo, 'flows'> = {
+const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'openattic',
   title: 'openATTIC pattern',
   purpose: 'openATTIC managed the disks of several storage hosts as one.',

@@ -39,7 +39,7 @@ export const canaryOf = (
   }),
   byHand: {
     promote: 'promote',
-    follow: (node) => ({ flow: 'rejoin', node }),
+    follow: (node) => ({ action: 'rejoin', node }),
     replaceCopies: [],
     digest: digestOf,
     holdWrites,

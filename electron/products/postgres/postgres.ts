@@ -21,7 +21,7 @@ const database = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', ...
 
 const printPassword = `sed -n 's/^.*:${client}://p' ${clientPasswordFile}`;
 
-const info: Omit<RecipeInfo, 'flows'> = {
+const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'postgres',
   title: 'PostgreSQL',
   purpose: 'An SQL database for applications.',

@@ -60,7 +60,7 @@ function byHand(file: RecipeFile, promote: FileAction): Pick<ClientSpec, 'heir' 
     ...drills,
     byHand: {
       promote: promote.id,
-      follow: (node) => ({ flow: follow.id, node }),
+      follow: (node) => ({ action: follow.id, node }),
       replaceCopies: [],
       ...(digest === undefined ? {} : { digest }),
     },

@@ -96,7 +96,9 @@ it('quotes the log of a stopped server, and offers to start it', async () => {
   const { view } = await lab.now(2000);
   const quote = { text: '{"level":"fatal","msg":"no room"}', log: { file: 'raft' } };
   expect(view.warnings).toMatchObject([{ code: 'replica/stopped', node: 'node-2', quote }]);
-  expect(repairsOf(view, lab.recipe.info.flows)).toEqual([{ do: 'flow', flow: 'start-services', node: 'node-2' }]);
+  expect(repairsOf(view, lab.recipe.info.actions)).toEqual([
+    { do: 'action', action: 'start-services', node: 'node-2' },
+  ]);
 });
 
 it('shows an outage of all nodes once, with the action that the script names', async () => {
@@ -104,7 +106,7 @@ it('shows an outage of all nodes once, with the action that the script names', a
   lab.says = (_, n) => ({ ...raftLine(n, 1), outage: 'It is full.', repair: 'clean' });
   const { view } = await lab.now(2000);
   expect(view.warnings).toMatchObject([
-    { code: 'status/outage', message: 'It is full.', remedies: [{ do: 'flow', flow: 'clean' }] },
+    { code: 'status/outage', message: 'It is full.', remedies: [{ do: 'action', action: 'clean' }] },
   ]);
 });
 

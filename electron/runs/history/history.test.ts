@@ -73,7 +73,7 @@ it('has the deploy, kills, starts and actions, and only the commands that ran', 
   await actions.onLab('a', 'start');
   await actions.onNode('a', 'node-2', 'cut');
   toy.answer = () => ({ exitCode: 1 });
-  await toy.flow({ flow: 'set', settings: { value: 'y' } });
+  await toy.action({ action: 'set', settings: { value: 'y' } });
   const [deploy, ...later] = await entries();
   expect([deploy?.title, deploy?.state, linesOf(deploy)?.at(-1)]).toEqual(['Deploy a', 'done', 'form']);
   expect(later.map((one) => [one.title, one.state, linesOf(one)])).toEqual([
@@ -133,7 +133,7 @@ it('never stores a secret', async () => {
     timeout: 1000,
     chains: [[command]],
   }));
-  await run('flow', 'Join', steps);
+  await run('action', 'Join', steps);
   expect(toy.typed).toContain('join swordfish');
   expect(linesOf((await entries()).at(-1))?.at(-1)).toBe('join ••••••');
   expect(await readFile(join(folder, 'a.jsonl'), 'utf8')).not.toContain('swordfish');

@@ -1,5 +1,5 @@
 import type { HistoryEntry, HistoryRow, HistoryState } from '../../../shared/model/history.ts';
-import type { CommandView, RunState, RunView, StepView } from '../../../shared/model/run.ts';
+import { publicKind, type CommandView, type RunState, type RunView, type StepView } from '../../../shared/model/run.ts';
 import { stepOfSnapshot } from '../../../shared/model/snapshot.ts';
 import type { Engine } from '../../engines/engine.ts';
 import type { Step } from '../../steps/step.ts';
@@ -40,7 +40,7 @@ function entryOf(view: RunView, together: readonly string[]): HistoryEntry {
   const rows = steps.flatMap((step) => rowsOf(step, together.includes(step.id)));
   const why = error === undefined ? {} : { error: error.message };
   const sorted = rows.toSorted((a, b) => a.startedAt - b.startedAt);
-  return { id, kind, title, state: states[state], startedAt, endedAt, ...why, rows: sorted };
+  return { id, kind: publicKind(kind), title, state: states[state], startedAt, endedAt, ...why, rows: sorted };
 }
 
 function rowsOf({ commands }: StepView, isOne: boolean): readonly HistoryRow[] {

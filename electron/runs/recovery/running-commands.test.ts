@@ -27,7 +27,7 @@ const plan = () => {
   return [];
 };
 const action: RecipeAction = {
-  info: { id: 'flow', title: 'Flow', help: '', group: '', on: 'lab', parameters: [] },
+  info: { id: 'action', title: 'Flow', help: '', group: '', on: 'lab', parameters: [] },
   plan,
 };
 const recipe = defineRecipe({
@@ -104,7 +104,7 @@ const changes = {
   'finishing a lab': () => runs.finish('a'),
   'adding a node': () => runs.addMember('a'),
   'removing a node': () => runs.removeMember('a', 'node-2', false),
-  'an action': () => runs.flow('a', { flow: 'flow' }),
+  'an action': () => runs.action('a', { action: 'action' }),
 } as const;
 
 describe.each(Object.entries(changes))('%s', (_what, change) => {

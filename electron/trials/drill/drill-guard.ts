@@ -76,7 +76,7 @@ export class DrillGuard {
     const all = recipe.copies?.({ ...drill, view });
     if (database === undefined || all === undefined) return unchecked;
     const follow = byHand.follow(drill.target, keeper, true);
-    const canForce = recipe.info.flows.some((one) => one.id === follow.flow && hasForce(one));
+    const canForce = recipe.info.actions.some((one) => one.id === follow.action && hasForce(one));
     const settings = { ...follow.settings, ...(canForce ? { force: true } : {}) };
     const wasPrimary = drill.view.databases.some(
       (one) => one.id === database.id && tallyOf(one).leader === drill.target,
@@ -86,7 +86,7 @@ export class DrillGuard {
     await guard(operator, {
       changes: [{ does: 'replace', database, source: drill.target, keeper }],
       copies: byHand.digest === undefined ? all : besidesTestRows(all, byHand.digest, this.digest),
-      consent: { force: false, howToForce: quoted(view.name, { do: 'flow', ...follow, settings }) },
+      consent: { force: false, howToForce: quoted(view.name, { do: 'action', ...follow, settings }) },
       instead: `${drill.target} ${isLast ? 'is back in its old role, so the lab is split' : 'stays disconnected'}. Save what you need from it.`,
     }).catch(async (error: unknown) => {
       for (const command of release) await operator.run(command);

@@ -32,7 +32,8 @@ export function fit(deps: RunsDeps, lab: TrialLab, named: NamedExperiment, force
 
 /** Whether the steps can make the data of one node replace that of another. */
 export function mayErase({ canary, info }: Recipe, steps: readonly ScheduleStep[]): boolean {
-  const erases = (id: string) => info.flows.some((one) => one.id === id && (hasForce(one) || one.loses !== undefined));
+  const erases = (id: string) =>
+    info.actions.some((one) => one.id === id && (hasForce(one) || one.loses !== undefined));
   return steps.some((step) =>
     step.kind === 'action' ? erases(step.action) : step.kind === 'failover' && canary?.byHand !== undefined,
   );
@@ -50,7 +51,7 @@ export async function previewExperiment(
   return {
     ...cardOf(named),
     steps: steps.map(
-      (step) => `${stepWords(step, lab.recipe.info.flows)}${step.as === undefined ? '' : ` (${step.as})`}`,
+      (step) => `${stepWords(step, lab.recipe.info.actions)}${step.as === undefined ? '' : ` (${step.as})`}`,
     ),
     waits: waitsOf(steps),
     mayErase: mayErase(lab.recipe, steps),

@@ -34,7 +34,7 @@ export class Steps {
   /** @throws LabError */
   async run(step: ScheduleStep): Promise<void> {
     const { stage, trial, parts } = this;
-    const title = stepWords(step, trial.lab.recipe.info.flows);
+    const title = stepWords(step, trial.lab.recipe.info.actions);
     const named = async <S extends ScheduleStep>(own: S, task: Task): Promise<S> => {
       const nodes = await this.#roles.nodesOf(own, task);
       if (nodes.join() !== own.nodes.join()) task.note(listed(nodes));
@@ -54,7 +54,7 @@ export class Steps {
         );
       case 'action': {
         const { nodes } = await stage.work('do', title, (task) => named(step, task));
-        return parts.actions.run({ flow: step.action, node: nodes[0], settings: step.settings });
+        return parts.actions.run({ action: step.action, node: nodes[0], settings: step.settings });
       }
       case 'heal':
         return stage.work('heal', title, (_task, onCommand) => trial.faults.heal(onCommand));

@@ -35,9 +35,10 @@ export class Actions {
    */
   async run(asked: ActionInput, replaced?: Replaced): Promise<void> {
     const { lab } = this.trial;
-    const info = lab.recipe.info.flows.find(({ id }) => id === asked.flow);
+    const info = lab.recipe.info.actions.find(({ id }) => id === asked.action);
     const refusesItself = info !== undefined && hasForce(info);
-    if (!refusesItself && lab.canary.byHand?.replaceCopies.includes(asked.flow) !== true) return this.runAsItIs(asked);
+    if (!refusesItself && lab.canary.byHand?.replaceCopies.includes(asked.action) !== true)
+      return this.runAsItIs(asked);
     const held = refusesItself && !this.force && info.repairs === 'old primary' ? await this.#hold(asked.node) : [];
     try {
       await this.#runChecked(asked, refusesItself, replaced);
@@ -68,8 +69,8 @@ export class Actions {
     const { name } = this.trial;
     const why = this.force ? null : await this.#atStake(asked, replaced);
     if (why !== null && !refusesItself) {
-      const { flow, node, settings = {} } = asked;
-      const command = quoted(name, { do: 'flow', flow, settings, ...(node === undefined ? {} : { node }) });
+      const { action, node, settings = {} } = asked;
+      const command = quoted(name, { do: 'action', action, settings, ...(node === undefined ? {} : { node }) });
       throw new LabError('input/invalid', `Data could be lost. ${why}`, { fix: `To give them up: ${command}` });
     }
     const forced = why === null && refusesItself ? { [forceParameter.key]: true } : {};
@@ -81,7 +82,7 @@ export class Actions {
     const { stage, trial } = this;
     const { title, steps } = await this.plan(asked);
     const { node = null } = asked;
-    if (node !== null && asked.flow === trial.lab.canary.byHand?.promote)
+    if (node !== null && asked.action === trial.lab.canary.byHand?.promote)
       await trial.note({ leaders: [...trial.record.leaders, node] });
     await trial.timeline.during(title, node, () => stage.run(steps, { whole: true }));
   }
@@ -94,17 +95,17 @@ export class Actions {
     return new OwnData(stage, trial, digest).atStake(nodes, keeper);
   }
 
-  async #mayReplace({ flow, node }: ActionInput): Promise<Replaced> {
+  async #mayReplace({ action, node }: ActionInput): Promise<Replaced> {
     const { stage, trial } = this;
     const view = await stage.look();
-    const info = trial.lab.recipe.info.flows.find(({ id }) => id === flow);
+    const info = trial.lab.recipe.info.actions.find(({ id }) => id === action);
     if (info?.repairs === 'old primary' && node !== undefined) {
       const [keeper = null, another] = trial.leadersIn(view).filter((one) => one !== node);
       return { nodes: [node], keeper: another === undefined ? keeper : null };
     }
     // Commands also reach a node that is disconnected, and one that the user has brought back meanwhile.
     const running = usableNodes({ nodes: view.nodes.map((one) => ({ ...one, cut: false })) });
-    if (flow !== trial.lab.canary.byHand?.promote) return { nodes: running, keeper: null };
+    if (action !== trial.lab.canary.byHand?.promote) return { nodes: running, keeper: null };
     return { nodes: running.filter((one) => one !== node), keeper: node ?? null };
   }
 }

@@ -61,7 +61,7 @@ export class Takeover {
     const isCut = view.nodes.some(({ name, cut }) => cut === true && name === trial.leaderIn(view));
     for (const node of heirs) {
       try {
-        const asked = { flow: byHand.promote, node };
+        const asked = { action: byHand.promote, node };
         return await (isCut ? this.actions.run(asked) : this.actions.runAsItIs(asked));
       } catch (error) {
         // A standby can have received more than it shows. The promotion of another one is refused then.

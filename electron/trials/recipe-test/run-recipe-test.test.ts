@@ -268,7 +268,7 @@ describe('an action while a follower is stalled', () => {
     expect(checks(report, 'passed')).toEqual([
       expect.stringMatching(/on node-2 while node-2 is stalled .* done; all writes are kept$/),
     ]);
-    expect(backend.log.slice(1, 4)).toEqual(['links.set', 'lab.flow', 'links.heal']);
+    expect(backend.log.slice(1, 4)).toEqual(['links.set', 'lab.action', 'links.heal']);
     const erased = await tested({ kind: 'primary', yaml, only, flaws: { actionsErase: true } });
     expect(checks(erased.report)).toEqual([expect.stringMatching(/it has lost \d+ of \d+ acknowledged writes$/)]);
   });
@@ -276,7 +276,7 @@ describe('an action while a follower is stalled', () => {
   test('runs again in a healthy lab if it is refused', async () => {
     const prepare = (backend: SimulatedBackend) => {
       backend.onChange = (line) => {
-        if (line === 'lab.flow' && backend.log.at(-1) === 'links.set')
+        if (line === 'lab.action' && backend.log.at(-1) === 'links.set')
           throw new LabError('input/invalid', 'Data would be lost.');
       };
     };

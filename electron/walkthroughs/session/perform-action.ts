@@ -31,9 +31,9 @@ export async function performAction(
       return done(await client.call('member.add', { lab }));
     case 'remove-member':
       return done(await client.call('member.remove', { lab, node: action.node, force: action.force }));
-    case 'flow': {
-      const { flow, node, settings } = action;
-      return done(await client.call('lab.flow', { lab, flow, settings, ...(node === null ? {} : { node }) }));
+    case 'do': {
+      const { id, node, settings } = action;
+      return done(await client.call('lab.action', { lab, action: id, settings, ...(node === null ? {} : { node }) }));
     }
     case 'deploy':
       return replaceLab(client, lab, action.needs, signal, onRun);

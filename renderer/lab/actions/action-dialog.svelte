@@ -28,7 +28,7 @@
   }
   let { asked, tasks }: Props = $props();
 
-  const words = labWords.flows;
+  const words = labWords.actions;
   const lab = getLab();
   const shell = getShell();
   const action = untrack(() => asked.action);
@@ -59,8 +59,8 @@
     if (promotes === undefined || live === null) return null;
     return promotionForecast(live.databases, { node, promotes, settings: values, far: beyondCut(live, node) });
   });
-  const flows = $derived(lab.recipe?.flows ?? []);
-  const second = $derived(lab.live && secondPrimaryBy(lab.live, { do: 'flow', flow: action.id, node }, flows));
+  const ofRecipe = $derived(lab.recipe?.actions ?? []);
+  const second = $derived(lab.live && secondPrimaryBy(lab.live, { do: 'action', action: action.id, node }, ofRecipe));
   const split = $derived(forecast?.split ?? second?.caution ?? null);
   const isRisky = $derived(split !== null || action.splits === true);
   /** Force only changes something if the node is compared with another. */
@@ -157,7 +157,7 @@
         bind:cancel={safe}
         go={split === null ? go : words.anyway(go)}
         keep={words.cancel}
-        instead={second?.safe == null ? null : remedyTitle(second.safe, flows)}
+        instead={second?.safe == null ? null : remedyTitle(second.safe, ofRecipe)}
         {busy}
         onAnswer={answer}
       />

@@ -10,7 +10,7 @@ import { actionsWith, groupsOf } from './choices.ts';
 import { PossibleActions } from './possible-actions.svelte.ts';
 import type { Repair } from './repair.ts';
 
-const words = labWords.flows;
+const words = labWords.actions;
 
 /** An action whose dialog is open. `node` is preselected in it; null for an action of the whole lab, or if the user has to choose. */
 export interface RequestedAction {
@@ -51,7 +51,7 @@ export class ActionTasks {
   }
 
   get #actions(): readonly ActionInfo[] {
-    return actionsWith(this.lab.recipe?.flows ?? [], this.lab.live?.request.settings ?? {});
+    return actionsWith(this.lab.recipe?.actions ?? [], this.lab.live?.request.settings ?? {});
   }
 
   /** Actions need a member of the cluster. A load balancer is none. */
@@ -69,16 +69,16 @@ export class ActionTasks {
     this.#asked = null;
   }
 
-  /** Starts an action. Its steps are shown next to the canvas. @throws LabError as `lab.flow` does, shown by the dialog at the field */
+  /** Starts an action. Its steps are shown next to the canvas. @throws LabError as `lab.action` does, shown by the dialog at the field */
   async start(action: ActionInfo, node: string | null, settings: Readonly<Record<string, Setting>>): Promise<void> {
     const { name, client } = this.lab;
-    const { runId } = await client.call('lab.flow', {
+    const { runId } = await client.call('lab.action', {
       lab: name,
-      flow: action.id,
+      action: action.id,
       ...(node === null ? {} : { node }),
       ...(Object.keys(settings).length === 0 ? {} : { settings }),
     });
-    this.shell.follow(name, runId, 'flow');
+    this.shell.follow(name, runId, 'action');
     this.#asked = null;
   }
 
@@ -109,7 +109,7 @@ export class ActionTasks {
     const on = node === null ? 'lab' : 'node';
     const isRepair = (id: string) =>
       this.repairs.all.some(
-        ({ remedy }) => remedy.do === 'flow' && remedy.flow === id && (remedy.node ?? null) === node,
+        ({ remedy }) => remedy.do === 'action' && remedy.action === id && (remedy.node ?? null) === node,
       );
     return this.#actions.filter(
       (action) => action.on === on && this.#possible.has(action.id, node) && !isRepair(action.id),
@@ -118,7 +118,7 @@ export class ActionTasks {
 
   #lines(node: string | null): readonly MenuEntry[] {
     const line = (action: ActionInfo): MenuItem => ({
-      id: `flow ${action.id}`,
+      id: `action ${action.id}`,
       title: words.asks(menuTitle(action, node)),
       run: () => this.ask(action, node),
     });
@@ -139,7 +139,7 @@ export class ActionTasks {
     if (view === null) return [];
     const unavailable = view.runId === null ? {} : { unavailable: words.busy };
     const entry = (action: ActionInfo, node: string | null): Action => ({
-      id: `flow:${action.id}:${node ?? ''}`,
+      id: `action:${action.id}:${node ?? ''}`,
       title: node === null ? words.palette(action.title, view.name) : words.asks(actionTitle(action, node)),
       group: node ?? action.group,
       // The programs that it runs, e.g. `pg_rewind`.

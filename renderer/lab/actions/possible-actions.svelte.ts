@@ -8,7 +8,7 @@ export class PossibleActions {
   /** Ids by node. Those for the whole lab have an empty name. */
   #known = $state.raw<Readonly<Record<string, readonly string[]>>>({});
   // Values of their own, because there is a new view several times a second.
-  readonly #canStart = $derived.by(() => this.lab.live?.runId === null && (this.lab.recipe?.flows ?? []).length > 0);
+  readonly #canStart = $derived.by(() => this.lab.live?.runId === null && (this.lab.recipe?.actions ?? []).length > 0);
   readonly #changes = $derived.by(() => this.lab.events.length);
 
   constructor(private readonly lab: LabState) {}

@@ -15,7 +15,7 @@ import { Remedies } from '../../lib/remedies.ts';
 
 interface Parts {
   readonly tasks: NodeTasks;
-  readonly flows: ActionTasks;
+  readonly actions: ActionTasks;
   typeInto(node: string, command: string): void;
 }
 
@@ -31,7 +31,7 @@ export class RepairTasks {
   get all(): readonly Repair[] {
     const { live, recipe, name } = this.lab;
     if (live === null || live.runId !== null || this.shell.stores.savingOf(name) !== undefined) return [];
-    return repairsOf(live, recipe?.flows ?? []).map((remedy) => this.of(remedy));
+    return repairsOf(live, recipe?.actions ?? []).map((remedy) => this.of(remedy));
   }
 
   /** At most two buttons for a lab that is in trouble. If nothing repairs it, one that shows the warnings or adds fault tolerance. Reactive. */
@@ -58,14 +58,14 @@ export class RepairTasks {
 
   /** What brings back an old primary that is away. Null for any other node, and while the lab is being changed. Reactive. */
   bringBack(node: string): Repair | null {
-    return this.all.find(({ remedy }) => remedy.do === 'flow' && remedy.node === node && 'backAs' in remedy) ?? null;
+    return this.all.find(({ remedy }) => remedy.do === 'action' && remedy.node === node && 'backAs' in remedy) ?? null;
   }
 
   of(remedy: Remedy): Repair {
     const { name, recipe } = this.lab;
     return {
       id: commandOf(name, remedy),
-      title: remedyTitle(remedy, recipe?.flows ?? []),
+      title: remedyTitle(remedy, recipe?.actions ?? []),
       remedy,
       ...('caution' in remedy ? { isRisky: true } : {}),
       run: () => {
@@ -83,12 +83,12 @@ export class RepairTasks {
   };
 
   async #ask({ remedy, refusal }: WantedRemedy): Promise<void> {
-    const { tasks, flows } = this.parts;
-    if (remedy.do === 'flow') {
-      const action = this.lab.recipe?.flows.find(({ id }) => id === remedy.flow);
+    const { tasks, actions } = this.parts;
+    if (remedy.do === 'action') {
+      const action = this.lab.recipe?.actions.find(({ id }) => id === remedy.action);
       if (action === undefined) return;
-      if (runsAtOnce(remedy, [action])) await this.shell.attempt(flows.start(action, remedy.node ?? null, {}));
-      else flows.ask(action, remedy.node ?? null, remedy.settings, refusal);
+      if (runsAtOnce(remedy, [action])) await this.shell.attempt(actions.start(action, remedy.node ?? null, {}));
+      else actions.ask(action, remedy.node ?? null, remedy.settings, refusal);
     } else if (remedy.do === 'type') this.#type(remedy.command, remedy.node);
     else if (remedy.do === 'add-member') await tasks.askToAddMember();
     else if (remedy.do === 'remove-member') await tasks.removeMember(remedy.node, remedy.force);

@@ -14,7 +14,7 @@ const step = (note: string, more: Partial<StepView> = {}): StepView => ({
   ...more,
 });
 const steps = [step('2 leads'), step('node-3 took it', { hasResult: true }), step('a remark')];
-const run = (more: Partial<RunView>) => ({ kind: 'flow', state: 'done', steps, ...more }) as RunView;
+const run = (more: Partial<RunView>) => ({ kind: 'action', state: 'done', steps, ...more }) as RunView;
 
 it('the headline of a finished action is its last result, not its last remark', () => {
   expect(resultOf(run({}))).toBe('node-3 took it');

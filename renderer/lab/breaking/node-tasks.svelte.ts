@@ -155,7 +155,7 @@ export class NodeTasks {
 
   #recipeItem({ name: node }: NodeView): readonly MenuItem[] {
     if (!this.doors.hasActions(node)) return [];
-    return [{ id: 'do', title: labWords.flows.item, icon: ListChecks, run: () => this.doors.openNodeActions(node) }];
+    return [{ id: 'do', title: labWords.actions.item, icon: ListChecks, run: () => this.doors.openNodeActions(node) }];
   }
 
   #actionItem(node: NodeView, action: NodeAction): MenuItem {

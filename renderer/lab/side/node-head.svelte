@@ -73,7 +73,7 @@
       {#if actions.has('node', node.name)}
         {@const head = actions.head(node.name)}
         <Menu items={actions.items(node.name)} {head} name={head.title} kind="plain" align="start">
-          {#snippet trigger()}<Icon icon={ListChecks} size={14} /><span class="t12">{labWords.flows.item}</span
+          {#snippet trigger()}<Icon icon={ListChecks} size={14} /><span class="t12">{labWords.actions.item}</span
             >{/snippet}
         </Menu>
       {/if}

@@ -18,7 +18,7 @@
 
   interface Props {
     tasks: NodeTasks;
-    flows: ActionTasks;
+    actions: ActionTasks;
     breaks: BreakList;
     onOpenShell: (node: string) => void;
     onTry: (node: string, command: string) => void;
@@ -27,7 +27,7 @@
     made: Made;
     onDocument: (name: string) => void;
   }
-  let { tasks, flows, made, breaks, onOpenShell, onTry, onBreak, onFinish, onDocument }: Props = $props();
+  let { tasks, actions, made, breaks, onOpenShell, onTry, onBreak, onFinish, onDocument }: Props = $props();
 
   const lab = getLab();
   const words = labWords.side;
@@ -47,9 +47,9 @@
   {#if view === null}
     <p class="wait">{at === null ? words.waiting : lab.past.why}</p>
   {:else if lab.object !== null}
-    {#key lab.object}<ObjectPanel id={lab.object} {flows} {onTry} {onBreak} />{/key}
+    {#key lab.object}<ObjectPanel id={lab.object} {actions} {onTry} {onBreak} />{/key}
   {:else if node !== undefined}
-    <SideNode {node} {tasks} actions={flows} {made} {breaks} {onOpenShell} {onTry} {onDocument} />
+    <SideNode {node} {tasks} {actions} {made} {breaks} {onOpenShell} {onTry} {onDocument} />
   {:else if at !== null && lab.node !== null}
     <p class="wait">{labWords.past.notThere(lab.node, at)}</p>
   {:else if lab.nodes.length > 1}

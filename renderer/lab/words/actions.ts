@@ -1,6 +1,6 @@
 /** Actions of a recipe. */
 export const actionWords = {
-  flows: {
+  actions: {
     actionsFor: (name: string) => `Actions on ${name}`,
     item: 'Actions',
     chooseNode: 'Select a node to see its actions',

@@ -117,7 +117,7 @@ export const walkthroughWords = {
       allNodes: 'all nodes',
       add: 'Add a node',
       remove: (node: string, force: boolean) => `Remove ${node} from the cluster${force ? ' by force' : ''}`,
-      flow: (title: string, details: readonly string[]) =>
+      do: (title: string, details: readonly string[]) =>
         details.length === 0 ? title : `${title} (${details.join(', ')})`,
       drill: ({ fault, target }: DrillAsked) => {
         const named = ['active', 'promoted', 'unpromoted'].includes(target) ? `${target} server` : target;
@@ -135,7 +135,7 @@ export const walkthroughWords = {
       node: 'This affects every node of the lab.',
       'add-member': 'A new node joins the cluster.',
       'remove-member': 'The node leaves the cluster, and its data is removed.',
-      flow: 'This is an action of the recipe.',
+      do: 'This is an action of the recipe.',
       drill: 'A test client keeps writing, and Quorate measures how long its writes stop.',
       link: 'The fault lasts until the link is repaired or healed.',
       partition: 'The nodes keep running, but packets between the sides are dropped.',

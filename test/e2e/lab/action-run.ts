@@ -28,7 +28,7 @@ const step = (id: string, title: string, state: StepState, commands: readonly Co
 export const poolRun = (state: 'running' | 'done'): RunView => ({
   id: 'run-7',
   lab: 'lxd-1',
-  kind: 'flow',
+  kind: 'action',
   title: 'Create a storage pool',
   state,
   startedAt: at - 2000,

@@ -5,7 +5,13 @@ import { dqlite } from '../../fakes/shared/traits.ts';
 
 /** Objects of an LXD lab, to show its screen without containers. Only for tests. */
 
-const flow = (group: string, id: string, title: string, help: string, more: Partial<ActionInfo> = {}): ActionInfo => ({
+const action = (
+  group: string,
+  id: string,
+  title: string,
+  help: string,
+  more: Partial<ActionInfo> = {},
+): ActionInfo => ({
   id,
   title,
   help,
@@ -15,38 +21,49 @@ const flow = (group: string, id: string, title: string, help: string, more: Part
   ...more,
 });
 
-const flows: readonly ActionInfo[] = [
-  flow('Settings', 'max-voters', 'Set cluster.max_voters', 'How many members vote. LXD takes odd numbers from 3 on.', {
-    parameters: [
-      { key: 'value', title: 'Value', help: '', type: 'integer', default: 5, min: -99, max: 99, unit: 'members' },
-    ],
-  }),
-  flow('Settings', 'max-standby', 'Set cluster.max_standby', 'How many members keep a copy without a vote.'),
-  flow('Settings', 'offline-threshold', 'Set cluster.offline_threshold', 'After how many seconds a member is Offline.'),
-  flow('Members', 'failure-domain', 'Set failure domain', 'LXD keeps the votes in different domains.', {
+const actions: readonly ActionInfo[] = [
+  action(
+    'Settings',
+    'max-voters',
+    'Set cluster.max_voters',
+    'How many members vote. LXD takes odd numbers from 3 on.',
+    {
+      parameters: [
+        { key: 'value', title: 'Value', help: '', type: 'integer', default: 5, min: -99, max: 99, unit: 'members' },
+      ],
+    },
+  ),
+  action('Settings', 'max-standby', 'Set cluster.max_standby', 'How many members keep a copy without a vote.'),
+  action(
+    'Settings',
+    'offline-threshold',
+    'Set cluster.offline_threshold',
+    'After how many seconds a member is Offline.',
+  ),
+  action('Members', 'failure-domain', 'Set failure domain', 'LXD keeps the votes in different domains.', {
     on: 'node',
     parameters: [
       { key: 'domain', title: 'Domain', help: 'A name.', type: 'text', default: '', max: 63, required: true },
     ],
   }),
-  flow('Members', 'force-remove', 'Force-remove a dead member', 'For a member that will not come back.', {
+  action('Members', 'force-remove', 'Force-remove a dead member', 'For a member that will not come back.', {
     on: 'node',
     loses: 'Everything the member held: its instances and their data.',
   }),
-  flow('Availability', 'shut-down', 'Shut down the leader', 'It hands over before it goes.'),
-  flow('Availability', 'kill', 'Kill the process of the leader', 'The others notice after an election timer.'),
-  flow('Recovery', 'recover', 'Recover from quorum loss', 'list-database, recover-from-quorum-loss, start.', {
+  action('Availability', 'shut-down', 'Shut down the leader', 'It hands over before it goes.'),
+  action('Availability', 'kill', 'Kill the process of the leader', 'The others notice after an election timer.'),
+  action('Recovery', 'recover', 'Recover from quorum loss', 'list-database, recover-from-quorum-loss, start.', {
     on: 'node',
     loses: 'What the lost members had that this one had not.',
   }),
-  flow('Storage', 'pool', 'Create a storage pool', 'Defined on each member, then created.', {
+  action('Storage', 'pool', 'Create a storage pool', 'Defined on each member, then created.', {
     parameters: [
       { key: 'name', title: 'Name', help: '', type: 'text', default: 'data', max: 63 },
       { key: 'early', title: 'Create too early', help: 'Shows what LXD says to it.', type: 'boolean', default: true },
     ],
   }),
-  flow('Storage', 'volumes', 'Same-named volumes', 'Two volumes called web, on two members.'),
-  flow('Instances', 'launch', 'Launch an instance', 'From the image in the node.', {
+  action('Storage', 'volumes', 'Same-named volumes', 'Two volumes called web, on two members.'),
+  action('Instances', 'launch', 'Launch an instance', 'From the image in the node.', {
     parameters: [
       {
         key: 'target',
@@ -61,10 +78,10 @@ const flows: readonly ActionInfo[] = [
       },
     ],
   }),
-  flow('Instances', 'exec', 'Run a command in one', 'From another member than it runs on.', { on: 'node' }),
-  flow('Instances', 'pull', 'Pull a file', 'From an instance on another member.'),
-  flow('Instances', 'delete', 'Delete an instance', 'Stops it first.', { loses: 'The instance and its data.' }),
-  flow('Preseeds', 'preseeds', 'Show the preseeds', 'As they were used.'),
+  action('Instances', 'exec', 'Run a command in one', 'From another member than it runs on.', { on: 'node' }),
+  action('Instances', 'pull', 'Pull a file', 'From an instance on another member.'),
+  action('Instances', 'delete', 'Delete an instance', 'Stops it first.', { loses: 'The instance and its data.' }),
+  action('Preseeds', 'preseeds', 'Show the preseeds', 'As they were used.'),
 ];
 
 const mono = { type: 'text', default: '', max: 8192, lines: true } as const;
@@ -130,7 +147,7 @@ export const lxdRecipe = (kind: 'lxd' | 'incus'): RecipeCard => ({
     { text: 'No seccomp and no AppArmor profile: an instance changes its root.', with: 'instances' },
   ],
   canResize: true,
-  flows,
+  actions,
   documents: {
     title: 'Preseeds',
     help: 'What `lxd init --preseed` was given on each node, and the pair that deploys such a lab again.',

@@ -21,7 +21,7 @@ export const traceOf = (result: 'dropped' | 'delivered'): Trace => ({
 
 /** Opens a lab with this network, still in the Cluster view. */
 export async function openLabWith(page: Page, network: LogicalNetwork): Promise<Door> {
-  const card = { ...recipe, hasNetwork: true, flows: [addWorkload('microovn.').info] };
+  const card = { ...recipe, hasNetwork: true, actions: [addWorkload('microovn.').info] };
   const door = await openView(page, labView(healthy), { 'recipe.list': () => [card] });
   door.network(network);
   return door;

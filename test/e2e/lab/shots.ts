@@ -24,7 +24,7 @@ const states: Readonly<
       readonly shells?: number;
       readonly kill?: boolean;
       /** The open Actions menu, the dialog of an action (by its title), or its run. */
-      readonly flow?: string;
+      readonly action?: string;
       /** The dialog of preseeds with one of them. With `form`: the form of another lab that is filled in with them. */
       readonly documents?: string;
       /** Actions planned after the deploy are not done. */
@@ -89,12 +89,12 @@ const states: Readonly<
     kill: true,
   },
   'lxd-fresh': { ...healthy, lxd: { nodes: 3, leader: null, fresh: true } },
-  'lxd-menu': { ...healthy, lxd: { nodes: 3 }, flow: 'menu' },
-  'lxd-menu-node': { ...healthy, lxd: { nodes: 3 }, select: 'node-2', flow: 'node' },
-  'lxd-dialog': { ...healthy, lxd: { nodes: 3 }, flow: 'Create a storage pool…' },
-  'lxd-loses': { ...healthy, lxd: { nodes: 3 }, flow: 'Force-remove a dead member…' },
-  'lxd-run': { ...healthy, lxd: { nodes: 3 }, flow: 'run', shells: 1 },
-  'lxd-run-node': { ...healthy, lxd: { nodes: 5 }, select: 'node-2', flow: 'run' },
+  'lxd-menu': { ...healthy, lxd: { nodes: 3 }, action: 'menu' },
+  'lxd-menu-node': { ...healthy, lxd: { nodes: 3 }, select: 'node-2', action: 'node' },
+  'lxd-dialog': { ...healthy, lxd: { nodes: 3 }, action: 'Create a storage pool…' },
+  'lxd-loses': { ...healthy, lxd: { nodes: 3 }, action: 'Force-remove a dead member…' },
+  'lxd-run': { ...healthy, lxd: { nodes: 3 }, action: 'run', shells: 1 },
+  'lxd-run-node': { ...healthy, lxd: { nodes: 5 }, select: 'node-2', action: 'run' },
   'lxd-follow': { ...healthy, lxd: { nodes: 3 }, follow: true },
   'lxd-preseeds': { ...healthy, lxd: { nodes: 3 }, documents: 'bootstrap.yaml' },
   'lxd-preseeds-9': { ...healthy, lxd: { nodes: 9 }, documents: 'join-node-2.yaml' },
@@ -124,7 +124,7 @@ async function showAction(page: Page, door: Door, action: string): Promise<void>
   await page.getByRole('menuitem', { name: isRun ? 'Create a storage pool…' : action }).click();
   if (!isRun) return;
   door.run(poolRun('done'));
-  door.answers['lab.flow'] = () => ({ runId: 'run-7' });
+  door.answers['lab.action'] = () => ({ runId: 'run-7' });
   await page.getByRole('dialog').getByRole('button', { name: 'Create a storage pool' }).click();
   await page.getByText('PENDING').first().waitFor();
 }
@@ -174,7 +174,7 @@ for (const [name, shape] of Object.entries(states)) {
         await page.locator(`[data-node="${shape.select}"]`).click({ position: { x: 4, y: 4 } });
       if (shape.database !== undefined) await page.getByRole('button', { name: shape.database }).first().click();
       if (shape.together === true) await page.getByRole('button', { name: 'Type in all terminals' }).click();
-      if (shape.flow !== undefined) await showAction(page, door, shape.flow);
+      if (shape.action !== undefined) await showAction(page, door, shape.action);
       if (shape.documents !== undefined) await showDocuments(page, shape.documents);
       await page.mouse.move(5, height - 5);
       await page.waitForFunction(() =>

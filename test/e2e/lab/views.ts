@@ -242,7 +242,7 @@ export const recipe: RecipeCard = {
   ],
   privileges: [],
   canResize: true,
-  flows: [],
+  actions: [],
   drills: { database: 'nb' },
   image: 'ready',
 };

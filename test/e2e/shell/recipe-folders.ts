@@ -24,7 +24,7 @@ export const ownCard = (kind: string, test?: RecipeTestResult): RecipeCard => ({
   console: [`${kind} status`],
   privileges: [],
   canResize: true,
-  flows: [],
+  actions: [],
   image: 'to-build',
   version: { hash, origin: 'added', folder: `/home/anna/${kind}`, ...(test === undefined ? {} : { test }) },
 });

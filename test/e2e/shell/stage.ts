@@ -66,7 +66,7 @@ const recipe: RecipeCard = {
   console: [],
   privileges: [],
   canResize: true,
-  flows: [],
+  actions: [],
   image: 'ready',
 };
 

@@ -81,7 +81,7 @@ export const three: readonly NodeRole[] = ['leader', 'voter', 'voter'];
 /** @throws when there is no such action */
 export function actionOf(id: string, dialect: Dialect = lxdDialect): RecipeAction {
   const action = lxdActions(dialect).find(({ info }) => info.id === id);
-  if (action === undefined) throw new Error(`No flow ${id}`);
+  if (action === undefined) throw new Error(`No action ${id}`);
   return action;
 }
 

@@ -39,8 +39,8 @@ export class ToyRuns {
     return this.runs.done(runId);
   }
 
-  async flow(asked: Parameters<Runs['flow']>[1]): Promise<RunView> {
-    return this.runs.done((await this.runs.flow('a', asked)).runId);
+  async action(asked: Parameters<Runs['action']>[1]): Promise<RunView> {
+    return this.runs.done((await this.runs.action('a', asked)).runId);
   }
 
   async finish(from?: number): Promise<RunView> {

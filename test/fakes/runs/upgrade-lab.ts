@@ -124,7 +124,7 @@ export class UpgradeLab {
   }
 
   upgrade(node: string): Promise<RunView> {
-    return this.done(this.runs.flow('a', { flow: 'upgrade', node }));
+    return this.done(this.runs.action('a', { action: 'upgrade', node }));
   }
 
   async undo({ id }: RunView): Promise<RunView> {

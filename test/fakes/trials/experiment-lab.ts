@@ -73,7 +73,7 @@ export class ExperimentLab {
     return new ExperimentLab(fake.engine);
   }
 
-  /** @param steps each a step in YAML's flow style */
+  /** @param steps each a step in YAML's action style */
   start(steps: readonly string[], force = false): Promise<{ readonly runId: string }> {
     const text = ['experiment: Test', 'steps:', ...steps.map((step) => `  - ${step}`)].join('\n');
     return this.trials.experiment('a', { source: { content: btoa(text), fileName: 'test.yaml' }, force });
@@ -183,7 +183,7 @@ export class ExperimentLab {
         rejoin: ({ target }, [first]) => (first === undefined ? [] : [{ node: target, words: ['follow', first.node] }]),
         byHand: {
           promote: 'promote',
-          follow: (node) => ({ flow: 'rejoin', node }),
+          follow: (node) => ({ action: 'rejoin', node }),
           replaceCopies: [],
           holdWrites: (node) => ({ hold: [{ node, words: ['hold'] }], release: [{ node, words: ['release'] }] }),
           digest: async (_operator, node) => {

@@ -15,7 +15,7 @@ import {
   type NodeRole,
 } from '../../../../test/fakes/products/lxd-action-plans.ts';
 
-describe.each([lxdDialect, incusDialect])('every flow of $title', (dialect) => {
+describe.each([lxdDialect, incusDialect])('every action of $title', (dialect) => {
   const nodes = { 'recover-quorum': 'node-1', 'leave-raft-node': 'node-3' } as Readonly<Record<string, string>>;
   it.each(lxdActions(dialect).map((action) => [action.info.id, action] as const))(
     '%s has a plan and a description',

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { LabError } from '../../../../shared/errors.ts';
+import { actionField, LabError } from '../../../../shared/errors.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import { commandsStep, on, procedureStep } from '../../../recipes/commands.ts';
 import { nodeAction, type ActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
@@ -135,10 +135,10 @@ interface Trusted {
  */
 function trustSteps(dialect: Dialect, lab: ActionRequest): readonly Step[] {
   const nodes = runningMembers(lab);
-  if (nodes.length === 0) throw new LabError('node/not-running', 'No member is running.', { field: 'flow' });
+  if (nodes.length === 0) throw new LabError('node/not-running', 'No member is running.', { field: actionField });
   if (lacksMajority(lab))
     throw new LabError('input/invalid', 'Too few members are running for a majority.', {
-      field: 'flow',
+      field: actionField,
       fix: 'Start the other members first.',
     });
   const trust = async (operator: Operator) => {

@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import { LabError } from '../../../../shared/errors.ts';
+import { actionField, LabError } from '../../../../shared/errors.ts';
 import type { EntityView, LabView, MemberView } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../shared/model/quorum.ts';
@@ -65,7 +65,7 @@ export function knownQuorum(lab: ActionRequest, { title }: Dialect): Quorum {
   const quorum = quorumIn(lab.view);
   if (quorum !== null && quorum.state !== 'unknown' && !quorum.asking) return quorum;
   throw new LabError('input/invalid', `No response yet from the ${title} database.`, {
-    field: 'flow',
+    field: actionField,
     fix: 'Try again in a few seconds. If it still does not respond, start its nodes.',
   });
 }
@@ -75,7 +75,7 @@ export function leaderOf(lab: ActionRequest, dialect: Dialect): string {
   const { leader } = knownQuorum(lab, dialect);
   if (leader !== null) return leader;
   throw new LabError('input/invalid', `The ${dialect.title} database has no leader now.`, {
-    field: 'flow',
+    field: actionField,
     fix: 'Wait for an election, or bring back a majority of the voters.',
   });
 }
@@ -108,7 +108,7 @@ export function requireMembers(lab: ActionRequest, members: readonly string[], w
   if (away.length === 0) return;
   const names = listed(away);
   throw new LabError('input/invalid', `${why}, but ${names} ${plural(away.length, 'does', 'do')} not respond.`, {
-    field: 'flow',
+    field: actionField,
     fix: `Start ${names}. Members that are lost for good can be removed by force.`,
   });
 }

@@ -1,4 +1,4 @@
-import { LabError } from '../../../../shared/errors.ts';
+import { actionField, LabError } from '../../../../shared/errors.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
 import { roleOf } from '../../../../shared/model/role-words.ts';
 import type { NodeCommand, Step } from '../../../steps/step.ts';
@@ -205,7 +205,7 @@ function refuseWithout({ request }: Pick<ActionRequest, 'request'>): void {
     'input/invalid',
     `${request.name} was deployed without "Run instances", so its nodes cannot start any.`,
     {
-      field: 'flow',
+      field: actionField,
       fix: 'Deploy a lab with "Run instances" (`--set instances=true`), or create the instance without starting it.',
     },
   );

@@ -1,4 +1,4 @@
-import { LabError } from '../../../../shared/errors.ts';
+import { actionField, LabError } from '../../../../shared/errors.ts';
 import { keepsQuorum } from '../../../../shared/verdict/resizing.ts';
 import type { NodeCommand, Step, StepOf } from '../../../steps/step.ts';
 import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
@@ -70,7 +70,7 @@ function refuseWithoutMajority(lab: ActionRequest, leader: string): void {
   const quorum = quorumIn(lab.view);
   if (quorum?.state === 'quorum' && keepsQuorum(quorum, [leader])) return;
   throw new LabError('input/invalid', `Without ${leader} there is no majority, so no other member can lead.`, {
-    field: 'flow',
+    field: actionField,
     fix: 'This needs at least three voters that respond. To see a loss of quorum, kill nodes one by one.',
   });
 }

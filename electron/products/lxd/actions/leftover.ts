@@ -1,4 +1,4 @@
-import { LabError } from '../../../../shared/errors.ts';
+import { actionField, LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../steps/step.ts';
 import { nodeAction, type ActionRequest, type NodeActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
@@ -134,7 +134,7 @@ function addressFrom({ settings, view }: ActionRequest, leader: string): string 
   const [only] = left;
   if (only !== undefined && left.length === 1) return only;
   throw left.length === 0
-    ? new LabError('input/invalid', 'There is no leftover: every Raft server is a member.', { field: 'flow' })
+    ? new LabError('input/invalid', 'There is no leftover: every Raft server is a member.', { field: actionField })
     : new LabError('input/invalid', `There are ${left.length} leftovers.`, { field, fix: `One of ${left.join(', ')}` });
 }
 

@@ -1,4 +1,4 @@
-import { LabError } from '../../../../shared/errors.ts';
+import { actionField, LabError } from '../../../../shared/errors.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
 import type { NodeCommand, Step } from '../../../steps/step.ts';
 import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
@@ -154,7 +154,7 @@ function create(dialect: Dialect, what: Resource, lab: ActionRequest, early: boo
   const members = membersOf(lab);
   if (early && members.length < 2)
     throw new LabError('input/invalid', 'With a single member, there is no wrong order.', {
-      field: 'flow',
+      field: actionField,
       fix: 'Add a node.',
     });
   requireMembers(lab, members, `A ${what.noun} is created on all members`);

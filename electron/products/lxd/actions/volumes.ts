@@ -1,4 +1,4 @@
-import { LabError } from '../../../../shared/errors.ts';
+import { actionField, LabError } from '../../../../shared/errors.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
 import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
@@ -86,7 +86,7 @@ function twoMembers(lab: ActionRequest): readonly string[] {
     .slice(0, 2);
   if (two.length === 2) return two;
   throw new LabError('input/invalid', 'This needs two members that respond.', {
-    field: 'flow',
+    field: actionField,
     fix: 'Add or start a node.',
   });
 }

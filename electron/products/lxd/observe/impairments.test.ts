@@ -120,7 +120,7 @@ describe('a cause', () => {
   const offline = members(online, lost(24), online);
   const heartbeat = (text: string) => ({ reports: [{ node: 'node-1', about: 'node-2', text }] });
   const remediesOf = (more: Partial<ImpairmentFacts>, node: string) => look(more).impairments.get(node)?.remedies;
-  const trust = [{ do: 'flow', flow: 'trust-members' }];
+  const trust = [{ do: 'action', action: 'trust-members' }];
 
   test('is a certificate that the store or any one member lacks, before anything fails', () => {
     for (const evidence of [
@@ -164,7 +164,7 @@ describe('a cause', () => {
   test('is the cluster certificate that fewer members have, also on the leader', () => {
     const evidence = evidenceOf({ 1: { clusterCertificate: 'other' } });
     expect([...look({ evidence }).impairments.keys()]).toEqual(['node-1']);
-    expect(remediesOf({ evidence }, 'node-1')).toEqual([{ do: 'flow', flow: 'copy-certificate', node: 'node-1' }]);
+    expect(remediesOf({ evidence }, 'node-1')).toEqual([{ do: 'action', action: 'copy-certificate', node: 'node-1' }]);
   });
 
   test('is a missing address, which a restart only brings back if the node was created with it', () => {
@@ -246,7 +246,7 @@ describe('an upgrade', () => {
       cause: 'blocked',
       message: 'Incus calls node-2 Blocked: needs updating to newer version',
       fix: '`quorate do a upgrade node-2`',
-      remedies: [{ do: 'flow', flow: 'upgrade', node: 'node-2' }],
+      remedies: [{ do: 'action', action: 'upgrade', node: 'node-2' }],
     });
   });
 });

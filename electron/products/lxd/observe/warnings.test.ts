@@ -54,7 +54,7 @@ describe('the warnings of LXD', () => {
         message:
           "dqlite has no quorum. 1 of 3 voters responds, 2 are needed. LXD's API hangs until then; instances keep running.",
         fix: 'Start node-1 · Resume node-2. If they are lost for good: `quorate do a recover-quorum node-3` runs `lxd cluster recover-from-quorum-loss`.',
-        remedies: [{ do: 'flow', flow: 'recover-quorum', node: 'node-3' }],
+        remedies: [{ do: 'action', action: 'recover-quorum', node: 'node-3' }],
         database: 'dqlite',
       },
     ]);
@@ -66,7 +66,7 @@ describe('the warnings of LXD', () => {
       code: 'database/leftover',
       message: 'node-9 (172.28.31.19:8443) is a leftover: a voter of the database, but not a member.',
       fix: '`quorate do a remove-raft-node --set address=172.28.31.19:8443`',
-      remedies: [{ do: 'flow', flow: 'remove-raft-node', settings: { address: '172.28.31.19:8443' } }],
+      remedies: [{ do: 'action', action: 'remove-raft-node', settings: { address: '172.28.31.19:8443' } }],
       node: 'node-9',
       database: 'dqlite',
     };

@@ -149,7 +149,7 @@ function leftoverWarnings({ lab, leftovers, nodeAt, database }: WarningFacts): r
     return {
       code: 'database/leftover',
       message: `${node === null ? address : `${node} (${address})`} is a leftover: a ${role} of the database, but not a member.`,
-      ...advise(lab, '', { do: 'flow', flow: 'remove-raft-node', settings: { address } }),
+      ...advise(lab, '', { do: 'action', action: 'remove-raft-node', settings: { address } }),
       ...(node === null ? {} : { node }),
       database: database.id,
     };

@@ -1,4 +1,4 @@
-import { LabError } from '../../../../shared/errors.ts';
+import { actionField, LabError } from '../../../../shared/errors.ts';
 import { hasMachines } from '../../../../shared/model/request.ts';
 import type { EntityView, LabView } from '../../../../shared/model/lab.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
@@ -47,7 +47,7 @@ export const createMirrorAction: RecipeAction = {
     for (const key of ['name', 'pool', 'peer']) nameFrom(asked, key);
     if (hasMachines(asked.request)) return;
     throw new LabError('input/invalid', 'DRBD needs virtual machines: containers use the kernel of your machine.', {
-      field: 'flow',
+      field: actionField,
       fix: 'Deploy with `--on vm`',
     });
   },

@@ -44,7 +44,7 @@ export const canary: ClientSpec = {
   byHand: {
     promote: 'promote',
     follow: (node, keeper, leads) =>
-      leads ? { flow: 'mend', node: keeper } : { flow: 'repoint', node, settings: { source: keeper } },
+      leads ? { action: 'mend', node: keeper } : { action: 'repoint', node, settings: { source: keeper } },
     replaceCopies: ['mend', 'demote'],
     digest: digestOf,
     holdWrites: (node) => holdWrites({ node, database: databases[0] }),

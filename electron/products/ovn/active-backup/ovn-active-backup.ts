@@ -32,7 +32,7 @@ const southbound = {
   ports: syncPorts(6642),
 } as const;
 
-const info: Omit<RecipeInfo, 'flows'> = {
+const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'ovn-active-backup',
   title: 'OVN active-backup',
   purpose: ovnPurpose,

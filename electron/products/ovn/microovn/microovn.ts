@@ -36,7 +36,7 @@ const clientFiles = {
   authority: `${common}/data/pki/cacert.pem`,
 };
 
-const info: Omit<RecipeInfo, 'flows'> = {
+const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'microovn',
   title: 'MicroOVN',
   purpose: "Sets up OVN's virtual switches and routers with a few commands.",

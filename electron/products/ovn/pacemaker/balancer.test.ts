@@ -243,7 +243,7 @@ describe('a lab behind a balancer', () => {
 describe('the actions for the balancer', () => {
   const actionOf = (id: string) => {
     const action = ovnPacemaker.actions.find(({ info }) => info.id === id);
-    if (action === undefined) throw new Error(`No flow ${id}`);
+    if (action === undefined) throw new Error(`No action ${id}`);
     return action;
   };
   const plan = (id: string, node: string | null = null, of = present()) =>

@@ -27,7 +27,7 @@ import { ovnPorts } from '../traffic/ports.ts';
 import { byProtocol } from '../connections.ts';
 import { pacemakerCopies } from './takeover.ts';
 
-const info: Omit<RecipeInfo, 'flows'> = {
+const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'ovn-pacemaker',
   title: 'OVN on Pacemaker',
   purpose: "Pacemaker moves services, such as OVN's databases, off failed nodes.",

@@ -28,7 +28,7 @@ import { workloads } from '../client/workloads.ts';
 import { ovnRaftPorts } from '../traffic/ports.ts';
 import { byProtocol } from '../connections.ts';
 
-const info: Omit<RecipeInfo, 'flows'> = {
+const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'ovn-raft',
   title: 'OVN on Raft',
   purpose: ovnPurpose,

@@ -77,7 +77,7 @@ function plan(asked: NodeActionRequest): readonly Step[] {
   const isStopped = kind === 'stopped';
   const copies = asked.settings['how'] === 'copy';
   const settings = { how: 'copy', ...(asked.settings['force'] === true ? { force: true } : {}) };
-  const byCopying = quoted(asked.request.name, { do: 'flow', flow: 'rejoin', node, settings });
+  const byCopying = quoted(asked.request.name, { do: 'action', action: 'rejoin', node, settings });
   const { prepare, replace } = copies ? byCopy(node, host) : byRewind(node, host, { isStopped, byCopying });
 
   const isAway = !responds(database, node);

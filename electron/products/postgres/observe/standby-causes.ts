@@ -61,7 +61,12 @@ export function standbyAdvice(
     {
       pattern: /has already been removed|can no longer get changes from replication slot/,
       advice: () =>
-        advise(lab, `Copy everything from ${leader}`, { do: 'flow', flow: 'rejoin', node, settings: { how: 'copy' } }),
+        advise(lab, `Copy everything from ${leader}`, {
+          do: 'action',
+          action: 'rejoin',
+          node,
+          settings: { how: 'copy' },
+        }),
     },
     {
       pattern: /replication slot "\w+" does not exist/,

@@ -82,8 +82,8 @@ export function stoppedAdvice({ lab, replica, stop, primary, rivals }: Stopped):
     pattern: /could not locate a valid checkpoint record/,
     advice: () =>
       advise(lab, `Copy everything from ${primary}. This asks for force if ${node} may have writes of its own`, {
-        do: 'flow',
-        flow: 'rejoin',
+        do: 'action',
+        action: 'rejoin',
         node,
         settings: { how: 'copy' },
       }),

@@ -60,7 +60,7 @@ function split({ lab, database }: WarningFacts, quorum: Quorum, lasts: Lasts): r
 
 function hanging(node: string, { lab, database, servers }: WarningFacts): Warning {
   const promote = failoverAdvice(lab, database, servers).remedies?.find(
-    (one) => one.do === 'flow' && one.flow === 'promote',
+    (one) => one.do === 'action' && one.action === 'promote',
   );
   const restart = advise(lab, `A restart of ${node} keeps all its writes`, {
     do: 'restart',

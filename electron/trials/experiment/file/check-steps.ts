@@ -30,7 +30,7 @@ type ActionStep = Extract<ScheduleStep, { kind: 'action' }>;
 /** The mistakes of steps that no lab could run. */
 export function checkWithoutLab(steps: readonly ScheduleStep[], recipes: Iterable<RecipeRules>): readonly Mistake[] {
   const infos = [...recipes].map(({ info }) => info);
-  const actions = [...new Set(infos.flatMap(({ flows }) => flows.map(({ id }) => id)))];
+  const actions = [...new Set(infos.flatMap(({ actions }) => actions.map(({ id }) => id)))];
   const isRole = (word: string) => infos.some(({ databases }) => roleOf(word, databases) !== undefined);
   return eachStep(steps, (step, named, refuse) => {
     // Recipes name their auxiliary nodes themselves, so only a slip of a known word is certain.
@@ -108,10 +108,10 @@ function checkShape(step: Extract<ScheduleStep, { kind: 'partition' }>, { view }
 
 function checkAction(step: ActionStep, { recipe, request, force }: StepsLab, refuse: Refuse): void {
   const errors = new AllErrors();
-  const asked = { flow: step.action, node: step.nodes[0], settings: step.settings };
+  const asked = { action: step.action, node: step.nodes[0], settings: step.settings };
   const nodes = [...step.nodes, 'leader', 'follower'];
   errors.of(() => {
-    const fields = { flow: 'do', node: 'nodes', settings: 'with' };
+    const fields = { action: 'do', node: 'nodes', settings: 'with' };
     const { info, settings } = readRequestedAction(recipe.info, nodes, asked, fields);
     const consent = 'Start the experiment with `--force` if you accept that.';
     // A file can come from anybody, so it cannot agree for the user.

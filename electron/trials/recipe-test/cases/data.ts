@@ -55,7 +55,7 @@ async function tryAction(trying: Trying, action: FileAction): Promise<void> {
     return {
       what: `do ${action.id}${action.on === 'node' ? ` on ${node}` : ''}`,
       run: () =>
-        lab.perform((backend) => backend.call('lab.flow', { lab: lab.name, flow: action.id, settings: {}, ...on })),
+        lab.perform((backend) => backend.call('lab.action', { lab: lab.name, action: action.id, settings: {}, ...on })),
       mayLose: action.loses !== null && (effect === 'none' || effect === 'unknown'),
     };
   };

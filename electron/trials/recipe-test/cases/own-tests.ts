@@ -47,11 +47,11 @@ function nodesOf({ roles, lab }: CanaryClient, { on }: FileTest): readonly strin
   return on === 'followers' ? roles.followers : [roles.pick(on)];
 }
 
-async function runAction(client: CanaryClient, flow: string, nodes: readonly string[], settings: FileTest['with']) {
+async function runAction(client: CanaryClient, action: string, nodes: readonly string[], settings: FileTest['with']) {
   const { lab, file } = client;
-  const isOnNode = file.actions.some(({ id, on }) => id === flow && on === 'node');
+  const isOnNode = file.actions.some(({ id, on }) => id === action && on === 'node');
   for (const on of isOnNode ? nodes.map((node) => ({ node })) : [{}])
-    await lab.perform((backend) => backend.call('lab.flow', { lab: lab.name, flow, settings, ...on }));
+    await lab.perform((backend) => backend.call('lab.action', { lab: lab.name, action, settings, ...on }));
 }
 
 /** @returns the nodes that the test is `on` */

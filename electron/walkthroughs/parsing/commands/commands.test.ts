@@ -100,7 +100,7 @@ describe('a command is read as it is meant', () => {
   it('with the quotes of a shell in commands of Quorate, one in each line', () => {
     const text = `quorate do "$lab" failure-domain node-1 --set domain="rack 1" # why\nquorate reconnect \${lab} node-2`;
     expect(readStep(fence('bash quorate', text), { recipe: 'lxd' }).blocks).toMatchObject([
-      { action: { flow: 'failure-domain', settings: { domain: 'rack 1' } } },
+      { action: { id: 'failure-domain', settings: { domain: 'rack 1' } } },
       { action: { verb: 'node', action: 'reconnect', node: 'node-2' } },
     ]);
   });

@@ -31,7 +31,7 @@ export function readOwn(
   if (action.verb === 'add-member') {
     const added = nodeNames(nodeLimits.max).find((name) => !nodes.includes(name) || removed.has(name));
     if (added !== undefined && !removed.delete(added)) nodes.push(added);
-  } else if (action.verb === 'flow') {
+  } else if (action.verb === 'do') {
     if (recipe !== null) refuseUnknownAction(action, reading, recipe, add);
   } else for (const word of wordsIn(action)) if (!isAuxiliary(word, reading)) refuseUnknownWord(word, reading, add);
   if (action.verb === 'remove-member' && !fails) removed.add(action.node);
@@ -65,14 +65,14 @@ function readDeploy(input: RequestInput, reading: Reading, add: Add): LabAction 
 }
 
 function refuseUnknownAction(
-  { flow, node, settings }: Extract<LabAction, { verb: 'flow' }>,
+  { id, node, settings }: Extract<LabAction, { verb: 'do' }>,
   { nodes }: Reading,
   recipe: NonNullable<Reading['recipe']>,
   add: Add,
 ): void {
   try {
     const known = node !== null && isRole(node, { recipe }) ? [...nodes, node] : nodes;
-    readRequestedAction(recipe, known, { flow, settings, ...(node === null ? {} : { node }) });
+    readRequestedAction(recipe, known, { action: id, settings, ...(node === null ? {} : { node }) });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     add(error.message, error.fix);

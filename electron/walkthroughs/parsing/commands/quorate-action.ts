@@ -144,10 +144,10 @@ function recipeActionOf(args: string[]): AskedAction | string {
     set: { type: 'string', multiple: true },
     yes: { type: 'boolean', short: 'y' },
   });
-  const [flow, node = null, ...more] = positionals;
-  if (flow === undefined) return '`quorate do` needs the name of an action. `quorate do LAB` lists them.';
+  const [id, node = null, ...more] = positionals;
+  if (id === undefined) return '`quorate do` needs the name of an action. `quorate do LAB` lists them.';
   if (more.length > 0) return tooMany(more);
-  return { verb: 'flow', flow, node, settings: settingsIn(values['set']) };
+  return { verb: 'do', id, node, settings: settingsIn(values['set']) };
 }
 
 /** @param set the values of `--set`, each `key=value` */

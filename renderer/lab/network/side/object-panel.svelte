@@ -21,11 +21,11 @@
   interface Props {
     /** Of a switch, router or port. Another one needs a new instance of this component. */
     id: string;
-    flows: ActionTasks;
+    actions: ActionTasks;
     onTry: (node: string, command: string) => void;
     onBreak: (node: string) => void;
   }
-  let { id, flows, onTry, onBreak }: Props = $props();
+  let { id, actions, onTry, onBreak }: Props = $props();
 
   const lab = getLab();
   const network = getNetwork();
@@ -36,7 +36,7 @@
   const object = $derived(shown?.objects.get(id));
   const isLive = $derived(lab.past.shown === null);
   const hops = $derived((isLive && network.trace.current?.hops) || []);
-  const addWorkload = $derived(lab.recipe?.flows.find((flow) => flow.id === 'add-workload'));
+  const addWorkload = $derived(lab.recipe?.actions.find((action) => action.id === 'add-workload'));
   /** The nodes whose failure moves a gateway. */
   const gatewayNodes = $derived.by(() => {
     if (object?.kind !== 'router') return [];
@@ -67,7 +67,7 @@
         {#if port === null}
           <Button small icon={List} onclick={() => (showsFlows = true)}>{words.flows}</Button>
           {#if kind === 'switch' && addWorkload !== undefined}
-            <Button small onclick={() => flows.ask(addWorkload, null, { switch: referenceOf(shown, object) })}>
+            <Button small onclick={() => actions.ask(addWorkload, null, { switch: referenceOf(shown, object) })}>
               {words.addWorkload}
             </Button>
           {/if}

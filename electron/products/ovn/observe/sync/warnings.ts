@@ -174,8 +174,8 @@ function notInSync(
         isHeld(replica)
           ? actionRemedy('rejoin', node)
           : {
-              do: 'flow',
-              flow: 'repoint',
+              do: 'action',
+              action: 'repoint',
               node,
               settings: { source: leader },
             },

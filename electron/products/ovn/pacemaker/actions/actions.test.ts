@@ -21,7 +21,7 @@ describe('the actions of Pacemaker', () => {
     view = viewOf(names),
   ) => {
     const action = ovnPacemaker.actions.find(({ info }) => info.id === id);
-    if (action === undefined) throw new Error(`No flow ${id}`);
+    if (action === undefined) throw new Error(`No action ${id}`);
     const own = Object.fromEntries(action.info.parameters.map(({ key, default: value }) => [key, value]));
     return action.plan({
       request: requestFor(),
@@ -70,7 +70,7 @@ describe('the actions of Pacemaker', () => {
   });
 
   it('are all listed in the info of the recipe', () => {
-    expect(ovnPacemaker.info.flows).toEqual(ovnPacemaker.actions.map(({ info }) => info));
-    expect(new Set(ovnPacemaker.info.flows.map(({ id }) => id)).size).toBe(ovnPacemaker.actions.length);
+    expect(ovnPacemaker.info.actions).toEqual(ovnPacemaker.actions.map(({ info }) => info));
+    expect(new Set(ovnPacemaker.info.actions.map(({ id }) => id)).size).toBe(ovnPacemaker.actions.length);
   });
 });

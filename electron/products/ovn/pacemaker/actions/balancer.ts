@@ -1,4 +1,4 @@
-import { LabError } from '../../../../../shared/errors.ts';
+import { actionField, LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import type { NodeCommand, Step } from '../../../../steps/step.ts';
@@ -77,7 +77,7 @@ export const balancerActions: readonly RecipeAction[] = [
 function refuseVip({ request }: Pick<ActionRequest, 'request'>): void {
   if (hasBalancer(request)) return;
   throw new LabError('input/invalid', `${request.name} has no load balancer, because IPaddr2 moves its address.`, {
-    field: 'flow',
+    field: actionField,
     fix: 'Deploy a lab with address=haproxy.',
   });
 }

@@ -27,7 +27,7 @@ it('a node keeps its vote if only Pacemaker is stopped there', () => {
   expect(seen(opinionOf('p3', { pacemaker: null, stopped: ['pacemaker'] }), true)).toEqual([
     ['p1', 'p2', 'p3'],
     'p3 still votes, but Pacemaker is stopped there',
-    [{ do: 'flow', flow: 'start-cluster', node: 'p3' }],
+    [{ do: 'action', action: 'start-cluster', node: 'p3' }],
   ]);
 });
 

@@ -22,7 +22,7 @@ it('warns about notify=true on the resource instead of the clone', () => {
       message:
         'notify=true is set on ovndb_servers, where it has no effect. Backups are not told which server was promoted, so they do not replicate.',
       fix: 'pcs resource meta ovndb_servers-master notify=true',
-      remedies: [{ do: 'flow', flow: 'mend-notify' }],
+      remedies: [{ do: 'action', action: 'mend-notify' }],
     },
   ]);
 });
