@@ -8,9 +8,11 @@ import { recipes } from '../electron/products/index.ts';
 const exceptions: Readonly<Record<string, readonly string[]>> = {
   "OVN's network view and its contract, with `quorate trace` and `quorate graph`": [
     'shared/network/',
+    'shared/public/graph.ts',
     'renderer/lab/network/',
     'renderer/lab/canvas/logical/',
     'electron/cli/labs/network.ts',
+    'electron/cli/json/network.ts',
   ],
   'examples in the help': ['electron/cli/program/'],
   'the table of contents of the shipped walkthroughs': ['electron/walkthroughs/storage/course.ts'],
