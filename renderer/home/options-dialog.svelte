@@ -72,7 +72,6 @@
     key: 'memoryMiB',
     type: 'integer',
     title: words.options.memory,
-    unit: words.options.mib,
     ...memoryLimits,
     help: words.options.memoryHelp(usualMemory),
     default: usualMemory,

@@ -115,7 +115,6 @@ export const homeWords = {
     memory: 'Memory per node',
     memoryHelp: (usual: number) => `Default: ${usual} MiB. A limit, not a reservation.`,
     showMistake: (fields: number) => (fields === 1 ? 'Show the mistake' : `Show the first of ${fields} mistakes`),
-    mib: 'MiB',
     afterDeploy: 'After the deploy:',
     nextAction: (title: string, node: string | undefined, settings: Readonly<Record<string, unknown>>) =>
       [
