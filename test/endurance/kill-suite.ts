@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { killedAfter, somebodyInside } from '../engine/killed-backend.ts';
-import { answer } from '../engine/quorate.ts';
 import { done, KillLab } from './kill-lab.ts';
 import { chosenPoint, killOnce } from './kill-point.ts';
 
@@ -165,7 +164,7 @@ class NewSteps {
   }
 }
 
-/** Kills a drill after it has paused a node, and checks that the node stays paused and can be resumed. */
+/** Kills a drill after it has paused a node, and checks that the node stays paused until `finish` ends the drill. */
 async function killDrill(lab: KillLab, database: string, nodes: number): Promise<void> {
   const { name } = lab;
   const replicas = (await lab.inspect()).databases.find(({ id }) => id === database)?.replicas ?? [];
@@ -178,6 +177,6 @@ async function killDrill(lab: KillLab, database: string, nodes: number): Promise
     over: false,
   });
   expect((await lab.inspect()).nodes.find((node) => node.name === target)).toMatchObject({ state: 'paused' });
-  await answer('resume', name, target);
+  await done('finish', name);
   await lab.expectHealthy(nodes);
 }

@@ -18,8 +18,8 @@ export interface Killed {
   readonly over: boolean;
 }
 
-/** A step as the command line reports it, e.g. `✓ 3/6 Start 3 nodes  1.3 s`. */
-const stepLine = /^\S (\d+)\/(\d+) (.*?)(?: {2}|$)/;
+/** A step as the command line reports it, e.g. `✓ 3/6 Start 3 nodes  1.3 s`. Those of a trial have no total. */
+const stepLine = /^\S (\d+)(?:\/(\d+))? (.*?)(?: {2}|$)/;
 
 /**
  * Runs the command line and kills it with SIGKILL as soon as it has reported step number `after`, or the first step for which `after` returns
