@@ -6,7 +6,7 @@ import { printedFor } from '../released/recordings.ts';
 import type { OpenLab } from './recipe-suite-lab.ts';
 
 /** Usage is only measured while a lab is watched, and the others depend on the moment or on the engines in use. */
-const passing = /^(nodes\[]\.usage[.:]|warnings\[]|place|cli)|\.(asking|lag\.seconds:)/;
+const passing = /^(nodes\[]\.usage[.:]|warnings\[]|place|cli|unsettled)|\.(asking|lag\.seconds:)/;
 
 /** Checks that `inspect --json` of a lab that was just deployed has every key that the releases printed for its recipe. */
 export async function expectReleasedKeys({ labs, name }: OpenLab): Promise<void> {
