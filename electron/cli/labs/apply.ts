@@ -1,20 +1,22 @@
+import { dirname, resolve } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import { actionsToFollow, memberActions } from '../../../shared/model/member-actions.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
-import type { NextAction, Setting } from '../../../shared/model/request.ts';
+import type { NextAction, Setting, RequestInput } from '../../../shared/model/request.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { shellLine } from '../../../shared/text/shell-line.ts';
 import { actionLine, growthBy, labChanges, type LabChanges } from '../../requests/lab-changes.ts';
 import { shorten } from '../../requests/read-settings.ts';
-import { readRequest, recipeFor } from '../../requests/request.ts';
+import { readRequest, recipeFor, findRecipe, isRecipePath } from '../../requests/request.ts';
 import { writeApplied, type Applied } from '../../runs/recovery/applied-actions.ts';
 import { note, print, requireConsent, type Cli } from '../cli.ts';
 import { readDeployInput } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
 import { readPresentLab, type ReadLab } from './present-lab.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
-import { withLabVersion } from './lab-version.ts';
 import { namedNode } from '../nodes/find-node.ts';
+import { AllErrors } from '../../lib/all-errors.ts';
+import { beside, recipeOf } from '../../recipes/catalogue.ts';
 
 export interface ApplyOptions extends ApprovalOptions {
   readonly name?: string;
@@ -158,3 +160,26 @@ async function start(
 
 /** Its events are left out, so that the output with `--json` stays one document. */
 const follow = (cli: Cli, { runId }: Started) => followRun(cli, runId, { keep: false, lines: false });
+
+/**
+ * A lab file for an existing lab means the version of the recipe that the lab has, also if the folder has changed or is gone.
+ * @param path of the lab file
+ * @returns `otherVersion`: the hash that a new lab would get instead
+ */
+async function withLabVersion(
+  cli: Cli,
+  input: RequestInput,
+  path: string,
+): Promise<{ readonly input: RequestInput; readonly otherVersion?: string }> {
+  const recipes = beside(cli.recipes, resolve(dirname(path)));
+  const named = new AllErrors().of(() => findRecipe(input.recipe, { recipes }), null);
+  if (input.name === undefined || (named !== null && named.version === undefined)) return { input };
+  const present = await readPresentLab(cli, input.name);
+  if (present?.request.recipeVersion === undefined) return { input };
+  const { recipe, recipeVersion } = present.request;
+  if ((named?.info.kind ?? (isRecipePath(input.recipe) ? recipe : input.recipe)) !== recipe) return { input };
+  // From here on, this process knows the version by its hash.
+  recipeOf(cli.recipes, present.request, present.found);
+  const other = named?.version === undefined || named.version === recipeVersion ? {} : { otherVersion: named.version };
+  return { input: { ...input, recipe, recipeVersion }, ...other };
+}

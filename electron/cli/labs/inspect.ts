@@ -6,7 +6,7 @@ import {
   type ReplicaKind,
   type Sync,
 } from '../../../shared/model/database.ts';
-import type { EntityView, LabConnection, LabView, MemberView } from '../../../shared/model/lab.ts';
+import type { EntityView, LabConnection, LabView, MemberView, Warning } from '../../../shared/model/lab.ts';
 import { followingOf } from '../../../shared/verdict/activity.ts';
 import { isOutside } from '../../../shared/model/members.ts';
 import { labLinks } from '../../../shared/links/reach.ts';
@@ -17,9 +17,15 @@ import { headlineLines } from './headline.ts';
 import { inspectionOf, type Inspection } from './inspection.ts';
 import { linkLines } from './link-lines.ts';
 import type { LabRecipe } from '../../../shared/rpc/rpc.ts';
+import type { Quote } from '../../../shared/model/quote.ts';
+import { quoteSource } from '../../../shared/text/quote-words.ts';
 import { recipeLines } from './recipe-lines.ts';
-import { warningLines } from './warning-lines.ts';
 import { knownRecipeOf } from '../../recipes/catalogue.ts';
+
+const logLine = (lab: string, { node, log }: Quote): string[] =>
+  log === undefined
+    ? []
+    : [`  log: quorate logs ${lab} ${node} --file ${log.file} --since ${new Date(log.at).toISOString()}`];
 
 /** Prints the state of a lab, once every source has responded or timed out. */
 export async function inspect(cli: Cli, lab: string): Promise<void> {
@@ -193,5 +199,14 @@ function entityLines(entities: readonly EntityView[]): string[] {
         .filter(({ explains }) => explains === true)
         .map(({ label, value }) => `${name}, ${label.toLowerCase()}: ${value}`),
     ),
+  ];
+}
+
+/** A warning with its error in one line, so that `grep` finds all of it. A second line has the command that shows the error in its log. */
+function warningLines(lab: string, { message, fix, code, quote }: Warning): string[] {
+  const error = quote === undefined ? '' : ` ${quoteSource(quote)}: "${quote.text}"`;
+  return [
+    `warning: ${message}${error}${fix ? ` (${fix})` : ''} [${code}]`,
+    ...(quote === undefined ? [] : logLine(lab, quote)),
   ];
 }

@@ -1,5 +1,8 @@
 import type { LinksChanged } from '../../../shared/model/link.ts';
 import { linkWords } from '../../../shared/text/link-words.ts';
+import { planPartition } from '../../../shared/links/partition.ts';
+import type { CallInput } from '../../../shared/rpc/rpc.ts';
+import { linkForecast } from '../../../shared/verdict/link-forecast.ts';
 import { needEngine, note, print, type Cli } from '../cli.ts';
 import {
   readFault,
@@ -8,7 +11,6 @@ import {
   type LinkOptions,
   type PartitionOptions,
 } from '../../links/link-input.ts';
-import { printForecast } from './link-forecast.ts';
 import { linkLines } from './link-lines.ts';
 import { namedNodes } from '../nodes/find-node.ts';
 
@@ -70,4 +72,25 @@ export async function showingBuild<T>(cli: Cli, call: () => Promise<T>): Promise
   } finally {
     stop();
   }
+}
+
+/** Prints what a change of links would do, without making it. It fails for the same input as the change. */
+async function printForecast(cli: Cli, input: CallInput<'links.set'> | CallInput<'links.partition'>): Promise<void> {
+  const { lab } = input;
+  await needEngine(cli);
+  const { title } = await cli.client.call('links.preview', input, cli.signal);
+  const view = await cli.client.call('lab.inspect', { lab }, cli.signal);
+  const forecast =
+    'links' in input
+      ? linkForecast(view, input.links)
+      : linkForecast(
+          view,
+          planPartition(view, input.partition).links.map((link) => ({ ...link, network: input.network })),
+          'partition',
+        );
+  print(cli, 'forecast', { lab, title, forecast }, () => [
+    `${lab}: ${title}`,
+    ...forecast.map((sentence) => `  ${sentence}.`),
+    'This is a forecast. Nothing was changed.',
+  ]);
 }

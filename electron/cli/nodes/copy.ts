@@ -8,7 +8,6 @@ import type { CopyPlace } from '../../nodes/copy-program.ts';
 import { needReady, type EngineCli } from '../cli.ts';
 import { openSpecial, reasonOf } from '../special-files.ts';
 import { copyOut } from './copy-out.ts';
-import { readCopy, type Copy } from './copy-places.ts';
 import { LocalSource, type CopyRemarks } from './copy-source.ts';
 import { LocalTarget } from './copy-target.ts';
 import { jsonOf } from '../json/outputs.ts';
@@ -22,6 +21,18 @@ export interface CopyOptions {
 
 type CopyCli = Pick<EngineCli, 'engine' | 'look' | 'signal' | 'withBackend'> &
   Record<'stdout' | 'stderr', { write(text: string): unknown }>;
+
+/** A copy between this computer and a node. */
+interface Copy {
+  readonly direction: 'in' | 'out';
+  readonly node: string;
+  /** In the node. A relative path starts where commands do. */
+  readonly remote: string;
+  readonly local: string;
+}
+
+/** A single letter is a drive of Windows. */
+const inNode = /^([a-z][a-z0-9-]+):(.*)$/s;
 
 /**
  * Copies a file or a folder into a node or out of it, as `cp -r` does, in constant memory. Each file of the target is whole or untouched.
@@ -81,3 +92,17 @@ async function copyIn(
 /** As with `cp`, `folder/.` means the contents of that folder. */
 const nameOf = (typed: string, name: string): string =>
   name === '' || /(^|[/\\])\.\.?[/\\]*$/.test(typed) ? '.' : name;
+
+/** Reads the two places of `quorate cp`, of which one is `NODE:PATH`. @throws LabError 'input/invalid' */
+export function readCopy(from: string, to: string): Copy {
+  const [source, target] = [inNode.exec(from), inNode.exec(to)];
+  const [, node, remote] = source ?? target ?? [];
+  const local = source === null ? from : to;
+  if (node === undefined || remote === undefined || (source !== null && target !== null))
+    throw new LabError('input/invalid', 'Exactly one of the two paths must be in a node.', {
+      fix: 'Write it as NODE:PATH, e.g. node-1:/tmp. Start a local name that has a colon with ./',
+    });
+  if (remote === '' || local === '')
+    throw new LabError('input/invalid', 'A path is empty.', { fix: 'Use . for the current folder.' });
+  return { direction: source === null ? 'in' : 'out', node, remote, local };
+}

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { labView } from '../../../test/e2e/lab/views.ts';
-import { readCopy } from './copy-places.ts';
+import { readCopy } from './copy.ts';
 import { leaderIn, mapPorts, readPorts } from './forward-target.ts';
 
 describe('the paths of cp', () => {

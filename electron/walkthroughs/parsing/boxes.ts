@@ -1,9 +1,15 @@
 import type { List, ListItem, PhrasingContent } from 'mdast';
 import type { Block, Check, Choice, Inline } from '../../../shared/walkthrough/walkthrough.ts';
-import { checkCondition } from './check-condition.ts';
-import { looksLikeCondition } from './check-fields.ts';
+import { readCondition } from '../checks/conditions.ts';
+import { looksLikeCondition, whyNoField } from './check-fields.ts';
 import { readInline, wordsOf } from './inline.ts';
 import type { Reading } from './reading.ts';
+import { whyAlwaysTrue, whyNeverTrue, whyUnlikely } from './field-values.ts';
+import { refuseUnknownWord } from './node-names.ts';
+import type { Add } from './problems.ts';
+import { scanShell } from './commands/shell-text.ts';
+import { isSql, sqlClientOf } from './commands/sql.ts';
+import { whyNotTypable } from './commands/typable.ts';
 
 /** Whether a list consists of checks or choices. */
 export const hasBoxes = ({ children }: List): boolean => children.some(({ checked }) => typeof checked === 'boolean');
@@ -144,4 +150,27 @@ const codesIn = (content: readonly Inline[]): readonly string[] =>
 function trimmed(content: readonly Inline[]): readonly Inline[] {
   const last = content.at(-1);
   return last?.type === 'text' ? [...content.slice(0, -1), { type: 'text', text: last.text.trimEnd() }] : content;
+}
+
+/** Reports what keeps the condition of a check from working as it is meant. */
+function checkCondition(text: string, reading: Reading, add: Add, warn: Add): void {
+  const condition = readCondition(text);
+  if (typeof condition === 'string') return add(condition);
+  if (condition.kind === 'command') {
+    refuseUnknownWord(condition.node, reading, add);
+    for (const { why } of whyNotTypable(condition.command)) add(...why);
+    const { bare, missing } = scanShell(condition.command);
+    if (bare.trim() === '') warn('This command is a comment, so the check is always done.');
+    else if (missing !== null) add(`This command lacks ${missing}.`);
+    else if (isSql(condition.command, '', reading))
+      add(
+        'This is SQL, but a shell would run it.',
+        `Pass it to ${sqlClientOf(reading)?.program ?? 'the client of a database'}.`,
+      );
+    return;
+  }
+  const why = whyNoField(condition, reading) ?? whyNeverTrue(condition, reading);
+  if (why !== null) return add(...why);
+  const doubt = whyAlwaysTrue(condition, reading) ?? whyUnlikely(condition, reading);
+  if (doubt !== null) warn(...doubt);
 }
