@@ -1,5 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import type { MemberView } from '../../shared/model/lab.ts';
+import { inSync } from '../../shared/verdict/activity.ts';
 import { run, seen } from '../endurance/place-suite.ts';
 import { folderLab } from './folder-lab.ts';
 
@@ -39,7 +40,7 @@ it('brings no node back that a kept constraint would promote with its old rows',
   await lab.healthy();
   const { backup: preferred } = await northbound();
   await lab.do('do', 'move', preferred, '--set', 'keep=true');
-  await lab.healthy();
+  await seen(lab.name, ({ databases }) => databases.slice(1).every((database) => inSync(database).length === 2));
   await lab.do('do', 'standby', preferred);
   const { active, address } = await northbound();
   await lab.on(active, `ovn-nbctl --db=${address} ls-add missed`);

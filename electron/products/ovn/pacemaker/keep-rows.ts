@@ -52,7 +52,7 @@ export function compareSteps(
       if (left === 0 || !(error instanceof LabError) || error.code !== 'input/invalid') throw error;
     }
     for (const command of release) await operator.run(command);
-    await guard(operator, guarded);
+    await guard(operator, { ...guarded, copies: releasedCopies });
     for (const command of hold) await operator.run(command);
     return compareHeld(operator, left - 1);
   };
@@ -70,6 +70,12 @@ export function compareSteps(
 /** The hold also closes the connections of the backups, and can do so just before the last write is sent to them. */
 const retries = 3;
 
+/** A backup that has lost its connection waits up to 8 s before it tries again (`RECONNECT_DEFAULT_MAX_BACKOFF`). */
+const releasedCopies: Copies = {
+  lacks: (operator, { database, source, keeper }) =>
+    notCopied(operator, database, source, keeper, { timeout: 8000 + catchUp.limit }),
+};
+
 const heldCopies: Copies = {
   lacks: (operator, { database, source, keeper }) =>
     notCopied(operator, database, source, keeper, { timeout: catchUp.held, socket: heldSocket(database.id) }),
@@ -77,12 +83,15 @@ const heldCopies: Copies = {
 
 /**
  * Closes all listeners and connections of an active server. Making it a backup would stop writes, too, but Pacemaker's monitor would take that for a
- * failure. The node opens them again by itself, also if Quorate is killed: when the server is a backup, or after two minutes.
+ * failure. The node opens them again by itself, also if Quorate is killed: when the server is a backup, or after two minutes. The local socket
+ * (`punix:`) is closed first, so that the backups still get what was written to it.
  */
 function holdWrites(node: string, id: string): NodeCommand {
   const held = heldSocket(id);
   const script = `${serverFunction(id)}
-remotes=$(server list-remotes | grep -vxF punix:${held}) && server add-remote punix:${held} || exit
+remotes=$(server list-remotes | grep -vxF punix:${held} | sort -r) && [ -n "$remotes" ] && server add-remote punix:${held} || exit
+# The server opens the socket after it has responded. Without the socket, the hold would end at once.
+until [ -S ${held} ]; do [ $SECONDS -lt 10 ] || { echo '${held} does not appear.' >&2; exit 1; }; sleep 0.02; done
 reopen() {
   while [ -S ${held} ] && [ $SECONDS -lt 120 ] && ! server sync-status | grep -q '^state: backup'; do sleep 0.2; done
   for remote in $remotes; do server add-remote "$remote"; done
