@@ -75,7 +75,7 @@ it('refuses to restart a primary whose data is only in memory', async () => {
 });
 
 it('refuses every start of an empty primary that its replicas would copy, and a snapshot', async () => {
-  await lab.do('destroy', '--yes');
+  await quorate('destroy', lab.name, '--yes');
   await run('deploy', 'valkey', '--name', lab.name, '--set', 'persistence=false', '--set', 'downAfter=60000');
   await lab.write('node-1', 'a');
   const why = 'Valkey on node-1 does not have its writes on disk';
