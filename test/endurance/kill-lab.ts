@@ -6,7 +6,7 @@ import type { Engine } from '../../electron/engines/engine.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import type { LabSummary, LabView } from '../../shared/model/lab.ts';
 import { expectNobodyInside } from '../engine/killed-backend.ts';
-import { answer, quorate } from '../engine/quorate.ts';
+import { answer, inspected, quorate } from '../engine/quorate.ts';
 import { missingByRecipe } from '../engine/recipe-health.ts';
 import { inNode, rowCommands } from '../engine/recipe-rows.ts';
 import { expectTunnels } from '../engine/tunnels.ts';
@@ -114,7 +114,7 @@ export class KillLab {
   }
 
   inspect(): Promise<LabView> {
-    return answer<LabView>('inspect', this.name);
+    return inspected(this.name);
   }
 
   /** Names of the nodes, from the command line. */

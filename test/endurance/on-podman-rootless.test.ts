@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import type { EngineHealth } from '../../shared/model/engine.ts';
-import type { LabView } from '../../shared/model/lab.ts';
-import { answer, quorate } from '../engine/quorate.ts';
+import { answer, inspected, quorate } from '../engine/quorate.ts';
 import { describeOn } from '../other-engines/describe-on.ts';
 import { allImages, everyRecipe } from '../other-engines/every-recipe.ts';
 import { labLife } from '../other-engines/lab-life.ts';
@@ -33,7 +32,7 @@ await describeOn('podman-cgroup-v1', ['ovn'], (other) => {
     await expectRefused(/pause/, 'pause', 'free', 'node-1');
     await expectRefused(/pause/, 'drill', 'free', '--fault', 'pause');
     await expectRefused(/snapshots/, 'snapshot', 'take', 'free');
-    const { nodes } = await answer<LabView>('inspect', 'free');
+    const { nodes } = await inspected('free');
     expect(nodes).toMatchObject([1, 2, 3].map(() => ({ state: 'running', memoryLimitMiB: 0, usage: null })));
     expect(await answer('snapshot', 'list')).toEqual([]);
 

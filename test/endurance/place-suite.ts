@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { LogLine } from '../../shared/model/logs.ts';
-import { answer, quorate, startQuorate } from '../engine/quorate.ts';
+import { answer, inspected, quorate, startQuorate } from '../engine/quorate.ts';
 import { inNode, rowCommands } from '../engine/recipe-rows.ts';
 import { until } from '../engine/until.ts';
 
@@ -25,7 +25,7 @@ export async function run(...words: readonly string[]): Promise<void> {
 export function seen(lab: string, isExpected: (view: LabView) => boolean): Promise<LabView> {
   let last: LabView | null = null;
   return until(
-    async () => (isExpected((last = await answer<LabView>('inspect', lab))) ? last : null),
+    async () => (isExpected((last = await inspected(lab))) ? last : null),
     () => ({ state: last?.state, warnings: last?.warnings, entities: last?.entities }),
     120_000,
   );

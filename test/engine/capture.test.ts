@@ -12,7 +12,7 @@ import { directClient } from '../../electron/rpc/direct-client.ts';
 import { createWorkbench } from '../../electron/workbench.ts';
 import type { PacketRow } from '../../shared/model/capture.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import { answer, buildCli, cli, ownState, quorate } from './quorate.ts';
+import { answer, buildCli, cli, inspected, ownState, quorate } from './quorate.ts';
 import { until } from './until.ts';
 
 /** `quorate capture` on a real lab. The last tests take the lab apart. */
@@ -65,7 +65,7 @@ const addressOf = (index: number) =>
 beforeAll(async () => {
   await buildCli();
   expect(await quorate('deploy', 'ovn-raft', '--name', lab)).toMatchObject({ exitCode: 0 });
-  view = await answer<LabView>('inspect', lab);
+  view = await inspected(lab);
 }, 600_000);
 afterEach(async () => {
   let left = '';
@@ -97,9 +97,7 @@ test('a link has each packet between its nodes once, in every network and by tim
 test('an election is seen from all sides, and the file has the same packets', long, async () => {
   const file = join(folder, 'election.pcap');
   const leader = 'databases.nb.quorum.leader';
-  const old = (await answer<LabView>('inspect', lab)).databases[0]?.replicas.find(
-    ({ kind }) => kind === 'leader',
-  )?.node;
+  const old = (await inspected(lab)).databases[0]?.replicas.find(({ kind }) => kind === 'leader')?.node;
   const rows = await rowsDuring(['all', 'tcp port 6643', '--network', 'mgmt', '-w', file], async () => {
     await answer('partition', lab, old ?? '');
     await answer('wait', lab, '--for', `${leader} != ${old}`);
@@ -121,7 +119,7 @@ test('the app marks the messages that a cut of one way loses, and not their way 
   const client = directClient(() => workbench.handlers);
   await client.call('engine.look', {});
   await answer('wait', lab);
-  const replicas = (await answer<LabView>('inspect', lab)).databases[0]?.replicas ?? [];
+  const replicas = (await inspected(lab)).databases[0]?.replicas ?? [];
   const [from = '', to = ''] = ['leader', 'voter'].map((role) => replicas.find(({ kind }) => kind === role)?.node);
   let id = '';
   client.subscribe('capture', { lab }, ({ capture }) => (id = capture?.id ?? ''));

@@ -65,7 +65,7 @@ describe('an action of a lab', () => {
 
   it('that deletes data runs without a question if there is no terminal', async () => {
     const run = await answer<RunView>('do', own, 'delete-storage-pool', '--set', 'name=pool-1');
-    expect(run).toMatchObject({ state: 'done', kind: 'action' });
+    expect(run).toMatchObject({ state: 'done', kind: 'flow' });
     expect(run.steps[0]?.commands).toMatchObject([{ line: 'lxc storage delete pool-1', state: 'done' }]);
   });
 

@@ -9,11 +9,11 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Engine } from '../../electron/engines/engine.ts';
 import { recipes } from '../../electron/products/index.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
-import type { LabSummary, LabView } from '../../shared/model/lab.ts';
+import type { LabSummary } from '../../shared/model/lab.ts';
 import type { Receipt } from '../../shared/model/run.ts';
 import { labObjects, removeLabObjects } from './lab-objects.ts';
 import { openEngine } from './open-engine.ts';
-import { answer, buildCli, cli, quorate, startQuorate } from './quorate.ts';
+import { answer, buildCli, cli, inspected, quorate, startQuorate } from './quorate.ts';
 
 const readEvents = (stdout: string) =>
   stdout
@@ -64,7 +64,7 @@ export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
   it('is listed, and inspected as complete, with a leader for each database', async () => {
     const all = await answer<LabSummary[]>('list');
     expect(all.find((one) => one.name === lab)).toMatchObject({ recipe, nodes: [{ name: 'node-1' }] });
-    const view = await answer<LabView>('inspect', lab);
+    const view = await inspected(lab);
     expect(view).toMatchObject({ name: lab, state: 'complete', request: { nodes: 1, settings } });
     const leads = view.databases.map((database) => database.replicas.map((replica) => replica.leads));
     expect(leads).toEqual(roles.map(() => [true]));
@@ -79,13 +79,13 @@ export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
   });
 
   it('is not lost to a replacement that has a mistake, and otherwise replaced', async () => {
-    const before = (await answer<LabView>('inspect', lab)).nodes[0]?.id;
+    const before = (await inspected(lab)).nodes[0]?.id;
     const wrong = await quorate('deploy', 'lxd', '--name', lab, '--replace', '--set', 'bootstrapPreseed={{{');
     expect(wrong.exitCode).toBe(2);
-    expect((await answer<LabView>('inspect', lab)).nodes[0]?.id).toBe(before);
+    expect((await inspected(lab)).nodes[0]?.id).toBe(before);
     const path = join(folder, 'lab.quorate.yaml');
     expect((await quorate('deploy', path, '--nodes', '1', '--replace')).stdout).toBe(`${lab}\n`);
-    expect((await answer<LabView>('inspect', lab)).nodes[0]?.id).not.toBe(before);
+    expect((await inspected(lab)).nodes[0]?.id).not.toBe(before);
   });
 
   it('runs commands, and passes on their arguments, streams and exit code', async () => {
@@ -117,7 +117,7 @@ export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
 
   // Takes long, because three times it waits 10 s for a node that does not respond.
   it('can be paused, disconnected, killed, stopped and started, also twice in a row, and refuses impossible actions', async () => {
-    const node = async () => (await answer<LabView>('inspect', lab)).nodes[0];
+    const node = async () => (await inspected(lab)).nodes[0];
     await answer('pause', lab, 'node-1');
     await answer('pause', lab);
     expect(await node()).toMatchObject({ state: 'paused', answers: { answers: false } });
@@ -196,7 +196,7 @@ export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
     await answer('destroy', lab, '--keep-snapshots');
     expect(await answer('snapshot', 'list', lab)).toMatchObject([{ lab, name: 'kept', complete: true }]);
     await answer('snapshot', 'restore', lab, 'kept');
-    expect((await answer<LabView>('inspect', lab)).nodes).toMatchObject([{ name: 'node-1', state: 'running' }]);
+    expect((await inspected(lab)).nodes).toMatchObject([{ name: 'node-1', state: 'running' }]);
     await answer('snapshot', 'remove', lab, 'kept');
     expect(await answer('snapshot', 'list', lab)).toEqual([]);
   });

@@ -6,9 +6,8 @@ import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { detectEngine } from '../../electron/engines/discovery/detect.ts';
 import { thisHost } from '../../electron/lib/host.ts';
 import { Images } from '../../electron/images/images.ts';
-import type { LabView } from '../../shared/model/lab.ts';
 import { eachSubject } from './each-subject.ts';
-import { answer, quorate } from './quorate.ts';
+import { answer, inspected, quorate } from './quorate.ts';
 import { findSubjects } from './subjects.ts';
 
 /** Runs recipes on every engine of this machine, chosen with `--on` as by a user. The other commands find the engine by the lab's name. */
@@ -118,7 +117,7 @@ eachSubject(engines, ({ name }) => {
       const deployed = await quorate('deploy', recipe, '--on', name, '--name', lab, '--nodes', String(nodes.length));
       if (deployed.exitCode !== 0) throw new Error(deployed.stderr);
       expect(deployed.stdout).toBe(`${lab}\n`);
-      const view = await answer<LabView>('inspect', lab);
+      const view = await inspected(lab);
       expect({ state: view.state, warnings: view.warnings }).toEqual({ state: 'complete', warnings: [] });
       expect(view.nodes.map(({ name: node, state }) => `${node} ${state}`)).toEqual(
         nodes.map((node) => `${node} running`),

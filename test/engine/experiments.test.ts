@@ -1,9 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { DrillView } from '../../shared/model/drill.ts';
 import type { ExperimentReport } from '../../shared/model/experiment.ts';
-import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
-import { answer, buildCli, quorate, startQuorate } from './quorate.ts';
+import { answer, buildCli, inspected, quorate, startQuorate } from './quorate.ts';
 
 /** What each kind of replication loses at a partition, through the command line. */
 beforeAll(buildCli, 300_000);
@@ -17,7 +16,7 @@ function labOf(recipe: string, rows: readonly string[], ...settings: readonly st
   afterAll(() => quorate('destroy', name, '--yes'), 240_000);
   const on = (node: string, ...words: readonly string[]) => output('exec', name, node, '--', ...words);
   const leaders = async () => {
-    const { databases } = await answer<LabView>('inspect', name);
+    const { databases } = await inspected(name);
     return quorumOf(databases[0] ?? expect.fail('no database')).leaders;
   };
   return {
@@ -38,7 +37,7 @@ function labOf(recipe: string, rows: readonly string[], ...settings: readonly st
       return started;
     },
     expectNothingLeft: async () => {
-      const { nodes, networks } = await answer<LabView>('inspect', name);
+      const { nodes, networks } = await inspected(name);
       expect(networks.flatMap(({ links = [] }) => links)).toEqual([]);
       expect(await leaders()).toHaveLength(1);
       for (const node of nodes) expect(await on(node.name, ...rows)).not.toContain('canary');
@@ -119,7 +118,7 @@ describe('PostgreSQL', () => {
     expect((await quorate('experiment', lab.name, 'split-brain')).stderr).toContain('An experiment is running');
     child.kill('SIGKILL');
     await ended;
-    const { warnings } = await answer<LabView>('inspect', lab.name);
+    const { warnings } = await inspected(lab.name);
     expect(warnings.map(({ code }) => code)).toContain('experiment/interrupted');
     await output('finish', lab.name);
     await lab.expectNothingLeft();

@@ -1,8 +1,7 @@
 import { beforeAll, expect, it, vi } from 'vitest';
-import type { LabView } from '../../shared/model/lab.ts';
 import { run } from '../endurance/place-suite.ts';
 import { folderLab, leaderIn } from './folder-lab.ts';
-import { answer, quorate, startQuorate } from './quorate.ts';
+import { inspected, quorate, startQuorate } from './quorate.ts';
 
 const lab = folderLab('postgres', 'drills');
 vi.setConfig({ testTimeout: 480_000 });
@@ -32,7 +31,7 @@ it.for(['kill', 'cut'])('finish ends a drill that was killed after its %s', asyn
   );
   child.kill('SIGKILL');
   await ended;
-  const { warnings } = await answer<LabView>('inspect', lab.name);
+  const { warnings } = await inspected(lab.name);
   expect(warnings.map(({ code }) => code)).toContain('drill/interrupted');
   await lab.do('finish');
   const now = leaderIn(await lab.healthy());

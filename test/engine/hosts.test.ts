@@ -3,7 +3,7 @@ import { createIncusEngine } from '../../electron/engines/incus/incus.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { IncusCluster } from './incus-cluster.ts';
-import { answer, buildCli, quorate } from './quorate.ts';
+import { answer, buildCli, inspected, quorate } from './quorate.ts';
 import { until } from './until.ts';
 
 const lab = `hosts-${process.pid}`;
@@ -18,7 +18,7 @@ afterAll(async () => {
   await cluster.close();
 }, 60_000);
 
-const inspect = () => answer<LabView>('inspect', lab);
+const inspect = () => inspected(lab);
 const headline = (view: LabView) => verdictOf(view, Date.now()).text;
 /** By host, because nodes that are created at the same time can be placed on any host. */
 const states = ({ nodes }: LabView) => nodes.map(({ host, state }) => `${host}: ${state}`).toSorted();

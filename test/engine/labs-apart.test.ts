@@ -5,8 +5,7 @@ import { openEngine } from './open-engine.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
 import type { Found } from '../../electron/engines/found.ts';
 import { chooseSubnets, hostSubnets, subnetsOf } from '../../electron/engines/subnets.ts';
-import type { LabView } from '../../shared/model/lab.ts';
-import { answer, quorate } from './quorate.ts';
+import { answer, inspected, quorate } from './quorate.ts';
 
 /** Tests labs that independent processes deploy at the same time. */
 const [one, other] = ['rel-one', 'rel-other'] as const;
@@ -108,7 +107,7 @@ afterEach(removeAll);
 afterAll(() => engine.close());
 
 async function health(lab: string) {
-  const { state, warnings, databases } = await answer<LabView>('inspect', lab);
+  const { state, warnings, databases } = await inspected(lab);
   const replicas = databases.map((one) => one.replicas.map(({ node, role, answers }) => ({ node, role, answers })));
   return { state, warnings, replicas };
 }
@@ -182,7 +181,7 @@ it.each([
       expect({ round, exitCode: lost?.exitCode }).toEqual({ round, exitCode: 2 });
       expect(lost?.stderr).toMatch(new RegExp(`A lab named ${one} (already exists|is there already)`));
       expect(await left(one)).toEqual(parts.map((part) => `${one}-${part}`));
-      expect((await answer<LabView>('inspect', one)).state).toBe('complete');
+      expect((await inspected(one)).state).toBe('complete');
       await answer('destroy', one, '--yes');
       expect(await left(one)).toEqual([]);
     }

@@ -7,11 +7,10 @@ import type { Engine } from '../../electron/engines/engine.ts';
 import { linksFound } from '../../electron/engines/links.ts';
 import { History } from '../../electron/runs/history/history.ts';
 import { labLinks, sidesOf } from '../../shared/links/reach.ts';
-import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { removeLabObjects } from './lab-objects.ts';
 import { openEngine } from './open-engine.ts';
-import { answer, buildCli, ownState, quorate, startQuorate } from './quorate.ts';
+import { answer, buildCli, inspected, ownState, quorate, startQuorate } from './quorate.ts';
 import { expectDownload, workloadOf, type Exec } from './tunnels.ts';
 
 const lab = `links-${randomBytes(3).toString('hex')}`;
@@ -44,11 +43,11 @@ afterAll(async () => {
 });
 
 it('isolates the leader, also in the tunnels, and still observes it', async () => {
-  const [database] = (await answer<LabView>('inspect', lab)).databases;
+  const [database] = (await inspected(lab)).databases;
   const leader = (database && quorumOf(database).leader) ?? '';
   const [number, other] = [nodes.indexOf(leader) + 1, leader === 'node-1' ? 2 : 1];
   await answer('partition', lab, '--isolate');
-  const view = await answer<LabView>('inspect', lab);
+  const view = await inspected(lab);
   expect(sidesOf(labLinks(view), nodes)).toContainEqual([leader]);
   expect(view.nodes.map(({ answers }) => answers.answers)).toEqual([true, true, true]);
   expect([await ping(other, number, 'mgmt'), await ping(other, number, 'tunnel')]).toEqual([null, null]);

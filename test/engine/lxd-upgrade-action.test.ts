@@ -5,8 +5,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openEngine } from './open-engine.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
-import type { LabView } from '../../shared/model/lab.ts';
-import { answer, quorate } from './quorate.ts';
+import { inspected, quorate } from './quorate.ts';
 import { until } from './until.ts';
 
 const lab = `upgrade-${randomBytes(3).toString('hex')}`;
@@ -77,11 +76,7 @@ async function shows(...members: readonly (readonly string[])[]): Promise<void> 
   let last: unknown = null;
   await until(
     async () => {
-      last = (await answer<LabView>('inspect', lab)).members.map(({ name, status, message }) => [
-        name,
-        status,
-        message,
-      ]);
+      last = (await inspected(lab)).members.map(({ name, status, message }) => [name, status, message]);
       return JSON.stringify(last) === JSON.stringify(members) ? true : null;
     },
     () => last,

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { afterEach, beforeAll, expect, it } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
-import { answer, quorate } from './quorate.ts';
+import { inspected, quorate } from './quorate.ts';
 import { until } from './until.ts';
 
 const lab = `away-${randomBytes(3).toString('hex')}`;
@@ -54,7 +54,7 @@ async function seen(isExpected: (view: LabView) => boolean): Promise<LabView> {
   let last: LabView | null = null;
   return until(
     async () => {
-      last = await answer<LabView>('inspect', lab);
+      last = await inspected(lab);
       return isExpected(last) ? last : null;
     },
     () => last,

@@ -1,10 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { LabView } from '../../shared/model/lab.ts';
 import type { ProofView } from '../../shared/model/proof.ts';
 import type { Snapshot } from '../../shared/model/snapshot.ts';
-import { answer, buildCli, cli, ownState, quorate } from './quorate.ts';
+import { answer, buildCli, cli, inspected, ownState, quorate } from './quorate.ts';
 import { until } from './until.ts';
 
 /** `quorate prove` on a real lab in which one node is stopped, and one is disconnected and paused. */
@@ -16,7 +15,7 @@ const sql = async (statement: string) =>
 
 /** What must be the same after a proof. */
 async function state() {
-  const view = await answer<LabView>('inspect', lab);
+  const view = await inspected(lab);
   return {
     state: view.state,
     nodes: view.nodes.map((node) => `${node.name} ${node.state}${node.cut ? ' cut' : ''}`),
@@ -95,7 +94,7 @@ test('after kill -9 the lab says that it needs finish, which puts it back', long
   const early = await quorate('finish', lab).finally(() => child.kill('SIGKILL'));
   expect(early.stderr).toContain(`Another Quorate process is proving ${lab}.`);
   await exited;
-  const view = await answer<LabView>('inspect', lab);
+  const view = await inspected(lab);
   expect([view.state, view.warnings[0]?.code]).toEqual(['incomplete', 'proof/interrupted']);
   expect((await quorate('inspect', lab)).stdout).toContain(`fix: quorate finish ${lab}`);
   expect((await quorate('list')).stdout).toMatch(new RegExp(`${lab} .* incomplete`));

@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import type { LabSummary, LabView } from '../../shared/model/lab.ts';
 import { broughtBack, expectTunnels } from './tunnels.ts';
+import type { Inspection } from '../../shared/public/inspection.ts';
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, '..', '..');
@@ -51,6 +52,23 @@ export async function answer<T>(...words: readonly string[]): Promise<T> {
   return JSON.parse(ended.stdout) as T;
 }
 
+/** What `quorate inspect` prints, in the words of the model, so that its functions can judge it. */
+export const inspected = async (lab: string): Promise<LabView> => asView(await answer<Inspection>('inspect', lab));
+
+function asView({ nodes, warnings, ...rest }: Inspection): LabView {
+  const inWords = ({ flow, ...remedy }: { readonly do: string; readonly flow?: string }) =>
+    flow === undefined
+      ? { ...remedy, do: remedy.do.replace('restore', 'reconnect') }
+      : { ...remedy, do: 'action', action: flow };
+  return {
+    ...rest,
+    nodes: nodes.map(({ aside, ...node }) => (aside === undefined ? node : { ...node, auxiliary: aside })),
+    warnings: warnings.map((one) =>
+      one.remedies === undefined ? one : { ...one, remedies: one.remedies.map(inWords) },
+    ),
+  } as unknown as LabView;
+}
+
 /**
  * Starts the command line without a terminal, for tests that write to it, send it a signal or read its output
  * early.
@@ -76,7 +94,7 @@ function noticeReturn(words: readonly string[], environment: Readonly<Record<str
   broughtBack.set(lab, async () => {
     const labs = JSON.parse((await ask('list', '--json').ended).stdout) as readonly LabSummary[];
     if (!labs.some(({ name, nodes }) => name === lab && nodes.length > 1)) return;
-    const view = JSON.parse((await ask('inspect', lab, '--json').ended).stdout) as LabView;
+    const view = asView(JSON.parse((await ask('inspect', lab, '--json').ended).stdout) as Inspection);
     await expectTunnels(view, (node, ...command) => ask('exec', lab, node, '--', ...command).ended);
   });
 }

@@ -3,11 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
 import type { DrillView } from '../../shared/model/drill.ts';
-import type { LabView } from '../../shared/model/lab.ts';
 import type { ProofView } from '../../shared/model/proof.ts';
 import { run, seen } from '../endurance/place-suite.ts';
 import { folderLab, leaderIn } from './folder-lab.ts';
-import { answer, quorate, startQuorate } from './quorate.ts';
+import { answer, inspected, quorate, startQuorate } from './quorate.ts';
 
 /** A user's recipe in which a person promotes, which no shipped folder has. The tests share one lab. */
 const lab = folderLab('by-hand', 'life');
@@ -50,7 +49,7 @@ it('breaks nothing in a drill while the followers only claim to replicate', asyn
   // A paused replica stays connected, and responds to reads, but applies nothing.
   for (const node of followers) await lab.on(node, 'valkey-cli -e CLIENT PAUSE 600000 WRITE');
   const { exitCode, stderr } = await quorate('drill', lab.name, '--restore');
-  const { nodes, warnings } = await answer<LabView>('inspect', lab.name);
+  const { nodes, warnings } = await inspected(lab.name);
   const promotion = await quorate('do', lab.name, 'promote', followers[0] ?? '');
   for (const node of followers) await lab.on(node, 'valkey-cli -e CLIENT UNPAUSE');
   expect([promotion.exitCode, promotion.stderr]).toEqual([2, expect.stringContaining('Data would be lost')]);

@@ -5,9 +5,8 @@ import { allRecipes } from '../../electron/all-recipes.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { followers } from '../../shared/verdict/activity.ts';
 import { hasVotes } from '../../shared/model/database.ts';
-import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
-import { answer, quorate } from './quorate.ts';
+import { inspected, quorate } from './quorate.ts';
 
 let lab: string | null = null;
 
@@ -25,7 +24,7 @@ test.each([...recipes.keys(), 'etcd', 'patroni', 'valkey'])(
     expect(lab).not.toBeNull();
     await promisify(execFile)('sh', ['-c', script], { timeout: 220_000 });
 
-    const view = await answer<LabView>('inspect', lab ?? '');
+    const view = await inspected(lab ?? '');
     expect(view.state).toBe('complete');
     const count = allRecipes().get(kind)?.info.defaultNodes ?? 0;
     expect(view.nodes.map(({ name, state }) => `${name} ${state}`)).toEqual(

@@ -2,11 +2,10 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { Receipt } from '../../shared/model/run.ts';
 import { processes } from './processes.ts';
-import { answer, buildCli, ownState, quorate, startQuorate } from './quorate.ts';
+import { answer, buildCli, inspected, ownState, quorate, startQuorate } from './quorate.ts';
 import { until } from './until.ts';
 
 /** A lab of virtual machines from its deploy to its end, as a user controls it. They are emulated where KVM does not work. */
@@ -27,7 +26,7 @@ async function healthy(): Promise<void> {
   let seen: unknown = null;
   await until(
     async () => {
-      const { databases } = await answer<LabView>('inspect', lab);
+      const { databases } = await inspected(lab);
       seen = databases.map((database) => quorumOf(database).answering);
       return isDeepStrictEqual(seen, [3, 3]) ? true : null;
     },
@@ -71,7 +70,7 @@ it('captures at the switch, where there are no filters', async () => {
 
 it('cuts a machine off and connects it again', async () => {
   await run('cut', lab, 'node-3');
-  const { nodes: views } = await answer<LabView>('inspect', lab);
+  const { nodes: views } = await inspected(lab);
   const address = views.find(({ name }) => name === 'node-3')?.addresses[0]?.address ?? '';
   expect((await quorate('exec', lab, 'node-1', '--', 'ping', '-c', '1', '-W', '2', address)).exitCode).toBe(1);
   await run('restore', lab, 'node-3');

@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { allRecipes } from '../../electron/all-recipes.ts';
 import type { LabView, NodeView } from '../../shared/model/lab.ts';
 import { expectLogsOf, run } from '../endurance/place-suite.ts';
-import { answer, quorate } from '../engine/quorate.ts';
+import { inspected, quorate } from '../engine/quorate.ts';
 import { missingByRecipe } from '../engine/recipe-health.ts';
 import { inNode, rowCommands } from '../engine/recipe-rows.ts';
 import { broughtBack, expectTunnels } from '../engine/tunnels.ts';
@@ -44,7 +44,7 @@ export function labLife(
     const found = await other().engine.list(lab);
     let missing: string | null = null;
     const ask = async () => {
-      const view = await answer<LabView>('inspect', lab);
+      const view = await inspected(lab);
       return (missing = missingByRecipe(recipe, found, view)) === null ? view : null;
     };
     return until(ask, () => missing, 150_000);
@@ -60,7 +60,7 @@ export function labLife(
 
   async function breakAndRepair(fault: keyof typeof faults): Promise<void> {
     await run(fault, lab, victim);
-    const { nodes } = await answer<LabView>('inspect', lab);
+    const { nodes } = await inspected(lab);
     // openATTIC's second node has no database, and its own log has no times.
     if (kind !== 'openattic') await expectLogsOf(lab, victim);
     await run(faults[fault].repair, lab, victim);
@@ -70,7 +70,7 @@ export function labLife(
 
   async function splitAndHeal(): Promise<void> {
     await run('partition', lab, victim);
-    const { nodes, networks } = await answer<LabView>('inspect', lab);
+    const { nodes, networks } = await inspected(lab);
     const address = nodes.find(({ name }) => name === victim)?.addresses[0]?.address ?? '';
     // A closed port refuses at once, unless packets are lost.
     const call = await quorate('exec', lab, 'node-1', '--', 'timeout', '1', 'bash', '-c', `: </dev/tcp/${address}/9`);

@@ -14,8 +14,11 @@ import type { CanaryClient } from '../writing/canary-client.ts';
 import { writtenLab } from '../writing/faults.ts';
 import { writeDuring } from '../writing/writes.ts';
 
-/** Milliseconds after which a stalled follower gets its link back, so that a step which waits for it can end. */
-const longestStall = 20_000;
+/**
+ * Milliseconds after which a stalled follower gets its link back, so that a step which waits for it can end. A primary that hands over can wait
+ * for it, too, and only loses writes when it gives up: PostgreSQL does after a minute (`wal_sender_timeout`).
+ */
+const longestStall = { majority: 20_000, primary: 90_000 } as const;
 
 /** A change that must keep all acknowledged writes, or be refused. */
 interface Attempt {
@@ -170,7 +173,7 @@ async function tryChange(
     }
   };
   const heal = async () => {
-    await lab.until(longestStall * lab.factor, () => ended.isOver === true);
+    await lab.until(longestStall[mainDatabase(trying.file).kind] * lab.factor, () => ended.isOver === true);
     await lab.repair();
   };
   const meanwhile = await writeDuring(client, node, async () => void (await allEnded([change(), heal()])));
