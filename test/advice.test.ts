@@ -9,7 +9,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 
 /** Texts that only the command line prints, those about the commands in walkthrough files, and how to connect from a shell. */
 const notOnScreens =
-  /^electron\/(?:cli|setup|walkthroughs|recipe-tests)\/|\/connections\.ts$|\.test\.ts$|-for-tests\.ts$/;
+  /^electron\/(?:cli|setup|walkthroughs|trials\/recipe-test)\/|\/connections\.ts$|\.test\.ts$|-for-tests\.ts$/;
 
 /** Commands without a button, each with the words of the same text that name another way, or say why there can be none. */
 const withAnotherWay: Readonly<Record<string, RegExp>> = {
@@ -21,6 +21,11 @@ const withAnotherWay: Readonly<Record<string, RegExp>> = {
   'quorate remote remove x': /Choose another name/,
   // The error first says how to keep the data, which also lets the app's proof run.
   'quorate prove x --force': /in a shell/,
+  'quorate snapshot take x x --force': /in a shell/,
+  'quorate x x': /^\s*const command = /,
+  'quorate x': /The same as /,
+  // Part of how to connect from a shell.
+  'quorate exec -n $lab $node -- x config trust add --quiet x$lab': /const token = /,
   'quorate cp --user NAME': /Choose another path/,
   'quorate recipe add FOLDER': /or the desktop app/,
   'quorate deploy FILE': /^\s*description: /,

@@ -19,6 +19,7 @@ const exceptions: Readonly<Record<string, readonly string[]>> = {
   'what users bring: files of other programs, and words that they search for': [
     'electron/files/other-files.ts',
     'renderer/shell/synonyms.ts',
+    'renderer/shell/manual/former-pages.ts',
   ],
 };
 
