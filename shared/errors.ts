@@ -35,7 +35,7 @@ export type ErrorReason =
   | 'other-certificate' // the server has another certificate than the client expects
   | 'no-password' // the client has no password to log in with
   | 'empty-file' // a file of the user has no text
-  | 'no-machines'; // this place has no virtual machines
+  | 'no-machines'; // the lab needs virtual machines, and would not get them
 
 /** The `field` of an error about an action of a recipe. Scripts know it by this word. */
 export const actionField = 'flow';

@@ -31,6 +31,6 @@ export function checkDatapath(request: LabRequest): void {
   throw new LabError(
     'input/invalid',
     "The kernel's datapath needs virtual machines: containers use the kernel of your machine.",
-    { field: 'settings.datapath', fix: 'Deploy with `--on vm`' },
+    { field: 'settings.datapath', reason: 'no-machines', fix: 'Deploy with `--on vm`' },
   );
 }
