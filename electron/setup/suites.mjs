@@ -30,6 +30,7 @@ export const testSuites = () => [
   check('types', '../@typescript/native/bin/tsc -b'),
   check('format', 'prettier --check . --log-level warn'),
   check('lint', 'eslint . --config test/eslint.config.js --max-warnings 0'),
+  ownCheck('promises'),
   { ...ownCheck('scripts'), packages: scriptCheckers },
   check('screen types', 'svelte-check --tsconfig renderer/tsconfig.json --fail-on-warnings --output human'),
   { name: 'screens', retry: true, packages: browser, run: playwright(['screens']) },
