@@ -60,7 +60,7 @@ export interface HandlerParts {
 /** Connects each call and topic of the contract with the code that implements it. */
 export function createHandlers(parts: HandlerParts): Handlers {
   const { health, targets, images, recipes, labs, runs, terminals, captures, trials, results, walkthroughs } = parts;
-  const actions = new DirectChanges(parts, parts.history, (lab) => runs.refuseDuringTrial(lab));
+  const actions = new DirectChanges(parts, parts.history, runs);
   const networks = new Networks(parts);
   const uploads = new Uploads(parts.engine);
   const cards = new RecipeCards(parts);
@@ -114,11 +114,11 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'lab.finish': ({ lab, from }) => runs.finish(lab, from),
       'lab.destroy': ({ lab, keepSnapshots }) => runs.destroy(lab, keepSnapshots),
       'lab.act': async ({ lab, action, force }) => {
-        if (force !== true) await runs.guardReturn(lab, action);
+        if (force !== true) await runs.guardNodes(lab, action);
         await actions.onLab(lab, action);
       },
       'node.act': async ({ lab, node, action, force }) => {
-        if (force !== true) await runs.guardReturn(lab, action, [node]);
+        if (force !== true) await runs.guardNodes(lab, action, [node]);
         await actions.onNode(lab, node, action);
       },
       'node.resolve': (input) => resolveWords(parts, input),
@@ -130,7 +130,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'link.set': async ({ lab, ...link }, signal) => void (await actions.setLinks({ lab, links: [link] }, signal)),
       'links.set': (input, signal) => actions.setLinks(input, signal),
       'links.partition': (input, signal) => actions.partition(input, signal),
-      'links.heal': ({ lab }, signal) => actions.heal(lab, signal),
+      'links.heal': (input, signal) => actions.heal(input, signal),
       'links.preview': async (input) => previewLinks({ engine: await parts.engine.of(input.lab), labs, images }, input),
       'links.check': async ({ on, build = false }, signal) =>
         checkKernel({ engine: await parts.engine.at(on), images }, build, signal),

@@ -24,6 +24,8 @@ export interface LinkDeps {
 }
 
 export interface LinkOptions extends Partial<Pick<LinkWork, 'signal' | 'onCommand'>> {
+  /** Can refuse the change before it begins. */
+  readonly check?: (edit: LinkEdit) => Promise<void>;
   /** Called when the input is accepted, before the first command. */
   readonly onTitle?: (title: string) => void;
 }
@@ -110,8 +112,9 @@ async function apply(
   { engine, images }: LinkDeps,
   lab: string,
   { title, editAt }: Change,
-  { signal = new AbortController().signal, onCommand = () => undefined, onTitle }: LinkOptions = {},
+  { signal = new AbortController().signal, onCommand = () => undefined, check, onTitle }: LinkOptions = {},
 ): Promise<LinksChanged> {
+  await check?.(editAt(Date.now()));
   onTitle?.(title);
   let startedAt = Date.now();
   // The time that the image or another change has taken does not count.

@@ -7,6 +7,7 @@ interface CommonOptions {
   /** E.g. `30s`. */
   readonly for?: string;
   readonly forecast?: true;
+  readonly force?: true;
 }
 
 export interface LinkOptions extends CommonOptions {

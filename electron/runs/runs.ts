@@ -14,7 +14,9 @@ import type { ActionInput } from '../requests/read-next.ts';
 import { engineFor } from './engine-for.ts';
 import { takenNames } from './engine-names.ts';
 import { freeNode } from './free-node.ts';
-import { guardReturn } from './guard-return.ts';
+import { guardLinks } from './guard-links.ts';
+import { guardReturn, guardStop } from './guard-nodes.ts';
+import type { LinkEdit } from '../engines/links.ts';
 import type { NodeAction } from '../../shared/model/node-action.ts';
 import { labScript, planDeploy } from './lab-script.ts';
 import { LiveRuns, type Prepare } from './live-runs.ts';
@@ -147,9 +149,15 @@ export class Runs extends LiveRuns {
     await engine.snapshots.remove(await findSnapshot(engine, lab, name));
   }
 
-  /** See {@link guardReturn}. */
-  async guardReturn(lab: string, action: NodeAction, nodes?: readonly string[]): Promise<void> {
-    await guardReturn(await this.depsOf(lab), lab, action, nodes);
+  /** See {@link guardStop} and {@link guardReturn}. */
+  async guardNodes(lab: string, action: NodeAction, nodes?: readonly string[]): Promise<void> {
+    const deps = await this.depsOf(lab);
+    await (action === 'stop' ? guardStop(deps, lab, nodes) : guardReturn(deps, lab, action, nodes));
+  }
+
+  /** See {@link guardLinks}. */
+  async guardLinks(lab: string, edit: LinkEdit, howToForce: string): Promise<void> {
+    await guardLinks(await this.depsOf(lab), lab, edit, howToForce);
   }
 
   /** For a change without a run. @throws LabError 'lab/busy' while a trial of any process would take it for the effect of its faults */

@@ -64,16 +64,20 @@ const walkthroughStep = v.strictObject({ lab: v.string(), step: v.pipe(v.number(
 const walkthroughCommand = v.strictObject({ lab: v.string(), command: v.string() });
 const index = v.pipe(v.number(), v.integer(), v.minValue(0));
 const rowCount = v.pipe(index, v.maxValue(2000));
+/** Also if a manager would get a node back that it promotes with its old data. */
+const forceLinks = { force: v.optional(v.boolean()) };
 const labLinks = v.strictObject({
   lab: v.string(),
   links: v.pipe(v.array(linkInput), v.minLength(1), v.maxLength(10_000)),
   seconds: linkSeconds,
+  ...forceLinks,
 });
 const labPartition = v.strictObject({
   lab: v.string(),
   partition: partitionInput,
   network: v.optional(v.string()),
   seconds: linkSeconds,
+  ...forceLinks,
 });
 const size = {
   cols: v.pipe(v.number(), v.integer(), v.minValue(2), v.maxValue(1000)),
@@ -136,7 +140,7 @@ export const callSchemas = {
   }),
   /** Also removes the lab's snapshots, unless `keepSnapshots` is set. */
   'lab.destroy': v.strictObject({ lab: v.string(), keepSnapshots: v.optional(v.boolean()) }),
-  /** With `force`, here and for a node: also if a node that comes back would make the others lose writes. */
+  /** With `force`, here and for a node: also if a stop, or a node that comes back, would lose writes. */
   'lab.act': v.strictObject({
     lab: v.string(),
     action: v.picklist(['stop', 'start', 'restart']),
@@ -165,7 +169,7 @@ export const callSchemas = {
   /** Splits a lab in one network (`NetworkView.role`) or in all. Replaces the earlier cuts. */
   'links.partition': labPartition,
   /** Ends all faults of links. */
-  'links.heal': labName,
+  'links.heal': v.strictObject({ lab: v.string(), ...forceLinks }),
   /** What `links.set`, `links.partition` or `links.heal` would do with this input, or its refusal. Changes nothing. */
   'links.preview': v.union([labLinks, labPartition, labName]),
   /** Tries what faults of links and captures need of the kernel of an engine. Null if their image is missing, unless `build` is set. */

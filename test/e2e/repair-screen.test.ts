@@ -6,6 +6,9 @@ import { primary, standby } from '../fakes/products/postgres-servers.ts';
 import { afterLasting } from '../fakes/products/after-lasting.ts';
 import { postgresWarnings } from '../../electron/products/postgres/observe/warnings.ts';
 import { postgres } from '../../electron/products/postgres/postgres.ts';
+import { ovnPacemaker } from '../../electron/products/ovn/pacemaker/ovn-pacemaker.ts';
+import { acceptLosses } from '../../electron/recipes/guard/accept.ts';
+import { toWireError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { expectAccessible } from './axe.ts';
 import { root } from './backend.ts';
@@ -69,6 +72,29 @@ test('without a primary, the strip and the menu of any node offer to start it, o
     .poll(() => inputsOf(door, 'lab.action'))
     .toEqual([{ lab: 'microovn-1', action: 'promote', node: 'node-3', settings: { others: true, force: false } }]);
   expect(door.complaints).toEqual([]);
+});
+
+test('a start that the guard refuses says why, and offers the way forward', async ({ page }) => {
+  const loss = {
+    what: 'Because of the constraint cli-prefer-ovndb_servers-master, Pacemaker would promote node-1 at once, and erase all that node-2 has acknowledged without it',
+    instead: 'Remove it first: `quorate do microovn-1 clear`.',
+  };
+  const consent = { force: false, howToForce: '`quorate start microovn-1 node-1 --force` in a shell' };
+  await openView(page, viewOf(noPrimary), {
+    'recipe.list': () => [{ ...recipe, actions: ovnPacemaker.info.actions }],
+    'lab.possibleActions': () => [],
+    'node.act': () =>
+      Promise.resolve()
+        .then(() => acceptLosses([loss], consent, null))
+        .catch((error: unknown) => Promise.reject(toWireError(error))),
+  });
+  await buttons(page).first().click();
+  const refusal = page.getByRole('alert').filter({ hasText: 'Data would be lost' });
+  await expect(refusal).toContainText(loss.what);
+  await expect(refusal.getByRole('button', { name: 'Clear leftover move constraints…' })).toBeVisible();
+  await expect(refusal).toContainText('quorate start microovn-1 node-1 --force');
+  await expect(refusal).toBeInViewport({ ratio: 1 });
+  await refusal.getByRole('button', { name: 'Close' }).click();
 });
 
 const promoted = primary('node-2', [], { timeline: 2 });

@@ -1,8 +1,10 @@
 import { expect, it, vi } from 'vitest';
-import type { MemberView } from '../../shared/model/lab.ts';
+import type { LabView, MemberView } from '../../shared/model/lab.ts';
 import { inSync } from '../../shared/verdict/activity.ts';
+import { tallyOf } from '../../shared/verdict/quorum.ts';
 import { run, seen } from '../endurance/place-suite.ts';
 import { folderLab } from './folder-lab.ts';
+import { quorate } from './quorate.ts';
 
 /** Pacemaker takes the address from the backups before it demotes the active server. */
 const lab = folderLab('ovn-pacemaker', 'guard');
@@ -57,4 +59,39 @@ it('brings no node back that a kept constraint would promote with its old rows',
   await lab.do('do', 'unstandby', preferred);
   await lab.healthy();
   expect(await lab.on(preferred, `ovn-nbctl --db=${address} ls-list`)).toContain('missed');
+});
+
+it('ends no partition after which a kept constraint would promote old rows', async () => {
+  if ((await quorate('inspect', lab.name)).exitCode !== 0) await run('deploy', 'ovn-pacemaker', '--name', lab.name);
+  const { backup: preferred, address } = await northbound();
+  await lab.do('do', 'move', preferred, '--set', 'keep=true');
+  await lab.healthy();
+  const why = `Pacemaker would promote ${preferred} at once`;
+  await lab.refuses(why, 'partition', preferred, '--for', '30s');
+  await lab.refuses(why, 'experiment', 'split-brain');
+  await lab.do('partition', preferred);
+  const hasMoved = (view: LabView) =>
+    view.databases.slice(1).every((database) => ![null, preferred].includes(tallyOf(database).leader));
+  const active = tallyOf((await seen(lab.name, hasMoved)).databases[1] ?? expect.fail()).leader ?? '';
+  await lab.on(active, `ovn-nbctl --db=${address} --timeout=60 ls-add apart`);
+  await lab.refuses(why, 'heal');
+  await lab.refuses(why, 'link', preferred, active);
+  await lab.refuses(why, 'partition', active);
+  await lab.do('do', 'clear');
+  await lab.do('heal');
+  await lab.healthy();
+  expect(await lab.on(preferred, `ovn-nbctl --db=${address} ls-list`)).toContain('apart');
+
+  await lab.do('do', 'move', preferred, '--set', 'keep=true');
+  await lab.do('kill', preferred);
+  const next = tallyOf((await seen(lab.name, hasMoved)).databases[1] ?? expect.fail()).leader ?? '';
+  await lab.on(next, `ovn-nbctl --db=${address} --timeout=60 ls-add meanwhile`);
+  await lab.do('stop');
+  await lab.refuses(`${why}.*\\n.*Bring the other nodes back without ${preferred}`, 'start');
+  for (const node of ['node-1', 'node-2', 'node-3'].filter((one) => one !== preferred)) await lab.do('start', node);
+  await seen(lab.name, hasMoved);
+  await lab.do('do', 'clear');
+  await lab.do('start');
+  await lab.healthy();
+  expect(await lab.on(preferred, `ovn-nbctl --db=${address} ls-list`)).toContain('meanwhile');
 });

@@ -68,6 +68,7 @@ it('refuses to remove a replica that clients can write to', async () => {
 it('refuses to restart a primary whose data is only in memory', async () => {
   await lab.healthy();
   await onPrimary('CONFIG SET appendonly no');
+  await lab.refuses('only in memory', 'stop');
   await lab.refuses('only in memory', 'prove', '--yes');
   await lab.refuses('only in memory', 'drill', '--fault', 'process');
   await lab.refuses('only in memory', 'experiment', 'kill-leader');
@@ -108,4 +109,20 @@ it('does not let finish wait long for a replica that does not replicate', async 
   await lab.on('node-2', 'echo "primaryauth outdated" >>/etc/valkey/valkey.conf; systemctl restart valkey');
   const { exitCode, stderr } = await quorate('finish', lab.name);
   expect([exitCode, stderr]).toEqual([1, expect.stringMatching(/on node-2 does not replicate[^]*left as it is/)]);
+});
+
+it('stops no node that has the last copy of writes in its memory', async () => {
+  await quorate('destroy', lab.name, '--yes');
+  await run('deploy', 'valkey', '--name', lab.name, '--set', 'persistence=false');
+  await lab.do('stop');
+  await lab.do('start');
+  const old = leaderIn(await lab.healthy());
+  await lab.write(old, 'a');
+  await lab.refuses('does not have its writes on disk', 'stop');
+  await lab.do('stop', old);
+  const heir = leaderIn(await seen(lab.name, (view) => ![old, 'no leader'].includes(leaderIn(view))));
+  await lab.do('stop', ['node-1', 'node-2', 'node-3'].find((node) => node !== old && node !== heir) ?? '');
+  await lab.refuses(`Valkey on ${heir} does not have its writes on disk`, 'stop', heir);
+  expect(await lab.on(heir, 'valkey-cli DBSIZE')).toBe('1');
+  await lab.do('stop', '--force');
 });

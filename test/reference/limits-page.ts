@@ -43,9 +43,13 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'PostgreSQL timelines':
       'Two standbys that were promoted at the same position are told apart by their first record or their length. If that record is gone and one of them has crashed, they can be taken for one.',
     'what is not checked':
-      "`heal`, `stop` of a lab whose data is only in memory, a supervisor's own restart of a server, and the start of a node whose recipe folder has no `onDisk`. Nor is Valkey's `CONFIG SET appendonly no` without `CONFIG REWRITE` seen on a primary that is already down.",
+      "`kill`, `pause` and `cut`, a manager's choice of a side when a split ends, a supervisor's own restart of a server, the start of a node whose recipe folder has no `onDisk`, and the stop of a database with votes.",
+    'a setting that is in no file':
+      "Valkey's `CONFIG SET appendonly no` without `CONFIG REWRITE` is found by a write while the primary runs. After a crash, the setting has ended with the process, and the old log looks complete, since it has no replication offset. A start before the failover then takes the replicas back to that log.",
+    "Pacemaker's constraints":
+      'A fault with `--for` and an experiment are judged when they begin, so a constraint that you add meanwhile is not seen. Nor is one while all virtual machines are stopped, because their files cannot be read.',
     'unlogged tables':
-      'They do not count after a crash, since PostgreSQL empties them anyway. One that only a stopped second primary knows is not seen.',
+      "They do not count after a crash, since PostgreSQL empties them anyway. For a stopped node, a running server lists them, so one that a second primary created during a split is not seen. `rejoin` empties it before it refuses because of that node's commits: start such a node first.",
     LXD: 'A stopped node that is not a member is removed without a check.',
     'recipe folders': 'The guard cannot stop writes. The steps of the recipe have to, which `recipe test` checks.',
     trials:

@@ -6,7 +6,7 @@ import { folderLimits, type ReviewedPrivilege } from '../../shared/model/recipe-
 import { code, page, size, table } from './markdown.ts';
 
 const scripts: Readonly<Record<ScriptKind, string>> = {
-  node: "services, `status`, `kill`, `unreplicated`, the canary's `digest`",
+  node: "services, `status`, `kill`, `unreplicated`, `empty`, the canary's `digest`",
   step: 'steps, `run` of a test',
   client: "the canary's `prepare` and `list`",
   series: "the canary's `remove`",

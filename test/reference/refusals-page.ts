@@ -46,6 +46,11 @@ const builtIn = ({ action }: Names): readonly string[] => [
         'a constraint would promote the node that comes back, before it has copied the rows that it lacks',
       ],
       [
+        '',
+        '`heal`, `link`, `partition`, an experiment',
+        'the same, for a node that is no longer cut off. With `--for`, and in an experiment: for one that would come back by itself',
+      ],
+      [
         '`postgres`, `openattic`, `ovn-active-backup`',
         'removing a node',
         'it has writes of its own. If it is down: it was a primary, or no server accepts writes. With PostgreSQL also after any promotion',

@@ -26,7 +26,12 @@ export async function link(
   const [from = '', to = ''] = await namedNodes(cli, lab, [ends.from, ends.to]);
   const back = options.oneWay === true ? [] : [{ from: to, to: from }];
   const links = [{ from, to }, ...back].map((pair) => ({ ...pair, ...fault }));
-  const input = { lab, links: links.map((one) => ({ ...one, ...networkOf(options) })), ...readSeconds(options) };
+  const input = {
+    lab,
+    links: links.map((one) => ({ ...one, ...networkOf(options) })),
+    ...readSeconds(options),
+    ...forceOf(options),
+  };
   if (options.forecast === true) return printForecast(cli, input);
   const { links: faults } = await showingBuild(cli, () => cli.client.call('links.set', input, cli.signal));
   const time = input.seconds === undefined ? '' : `, for ${input.seconds} s`;
@@ -40,15 +45,21 @@ export async function partition(
   sides: readonly string[],
   options: PartitionOptions,
 ): Promise<void> {
-  const input = { lab, partition: readPartition(sides, options), ...networkOf(options), ...readSeconds(options) };
+  const input = {
+    lab,
+    partition: readPartition(sides, options),
+    ...networkOf(options),
+    ...readSeconds(options),
+    ...forceOf(options),
+  };
   if (options.forecast === true) return printForecast(cli, input);
   printChange(cli, lab, await showingBuild(cli, () => cli.client.call('links.partition', input, cli.signal)));
 }
 
 /** Ends all faults of links. */
-export async function heal(cli: Cli, lab: string): Promise<void> {
+export async function heal(cli: Cli, lab: string, options: { readonly force?: true } = {}): Promise<void> {
   await needEngine(cli);
-  const { links: faults, ...change } = await cli.client.call('links.heal', { lab }, cli.signal);
+  const { links: faults, ...change } = await cli.client.call('links.heal', { lab, ...forceOf(options) }, cli.signal);
   print(cli, 'partition', { lab, ...change, faults }, () => [`${lab}: all links are normal`]);
 }
 
@@ -56,6 +67,7 @@ function printChange(cli: Cli, lab: string, { links: faults, ...change }: LinksC
   print(cli, 'partition', { lab, ...change, faults }, () => [`${lab}: ${change.title}`, ...linkLines(faults)]);
 }
 
+const forceOf = ({ force }: { readonly force?: true }) => (force === undefined ? {} : { force });
 const networkOf = ({ network }: { readonly network?: string }) => (network === undefined ? {} : { network });
 
 /** Makes a call that can first build the image of sidecars, and shows that build. */

@@ -30,6 +30,7 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
       .argument('<lab>')
       .argument('[node]', `${nodeHelp}; default: all nodes of the lab`);
     if (isWayBack(action)) command.option('--force', 'also if the other nodes would copy its empty or old data');
+    if (action === 'stop') command.option('--force', 'also if writes are only in the memory of these nodes');
     command
       .addOption(json())
       .action((lab: string, node: string | undefined, options: Options<{ force: true }>) =>

@@ -5,6 +5,8 @@ import { json, wantsJson, type Options, type Runner, nodeHelp } from './verb-par
 
 const network = () => new Option('--network <role>', 'only in this network, e.g. mgmt');
 const forecast = () => new Option('--forecast', 'only say what would happen to the databases');
+const force = () =>
+  new Option('--force', 'also if a node that is no longer cut off would be promoted with its old data');
 const duration = () =>
   new Option('--for <duration>', 'end it after this time, e.g. 30s or 5m, also if Quorate has exited');
 
@@ -26,6 +28,7 @@ export function addLinkVerbs(program: Command, runner: Runner): void {
     .addOption(network())
     .addOption(duration())
     .addOption(forecast())
+    .addOption(force())
     .addOption(json())
     .action((lab: string, from: string, to: string, options: Options<LinkOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.link(cli, { lab, from, to }, options)),
@@ -45,6 +48,7 @@ export function addLinkVerbs(program: Command, runner: Runner): void {
     .addOption(network())
     .addOption(duration())
     .addOption(forecast())
+    .addOption(force())
     .addOption(json())
     .action((lab: string, sides: readonly string[], options: Options<PartitionOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.partition(cli, lab, sides, options)),
@@ -53,8 +57,9 @@ export function addLinkVerbs(program: Command, runner: Runner): void {
     .command('heal')
     .description('end all partitions and other faults of links')
     .argument('<lab>')
+    .addOption(force())
     .addOption(json())
-    .action((lab: string, options: Options<object>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.heal(cli, lab)),
+    .action((lab: string, options: Options<{ force: true }>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.heal(cli, lab, options)),
     );
 }

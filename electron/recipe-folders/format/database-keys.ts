@@ -59,7 +59,7 @@ export const database = section(
       'The service that runs its server. Drills kill it, and tests stop it. Default: the one with the same name.',
     ),
     kill: optional(script, null, 'Kills its server with SIGKILL, if that is not the process of `service`.'),
-    user: user('`status`, `kill` and `unreplicated`'),
+    user: user('`status`, `kill`, `unreplicated` and `empty`'),
     words: optional(words, words.blank, 'What the product calls its roles.'),
     ports: optional(
       shortOrLong(
@@ -86,7 +86,12 @@ export const database = section(
     onDisk: optional(
       mapOf(path, line(80), 'a map of paths', { least: 1, most: 8 }),
       null,
-      'For `primary` whose server can start empty: files that show that it starts with its writes, each with the first words of a line, e.g. `/etc/server.conf: persist yes`. The last line with that first word counts. Otherwise a start that would empty the others, and a snapshot, need `force`.',
+      'For `primary` whose server can start empty: files that show that it starts with its writes, each with the first words of a line, e.g. `/etc/server.conf: persist yes`. The last line with that first word counts. Otherwise a start that would empty the others, a stop of the last copy, and a snapshot need `force`.',
+    ),
+    empty: optional(
+      script,
+      null,
+      'For `primary`: succeeds if the server on this node holds no data. Stopping it then needs no `force`, even if it saves nothing.',
     ),
     indexCounts: optional(oneOf('bytes'), null, 'The unit of `index`, for saying how much a copy lacks.'),
   },

@@ -74,7 +74,7 @@ export interface FileDatabase {
   readonly kind: 'majority' | 'primary';
   /** Prints the status line. */
   readonly status: Script;
-  /** Of `status`, `kill` and `unreplicated`. */
+  /** Of `status`, `kill`, `unreplicated` and `empty`. */
   readonly user: string | null;
   /** The service that is, or starts, its server. */
   readonly service: string | null;
@@ -102,6 +102,8 @@ export interface FileDatabase {
   readonly unreplicated: Script | null;
   /** Only for `primary`: paths, each with the first words of a line that the file has if the server starts with its writes. */
   readonly onDisk: readonly (readonly [string, string])[] | null;
+  /** Only for `primary`: succeeds if the server on a node holds no data. */
+  readonly empty: Script | null;
   /** What the `index` of its status counts. */
   readonly indexCounts: 'bytes' | null;
   /** Only for `primary` without `promotedBy`: id of the action that promotes its node. It has `on: node`. */

@@ -70,7 +70,7 @@ function checkNames(all: readonly Parameter[], path: Path, taken: readonly Param
 
 const onlyFor = {
   majority: ['leaderless', 'forwardsWrites', 'withoutQuorum'],
-  primary: ['promotedBy', 'promote', 'unreplicated', 'onDisk'],
+  primary: ['promotedBy', 'promote', 'unreplicated', 'onDisk', 'empty'],
 } as const;
 
 function checkDatabase(database: FileDatabase, recipe: RecipeFile, found: Findings): void {

@@ -70,6 +70,11 @@ export class FolderCopies implements Copies {
     return { what, instead: 'Save it first, or store it so that it is replicated.' };
   }
 
+  async isEmpty(operator: Operator, database: DatabaseView, node: string): Promise<boolean> {
+    const { empty, user } = this.#described(database);
+    return empty !== null && (await operator.attempt(scriptOn(node, empty, user))).exitCode === 0;
+  }
+
   async unsaved(operator: Operator, database: DatabaseView, node: string): Promise<Loss | null> {
     const users = [null, this.#described(database).user, ...this.file.services.map(({ user }) => user)];
     const isSaved = await this.#testWrite(database)?.changesFile(operator, node, users);

@@ -26,6 +26,10 @@ type DatabaseChange = { readonly database: DatabaseView } & (
   | { readonly does: 'demote'; readonly node: string }
   /** The server on this node starts or restarts. `keepsMemory`: it is only resumed or reconnected. */
   | { readonly does: 'start'; readonly node: string; readonly keepsMemory?: boolean }
+  /** A manager gets this node back, whose links were cut. `after`: only when a fault ends by itself, during which one of these nodes takes over. */
+  | { readonly does: 'reunite'; readonly node: string; readonly after?: readonly string[] }
+  /** The servers on these nodes shut down together. */
+  | { readonly does: 'stop'; readonly nodes: readonly string[] }
   /** For a product that chooses the copies itself, because it stops the writes and compares again. They need not be connected then. */
   | ({ readonly does: 'replace' } & Pair)
 );

@@ -60,7 +60,7 @@ export async function lossesOfErasing(
 }
 
 /** What the first keeper lacks. Null if any of them has everything. */
-async function lackedByAll(
+export async function lackedByAll(
   operator: Operator,
   from: Omit<Pair, 'keeper'>,
   keepers: readonly string[],

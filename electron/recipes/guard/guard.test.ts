@@ -68,6 +68,73 @@ describe('a start', () => {
   });
 });
 
+describe('a node that a manager prefers', () => {
+  const beats = (...sources: readonly string[]): Partial<Copies> => ({
+    takesOver: async (_, { source, keeper }) =>
+      sources.includes(source) ? { what: `${keeper} replaces ${source}`, instead: 'Do not.' } : null,
+  });
+
+  it('is not reunited with a primary that it would replace', async () => {
+    const change = { does: 'reunite', database: activeBackup(['active', 'silent']), node: 'node-2' } as const;
+    expect(await refusalOf(change, beats('node-1'))).toContain('node-2 replaces node-1');
+    expect(await refusalOf(change, beats())).toBeNull();
+  });
+
+  it('is not cut off for a time if it would replace whichever node succeeds it', async () => {
+    const database = activeBackup(['active', 'backup', 'backup']);
+    const change = { does: 'reunite', database, node: 'node-1', after: ['node-2', 'node-3'] } as const;
+    expect(await refusalOf(change, beats('node-2', 'node-3'))).toContain('by itself. node-1 replaces node-2');
+    expect(await refusalOf(change, beats('node-2'))).toBeNull();
+  });
+
+  it('does not start before the last primary if all are down', async () => {
+    const change = { does: 'start', database: activeBackup(['dead', 'dead']), node: 'node-2' } as const;
+    const after = (last: string) =>
+      refusalOf(change, { ...beats('node-1'), wasPromoted: async (_, node) => node === last });
+    expect(await after('node-1')).toContain('Bring the other nodes back without node-2');
+    expect(await after('node-2')).toBeNull();
+  });
+});
+
+describe('a stop', () => {
+  const inMemory: Partial<Copies> = { startsEmpty: async (_, __, node) => `${node} saves nothing` };
+  const current: Partial<Copies> = { ...inMemory, lacks: async () => null };
+  const stop = (conditions: readonly SyncCondition[], copies: Partial<Copies>, ...nodes: readonly number[]) => {
+    const database = activeBackup(conditions, 1, { promotedBy: 'Manager' });
+    return refusalOf({ does: 'stop', database, nodes: nodes.map((one) => `node-${one}`) }, copies);
+  };
+  const healthy = ['active', 'backup', 'backup'] as const;
+
+  it('of all nodes is refused if the primary has data, and its files or a write show that none is saved', async () => {
+    expect(await stop(healthy, current, 1, 2, 3)).toContain('node-1 saves nothing');
+    expect(await stop(healthy, { unsaved: loses('forgets') }, 1, 2, 3)).toContain('node-1 forgets');
+    expect(await stop(healthy, { ...current, isEmpty: async () => true }, 1, 2, 3)).toBeNull();
+    expect(await stop(healthy, {}, 1, 2, 3)).toBeNull();
+  });
+
+  it('of the primary passes if each successor has everything, and of a follower always', async () => {
+    const lacks: Copies['lacks'] = async (_, { keeper }) => (keeper === 'node-3' ? 'node-3 lacks rows' : null);
+    expect(await stop(healthy, current, 1)).toBeNull();
+    expect(await stop(healthy, { ...inMemory, lacks }, 1)).toContain('node-3 lacks rows');
+    expect(await stop(healthy, inMemory, 2)).toBeNull();
+  });
+
+  it('without a primary keeps the last follower, unless that primary has its writes on disk', async () => {
+    const lost = ['dead', 'backup', 'backup'] as const;
+    expect(await stop(lost, current, 2)).toBeNull();
+    expect(await stop(lost, current, 2, 3)).toContain('node-2 saves nothing');
+    const startsEmpty: Copies['startsEmpty'] = async (_, __, node) => (node === 'node-1' ? null : 'It is empty');
+    expect(await stop(lost, { startsEmpty }, 2, 3)).toBeNull();
+  });
+
+  it('of a primary that hangs is refused, since it cannot be compared', async () => {
+    const down = activeBackup(['dead', 'backup']);
+    const replicas = down.replicas.map((one) => (one.answers ? one : { ...one, kind: 'frozen' as const }));
+    const change = { does: 'stop', database: { ...down, replicas }, nodes: ['node-1'] } as const;
+    expect(await refusalOf(change, current)).toContain('it is unknown which of its writes');
+  });
+});
+
 it('counts what only a primary that is down has, in a promotion', async () => {
   const change = { does: 'promote', database: activeBackup(['dead', 'backup']), heir: 'node-2' } as const;
   expect(await refusalOf(change, {})).toBeNull();

@@ -8,7 +8,8 @@ import type { Change } from './changes.ts';
 import type { Copies, Loss } from './copies.ts';
 import { lossesOfErasing } from './erasing.ts';
 import { lossesOfPromotion } from './promotion.ts';
-import { lossesOfStart } from './starting.ts';
+import { lossesOfStart, lossesOfTakeover } from './starting.ts';
+import { lossesOfStop } from './stopping.ts';
 
 /** What the guard is asked. */
 export interface Guarded {
@@ -72,6 +73,10 @@ async function lossesOf(operator: Operator, change: Change, copies: Copies): Pro
       return lossesOfErasing(operator, change, copies);
     case 'start':
       return lossesOfStart(operator, change, copies);
+    case 'reunite':
+      return lossesOfTakeover(operator, change, copies);
+    case 'stop':
+      return lossesOfStop(operator, change, copies);
     case 'demote':
       return [(await copies.unreplicated?.(operator, change.database, change.node)) ?? []].flat();
     case 'remove':

@@ -15,8 +15,7 @@ export async function lossesOfStart(operator: Operator, change: Start, copies: C
   const { database, node, keepsMemory } = change;
   if (hasVotes(database)) return [];
   const { leaders } = tallyOf(database);
-  const source = leaders.find((one) => one !== node);
-  const takeover = source === undefined ? null : await copies.takesOver?.(operator, { database, source, keeper: node });
+  const takeover = await lossesOfTakeover(operator, change, copies);
   const own = replicaOn(database, node);
   const emptied =
     keepsMemory === true || own === undefined
@@ -24,7 +23,36 @@ export async function lossesOfStart(operator: Operator, change: Start, copies: C
       : await (leaders.includes(node)
           ? lossOfRestart(operator, change, copies)
           : lossOfFollowers(operator, change, own, copies));
-  return [takeover ?? [], emptied ?? []].flat();
+  return [takeover, emptied ?? []].flat();
+}
+
+/** What is lost if a manager promotes a node as soon as it has it back. */
+export async function lossesOfTakeover(
+  operator: Operator,
+  { database, node: keeper, after }: Omit<ChangeOf<'reunite'>, 'does'>,
+  copies: Copies,
+): Promise<readonly Loss[]> {
+  if (hasVotes(database)) return [];
+  const against = async (source: string) => (await copies.takesOver?.(operator, { database, source, keeper })) ?? null;
+  if (after !== undefined) {
+    const each: (Loss | null)[] = [];
+    for (const source of after) each.push(await against(source));
+    const [first] = each;
+    // The manager chooses the successor that it likes best, which keeps its role unless the node beats it, too.
+    if (first == null || each.includes(null)) return [];
+    return [{ ...first, what: `${keeper} can lose its role, and would come back by itself. ${first.what}` }];
+  }
+  const { leaders } = tallyOf(database);
+  const source = leaders.find((one) => one !== keeper);
+  if (leaders.length > 0) return source === undefined ? [] : [(await against(source)) ?? []].flat();
+  for (const { node } of database.replicas) {
+    if (node === keeper || (await copies.wasPromoted?.(operator, node)) !== true) continue;
+    const loss = await against(node);
+    if (loss === null) continue;
+    const first = `Bring the other nodes back without ${keeper}, so that ${node} takes the writes again.`;
+    return [{ ...loss, instead: `${first} ${loss.instead}` }];
+  }
+  return [];
 }
 
 async function lossOfRestart(operator: Operator, { database, node }: Start, copies: Copies): Promise<Loss | null> {

@@ -5,17 +5,23 @@ import type { CallInput } from '../../../shared/rpc/rpc.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { actOnLab, actOnNode, type NodeActionDeps } from '../../engines/node-actions.ts';
 import type { Engines } from '../../engines/engine.ts';
+import type { LinkEdit } from '../../engines/links.ts';
 import { healLinks, partitionLab, setLinks, type LinkDeps, type LinkOptions } from '../../links/change-links.ts';
 import type { History } from './history.ts';
 import { DirectEntry } from './direct-entry.ts';
+
+/** What can refuse a change of links. Each throws LabError. */
+interface LinkChecks {
+  refuseDuringTrial(lab: string): Promise<void>;
+  guardLinks(lab: string, edit: LinkEdit, howToForce: string): Promise<void>;
+}
 
 /** The changes of a lab that need no plan, each with its entry in the history. One that is refused or changes nothing has none. */
 export class DirectChanges {
   constructor(
     private readonly deps: { readonly engine: Engines } & Omit<LinkDeps, 'engine'>,
     private readonly history: Pick<History, 'keep'>,
-    /** @throws LabError if the links of this lab must stay as they are */
-    private readonly beforeLinks: (lab: string) => Promise<void> = () => Promise.resolve(),
+    private readonly checks?: LinkChecks,
   ) {}
 
   /** See {@link actOnNode}. */
@@ -30,30 +36,41 @@ export class DirectChanges {
 
   /** See {@link setLinks}. */
   setLinks(input: CallInput<'links.set'>, signal: AbortSignal): Promise<LinksChanged> {
-    return this.#changeLinks(input.lab, signal, (deps, options) => setLinks(deps, input, options));
+    return this.#changeLinks(input, '`quorate link` with `--force`', signal, (deps, options) =>
+      setLinks(deps, input, options),
+    );
   }
 
   /** See {@link partitionLab}. */
   partition(input: CallInput<'links.partition'>, signal: AbortSignal): Promise<LinksChanged> {
-    return this.#changeLinks(input.lab, signal, (deps, options) => partitionLab(deps, input, options));
+    return this.#changeLinks(input, '`quorate partition` with `--force`', signal, (deps, options) =>
+      partitionLab(deps, input, options),
+    );
   }
 
   /** See {@link healLinks}. */
-  heal(lab: string, signal: AbortSignal): Promise<LinksChanged> {
-    return this.#changeLinks(lab, signal, (deps, options) => healLinks(deps, lab, options));
+  heal(input: CallInput<'links.heal'>, signal: AbortSignal): Promise<LinksChanged> {
+    const { lab } = input;
+    return this.#changeLinks(input, `\`quorate heal ${lab} --force\``, signal, (deps, options) =>
+      healLinks(deps, lab, options),
+    );
   }
 
   async #changeLinks(
-    lab: string,
+    { lab, force }: CallInput<'links.heal'>,
+    forced: string,
     signal: AbortSignal,
     work: (deps: LinkDeps, options: LinkOptions) => Promise<LinksChanged>,
   ): Promise<LinksChanged> {
     const { labs, images } = this.deps;
-    await this.beforeLinks(lab);
+    await this.checks?.refuseDuringTrial(lab);
+    const check = async (edit: LinkEdit) => {
+      if (force !== true) await this.checks?.guardLinks(lab, edit, `${forced} in a shell`);
+    };
     const deps = { engine: await this.deps.engine.of(lab), labs, images };
     const entry = new DirectEntry('', (next) => this.history.keep(lab, next));
     const onCommand = (line: string, done: Promise<unknown>) => entry.add([line], done);
-    return entry.until(work(deps, { signal, onCommand, onTitle: (title) => entry.rename(title) }));
+    return entry.until(work(deps, { signal, onCommand, check, onTitle: (title) => entry.rename(title) }));
   }
 
   async #act(lab: string, title: string, work: (deps: NodeActionDeps) => Promise<void>): Promise<void> {

@@ -7,7 +7,7 @@ import type { Labs } from '../../labs/labs.ts';
 import { requestOf } from '../../labs/request-of.ts';
 import { subnetsOf } from '../../engines/subnets.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
-import { guardReturn } from '../guard-return.ts';
+import { guardReturn } from '../guard-nodes.ts';
 import { imageTags, inspectTimeout, networkRoles } from '../read-lab.ts';
 import { imagesOf, keptImage } from '../node-images.ts';
 import type { RunsDeps } from '../deps.ts';
@@ -23,7 +23,7 @@ import { recipeOf } from '../../recipes/catalogue.ts';
  *    `quorate finish` and the Finish button start a run.
  * 2. The run waits until the commands of the killed backend have ended (`running-commands.ts`).
  * 3. If a snapshot was being restored, or a proof was running, the run restores the snapshot, and that is all (`way-back.ts`).
- * 4. It starts stopped nodes unless that would split or empty a database (`second-active.ts`, `guard-return.ts`), and recreates missing ones whose data still exists (`recreate-nodes.ts`).
+ * 4. It starts stopped nodes unless that would split or empty a database (`second-active.ts`, `guard-nodes.ts`), and recreates missing ones whose data still exists (`recreate-nodes.ts`).
  * 5. It waits for the nodes to respond, because only they know who is a member of the cluster.
  * 6. It plans the deploy again. The recipe leaves out what already exists, so the plan contains the rest.
  * 7. Finally it runs the actions that a lab file lists for after the deploy, starting with the first one that has not run (`follow-up-states.ts`).

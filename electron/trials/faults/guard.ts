@@ -1,11 +1,12 @@
 import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
+import { followers } from '../../../shared/verdict/activity.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import type { Change } from '../../recipes/guard/changes.ts';
 import { guardSteps } from '../../recipes/guard/guard.ts';
 import type { Consent } from '../../recipes/losses.ts';
 import type { Step } from '../../steps/step.ts';
 import type { TrialLab } from '../trial-lab.ts';
-import { guardReturn } from '../../runs/guard-return.ts';
+import { guardReturn } from '../../runs/guard-nodes.ts';
 import { toTheEnd } from '../changes.ts';
 import type { Trial } from '../trial.ts';
 
@@ -25,8 +26,13 @@ export function changesOf({ view }: Pick<TrialLab, 'view'>, { promotes, crashes,
     const { leaders, voting } = tallyOf(database);
     // Without a leader, all members are alike.
     const writers = database.traits.leaderless === true ? voting.slice(0, 1) : leaders;
+    const isPromoted = !hasVotes(database) && promotes(database);
+    // A schedule ends its faults itself, where nothing can be refused.
+    const returning = isPromoted && more.afterFaults === true && database.promotedBy !== undefined ? leaders : [];
+    const after = followers(database);
     return [
-      ...(!hasVotes(database) && promotes(database) ? [{ does: 'promote', database, ...more } as const] : []),
+      ...(isPromoted ? [{ does: 'promote', database, ...more } as const] : []),
+      ...returning.map((node) => ({ does: 'reunite', database, node, after }) as const),
       ...(crashes ? writers.map((node) => ({ does: 'crash', database, node, returnsAsItWas: true }) as const) : []),
     ];
   });

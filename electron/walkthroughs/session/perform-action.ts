@@ -23,6 +23,8 @@ export async function performAction(
   };
   switch (action.verb) {
     case 'node': {
+      // The guard has to know that no node stays.
+      if (action.node === null && action.action === 'stop') return client.call('lab.act', { lab, action: 'stop' });
       const nodes = action.node === null ? await nodesOf(client, lab) : [action.node];
       await Promise.all(nodes.map((node) => client.call('node.act', { lab, node, action: action.action })));
       return;

@@ -53,6 +53,9 @@ databases:
     onDisk:
       /etc/valkey/valkey.conf: appendonly yes
       /var/lib/valkey/appendonlydir/appendonly.aof.manifest: file
+    empty: |
+      held=$(ask-valkey 6379 'INFO keyspace memory')
+      [[ $held == *number_of_libraries:0* && $held != *keys=* ]]
     unreplicated: |
       [[ $(ask-valkey 6379 'INFO replication') != *slave_read_only:0* ]] || echo 'what clients have written to this writable replica'
     status: |

@@ -34,6 +34,11 @@ export function constraintsFor(text: string, node: string, active: string): read
 /** Pacemaker promotes the node that a constraint prefers as soon as its servers run, before they have copied anything. */
 export const pacemakerCopies = (lab: string): Copies => ({
   ...ovsdbCopies,
+  wasPromoted: async (operator, node) => {
+    const text = await fileIfReadable(operator, node, cibFile);
+    // The agent notes each node that it promotes.
+    return typeof text === 'string' && readCib(text).properties['OVN_REPL_INFO'] === node;
+  },
   takesOver: async (operator, { source, keeper }) => {
     const text = await fileIfReadable(operator, source, cibFile);
     if (text === null) return null;

@@ -160,7 +160,7 @@ function faultsThrough({ client, engine }: Backend, lab: string): Faults {
       Promise.resolve(void (notes.record = { ...notes.record, ...change })),
   };
   const breakable: Breakable = {
-    putLinks: async () => void (await client.call('links.heal', { lab })),
+    putLinks: async () => void (await client.call('links.heal', { lab, force: true })),
     node: async (node) => {
       const found = (await engine.list(lab)).nodes.find((one) => one.node === node);
       if (found === undefined) return null;

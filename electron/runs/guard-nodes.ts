@@ -1,19 +1,9 @@
-import { hasVotes } from '../../shared/model/database.ts';
 import type { NodeAction } from '../../shared/model/node-action.ts';
-import { commandOf } from '../../shared/verdict/remedy.ts';
 import { isWayBack, type WayBack } from '../../shared/verdict/second-primary.ts';
 import type { FoundNode } from '../engines/found.ts';
-import { subnetsOf } from '../engines/subnets.ts';
-import { isCut, labelledRequest } from '../labs/lab-view.ts';
-import { knownRecipeOf } from '../recipes/catalogue.ts';
+import { isCut } from '../labs/lab-view.ts';
 import type { Change } from '../recipes/guard/changes.ts';
-import { guard } from '../recipes/guard/guard.ts';
-import { plainOperator } from '../steps/plain-operator.ts';
-import type { RunsDeps } from './deps.ts';
-import { imageTags, networkRoles } from './read-lab.ts';
-
-/** Milliseconds for the nodes to respond. One that hangs must not keep a repair waiting for long. */
-const lookTimeout = 10_000;
+import { copiesOf, guardNow, type GuardDeps } from './guard-now.ts';
 
 /**
  * The guard in front of starting, restarting, resuming or reconnecting nodes. It only looks at a lab whose recipe knows a way in which that loses
@@ -22,19 +12,15 @@ const lookTimeout = 10_000;
  * @throws LabError 'input/invalid' if an emptier copy would become the source of the others
  */
 export async function guardReturn(
-  deps: Pick<RunsDeps, 'engine' | 'labs' | 'images' | 'recipes'>,
+  deps: GuardDeps,
   lab: string,
   action: NodeAction,
   names?: readonly string[],
 ): Promise<void> {
   if (!isWayBack(action)) return;
   const found = await deps.labs.find(lab);
-  const request = labelledRequest(lab, found);
-  const recipe = knownRecipeOf(deps.recipes, request, found);
-  if (recipe?.copies === undefined || recipe.info.databases.every(hasVotes)) return;
-  const subnets = subnetsOf(found, networkRoles(recipe, request));
-  if (subnets === null) return;
-  const copies = recipe.copies({ request, subnets, found, view: null, ...(await imageTags(deps.images, recipe)) });
+  const copies = await copiesOf(deps, lab, found);
+  if (copies === null) return;
   const returning = found.nodes
     .filter((one) => (names?.includes(one.node) ?? true) && comesBack(one, action, names === undefined))
     .map(({ node, state }) => ({ node, keepsMemory: action === 'reconnect' || state === 'paused' }));
@@ -42,13 +28,31 @@ export async function guardReturn(
     copies.takesOver !== undefined ||
     (!keepsMemory && (copies.startsEmpty !== undefined || (action === 'restart' && copies.unsaved !== undefined)));
   if (!returning.some(canLose)) return;
-  const { databases } = await deps.labs.inspect(lab, { timeout: lookTimeout });
-  const command = names?.length === 1 ? commandOf(lab, { do: action, nodes: names }) : `quorate ${action} ${lab}`;
-  await guard(plainOperator(deps.engine, found), {
-    changes: databases.flatMap((database) => returning.map((one): Change => ({ does: 'start', database, ...one }))),
-    copies,
-    consent: { force: false, howToForce: `\`${command} --force\` in a shell` },
-  });
+  await guardNow(deps, { lab, found, copies }, howToForce(lab, action, names), ({ databases }) =>
+    databases.flatMap((database) => returning.map((one): Change => ({ does: 'start', database, ...one }))),
+  );
+}
+
+/**
+ * The guard in front of shutting nodes down, which users expect to keep their data.
+ * @param names without them, all nodes of the lab
+ * @throws LabError 'input/invalid' if writes are only in the memory of these nodes
+ */
+export async function guardStop(deps: GuardDeps, lab: string, names?: readonly string[]): Promise<void> {
+  const found = await deps.labs.find(lab);
+  const copies = await copiesOf(deps, lab, found);
+  if (copies === null || (copies.startsEmpty === undefined && copies.unsaved === undefined)) return;
+  const nodes = found.nodes
+    .filter(({ node, state }) => (names?.includes(node) ?? true) && (state === 'running' || state === 'paused'))
+    .map(({ node }) => node);
+  if (nodes.length === 0) return;
+  await guardNow(deps, { lab, found, copies }, howToForce(lab, 'stop', names), ({ databases }) =>
+    databases.map((database) => ({ does: 'stop', database, nodes })),
+  );
+}
+
+function howToForce(lab: string, action: NodeAction, names: readonly string[] = []): string {
+  return `\`${['quorate', action, lab, ...(names.length === 1 ? names : []), '--force'].join(' ')}\` in a shell`;
 }
 
 /** @param isWholeLab starting a lab also resumes its paused nodes */
