@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import type { DrillView } from '../../shared/model/drill.ts';
 import { run } from '../endurance/place-suite.ts';
 import { folderLab, leaderIn } from './folder-lab.ts';
-import { answer, startQuorate } from './quorate.ts';
+import { answer, quorate, startQuorate } from './quorate.ts';
 
 const lab = folderLab('postgres', 'guard');
 vi.setConfig({ testTimeout: 480_000 });
@@ -71,4 +71,16 @@ it('does not wake an old primary as a standby, which would empty them', async ()
   await lab.do('start', old);
   await lab.on(old, 'await-server');
   expect(await sql(old, 'TABLE cache')).toBe('2');
+});
+
+it('keeps an unlogged table that only a stopped second primary knows', async () => {
+  await quorate('destroy', lab.name, '--yes');
+  await run('deploy', 'postgres', '--name', lab.name);
+  await lab.do('do', 'promote', 'node-2', '--yes', '--set', 'others=false');
+  await sql('node-1', 'CREATE UNLOGGED TABLE own AS SELECT 3');
+  await lab.do('stop', 'node-1');
+  await lab.refuses('an unlogged table in the database postgres', 'do', 'rejoin', 'node-1', '--yes');
+  await lab.do('start', 'node-1');
+  await lab.on('node-1', 'await-server');
+  expect(await sql('node-1', 'TABLE own')).toBe('3');
 });

@@ -49,7 +49,7 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "Pacemaker's constraints":
       'A fault with `--for` and an experiment are judged when they begin, so a constraint that you add meanwhile is not seen. Nor is one while all virtual machines are stopped, because their files cannot be read.',
     'unlogged tables':
-      "They do not count after a crash, since PostgreSQL empties them anyway. For a stopped node, a running server lists them, so one that a second primary created during a split is not seen. `rejoin` empties it before it refuses because of that node's commits: start such a node first.",
+      'They do not count after a crash, since PostgreSQL empties them anyway. One that only a stopped second primary knows is found by its files, but not in a database of more than 128 MiB, in one that the other primary lacks, in a tablespace, or in a virtual machine. Start such a node before `rejoin`, which would empty the table.',
     LXD: 'A stopped node that is not a member is removed without a check.',
     'recipe folders': 'The guard cannot stop writes. The steps of the recipe have to, which `recipe test` checks.',
     trials:

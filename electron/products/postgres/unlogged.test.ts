@@ -38,3 +38,23 @@ it('takes files that cannot be read for full, but only if there are such tables'
   );
   expect(await lossOf('dead', null, '')).toBeNull();
 });
+
+it('finds a table with rows that only a stopped second primary knows, by its files', async () => {
+  const lossWith = async (sizes: Readonly<Record<string, number>>) => {
+    const operator: Pick<Operator, 'file' | 'attempt' | 'folder'> = {
+      file: async () => null,
+      attempt: async ({ words }) => ({
+        exitCode: 0,
+        stdout: JSON.stringify(words).includes('pg_database_size') ? 'base/5 app\n' : '',
+        stderr: '',
+      }),
+      folder: async () => new Map(Object.entries(sizes).map(([name, size]) => [name, new Uint8Array(size)])),
+    };
+    return (await unloggedLoss(operator as Operator, activeBackup(['dead', 'active'], 2), 'node-1'))?.what ?? null;
+  };
+  const harmless = { '1': 8, '2': 0, '2_init': 0, '3': 8, '3_init': 8 };
+  expect(await lossWith(harmless)).toBeNull();
+  expect(await lossWith({ ...harmless, '4': 8, '4_init': 0 })).toBe(
+    'node-1 has the only copy of an unlogged table in the database app (base/5/4)',
+  );
+});

@@ -1,3 +1,4 @@
+import { LabError } from '../../../shared/errors.ts';
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { listed, plural } from '../../../shared/text/sentences.ts';
 import type { Loss } from '../../recipes/guard/copies.ts';
@@ -12,6 +13,8 @@ const unlogged = "FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r'";
 const filled = `SELECT ${tableName} ${unlogged} AND (pg_stat_file(pg_relation_filepath(oid), true)).size > 0`;
 /** The catalog is replicated, so every copy knows where such a table is stored. */
 const withFiles = `SELECT pg_relation_filepath(oid) || ' ' || ${tableName} ${unlogged}`;
+/** The engine reads a folder into memory, so large ones are left out. */
+const smallFolder = `SELECT 'base/' || oid || ' ' || datname FROM pg_database WHERE datname = current_database() AND pg_database_size(oid) < ${128 * 2 ** 20}`;
 /** The limit -2 marks what an interrupted `DROP DATABASE` has left. */
 const databases = 'SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1';
 const script = `psql -XAt0c '${databases}' | xargs -0 -I{} env PGDATABASE={} psql -XAtc "$1"`;
@@ -57,7 +60,26 @@ async function inFiles(operator: Operator, database: DatabaseView, { node, kind 
     if (content === undefined) unknown.push(name);
     else if (content !== null && content !== '') found.push(name);
   }
-  return onlyCopy(node, found) ?? onlyCopy(node, unknown, 'may have') ?? unsearched(node, printed);
+  const listedLoss = onlyCopy(node, found) ?? onlyCopy(node, unknown, 'may have') ?? unsearched(node, printed);
+  return listedLoss ?? (other.leads === true ? unlisted(operator, node, other.node) : null);
+}
+
+/** For tables that a second primary has created during a split, which the catalog of the other one lacks. */
+async function unlisted(operator: Operator, node: string, primary: string): Promise<string | null> {
+  for (const line of linesOf(await inEachDatabase(operator, primary, smallFolder))) {
+    const [, folder, name = ''] = /^(base\/\d+) (.*)/.exec(line) ?? [];
+    if (folder === undefined) continue;
+    const files = await operator.folder(node, `${dataFolder}/${folder}`).catch((error: unknown) => {
+      // Not every engine can read a stopped node, and an ordinary failover must stay possible there.
+      if (error instanceof LabError) return null;
+      throw error;
+    });
+    // Each unlogged relation has an initialization fork. That of a table is empty, unlike those of indexes and sequences.
+    for (const [file, { length }] of files ?? [])
+      if (length > 0 && files?.get(`${file}_init`)?.length === 0)
+        return `${node} has the only copy of an unlogged table in the database ${name} (${folder}/${file})`;
+  }
+  return null;
 }
 
 function onlyCopy(node: string, tables: readonly string[], has = 'has'): string | null {
