@@ -22,6 +22,9 @@ const withAnotherWay: Readonly<Record<string, RegExp>> = {
   // The error first says how to keep the data, which also lets the app's proof run.
   'quorate prove x --force': /in a shell/,
   'quorate snapshot take x x --force': /in a shell/,
+  'quorate heal x --force': /--force/,
+  'quorate link': /--force/,
+  'quorate partition': /--force/,
   'quorate x x': /^\s*const command = /,
   'quorate x': /The same as /,
   // Part of how to connect from a shell.

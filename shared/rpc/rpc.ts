@@ -64,20 +64,18 @@ const walkthroughStep = v.strictObject({ lab: v.string(), step: v.pipe(v.number(
 const walkthroughCommand = v.strictObject({ lab: v.string(), command: v.string() });
 const index = v.pipe(v.number(), v.integer(), v.minValue(0));
 const rowCount = v.pipe(index, v.maxValue(2000));
-/** Also if a manager would get a node back that it promotes with its old data. */
-const forceLinks = { force: v.optional(v.boolean()) };
+/** With `force`: also if the guard sees that writes would be lost. */
+const forcedLab = { lab: v.string(), force: v.optional(v.boolean()) };
 const labLinks = v.strictObject({
-  lab: v.string(),
+  ...forcedLab,
   links: v.pipe(v.array(linkInput), v.minLength(1), v.maxLength(10_000)),
   seconds: linkSeconds,
-  ...forceLinks,
 });
 const labPartition = v.strictObject({
-  lab: v.string(),
+  ...forcedLab,
   partition: partitionInput,
   network: v.optional(v.string()),
   seconds: linkSeconds,
-  ...forceLinks,
 });
 const size = {
   cols: v.pipe(v.number(), v.integer(), v.minValue(2), v.maxValue(1000)),
@@ -140,18 +138,8 @@ export const callSchemas = {
   }),
   /** Also removes the lab's snapshots, unless `keepSnapshots` is set. */
   'lab.destroy': v.strictObject({ lab: v.string(), keepSnapshots: v.optional(v.boolean()) }),
-  /** With `force`, here and for a node: also if a stop, or a node that comes back, would lose writes. */
-  'lab.act': v.strictObject({
-    lab: v.string(),
-    action: v.picklist(['stop', 'start', 'restart']),
-    force: v.optional(v.boolean()),
-  }),
-  'node.act': v.strictObject({
-    lab: v.string(),
-    node: v.string(),
-    action: v.picklist(nodeActions),
-    force: v.optional(v.boolean()),
-  }),
+  'lab.act': v.strictObject({ ...forcedLab, action: v.picklist(['stop', 'start', 'restart']) }),
+  'node.act': v.strictObject({ ...forcedLab, node: v.string(), action: v.picklist(nodeActions) }),
   /** The nodes that names and roles such as `leader` mean now. With `port`, roles are those of the database that serves it. */
   'node.resolve': v.strictObject({ lab: v.string(), words: v.array(v.string()), port: v.optional(v.number()) }),
   /** Those of the names that exist in a folder of a node. */
@@ -169,7 +157,7 @@ export const callSchemas = {
   /** Splits a lab in one network (`NetworkView.role`) or in all. Replaces the earlier cuts. */
   'links.partition': labPartition,
   /** Ends all faults of links. */
-  'links.heal': v.strictObject({ lab: v.string(), ...forceLinks }),
+  'links.heal': v.strictObject(forcedLab),
   /** What `links.set`, `links.partition` or `links.heal` would do with this input, or its refusal. Changes nothing. */
   'links.preview': v.union([labLinks, labPartition, labName]),
   /** Tries what faults of links and captures need of the kernel of an engine. Null if their image is missing, unless `build` is set. */

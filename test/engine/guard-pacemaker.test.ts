@@ -12,6 +12,9 @@ vi.setConfig({ testTimeout: 480_000 });
 
 const isInStandby = ({ status }: MemberView) => status === 'standby';
 
+const backupsInSync = () =>
+  seen(lab.name, ({ databases }) => databases.slice(1).every((database) => inSync(database).length === 2));
+
 async function northbound() {
   const { databases } = await seen(lab.name, (view) => view.databases[1]?.clientCheck?.works === true);
   const { replicas = [], clientCheck } = databases[1] ?? {};
@@ -42,7 +45,7 @@ it('brings no node back that a kept constraint would promote with its old rows',
   await lab.healthy();
   const { backup: preferred } = await northbound();
   await lab.do('do', 'move', preferred, '--set', 'keep=true');
-  await seen(lab.name, ({ databases }) => databases.slice(1).every((database) => inSync(database).length === 2));
+  await backupsInSync();
   await lab.do('do', 'standby', preferred);
   const { active, address } = await northbound();
   await lab.on(active, `ovn-nbctl --db=${address} ls-add missed`);
@@ -65,7 +68,7 @@ it('ends no partition after which a kept constraint would promote old rows', asy
   if ((await quorate('inspect', lab.name)).exitCode !== 0) await run('deploy', 'ovn-pacemaker', '--name', lab.name);
   const { backup: preferred, address } = await northbound();
   await lab.do('do', 'move', preferred, '--set', 'keep=true');
-  await lab.healthy();
+  await backupsInSync();
   const why = `Pacemaker would promote ${preferred} at once`;
   await lab.refuses(why, 'partition', preferred, '--for', '30s');
   await lab.refuses(why, 'experiment', 'split-brain');
@@ -83,6 +86,7 @@ it('ends no partition after which a kept constraint would promote old rows', asy
   expect(await lab.on(preferred, `ovn-nbctl --db=${address} ls-list`)).toContain('apart');
 
   await lab.do('do', 'move', preferred, '--set', 'keep=true');
+  await backupsInSync();
   await lab.do('kill', preferred);
   const next = tallyOf((await seen(lab.name, hasMoved)).databases[1] ?? expect.fail()).leader ?? '';
   await lab.on(next, `ovn-nbctl --db=${address} --timeout=60 ls-add meanwhile`);
