@@ -64,38 +64,53 @@ it('brings no node back that a kept constraint would promote with its old rows',
   expect(await lab.on(preferred, `ovn-nbctl --db=${address} ls-list`)).toContain('missed');
 });
 
-it('ends no partition after which a kept constraint would promote old rows', async () => {
+/** Moves the promoted role with a constraint that stays. Deploys the lab if this test runs alone. */
+async function keepMove() {
   if ((await quorate('inspect', lab.name)).exitCode !== 0) await run('deploy', 'ovn-pacemaker', '--name', lab.name);
   const { backup: preferred, address } = await northbound();
   await lab.do('do', 'move', preferred, '--set', 'keep=true');
   await backupsInSync();
-  const why = `Pacemaker would promote ${preferred} at once`;
+  const hasMoved = (view: LabView) =>
+    view.databases.slice(1).every((database) => ![null, preferred].includes(tallyOf(database).leader));
+  return {
+    preferred,
+    why: `Pacemaker would promote ${preferred} at once`,
+    /** Waits for another active node, and returns it. */
+    writeWithout: async (row: string) => {
+      const active = tallyOf((await seen(lab.name, hasMoved)).databases[1] ?? expect.fail()).leader ?? '';
+      const write = `ovn-nbctl --db=${address} --timeout=5 --may-exist ls-add ${row}`;
+      await lab.on(active, `timeout 60 sh -c 'until ${write}; do sleep 0.5; done'`);
+      return active;
+    },
+    rows: () => lab.on(preferred, `ovn-nbctl --db=${address} ls-list`),
+  };
+}
+
+it('ends no partition after which a kept constraint would promote old rows', async () => {
+  const { preferred, why, writeWithout, rows } = await keepMove();
   await lab.refuses(why, 'partition', preferred, '--for', '30s');
   await lab.refuses(why, 'experiment', 'split-brain');
   await lab.do('partition', preferred);
-  const hasMoved = (view: LabView) =>
-    view.databases.slice(1).every((database) => ![null, preferred].includes(tallyOf(database).leader));
-  const active = tallyOf((await seen(lab.name, hasMoved)).databases[1] ?? expect.fail()).leader ?? '';
-  await lab.on(active, `ovn-nbctl --db=${address} --timeout=60 ls-add apart`);
+  const active = await writeWithout('apart');
   await lab.refuses(why, 'heal');
   await lab.refuses(why, 'link', preferred, active);
   await lab.refuses(why, 'partition', active);
   await lab.do('do', 'clear');
   await lab.do('heal');
   await lab.healthy();
-  expect(await lab.on(preferred, `ovn-nbctl --db=${address} ls-list`)).toContain('apart');
+  expect(await rows()).toContain('apart');
+});
 
-  await lab.do('do', 'move', preferred, '--set', 'keep=true');
-  await backupsInSync();
+it('starts no whole lab in which it would', async () => {
+  const { preferred, why, writeWithout, rows } = await keepMove();
   await lab.do('kill', preferred);
-  const next = tallyOf((await seen(lab.name, hasMoved)).databases[1] ?? expect.fail()).leader ?? '';
-  await lab.on(next, `ovn-nbctl --db=${address} --timeout=60 ls-add meanwhile`);
+  await writeWithout('meanwhile');
   await lab.do('stop');
   await lab.refuses(`${why}.*\\n.*Bring the other nodes back without ${preferred}`, 'start');
   for (const node of ['node-1', 'node-2', 'node-3'].filter((one) => one !== preferred)) await lab.do('start', node);
-  await seen(lab.name, hasMoved);
+  await writeWithout('again');
   await lab.do('do', 'clear');
   await lab.do('start');
   await lab.healthy();
-  expect(await lab.on(preferred, `ovn-nbctl --db=${address} ls-list`)).toContain('meanwhile');
+  expect(await rows()).toContain('meanwhile');
 });
