@@ -3,6 +3,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { replicaWith } from '../../../shared/model/database.ts';
 import { streaming } from '../../../test/fakes/shared/traits.ts';
 import { refuseSecondActive } from './second-active.ts';
+import type { ActionInfo } from '../../../shared/model/recipe.ts';
 
 const info = { id: 'main', title: 'Main', short: 'Main', ...streaming };
 
@@ -21,7 +22,7 @@ function checkWith(readsFiles: boolean, all: readonly string[]): Promise<void> {
   const replicas = nodes.map(({ node, id, state }) =>
     replicaWith({
       node,
-      kind: 'unknown',
+      kind: state === 'stopped' ? 'gone' : id === 'primary' ? 'active' : 'standby',
       leads: state === 'running' ? id === 'primary' : null,
       source: '',
       observedAt: 1,
@@ -35,9 +36,9 @@ function checkWith(readsFiles: boolean, all: readonly string[]): Promise<void> {
     {
       lab: 'a',
       nodes,
-      view: { databases: [{ ...info, electionTimer: null, replicas }] },
+      view: { nodes: [], databases: [{ ...info, electionTimer: null, replicas }] },
       recipe: {
-        info: { databases: [info] },
+        info: { databases: [info], actions: [{ id: 'rejoin', repairs: 'old primary' } as ActionInfo] },
         ...(readsFiles ? { startsActive: async (file) => ((await file('/role')) === 'primary' ? ['main'] : []) } : {}),
       },
     },
@@ -64,3 +65,8 @@ it('refuses after a promotion if the recipe cannot tell in which role a node sta
   );
   await expect(checkWith(false, ['running primary', 'stopped standby'])).resolves.toBeUndefined();
 });
+
+it('advises the action that brings an old primary back without a split', () =>
+  expect(check('stopped primary', 'running primary')).rejects.toMatchObject({
+    fix: expect.stringContaining('quorate do a rejoin node-1') as unknown,
+  }));

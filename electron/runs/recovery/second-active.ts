@@ -2,20 +2,21 @@ import { LabError } from '../../../shared/errors.ts';
 import { hasVotes, type DatabaseInfo } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { listed } from '../../../shared/text/sentences.ts';
-import { quoted } from '../../../shared/verdict/remedy.ts';
+import { quoted, type Remedy } from '../../../shared/verdict/remedy.ts';
 import type { FoundNode } from '../../engines/found.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import { activeByFiles } from '../../recipes/active-by-files.ts';
 import { replicaOn, responds } from '../../recipes/promote-by-hand.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
+import { bringBack } from '../../../shared/verdict/second-primary.ts';
 
 /** A lab whose stopped nodes are about to be started. */
 export interface BeforeStart {
   readonly lab: string;
-  readonly recipe: Pick<Recipe, 'startsActive'> & { readonly info: Pick<Recipe['info'], 'databases'> };
+  readonly recipe: Pick<Recipe, 'startsActive'> & { readonly info: Pick<Recipe['info'], 'databases' | 'actions'> };
   readonly nodes: readonly Pick<FoundNode, 'id' | 'node' | 'state'>[];
   /** Null if no node runs. */
-  readonly view: Pick<LabView, 'databases'> | null;
+  readonly view: Pick<LabView, 'databases' | 'nodes'> | null;
 }
 
 /**
@@ -48,7 +49,8 @@ export async function refuseSecondActive(engine: Pick<NodeAccess, 'copyFrom'>, b
     const second = all.find((node) => stopped.includes(node));
     if (second === undefined || all.length < 2) continue;
     const others = active.map(({ node }) => node).filter((node) => node !== second);
-    throw refusal(lab, info, { second, others, isCertain: active.some(({ node }) => node === second) });
+    const conflict = { second, others, isCertain: active.some(({ node }) => node === second) };
+    throw refusal(lab, info, conflict, view && bringBack(view, conflict.second, recipe.info.actions));
   }
 }
 
@@ -62,6 +64,7 @@ function refusal(
   lab: string,
   { traits: { words }, short }: DatabaseInfo,
   { second, others, isCertain }: Conflict,
+  safeWay: Remedy | null,
 ): LabError {
   const role = words.leaders === undefined ? `${words.leader} server` : words.leader;
   const beside = others.length === 0 ? '' : `, beside ${listed(others)}`;
@@ -70,7 +73,10 @@ function refusal(
     `${second} ${isCertain ? 'would' : 'may'} start as a second ${role} of ${short}${beside}. Nothing was started.`,
     {
       field: 'lab',
-      fix: `While no client writes, start it yourself (${quoted(lab, { do: 'start', nodes: [second] })}), make the older of the two a ${words.follower}, and then finish the lab.`,
+      fix:
+        safeWay !== null
+          ? `Bring it back as a ${words.follower} (${quoted(lab, safeWay)}), and then finish the lab.`
+          : `While no client writes, start it yourself (${quoted(lab, { do: 'start', nodes: [second] })}), make the older of the two a ${words.follower}, and then finish the lab.`,
     },
   );
 }
