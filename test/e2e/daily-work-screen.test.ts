@@ -57,11 +57,14 @@ test('the keyboard copies a file, sees an error at the folder, and cancels', asy
   };
   door.answers['upload.start'] = () => ({ id: 'u' });
   door.answers['upload.write'] = () => new Promise(() => undefined);
+  // The browser only reports a chooser a moment after somebody has begun to listen.
+  const choosing = page.waitForEvent('filechooser');
   await page.keyboard.press('Control+Shift+P');
   await page.keyboard.type('copy files node-1');
   await page.keyboard.press('Enter');
   await expect(page.getByRole('button', { name: 'Choose files…' })).toBeFocused();
-  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), page.keyboard.press('Enter')]);
+  await page.keyboard.press('Enter');
+  const chooser = await choosing;
   await chooser.setFiles({ name: 'a.sql', mimeType: 'text/plain', buffer: Buffer.from('select 1') });
   const folder = page.getByLabel('To folder');
   await expect(page.getByRole('dialog')).toContainText('a.sql');

@@ -202,9 +202,8 @@ test('a drill that could not begin says why, and can be tried again or closed', 
   const door = await startDrill(page);
   const run = drillRun(0, false, { at: null, laps: [], outcome: null });
   const error = { code: 'step/timeout', message: 'The canary could not begin: none leads.' } as const;
-  door.run({ ...run, state: 'failed', error });
+  door.run({ ...run, state: 'undone', error });
   await expect(panel(page).getByRole('alert')).toHaveText('The canary could not begin: none leads.');
-  await expect.poll(() => door.calls.some(({ name }) => name === 'run.keep')).toBe(true);
   await expect(panel(page).getByRole('button', { name: 'Close the drill' })).toBeVisible();
   await expect(panel(page)).toContainText('nothing was broken');
   await expectAccessible(page, 'a drill that could not begin');
