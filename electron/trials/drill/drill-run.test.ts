@@ -48,8 +48,9 @@ test('puts the lab back after a cancel, and stores no result', async () => {
   const started = await start();
   await lab.follow(started, measuring);
   void lab.runs.cancel(started.runId);
-  const { state, drill } = await lab.follow(started);
+  const { state, drill, steps } = await lab.follow(started);
   expect([state, drill?.outcome, drill?.restored, lab.stores.drills]).toEqual(['undone', null, true, []]);
+  expect(steps.at(-2)).toMatchObject({ title: 'Wait until the cluster is stable', state: 'done' });
   expect(drill?.stoppedAt).toBeGreaterThanOrEqual(drill?.at ?? Infinity);
   expect(await lab.state()).toEqual({ ...clean, primaries: ['node-2'] });
 });

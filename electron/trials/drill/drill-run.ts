@@ -1,4 +1,4 @@
-import { LabError, toWireError } from '../../../shared/errors.ts';
+import { fromWireError, LabError, toWireError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { thisProcess } from '../../lib/is-alive.ts';
 import { procedureStep } from '../../recipes/commands.ts';
@@ -67,6 +67,10 @@ export class DrillRun implements Conducting {
         undo: (attempt, isComplete) => this.#undo(stage, attempt, isComplete),
         mayLeaveRows: () => true,
       });
+    } catch (error) {
+      // A cancel says that the lab is as it was.
+      const left = trial.left.find(({ what }) => what !== rowsLeft);
+      throw left !== undefined && toWireError(error).code === 'cancelled' ? fromWireError(left.error) : error;
     } finally {
       drill.left = trial.left.find(({ what }) => what === rowsLeft)?.error.message ?? null;
       drill.close();
@@ -151,7 +155,7 @@ export class DrillRun implements Conducting {
 
   async #undo(stage: Stage, attempt: Attempt, isComplete: boolean): Promise<boolean> {
     if (!isComplete && this.isBroken && this.#comeback === 'untried')
-      await attempt('The node was not brought back', () => this.#bringBack(stage));
+      await attempt('The node was not brought back', () => this.#restore(stage));
     return this.#comeback !== 'failed';
   }
 

@@ -105,7 +105,10 @@ function plan(asked: NodeActionRequest): readonly Step[] {
     });
     if (obstacle !== null)
       throw new LabError('input/invalid', `pg_rewind cannot repair ${node}: ${obstacle}.`, { fix: byCopying });
-    return lost ?? `${primary} has ${commits === null ? 'every commit' : 'all data'} of ${node}.`;
+    return (
+      lost ??
+      `${primary} has ${commits === null ? `every commit of ${node}` : `all data of ${node}, apart from rows of test clients`}.`
+    );
   }
 
   return [
