@@ -11,7 +11,7 @@ afterEach(() => {
 it('follows a proof of another process to its end, and then asks no more', async () => {
   vi.useFakeTimers();
   const states = ['running', 'interrupted'] as const;
-  const answers = states.map((state) => proofWarning('a', { snapshot: 'proof-1', state }));
+  const answers = states.map((state) => proofWarning('a', { snapshot: 'proof-1', restores: false, state }));
   const ask = vi.fn(async () => answers.shift() ?? null);
   const watch = new OpenRunWatch(ask, () => undefined);
   const view = labView({ nodes: 3, fate: { 2: 'killed' } });

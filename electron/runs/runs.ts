@@ -61,8 +61,8 @@ export class Runs extends LiveRuns {
     const runId = await this.begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab, 'running');
       const plan = async () =>
-        (await planWayBack(deps, lab)) ??
         (await this.deps.trials?.planEnd(deps, plans, lab)) ??
+        (await planWayBack(deps, lab)) ??
         plans.finish(lab, from);
       return planWhenIdle(deps, { kind: 'finish', lab, title: `Finish ${lab}` }, plan);
     });

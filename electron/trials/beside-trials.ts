@@ -35,7 +35,8 @@ export async function trialWarning(engines: Engines, open: OpenTrials, lab: stri
   const proof = await openProofOf(engine, lab);
   if (proof !== null) return proofWarning(lab, proof);
   const trial = await open.of(lab, () => engine.list(lab));
-  if (trial === null) return null;
+  // Who removes the snapshot of a proof keeps the lab as it is.
+  if (trial === null || trial.record.kind === 'proof') return null;
   const { kind } = trial.record;
   const words = openWords(lab, trial);
   if (trial.runs) return kind === 'experiment' ? { code: 'experiment/running', ...words } : null;

@@ -10,6 +10,8 @@ import { runTrial, trialRun } from './run-trial.ts';
 import { readTrialLab } from './trial-lab.ts';
 import { leftWords, Trial } from './trial.ts';
 import { whenSafeToReturn } from './faults/guard.ts';
+import { isOfProof, mustRestore } from '../runs/snapshots/of-proofs.ts';
+import { removeStep } from '../runs/snapshots/restore.ts';
 
 /**
  * What `finish` does after an interrupted trial: it is a trial without a schedule, which never erases the user's data. Null if there was none.
@@ -20,6 +22,10 @@ export async function planEnd(deps: RunsDeps, plans: Plans, open: OpenTrials, na
   if (found === null) return null;
   if (found.runs) throw busyError(name, found);
   const { record } = found;
+  const snapshots = await deps.engine.snapshots.list(name);
+  // Going back to a snapshot ends the trial, too.
+  if (snapshots.some(mustRestore)) return null;
+  const ofProof = snapshots.find(isOfProof);
   const lab = await readTrialLab(deps, name);
   const clients = record.clients.filter((node) => lab.found.nodes.some((one) => one.node === node));
   const trial = new Trial(deps, lab, { ...record, clients, process: thisProcess() }, open);
@@ -37,7 +43,11 @@ export async function planEnd(deps: RunsDeps, plans: Plans, open: OpenTrials, na
           undo: async (attempt) =>
             (await attempt('A node cannot come back', () => whenSafeToReturn(trial))) && takeover.undo(attempt),
         });
-        if (trial.left.length > 0) throw new LabError('engine/refused', trial.left.map(leftWords).join(' '));
+        if (trial.left.length > 0) {
+          const fix = `\`quorate snapshot restore ${name} ${ofProof?.name}\` goes back to before the proof, and discards all later changes.`;
+          throw new LabError('engine/refused', trial.left.map(leftWords).join(' '), ofProof && { fix });
+        }
+        if (ofProof !== undefined) await stage.run([removeStep(deps.engine, ofProof)], { whole: true });
       },
     },
   );

@@ -119,8 +119,12 @@ export class OpenTrials {
   }
 }
 
-/** A drill breaks one node, which users also bring back by hand. So an interrupted one does not stand in the way of the next change. */
-export const givesWay = ({ record: { kind }, runs }: OpenTrial): boolean => kind === 'drill' && !runs;
+/**
+ * Drills and proofs break one node, which users also bring back by hand. So an interrupted one does not stand in the way of the next change. The
+ * snapshot of a proof does, until it is removed.
+ */
+export const givesWay = ({ record: { kind }, runs }: OpenTrial): boolean =>
+  (kind === 'drill' || kind === 'proof') && !runs;
 
 /** The records as files in the state folder. Released versions had theirs in `experiments/open/`. */
 export function recordFiles(state: string): RecordFiles {

@@ -31,7 +31,7 @@ export interface TrialPlan {
 export async function runTrial(stage: Stage, trial: Trial, plan: TrialPlan): Promise<void> {
   let isComplete = false;
   try {
-    await trial.open?.begin(trial.name, trial.lab.found, trial.record);
+    await trial.open.begin(trial.name, trial.lab.found, trial.record);
     trial.isBack = false;
     try {
       await plan.schedule();
@@ -62,7 +62,7 @@ async function putBack(stage: Stage, trial: Trial, plan: TrialPlan, isComplete: 
   clients.stop();
   if (await isGone(trial)) {
     trial.isBack = true;
-    return trial.open?.forget(trial.name, trial.record.id);
+    return trial.open.forget(trial.name, trial.record.id);
   }
   // The end of a fault could still let a waiting write succeed.
   await whyNot(clients.finish(toTheEnd));
@@ -70,7 +70,7 @@ async function putBack(stage: Stage, trial: Trial, plan: TrialPlan, isComplete: 
   if (plan.check !== undefined) await attempt('The rows could not be read', plan.check.bind(plan));
   const isClean = plan.hasRows?.() === false || (await attempt(rowsLeft, removeRows));
   trial.isBack = hasEnded && (isClean || plan.mayLeaveRows?.() === true);
-  await (trial.isBack ? trial.open?.forget(trial.name, trial.record.id) : trial.note({ process: null }));
+  await (trial.isBack ? trial.open.forget(trial.name, trial.record.id) : trial.note({ process: null }));
 }
 
 /** `Left.what` if the rows were not removed. */

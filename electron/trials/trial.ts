@@ -31,12 +31,11 @@ export class Trial {
   /** False while `finish` would have something to do. */
   isBack = true;
 
-  /** @param open where the record is stored. Null for a trial between a snapshot and its removal, since `finish` goes back to that */
   constructor(
     readonly deps: RunsDeps,
     readonly lab: TrialLab,
     public record: TrialRecord,
-    readonly open: OpenTrials | null,
+    readonly open: OpenTrials,
   ) {
     this.name = lab.request.name;
     this.sockets = new LabSockets(deps.engine, lab);
@@ -48,7 +47,7 @@ export class Trial {
   /** Stores a change before it is made. @throws Error of the file system */
   async note(change: Partial<TrialRecord>): Promise<void> {
     this.record = { ...this.record, ...change };
-    await this.open?.write(this.name, this.record);
+    await this.open.write(this.name, this.record);
   }
 
   /** Whether the client of a node only uses the server there. In a split, one that finds its server itself can reach either side. */

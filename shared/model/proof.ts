@@ -94,6 +94,8 @@ export interface ProofView extends Omit<ProofPreview, 'held'> {
 export interface OpenProof {
   /** Name of its snapshot. */
   readonly snapshot: string;
+  /** Whether `finish` restores that, and so discards all later changes. */
+  readonly restores: boolean;
   /** `elsewhere`: another computer began it, so it is not known whether it still runs. */
   readonly state: 'running' | 'interrupted' | 'elsewhere';
 }

@@ -80,7 +80,7 @@ export function putBackWords({ restarted, restores }: Pick<ProofView, 'restarted
 /** The warning and the refusal for a lab whose proof has not ended. */
 export function openProofWords(
   lab: string,
-  { snapshot, state }: OpenProof,
+  { snapshot, state, restores }: OpenProof,
 ): { readonly message: string; readonly fix: string } {
   if (state === 'running')
     return {
@@ -89,6 +89,6 @@ export function openProofWords(
     };
   return {
     message: `A proof of ${lab} was interrupted${state === 'elsewhere' ? ', or is running on another computer' : ''}.`,
-    fix: `\`quorate finish ${lab}\` puts the lab back, and discards all changes since the proof began. To keep it as it is now, remove the snapshot ${snapshot}.`,
+    fix: `\`quorate finish ${lab}\` puts the lab back${restores ? ', and discards all changes since the proof began' : ''}. To keep it as it is now, remove the snapshot ${snapshot}.`,
   };
 }

@@ -99,6 +99,9 @@ test('after kill -9 the lab says that it needs finish, which puts it back', long
   expect((await quorate('inspect', lab)).stdout).toContain(`fix: quorate finish ${lab}`);
   expect((await quorate('list')).stdout).toMatch(new RegExp(`${lab} .* incomplete`));
   expect(await sql("SELECT to_regclass('quorate_canary')")).toBe('quorate_canary');
+  await sql('CREATE TABLE later AS SELECT 1');
   expect(await quorate('finish', lab)).toMatchObject({ exitCode: 0 });
+  expect(await sql('TABLE later')).toBe('1');
+  await sql('DROP TABLE later');
   expect(await state()).toEqual(began);
 });

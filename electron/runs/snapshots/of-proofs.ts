@@ -12,14 +12,21 @@ type SnapshotEngine = Pick<Engines, 'snapshots'>;
 /** Whether a proof took this snapshot. That proof has not ended, or it would have removed it. */
 export const isOfProof = ({ record }: FoundSnapshot): boolean => parseRecord(record)?.proof !== undefined;
 
+/** Whether `finish` has to restore this snapshot: a restore was interrupted, or a released version has left no other way back from its proof. */
+export const mustRestore = ({ record, underWay }: FoundSnapshot): boolean => {
+  const proof = parseRecord(record)?.proof;
+  return underWay === 'restore' || (proof !== undefined && proof.notesKills !== true);
+};
+
 /** The proof of a lab that has not ended. Only for a lab without a run in this process: a proof of this process counts as interrupted. */
 export async function openProofOf(engine: SnapshotEngine, lab: string): Promise<OpenProof | null> {
   const snapshot = (await engine.snapshots.list(lab)).find(isOfProof);
   const { proof, takenAt = 0 } = parseRecord(snapshot?.record ?? null) ?? {};
   if (snapshot === undefined || proof === undefined) return null;
-  if (proof.host !== hostname()) return { snapshot: snapshot.name, state: 'elsewhere' };
+  const open = { snapshot: snapshot.name, restores: mustRestore(snapshot) };
+  if (proof.host !== hostname()) return { ...open, state: 'elsewhere' };
   const runs = proof.pid !== process.pid && isRunning({ ...proof, at: takenAt });
-  return { snapshot: snapshot.name, state: runs ? 'running' : 'interrupted' };
+  return { ...open, state: runs ? 'running' : 'interrupted' };
 }
 
 /**

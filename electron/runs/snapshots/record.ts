@@ -20,8 +20,8 @@ export interface SnapshotRecord {
   readonly settled: Settled;
   /** The faults of links that had no end. Missing if there were none. */
   readonly links?: readonly LabLink[];
-  /** The process whose proof took it, and removes it at its end. If that is killed, `finish` restores it. */
-  readonly proof?: { readonly host: string; readonly pid: number };
+  /** The process whose proof took it, and removes it at its end. With `notesKills`, `finish` can undo a kill without restoring it. */
+  readonly proof?: { readonly host: string; readonly pid: number; readonly notesKills?: true };
 }
 
 export interface SavedNode {

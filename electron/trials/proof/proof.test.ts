@@ -180,6 +180,20 @@ describe('a proof that does not end', () => {
     expect(await left()).toEqual({ states: 'running,running,stopped', snapshots: 0 });
   });
 
+  it.each(['watch:node-2', 'steady:node-3'])(
+    'is ended by finish without a restore if it was killed in %s',
+    async (step) => {
+      const before = await ids();
+      await lab.follow(await start(), step);
+      vi.clearAllTimers();
+      lab.newBackend();
+      lab.rows.set('orders', new Set([1]));
+      expect((await lab.follow(await lab.runs.finish('a'))).state).toBe('done');
+      expect([await ids(), await left(), [...lab.rows.keys()]]).toEqual([before, untouched, ['orders']]);
+      expect(lab.stores.records.byLab.size).toBe(0);
+    },
+  );
+
   it('is only resumed by finish if it was killed while it took its snapshot', async () => {
     await stop('node-3');
     const before = await ids();

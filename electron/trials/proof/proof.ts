@@ -26,7 +26,7 @@ import { newRecord, type OpenTrials } from '../open-trials.ts';
 import type { Results } from '../results.ts';
 import { runTrial, trialRun, type Conducting } from '../run-trial.ts';
 import { workStep, type Stage } from '../stage.ts';
-import { writtenIn, type TrialLab } from '../trial-lab.ts';
+import { servingIn, writtenIn, type TrialLab } from '../trial-lab.ts';
 import { Trial } from '../trial.ts';
 import { differences, notBackYet, notWorkingYet, type Seen } from './differences.ts';
 import { heldDaemons } from './held-daemons.ts';
@@ -36,19 +36,24 @@ import { consentTo, previewProof, readWarned } from './preview.ts';
 /** In ms: for a steady headline, and for the lab to work as before after a start and after a restore. */
 const times = { steady: 2000, started: 90_000, restored: 180_000 } as const;
 
+interface Stores {
+  readonly open: OpenTrials;
+  readonly results: Pick<Results, 'keepProof'>;
+}
+
 /** Tests the headline of a lab with real kills and writes. @throws LabError 'input/*' | 'engine/refused' before anything is changed */
 export async function planProof(
   deps: RunsDeps,
   run: Parameters<typeof trialRun>[1],
   asked: ProofAsked,
-  { open, results }: { readonly open: OpenTrials; readonly results: Pick<Results, 'keepProof'> },
+  stores: Stores,
 ): Promise<RunPlan> {
-  const proof = new Proof(await previewProof(deps, run.lab, asked, open), asked, results);
+  const proof = new Proof(await previewProof(deps, run.lab, asked, stores.open), asked, stores);
   return { ...trialRun(deps, run, proof), proof: () => proof.view };
 }
 
 /**
- * A trial for each node, between taking a snapshot and removing it. As long as the snapshot exists, `finish` restores it.
+ * A trial for each node, between taking a snapshot and removing it.
  *
  * A restore restarts all nodes, and so ends what the user has stopped or paused in them. A killed node is therefore only started again, unless
  * that does not bring the lab back.
@@ -64,7 +69,7 @@ class Proof implements Conducting {
   constructor(
     { lab, headline, database, nodes, skipped }: ProofPreview,
     private readonly asked: Pick<ProofAsked, 'limit' | 'force'>,
-    private readonly results: Pick<Results, 'keepProof'>,
+    private readonly stores: Stores,
   ) {
     const sofar = { current: null, trials: [], judgement: null, restarted: [], restores: [], changes: null };
     this.view = { lab, headline, database, nodes, skipped, ...sofar };
@@ -89,7 +94,7 @@ class Proof implements Conducting {
     await stage.run(this.#guard(lab));
     const { at, ...owner } = thisProcess();
     try {
-      await stage.run([saveStep(deps, lab, this.#snapshot.name, owner)]);
+      await stage.run([saveStep(deps, lab, this.#snapshot.name, { ...owner, notesKills: true })]);
       for (const node of this.view.nodes) {
         const failsAlready = this.view.trials.some(({ happened }) => happened === 'no-first-write');
         if (failsAlready) this.#skip({ node, why: 'clients cannot write' });
@@ -121,7 +126,9 @@ class Proof implements Conducting {
       const view = await steadyView(deps, stage.lab, { signal, steady: times.steady });
       return { ...(await readWarned(deps, stage.lab)), view };
     });
-    const trial = new Trial(deps, lab, newRecord('proof', lab.found), null);
+    // Only `finish` uses the clients on the nodes, to remove the rows.
+    const record = { ...newRecord('proof', lab.found, { clients: servingIn(lab) }), hasBegun: true };
+    const trial = new Trial(deps, lab, record, this.stores.open);
     const kill = new Kill(deps, lab, node, trial);
     /** Why only the snapshot brings the lab back. */
     let why: string | null = null;
@@ -131,13 +138,14 @@ class Proof implements Conducting {
         schedule: () => this.#schedule(stage, trial, kill),
         undo: async () =>
           (why = kill.lasting ?? (kill.isKilled ? await this.#start(stage, trial, kill) : null)) === null,
-        hasRows: () => why === null,
+        hasRows: () => why === null && trial.clients.writers.length > 0,
       });
     } finally {
       kill.close();
       if (trial.left.length > 0 || hasWrittenToSeveral(trial)) why ??= "the test client's rows could not be removed";
       const reason: string | null = why;
       if (reason !== null) await stage.toItsEnd(() => this.#restore(stage, node, reason));
+      await this.stores.open.forget(stage.lab, record.id);
       this.#isBack = true;
     }
   }
@@ -207,7 +215,7 @@ class Proof implements Conducting {
       const isTouched = restarted.length + restores.length > 0;
       const began = this.#began;
       this.#show({ changes: isTouched && began !== null ? differences(began, await look(stage, task)) : [] });
-      await this.results.keepProof(this.view, about).catch((error: unknown) => {
+      await this.stores.results.keepProof(this.view, about).catch((error: unknown) => {
         task.note(`The result was not stored: ${toWireError(error).message}`);
       });
     });
