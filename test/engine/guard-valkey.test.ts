@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { run, seen } from '../endurance/place-suite.ts';
 import { folderLab, leaderIn } from './folder-lab.ts';
-import { quorate, startQuorate } from './quorate.ts';
+import { inspected, quorate, startQuorate } from './quorate.ts';
 
 /** Sentinel promotes by priority, so it would choose a replica without any data. The tests share one lab. */
 const lab = folderLab('valkey', 'guard');
@@ -85,16 +85,21 @@ it('refuses every start of an empty primary that its replicas would copy, and a 
   await lab.refuses(why, 'snapshot take');
   await lab.do('restart', 'node-3');
   await lab.healthy();
+  const expectKept = async (after: string) => expect(await lab.on('node-2', 'valkey-cli DBSIZE'), after).toBe('1');
+  await expectKept('the restarts');
   // Without their majority, the Sentinels promote no replica, however slow the machine is.
   for (const node of ['node-2', 'node-3']) await lab.on(node, 'systemctl stop sentinel');
   await lab.on('node-1', 'systemctl stop valkey');
   const emptied = `${why}.*node-2 and node-3 would lose all rows`;
   await lab.refuses(emptied, 'do', 'start-services', 'node-1');
+  await expectKept('start-services');
   await lab.do('kill', 'node-1');
   await lab.refuses(emptied, 'start', 'node-1');
   await lab.refuses(emptied, 'start');
+  await expectKept('start');
   await lab.refuses(emptied, 'finish');
-  expect(await lab.on('node-2', 'valkey-cli DBSIZE')).toBe('1');
+  expect((await inspected(lab.name)).nodes[0]?.state).toBe('stopped');
+  await expectKept('finish');
   await lab.do('start', 'node-1', '--force');
   await lab.on('node-2', 'timeout 30 sh -c \'until [ "$(valkey-cli DBSIZE)" = 0 ]; do sleep 0.2; done\'');
 });

@@ -22,7 +22,7 @@ import { recipeOf } from '../../recipes/catalogue.ts';
  * 1. Nothing, until the user asks for it. The labels in the engine say what exists, so the next backend shows the lab as incomplete.
  *    `quorate finish` and the Finish button start a run.
  * 2. The run waits until the commands of the killed backend have ended (`running-commands.ts`).
- * 3. If a snapshot was being restored, or a proof was running, the run restores the snapshot, and that is all (`way-back.ts`).
+ * 3. After a trial, the run puts the lab back (`trials/end-trial.ts`), and after a restore it restores again (`way-back.ts`). That is all then.
  * 4. It starts stopped nodes unless that would split or empty a database (`second-active.ts`, `guard-nodes.ts`), and recreates missing ones whose data still exists (`recreate-nodes.ts`).
  * 5. It waits for the nodes to respond, because only they know who is a member of the cluster.
  * 6. It plans the deploy again. The recipe leaves out what already exists, so the plan contains the rest.
