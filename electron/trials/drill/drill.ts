@@ -121,7 +121,9 @@ export class Drill {
     await this.#until(task, () => this.#writer.history.acknowledged(asked).length > 0);
     const at = (this.#at = Date.now());
     const laps = this.#failover.begin(at, this.#writer.hearsOfLeaders);
-    await fault();
+    const striking = fault();
+    task.changed();
+    await striking;
     laps.add('broken', this.subject.done, Date.now());
     // The next regular write can be 200 ms away. A quick operator could have promoted another server by then, unnoticed.
     this.#writer.writeNow();
