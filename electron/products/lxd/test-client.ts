@@ -74,6 +74,7 @@ function oneAtATime(send: (question: Parameters<Ask>[0]) => Promise<unknown>): A
 function connectionOf(ask: Ask): Connection {
   const { request } = clientTimeouts;
   const profiles = (series: string, name = '') => `/1.0/profiles${name}?project=${encodeURIComponent(prefix + series)}`;
+  const project = (series: string) => `/1.0/projects/${encodeURIComponent(prefix + series)}`;
   /** Undefined if the response has this HTTP status. */
   const unless = (status: 404 | 409, question: Parameters<Ask>[0], limit = choreLimit) =>
     ask(question, limit).catch((error: unknown) => {
@@ -87,7 +88,11 @@ function connectionOf(ask: Ask): Connection {
   return {
     mark: async (series) => {
       const body = { name: prefix + series, description: 'Writes of a drill', config: { 'features.profiles': 'true' } };
-      await unless(409, { path: '/1.0/projects', body });
+      await unless(409, { path: '/1.0/projects', body }).catch(async (error: unknown) => {
+        // Incus 6.0 responds with the status 500 if the project exists.
+        const hasResponded = error instanceof LabError && error.cause instanceof LabError;
+        if (!hasResponded || (await unless(404, { path: project(series) })) === undefined) throw error;
+      });
     },
     write: async (series, n) =>
       (await unless(404, { path: profiles(series), body: { name: `${n}` } }, request)) !== undefined,
@@ -98,7 +103,7 @@ function connectionOf(ask: Ask): Connection {
         if (!all.includes(series)) continue;
         // Only an empty project can be deleted.
         for (const n of numbers) await unless(404, { method: 'DELETE', path: profiles(series, `/${n}`) });
-        await unless(404, { method: 'DELETE', path: `/1.0/projects/${encodeURIComponent(prefix + series)}` });
+        await unless(404, { method: 'DELETE', path: project(series) });
       }
     },
     // Each request has a socket of its own.
