@@ -44,7 +44,7 @@ export async function planEnd(deps: RunsDeps, plans: Plans, open: OpenTrials, na
             (await attempt('A node cannot come back', () => whenSafeToReturn(trial))) && takeover.undo(attempt),
         });
         if (trial.left.length > 0) {
-          const fix = `\`quorate snapshot restore ${name} ${ofProof?.name}\` goes back to before the proof, and discards all later changes.`;
+          const fix = `Restoring the snapshot ${ofProof?.name} goes back to before the proof, and discards all later changes.`;
           throw new LabError('engine/refused', trial.left.map(leftWords).join(' '), ofProof && { fix });
         }
         if (ofProof !== undefined) await stage.run([removeStep(deps.engine, ofProof)], { whole: true });

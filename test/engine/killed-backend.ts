@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { cli } from './quorate.ts';
+import { cli, ownState } from './quorate.ts';
 import { until } from './until.ts';
 
 const run = promisify(execFile);
@@ -35,7 +35,7 @@ export async function killedAfter(
   const mark = `QUORATE_TEST_MARK=${randomUUID()}`;
   const folder = await mkdtemp(join(tmpdir(), 'kill-'));
   const [key = '', value] = mark.split('=');
-  const env = { ...process.env, TMPDIR: folder, XDG_RUNTIME_DIR: folder, [key]: value };
+  const env = { ...process.env, ...ownState, TMPDIR: folder, XDG_RUNTIME_DIR: folder, [key]: value };
   const child = spawn(process.execPath, [cli, ...words], { stdio: ['ignore', 'ignore', 'pipe'], env });
   const exited = once(child, 'exit') as Promise<[number | null, string | null]>;
   const printed: string[] = [];
