@@ -30,7 +30,7 @@ export class ResultLines<T extends { readonly at: number }> {
 
   /** Newest first, as they are now. Skips lines that cannot be read. */
   list(): readonly T[] {
-    const text = textAt(this.#file.path);
+    const text = textAt(this.#file.path)?.replace(/^\uFEFF/, '') ?? null;
     if (this.#last?.text !== text) this.#last = { text, results: this.#resultsIn(text) };
     return this.#last.results;
   }

@@ -137,10 +137,10 @@ export class StateFile {
   }
 }
 
-/** The text of a file, without a byte order mark. Null if it cannot be read: its next change reports why. */
+/** The text of a file as it is, also with a byte order mark. Null if it cannot be read. */
 export function textAt(path: string): string | null {
   try {
-    return readFileSync(path, 'utf8').replace(/^\uFEFF/, '');
+    return readFileSync(path, 'utf8');
   } catch {
     return null;
   }

@@ -1,4 +1,4 @@
-import { readFileSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';
@@ -6,7 +6,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { recipeHash, recipeTestResult } from '../../../shared/model/recipe-folder.ts';
 import type { TarFile } from '../../lib/tar.ts';
 import { withProcessLock } from '../../state/process-lock.mjs';
-import { parsed, StateFile } from '../../state/state-file.ts';
+import { parsed, StateFile, textAt } from '../../state/state-file.ts';
 import { writeFolder } from '../../state/write-folder.ts';
 import { recipeFileNames } from '../format/recipe-file.ts';
 import { readFolder } from './folder-files.ts';
@@ -116,15 +116,6 @@ export class ApprovalStore {
     for (const name of await readdir(this.folder))
       if (name === 'next' || (v.is(recipeHash, name) && !hashes.includes(name)))
         await rm(join(this.folder, name), { recursive: true, force: true });
-  }
-}
-
-/** Null if it cannot be read. */
-function textAt(path: string): string | null {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return null;
   }
 }
 
