@@ -3,7 +3,7 @@ import type { RunKind } from '../../shared/model/run.ts';
 import type { RunsDeps } from '../runs/deps.ts';
 import type { RunPlan } from '../runs/run-plan.ts';
 import { Stage } from './stage.ts';
-import type { Trial } from './trial.ts';
+import type { Left, Trial } from './trial.ts';
 import { toTheEnd, whyNot } from './changes.ts';
 
 /** Runs a part of putting a lab back. Its failure is added to `Trial.left`, and does not stop the later parts. @returns whether it succeeded */
@@ -46,11 +46,11 @@ export async function runTrial(stage: Stage, trial: Trial, plan: TrialPlan): Pro
 
 async function putBack(stage: Stage, trial: Trial, plan: TrialPlan, isComplete: boolean): Promise<void> {
   const { clients, rows, left } = trial;
-  const attempt: Attempt = (what, part) =>
+  const attempt = (what: string, part: () => Promise<unknown>, more: Pick<Left, 'isRows'> = {}) =>
     part().then(
       () => true,
       (error: unknown) => {
-        left.push({ what, error: toWireError(error) });
+        left.push({ what, error: toWireError(error), ...more });
         return false;
       },
     );
@@ -68,13 +68,11 @@ async function putBack(stage: Stage, trial: Trial, plan: TrialPlan, isComplete: 
   await whyNot(clients.finish(toTheEnd));
   const hasEnded = await plan.undo(attempt, isComplete);
   if (plan.check !== undefined) await attempt('The rows could not be read', plan.check.bind(plan));
-  const isClean = plan.hasRows?.() === false || (await attempt(rowsLeft, removeRows));
+  const isClean =
+    plan.hasRows?.() === false || (await attempt('Rows of the clients may be left', removeRows, { isRows: true }));
   trial.isBack = hasEnded && (isClean || plan.mayLeaveRows?.() === true);
   await (trial.isBack ? trial.open.forget(trial.name, trial.record.id) : trial.note({ process: null }));
 }
-
-/** `Left.what` if the rows were not removed. */
-export const rowsLeft = 'Rows of the clients may be left';
 
 /** Whether the lab was destroyed or restored meanwhile, together with the faults and rows. */
 async function isGone({ deps, name, lab }: Trial): Promise<boolean> {

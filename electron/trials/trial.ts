@@ -16,6 +16,8 @@ export interface Left {
   /** E.g. `Not all faults were ended`. */
   readonly what: string;
   readonly error: WireError;
+  /** It is only the rows of the clients. */
+  readonly isRows?: true;
 }
 
 /** What a trial works with: its lab, its clients, its faults, and the record from which the lab can be put back. Creating it changes nothing. */

@@ -6,7 +6,7 @@ import { plainOperator } from '../../steps/plain-operator.ts';
 import type { NodeCommand, Operator, Step, Task } from '../../steps/step.ts';
 import { instability, missingAfterRepair } from '../checks/stable.ts';
 import type { Results } from '../results.ts';
-import { rowsLeft, runTrial, type Attempt, type Conducting } from '../run-trial.ts';
+import { runTrial, type Attempt, type Conducting } from '../run-trial.ts';
 import { workStep, type Stage } from '../stage.ts';
 import { Trial } from '../trial.ts';
 import type { DrillGuard } from './drill-guard.ts';
@@ -69,10 +69,10 @@ export class DrillRun implements Conducting {
       });
     } catch (error) {
       // A cancel says that the lab is as it was.
-      const left = trial.left.find(({ what }) => what !== rowsLeft);
+      const left = trial.left.find(({ isRows }) => isRows !== true);
       throw left !== undefined && toWireError(error).code === 'cancelled' ? fromWireError(left.error) : error;
     } finally {
-      drill.left = trial.left.find(({ what }) => what === rowsLeft)?.error.message ?? null;
+      drill.left = trial.left.find(({ isRows }) => isRows)?.error.message ?? null;
       drill.close();
     }
   }
