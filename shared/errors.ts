@@ -33,6 +33,7 @@ export type ErrorReason =
   | 'no-listener' // nobody listens on a socket
   | 'no-response' // the time limit has passed without a response
   | 'other-certificate' // the server has another certificate than the client expects
+  | 'loses-data' // the guard has refused it, and `force` would accept the loss
   | 'no-password' // the client has no password to log in with
   | 'empty-file' // a file of the user has no text
   | 'no-machines'; // the lab needs virtual machines, and would not get them

@@ -195,9 +195,11 @@ export interface Replica extends Observed {
    * problem.
    */
   readonly impaired?: Impairment;
+  /** The server responds, but refuses to report its state, e.g. without a password. */
+  readonly refusesStatus?: true;
   /** Why clients cannot use this server, without a full stop. It still votes or replicates, but writes fail while it leads. */
   readonly refusesClients?: string;
-  /** Why this backup would not be promoted although nothing is wrong with it, without a full stop, e.g. `node-3 is not a synchronous standby`. */
+  /** Why this copy would not be promoted or elected although nothing is wrong with it, without a full stop, e.g. `node-3 is not a synchronous standby`. */
   readonly passedOver?: string;
   /** Raft address, e.g. `ssl:172.28.31.12:6643`. */
   readonly address: string | null;
@@ -324,6 +326,8 @@ export interface DatabaseView extends DatabaseInfo {
   readonly promotedBy?: string;
   /** Ids of the databases whose quorum that program needs in order to promote. Missing if it needs all that have votes. */
   readonly promotionNeeds?: readonly string[];
+  /** How many backups that can take over that program has to compare before it promotes one. Missing if one is enough. */
+  readonly successorsNeeded?: number;
   /** That program only promotes a backup that is in sync. Otherwise it may choose any that runs. */
   readonly promotesInSync?: true;
   /** What that program says it would do without some nodes. A failure also holds for every larger set. Missing if it was not asked. */

@@ -28,6 +28,8 @@ export const historyEntry = v.object({
   ...times,
   /** Why it failed. */
   error: v.optional(v.string()),
+  /** The `repairKey` of a change that a warning can offer, if it was tried and has failed. */
+  failedRepair: v.optional(v.string()),
   rows: v.array(row),
 });
 export type HistoryEntry = v.InferOutput<typeof historyEntry>;

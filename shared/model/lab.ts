@@ -282,6 +282,12 @@ export interface LabConnection {
  */
 export type LabState = 'forming' | 'complete' | 'incomplete' | 'unknown';
 
+/** A snapshot that is being taken. */
+export interface Saving {
+  /** What the headline came from before it. Null if the lab was not observed then. */
+  readonly before: Pick<LabView, 'state' | 'nodes' | 'databases'> | null;
+}
+
 /** The state of a lab at one moment. `inspect --json` prints it, and the lab screen shows it. */
 export interface LabView {
   /** Name of the lab. */
@@ -315,6 +321,10 @@ export interface LabView {
   readonly warnings: readonly Warning[];
   /** Some checks had not ended at the time limit of `inspect`, so a warning may be missing. The headline is not green then. */
   readonly unsettled?: true;
+  /** Set while a snapshot has paused the nodes, and until they respond again. `warnings` are then those from before. */
+  readonly saving?: Saving;
+  /** The repairs that have just failed, each as its `repairKey`. Missing if there are none. */
+  readonly failedRepairs?: readonly string[];
   /** When this view was made. */
   readonly at: Millis;
   /** Where it runs, e.g. `podman`. Only set while several engines are in use. */
@@ -359,6 +369,8 @@ export interface LabSummary {
   /** Who deployed it, e.g. `anna@laptop`. Missing for labs of earlier versions. */
   readonly owner?: { readonly name: string; readonly isYou: boolean };
   readonly warnings: readonly Warning[];
+  /** See `LabView.saving`. */
+  readonly saving?: Saving;
   /** See `LabView.place`. */
   readonly place?: string;
 }

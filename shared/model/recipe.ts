@@ -112,7 +112,7 @@ export interface ActionInfo {
   /** Which node to choose, e.g. `The standby to promote.` Missing if the title says it. */
   readonly whichNode?: string;
   /** Set for the action that starts a stopped server, and for the one that makes an old primary a standby. */
-  readonly repairs?: 'server' | 'old primary';
+  readonly repairs?: 'server' | 'old primary' | 'quorum';
   /** Set for the action with which a person promotes its node. */
   readonly promotes?: Promotes;
   /** Its purpose is to make a second primary. */

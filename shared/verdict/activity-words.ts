@@ -73,6 +73,12 @@ export function activityProblem(cells: readonly Cell[]): { readonly text: string
   }
   const [first] = none;
   if (first === undefined) return null;
+  const cut = [...new Set(none.flatMap(({ quorum }) => quorum.leaders))].toSorted();
+  if (none.every(({ quorum }) => quorum.leaders.length > 0))
+    return {
+      text: `Clients cannot write to ${shorts(none)}`,
+      detail: `${copyWords(first).areActive(cut)} but disconnected · ${first.promotion}`,
+    };
   const text = `${shorts(none)} ${plural(none.length, 'has', 'have')} no ${copyWords(first).missing}`;
   return { text, detail: `No writes · ${first.promotion}` };
 }

@@ -13,7 +13,9 @@ export function databaseNeeds(database: DatabaseView, tally: Tally): readonly Ne
   const needs: readonly Need[] = [
     ...(tally.votes ? (linkedVoteNeeds(database, tally) ?? [plainVoteNeed(database, tally)]) : []),
     ...(outage === undefined ? [] : [{ cause: 'outage', why: outage, ...impossible } as const]),
-    ...(tally.votes ? electionNeeds(database, tally) : promotionNeeds(database, tally)),
+    ...(tally.votes
+      ? [...electionNeeds(database, tally), ...candidateNeeds(database, tally)]
+      : promotionNeeds(database, tally)),
     ...reachNeeds(database, tally),
     ...predictedNeeds(database, tally),
   ];
@@ -54,9 +56,19 @@ function electionNeeds({ replicas, traits, short, outage }: DatabaseView, { voti
   }));
 }
 
+/** A voter that is passed over helps to elect a leader, but cannot become one. */
+function candidateNeeds({ replicas, traits, short }: DatabaseView, { voting, leader }: Tally): readonly Need[] {
+  const isPassedOver = (name: string) => replicas.some((one) => one.node === name && one.passedOver !== undefined);
+  const among = voting.filter((node) => node === leader || !isPassedOver(node));
+  if (among.length === voting.length) return [];
+  return [
+    { cause: 'no-successor', why: `No voter of ${short} can become its ${traits.words.leader}`, among, count: 1 },
+  ];
+}
+
 function promotionNeeds(database: DatabaseView, { leader }: Tally): readonly Need[] {
   if (leader === null) return [];
-  const { promotedBy, short, needsFollowers } = database;
+  const { promotedBy, short, needsFollowers, successorsNeeded: successors = 1 } = database;
   const words = copyWords(database);
   const when = [leader];
   const own = database.replicas.find(({ node }) => node === leader);
@@ -73,9 +85,12 @@ function promotionNeeds(database: DatabaseView, { leader }: Tally): readonly Nee
   return [
     {
       cause: 'no-successor',
-      why: `No ${words.backup} of ${short} can take over`,
+      why:
+        successors > 1
+          ? `${promotedBy} needs ${words.backups(successors)} of ${short} to promote one`
+          : `No ${words.backup} of ${short} can take over`,
       among: followers(database),
-      count: 1,
+      count: successors,
       when,
     },
     ...blindChoiceNeeds(database, leader),

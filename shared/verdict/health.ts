@@ -4,19 +4,25 @@ import type { WarningCode } from '../model/warning-codes.ts';
 import { obstaclesOf, type Obstacle } from './needs.ts';
 import { cellOf, isSound, type StripCell } from './strip-cell.ts';
 
-/** Warnings about how a lab was built, and about nodes that are not part of the cluster. Nothing in the cluster is broken. */
+/** Warnings about how a lab was built, about nodes that are not part of the cluster, and about what the nodes or the headline show anyway. */
 const hints: readonly WarningCode[] = [
   'database/even-voters',
   'database/one-domain',
+  'lab/at-risk',
+  'node/away',
   'node/not-a-member',
   'node/removed',
+  'status/ignored',
 ];
+
+/** Whether a warning adds no fault to what the lab's nodes and databases say. */
+export const isHint = ({ code }: { readonly code: WarningCode }): boolean => hints.includes(code);
 
 /** What the first warning about something broken says, without a full stop. Null if there is none. */
 export function faultOf({ warnings = [] }: Judged): string | null {
   return (
     warnings
-      .find(({ code }) => !hints.includes(code))
+      .find((warning) => !isHint(warning))
       ?.message.split(/\.(?: |$)/)[0]
       ?.replaceAll('`', '') ?? null
   );
@@ -40,6 +46,7 @@ export function whyUnhealthy(
   cells: readonly StripCell[] = lab.databases.map((database) => cellOf(database, 0, false)),
   obstacles: readonly Obstacle[] = obstaclesOf(needsOf(lab), []),
 ): string | null {
+  if (lab.saving !== undefined) return 'a snapshot is being taken';
   const down = lab.nodes.find(({ state, cut }) => state !== 'running' || cut === true);
   if (down !== undefined) return `${down.name} is ${down.state === 'running' ? 'disconnected' : down.state}`;
   if (obstacles[0] !== undefined) return obstacles[0].why;

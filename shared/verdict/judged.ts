@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../model/database.ts';
-import type { LabState, NodeState, Warning } from '../model/lab.ts';
+import type { LabState, NodeState, Saving, Warning } from '../model/lab.ts';
 import type { Ground, StripCell } from './strip-cell.ts';
 
 /** The symbol in the app. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a dot. `stopped`: a square. */
@@ -45,4 +45,8 @@ export interface Judged {
   readonly warnings?: readonly Warning[];
   /** See `LabView.unsettled`. */
   readonly unsettled?: true;
+  /** See `LabView.saving`. */
+  readonly saving?: Saving;
+  /** See `LabView.failedRepairs`. */
+  readonly failedRepairs?: readonly string[];
 }

@@ -7,6 +7,7 @@ import { leftoverWords } from './leftovers.ts';
 import { marginOf, obstaclesOf, type Cause, type Need, type Obstacle } from './needs.ts';
 import { listed, plural } from '../text/sentences.ts';
 import { impairedWords, isSound, isWhole, type StripCell } from './strip-cell.ts';
+import { awayWords } from './away.ts';
 
 const green = { mark: 'ok', ground: 'none' } as const;
 const amber = { mark: 'warn', ground: 'warn' } as const;
@@ -44,7 +45,9 @@ export function marginVerdict(
     return { ...headline(`cannot lose ${cells.every(isWhole) ? 'a' : 'another'} node`), detail, ...amber, ...numbers };
   const few = named.length <= 3 ? named : [...named.slice(0, 2), `${named.length - 2} others`];
   const colour = isAsBuilt(lab, cells, losses.flat()) ? best : amber;
-  return { ...headline(`can lose only ${listed(few, 'or')}`), detail, ...colour, ...numbers };
+  const away = awayWords(lab.nodes).map(({ words }) => words);
+  const both = [...away, detail].filter((part) => part !== '').join(' · ');
+  return { ...headline(`can lose only ${listed(few, 'or')}`), detail: both, ...colour, ...numbers };
 }
 
 const headline = (clause: string) => ({ text: `${clause.charAt(0).toUpperCase()}${clause.slice(1)}`, clause });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { DatabaseView, Impairment, Outage } from '../model/database.ts';
-import { activeBackup, cluster, type VoterCondition } from '../../test/fakes/shared/replicas.ts';
+import { labOf, withCopies } from '../../test/fakes/shared/judged.ts';
+import { activeBackup, cluster, database, replica, type VoterCondition } from '../../test/fakes/shared/replicas.ts';
 import { quorumOf } from './quorum.ts';
 import { verdictOf } from './verdict.ts';
 
@@ -102,4 +103,24 @@ describe('a server that cannot write', () => {
     expect(quorumOf({ ...both, replicas })).toMatchObject({ state: 'quorum', leader: 'node-1', leaders: ['node-1'] });
     expect(verdictOf(lab([{ ...both, replicas }]), 0).detail).toBe(impaired.message);
   });
+});
+
+it('the loss of the only voter is a certain outage, which its stand-by shows', () => {
+  const servers = [
+    { id: '1', address: 'a', node: 'node-1', role: 'voter' },
+    { id: '2', address: 'b', node: 'node-2', role: 'stand-by' },
+  ];
+  const markWith = (kind: 'gone' | 'unknown') => {
+    const voter = replica(1, { kind, answers: false, votes: null, leads: null, serverId: null, servers: [] });
+    const standby = replica(2, { kind: 'standby', votes: false, leads: false, leader: null, serverId: '2', servers });
+    return verdictOf(labOf([database([voter, standby])]), 0).mark;
+  };
+  expect([markWith('gone'), markWith('unknown')]).toEqual(['danger', 'todo']);
+});
+
+it('a leader is shown with its own term, and not with that of a candidate beyond a cut', () => {
+  const whole = cluster(['up', 'up', 'up']);
+  const candidate = { kind: 'candidate', role: 'candidate', term: 99, leader: null } as const;
+  const [cell] = verdictOf(labOf([withCopies(whole, { 'node-3': candidate })]), 0).cells;
+  expect(cell?.leader).toBe(`node-1 leads · term ${whole.replicas[0]?.term}`);
 });

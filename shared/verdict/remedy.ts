@@ -102,6 +102,10 @@ export function commandOf(lab: string, remedy: Remedy): string {
   }
 }
 
+/** The same text for remedies that only differ in their settings or their caution. */
+export const repairKey = (remedy: Remedy): string =>
+  commandOf('LAB', remedy.do === 'action' ? actionRemedy(remedy.action, remedy.node) : remedy);
+
 /** A remedy in a sentence: its command in backticks. The app shows a button in its place. */
 export const quoted = (lab: string, remedy: Remedy): string => `\`${commandOf(lab, remedy)}\``;
 

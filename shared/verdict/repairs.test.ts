@@ -90,12 +90,14 @@ test('of two stopped primaries, starts the one that was promoted last', () => {
   expect(offered(lab(states, timelines))).toEqual(['start a node-2', 'start a node-1?']);
 });
 
-test('with a manager, starts the old server as a backup, but does not join the sides of a split', () => {
+test('with a manager, starts the old server as a backup, and asks before it joins the sides of a split', () => {
   const managed = { promotedBy: 'Pacemaker' };
   expect(offered(lab(['stopped', 'running'], activeBackup(['dead', 'active'], 2, managed)))).toEqual([
     'start a node-1',
   ]);
-  expect(offered(lab(['cut', 'running'], activeBackup(['cut', 'active'], 2, managed)))).toEqual([]);
+  expect(offered(lab(['cut', 'running'], activeBackup(['cut', 'active'], 2, managed)))).toEqual([
+    'reconnect a node-1?',
+  ]);
   expect(offered(lab(['cut', 'running'], activeBackup(['cut', 'active'], 2)))).toEqual(['reconnect a node-1?']);
 });
 

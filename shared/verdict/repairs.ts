@@ -1,7 +1,7 @@
 import { hasVotes } from '../model/database.ts';
 import { quorumOf } from './quorum.ts';
 import type { ActionInfo } from '../model/recipe.ts';
-import { commandOf, type Remedy } from './remedy.ts';
+import { commandOf, repairKey, type Remedy } from './remedy.ts';
 import { promotionForecast } from './promotion-forecast.ts';
 import { bringBack, secondPrimary, secondPrimaryBy } from './second-primary.ts';
 import { verdictOf } from './verdict.ts';
@@ -15,7 +15,7 @@ type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
  * @param actions of the recipe
  */
 export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
-  if (lab.state === 'forming') return [];
+  if (lab.state === 'forming' || lab.saving !== undefined) return [];
   // These break the lab on purpose, and put it back themselves.
   if (lab.warnings?.some(({ code }) => code === 'proof/running' || code === 'experiment/running') === true) return [];
   // Any other repair would be discarded by that.
@@ -33,6 +33,7 @@ export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
   ];
   const distinct = [...new Map(all.map((remedy) => [commandOf('', remedy), remedy])).values()];
   return distinct
+    .filter((remedy) => lab.failedRepairs?.includes(repairKey(remedy)) !== true)
     .map((remedy) => described(lab, remedy, actions))
     .toSorted((a, b) => Number('caution' in a) - Number('caution' in b));
 }
@@ -56,14 +57,19 @@ function described(lab: Judged, remedy: Remedy, actions: Actions): Remedy {
 function nodeRepairs(lab: Judged): readonly Remedy[] {
   const named = (wanted: (node: Judged['nodes'][number]) => boolean) =>
     lab.nodes.filter((node) => node.outside !== true && wanted(node)).map(({ name }) => name);
-  // When the sides meet, the manager chooses whose writes are lost.
-  const isManagedSplit = lab.databases.some((one) => one.promotedBy !== undefined && quorumOf(one).state === 'split');
+  const manager = lab.databases.find(
+    (one) => one.promotedBy !== undefined && quorumOf(one).state === 'split',
+  )?.promotedBy;
   const ways = [
     ['start', named(({ state }) => state === 'stopped')],
     ['resume', named(({ state }) => state === 'paused')],
-    ['reconnect', named((node) => node.cut === true && node.state === 'running' && !isManagedSplit)],
+    ['reconnect', named((node) => node.cut === true && node.state === 'running')],
   ] as const;
   return ways.flatMap(([way, names]): readonly Remedy[] => {
+    if (way === 'reconnect' && manager !== undefined && names.length > 0) {
+      const caution = `When the sides meet, ${manager} keeps the writes of one. Those of the other are lost.`;
+      return [{ do: way, nodes: names, caution }];
+    }
     const second = secondPrimary(lab, way, names, []);
     const safe = names.filter((node) => second?.nodes.includes(node) !== true);
     return [
@@ -74,7 +80,7 @@ function nodeRepairs(lab: Judged): readonly Remedy[] {
 }
 
 /** Starts servers that are down on running members. Without an active copy, the warning about that knows which one to start. */
-function serverRepairs({ nodes, databases, warnings = [] }: Judged, actions: Actions): readonly Remedy[] {
+function serverRepairs({ nodes, databases, warnings }: Judged, actions: Actions): readonly Remedy[] {
   const actionFor = (what: ActionInfo['repairs']) => actions.find(({ repairs }) => repairs === what)?.id;
   const usable = nodes.filter(({ state, cut, outside }) => state === 'running' && cut !== true && outside !== true);
   return databases
@@ -85,8 +91,10 @@ function serverRepairs({ nodes, databases, warnings = [] }: Judged, actions: Act
         const isDown = kind === 'stopped' || (kind === 'unknown' && hasVotes(database) && cutFrom === undefined);
         if (!isDown || answers || asking === true || impaired !== undefined) return [];
         if (!usable.some(({ name }) => name === node)) return [];
-        // Its server may work, and the warning has the remedies.
-        if (warnings.some((one) => one.code === 'status/failed' && one.node === node)) return [];
+        // A warning only comes when the state has lasted. A start does not help a server that crashes or refuses.
+        const own = warnings?.filter((one) => one.node === node && (one.database ?? database.id) === database.id);
+        if (own?.length === 0 || own?.some(({ code }) => code.startsWith('status/') || code === 'replica/crashing'))
+          return [];
         const action = (leads === true ? actionFor('old primary') : undefined) ?? actionFor('server');
         return [action === undefined ? { do: 'restart', nodes: [node] } : { do: 'action', action, node }];
       }),

@@ -9,7 +9,7 @@ export function stripRepairs(
   { mark, ground, healthy }: Verdict,
   recipe: Pick<RecipeInfo, 'actions' | 'canResize'> | undefined,
 ): readonly Remedy[] {
-  if (mark === 'ok' || mark === 'run') return [];
+  if (mark === 'ok' || mark === 'run' || lab.saving !== undefined) return [];
   const repairs = repairsOf(lab, recipe?.actions ?? []);
   const isTooSmall = ground === 'warn' && healthy && recipe?.canResize === true;
   return repairs.length === 0 && isTooSmall && lab.state !== 'forming' ? [{ do: 'add-member' }] : repairs;

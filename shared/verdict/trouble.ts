@@ -60,7 +60,7 @@ export function troubleOf(
 }
 
 /** The causes for which writes fail although the database has its leader. */
-const failing: readonly Cause[] = ['outage', 'unconfirmed', 'predicted', 'bad-successor'];
+const failing: readonly Cause[] = ['outage', 'unconfirmed', 'predicted', 'bad-successor', 'no-successor'];
 
 const shorts = (some: readonly { readonly short: string }[]) => listed(some.map(({ short }) => short));
 const reasons = (obstacles: readonly Obstacle[]) => [...new Set(obstacles.map(({ why }) => why))].join('; ');
@@ -78,12 +78,16 @@ function noQuorum(lab: Judged, lost: readonly StripCell[]): Lines | null {
     return { text: `Waiting for ${reason}`, detail: 'Until then, no requests are served' };
   const { answering, voters, needed } = first.quorum;
   const isCut = databasesOf(lab, lost).some(({ replicas }) => replicas.some(({ cutFrom }) => cutFrom !== undefined));
+  const counted =
+    first.traits.leaderless === true
+      ? `${plural(answering, 'is', 'are')} in a group`
+      : plural(answering, 'responds', 'respond');
   return {
     text: `${shorts(lost)} ${plural(lost.length, 'has', 'have')} no quorum`,
     detail:
       (isCut ? linkFaultOf(lab, 'link/cut') : '') ||
       impairedWords([first]) ||
-      `${answering} of ${voters} ${plural(answering, 'responds', 'respond')}, ${needed} are needed`,
+      `${answering} of ${voters} ${counted}, ${needed} are needed`,
   };
 }
 
@@ -111,5 +115,7 @@ function notKnown(lab: Judged, unknown: readonly StripCell[]): Omit<Wording, 'gr
     return { text: 'Checking…', detail: `Waiting for ${names}`, mark: 'run' };
   if (silent.some(({ quorum }) => quorum.answering > 0))
     return { text: 'Unknown', detail: `Some servers of ${names} do not report their state`, mark: 'todo' };
+  if (databasesOf(lab, silent).some(({ replicas }) => replicas.some(({ refusesStatus }) => refusesStatus)))
+    return { text: 'Unknown', detail: `The servers of ${names} refuse to report their state`, mark: 'todo' };
   return { text: 'No response', detail: names, mark: 'todo' };
 }

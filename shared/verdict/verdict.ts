@@ -1,9 +1,9 @@
 import { needsOf } from './can-write.ts';
 import type { DatabaseView } from '../model/database.ts';
-import { withState } from './half-formed.ts';
+import { starting, withState } from './half-formed.ts';
 import { whyUnhealthy } from './health.ts';
 import type { Judged, Verdict } from './judged.ts';
-import type { Millis } from '../model/lab.ts';
+import type { Millis, Saving } from '../model/lab.ts';
 import { marginVerdict } from './margin.ts';
 import { obstaclesOf } from './needs.ts';
 import { tallyOf } from './quorum.ts';
@@ -12,6 +12,7 @@ import { troubleOf } from './trouble.ts';
 
 /** Puts `canWrite` into words: why clients cannot write now, or else which nodes the lab can lose. */
 export function verdictOf(lab: Judged, now: Millis): Verdict {
+  if (lab.saving !== undefined) return duringSnapshot(lab, lab.saving, now);
   // Warnings also stay visible while a run changes the lab. Only databases that have not formed yet have no
   // state to show.
   const isChanging = lab.state === 'forming';
@@ -37,6 +38,13 @@ export function verdictOf(lab: Judged, now: Millis): Verdict {
     };
   if (isChanging) return { ...verdict, mark: verdict.mark === 'todo' ? 'run' : verdict.mark };
   return withState(lab, verdict);
+}
+
+/** The pause of a snapshot is no fault of the lab, so the headline stays what it was. */
+function duringSnapshot({ warnings = [] }: Judged, { before }: Saving, now: Millis): Verdict {
+  const words = 'Taking a snapshot';
+  if (before !== null) return { ...verdictOf({ ...before, warnings }, now), detail: words, healthy: false };
+  return starting(words, '', []);
 }
 
 /** The colour of a lab, on every screen. During an election no node can be lost, so that is a warning, too. */

@@ -10,7 +10,9 @@ export function votesOf(database: DatabaseView): Tally {
   const replicas = database.replicas.filter((replica) => replica.votes === true);
   const awake = replicas.filter((replica) => replica.answers);
   const claiming = awake.some(reachable) ? awake.filter(reachable) : awake;
-  const servers = (listSource(awake, leading(claiming))?.servers ?? []).filter(
+  // Without any voter, a stand-by still knows who they are.
+  const witnesses = awake.length > 0 ? awake : database.replicas.filter(({ answers, foreign }) => answers && !foreign);
+  const servers = (listSource(witnesses, leading(claiming))?.servers ?? []).filter(
     ({ role }) => role === undefined || role === 'voter',
   );
   const byId = new Map(replicas.map((replica) => [replica.serverId, replica]));
@@ -33,7 +35,10 @@ export function votesOf(database: DatabaseView): Tally {
   const present = isLeaderless ? responding.filter(({ kind }) => kind !== 'candidate') : responding;
   const together = largestGroup(present, leader, database.traits).filter(({ impaired }) => impaired === undefined);
   const majority = together.length >= needed;
-  const known = isListed && awake.length > 0 && !tooEarly(responding, voting, leader, majority);
+  const known =
+    awake.length > 0
+      ? isListed && !tooEarly(responding, voting, leader, majority)
+      : areAllDown(voting, voters, database);
   const state = stateOf(known, majority, leader !== null || isLeaderless);
   const dissent = dissenters(responding, leader);
   return {
@@ -44,7 +49,8 @@ export function votesOf(database: DatabaseView): Tally {
     answering: together.length,
     leader: leader?.node ?? null,
     leaders: leader === null ? [] : [leader.node],
-    term: responding.reduce<number | null>((max, { term }) => (max === null || (term ?? 0) > max ? term : max), null),
+    // Candidates beyond a cut can be in a later term, which the leader never had.
+    term: leader === null ? highestTerm(responding) : leader.term,
     voting: nodes(together),
     impaired: responding.flatMap(({ impaired }) => impaired?.message ?? []),
     members,
@@ -52,6 +58,13 @@ export function votesOf(database: DatabaseView): Tally {
     disagreeing: nodes(dissent),
     disagreement: dissent.length === 0 ? null : sentence(dissent, leader),
   };
+}
+
+/** Whether no voter can respond, while the lab is not simply at rest. */
+function areAllDown(voting: readonly Replica[], voters: number, { replicas }: DatabaseView): boolean {
+  const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'frozen' || kind === 'stopped';
+  const runs = replicas.some(({ kind, answers }) => kind === 'stopped' || (answers && kind !== 'none'));
+  return runs && voters > 0 && voting.length === voters && voting.every(isDown);
 }
 
 /**
@@ -77,6 +90,9 @@ function unknownServerOn(database: DatabaseView, node: string | null): readonly 
     votes === false && (kind === 'none' || kind === 'joining' || foreign === true);
   return database.replicas.filter((replica) => replica.node === node && replica.serverId === null && !isOut(replica));
 }
+
+const highestTerm = (replicas: readonly Replica[]): number | null =>
+  replicas.reduce<number | null>((max, { term }) => (max === null || (term ?? 0) > max ? term : max), null);
 
 function stateOf(known: boolean, majority: boolean, led: boolean): QuorumState {
   if (!known) return 'unknown';

@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import { causeLine } from './cause-line.ts';
+import { matches } from './matches.ts';
+
+test.each([
+  ['a plain error', 'connecting\nno route to host\n\n', 'no route to host'],
+  [
+    'Go',
+    'starting\npanic: tocommit(9) is out of range\n\ngoroutine 1 [running]:\nmain.(*raft).step(0xc0, {0x1})\n\t/src/raft.go:12 +0x1d\n',
+    'panic: tocommit(9) is out of range',
+  ],
+  ['Python', 'Traceback (most recent call last):\n  File "x.py", line 1\nOSError: no space', 'OSError: no space'],
+  [
+    'Java',
+    'Exception in thread "main" A: a\n\tat a.b(C.java:1)\nCaused by: B: b\n\tat d.e(F.java:2)',
+    'Caused by: B: b',
+  ],
+  ['an indented last line', 'usage:\n  x --help', 'x --help'],
+  ['no output', '\n', ''],
+])('the cause in %s', (_what, output, cause) => expect(causeLine(output)).toBe(cause));
+
+test('a pattern is text, apart from *', () => {
+  expect(matches('requested WAL segment 0001 has already been removed', 'WAL segment * removed')).toBe(true);
+  expect(matches('removed: WAL segment 1', 'WAL segment * removed')).toBe(false);
+  expect([matches('a.c', 'a.c'), matches('abc', 'a.c'), matches('a', 'a*a')]).toEqual([true, false, false]);
+});
