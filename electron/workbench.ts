@@ -31,6 +31,7 @@ import { trialRules, trialWarning } from './trials/beside-trials.ts';
 import { OpenTrials, recordFiles } from './trials/open-trials.ts';
 import { Results } from './trials/results.ts';
 import { Trials } from './trials/trials.ts';
+import { beingTaken } from './runs/snapshots/being-taken.ts';
 
 export interface WorkbenchOptions {
   /** Finds the engine. Tests pass their own. */
@@ -78,14 +79,20 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   });
   const openTrials = new OpenTrials(recordFiles(stateFolder(thisHost())));
   const results = new Results(stateFolder(thisHost()));
-  const labs = new Labs({ engine, recipes, openRun: (lab) => trialWarning(engine, openTrials, lab) });
+  const history = new History(join(stateFolder(thisHost()), 'history'));
+  const labs = new Labs({
+    engine,
+    recipes,
+    openRun: (lab) => trialWarning(engine, openTrials, lab),
+    beingTaken: async (lab) => beingTaken(await engine.of(lab), lab),
+    watchHistory: (lab, onHistory) => history.watch(lab, onHistory),
+  });
   const terminals = new Terminals({
     engine,
     onEntered: (lab, node, text) => labs.record(lab, commandEvent(node, text)),
   });
   const closeTerminals = (lab: string, node?: string) => terminals.closeAll(lab, node);
   const holdTerminals = (lab: string) => terminals.hold(lab);
-  const history = new History(join(stateFolder(thisHost()), 'history'));
   const onRun = (run: LiveRun) => keepRun(history, engine, run);
   const runs = new Runs({
     engine,
@@ -96,6 +103,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     holdTerminals,
     trials: trialRules(openTrials),
     onRun,
+    warningsOf: (lab) => labs.productWarnings(lab),
     // The engine of a caller is not shared with other processes.
     ...(options.watch === undefined ? { lockLab } : {}),
   });

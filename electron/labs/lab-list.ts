@@ -38,6 +38,7 @@ export function labSummary(
     runId,
     ...ownerOf(found),
     warnings: lastSeen?.warnings ?? nodeWarnings(found.nodes, endings),
+    ...(lastSeen?.saving === undefined ? {} : { saving: lastSeen.saving }),
     ...(place === undefined ? {} : { place: place.name }),
   };
 }

@@ -1,6 +1,6 @@
 import type { WireError } from '../../shared/errors.ts';
 import type { DatabaseView } from '../../shared/model/database.ts';
-import type { LabState, LabView, Millis, Warning } from '../../shared/model/lab.ts';
+import type { LabState, LabView, Millis, Saving, Warning } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import { noLinks } from '../../shared/verdict/known-links.ts';
 import type { Endings } from './endings.ts';
@@ -22,12 +22,25 @@ import { SteadyQuotes } from './steady-quotes.ts';
 import { subnetsOf } from '../engines/subnets.ts';
 import { UsagePoll } from './usage-poll.ts';
 import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
+import { takeTitle } from '../../shared/model/snapshot.ts';
+import { Lasting } from '../observe/lasting.ts';
+import { FailedRepairs, type WatchHistory } from './failed-repairs.ts';
+import { withMissingWarnings } from './missing-warnings.ts';
+import { SnapshotCalm, type Taking } from './snapshot-calm.ts';
 
 export interface Watcher {
   readonly onView: (view: LabView) => void;
   readonly onEnd: (error: WireError | null) => void;
   /** Whether it needs the processor and memory usage of the nodes. */
   readonly usage: boolean;
+}
+
+/** What this and other processes have noted about labs. Views only show what is given. */
+export interface LabRecords {
+  /** The warning about a proof or an experiment of a lab that has not ended. */
+  readonly openRun?: (lab: string) => Promise<Warning | null>;
+  readonly beingTaken?: (lab: string) => Promise<Taking | null>;
+  readonly watchHistory?: (lab: string, ...rest: Parameters<WatchHistory>) => () => void;
 }
 
 export interface LabWatchParts {
@@ -37,7 +50,7 @@ export interface LabWatchParts {
   readonly endings: Endings;
   readonly recorder: Recorder;
   readonly now: () => Millis;
-  readonly openRun?: (() => Promise<Warning | null>) | undefined;
+  readonly records: LabRecords;
   /** Called when the lab's entry in lists may have changed. */
   readonly onSummary: () => void;
 }
@@ -49,6 +62,7 @@ export interface LastSeen {
   readonly warnings: readonly Warning[];
   /** See `NodeView.outside`. */
   readonly outside?: readonly string[];
+  readonly saving?: Saving | undefined;
 }
 
 /** Milliseconds, one frame of a screen. The first of several changes is sent immediately, the others together after this time. */
@@ -72,6 +86,9 @@ export class LabWatch {
   /** Null during a run, which knows about proofs and experiments itself. */
   #removed: readonly string[] = [];
   #openRuns: OpenRunWatch | null = null;
+  #calm: SnapshotCalm | null = null;
+  #failed: FailedRepairs | null = null;
+  #lasting = new Lasting(() => this.#changed());
   #lastSeen: LastSeen | null = null;
   #firstWrites = new FirstWrites();
   #formerMembers = new FormerMembers();
@@ -103,14 +120,18 @@ export class LabWatch {
 
   /** True once every source has answered or was given up. Also true if there is nothing to observe. */
   get settled(): boolean {
-    return (
-      (this.#observer?.settled() ?? true) && (this.#openRuns?.settled ?? true) && (this.#startRoles?.settled ?? true)
-    );
+    const parts = [this.#openRuns, this.#startRoles, this.#failed];
+    return (this.#observer?.settled() ?? true) && parts.every((part) => part?.settled !== false);
+  }
+
+  /** Those of its observers, without secrets. */
+  get productWarnings(): readonly Warning[] {
+    return this.#observations()?.warnings ?? [];
   }
 
   /** True while a warning that the last view lacks may still come. */
   get awaitsWarnings(): boolean {
-    return this.#observer?.awaitsWarnings?.() ?? false;
+    return this.#observer?.awaitsWarnings?.() === true || this.#lasting.waiting;
   }
 
   /** @param removed by the run that has ended. The listing without them can arrive later */
@@ -144,7 +165,7 @@ export class LabWatch {
     if (this.#closeTimer !== null) clearTimeout(this.#closeTimer);
     this.#closeTimer = null;
     this.#observe();
-    const view = this.view();
+    const view = this.#calm?.isKnown === false ? null : this.view();
     if (view !== null) watcher.onView(view);
     return () => {
       if (!this.#watchers.delete(watcher) || this.watched) return;
@@ -179,10 +200,9 @@ export class LabWatch {
       now: now(),
     });
     const view = this.#healed.explain(this.#openRuns?.mark(seen) ?? seen);
-    if (recipe?.upgrade === undefined) return view;
     const roles = networks.map(({ role }) => role);
-    const subnets = subnetsOf(this.#found, roles);
-    return subnets === null ? view : withLostContainers(view, this.#found, subnets);
+    const subnets = recipe?.upgrade === undefined ? null : subnetsOf(this.#found, roles);
+    return this.#completed(subnets === null ? view : withLostContainers(view, this.#found, subnets));
   }
 
   /** Tells all watchers that the lab is gone, and closes its observers. */
@@ -199,6 +219,15 @@ export class LabWatch {
   close(): void {
     this.#watchers.clear();
     this.#closeObservers();
+  }
+
+  /** What holds for the views of every recipe. */
+  #completed(view: LabView): LabView {
+    const isComplete = this.#observer?.settled() === true;
+    const actions = this.#recipe?.info.actions ?? [];
+    const warned = this.#lasting.round(view.at, (lasts) => withMissingWarnings(view, actions, lasts), { isComplete });
+    const advised = this.#failed?.mark(warned) ?? warned;
+    return this.#calm?.mark(advised, isComplete) ?? advised;
   }
 
   #observations(): Observations | null {
@@ -226,7 +255,9 @@ export class LabWatch {
       if (recipe.startsActive !== undefined)
         this.#startRoles = new StartRoles((id) => activeByFiles(engine, recipe, id), onChange);
       this.#followOpenRuns();
+      this.#followRecords();
     }
+    this.#calm?.follow(this.#found.nodes);
     if (this.#usage === null && [...this.#watchers].some(({ usage }) => usage))
       this.#usage = new UsagePoll({ engine, now, onChange });
     this.#usage?.nodes(this.#found.nodes);
@@ -234,11 +265,25 @@ export class LabWatch {
   }
 
   #followOpenRuns(assumed?: null): void {
-    const { openRun } = this.parts;
+    const openRun = this.parts.records.openRun?.bind(null, this.parts.lab);
     this.#openRuns?.close();
     const isWanted = openRun !== undefined && this.#observer !== null && this.#runId === null;
     this.#openRuns = isWanted ? new OpenRunWatch(openRun, () => this.#changed(), assumed) : null;
     this.#openRuns?.look();
+  }
+
+  #followRecords(): void {
+    const { lab, records, recorder, now } = this.parts;
+    const { beingTaken, watchHistory } = records;
+    const onChange = () => this.#changed();
+    const onTaking = (action: 'start' | 'end', { name, since, isOwnRun }: Taking) => {
+      const attributes = { kind: 'take-snapshot', snapshot: name, ...(action === 'end' ? { state: 'done' } : {}) };
+      const event = { type: 'run', action, actor_id: name, actor_name: takeTitle(lab, name), attributes } as const;
+      if (!isOwnRun) recorder.add(lab, event, action === 'start' ? since : now());
+    };
+    if (beingTaken !== undefined)
+      this.#calm = new SnapshotCalm({ ask: () => beingTaken(lab), onChange, onTaking, now });
+    if (watchHistory !== undefined) this.#failed = new FailedRepairs(watchHistory.bind(null, lab), onChange);
   }
 
   #closeObservers(): void {
@@ -247,10 +292,14 @@ export class LabWatch {
     this.#closeTimer = null;
     if (this.#observer === null) return;
     this.#observer.close();
-    this.#usage?.close();
+    for (const part of [this.#usage, this.#calm, this.#failed, this.#lasting]) part?.close();
+    this.#calm = this.#failed = null;
+    this.#lasting = new Lasting(() => this.#changed());
     this.#observer = null;
     this.#usage = null;
     this.#startRoles = null;
+    // Its end would never be seen.
+    if (this.#lastSeen?.saving !== undefined) this.#lastSeen = null;
     this.#followOpenRuns();
     this.parts.recorder.observing(this.parts.lab, false);
   }
@@ -266,12 +315,13 @@ export class LabWatch {
     this.#timer = null;
     const begun = performance.now();
     this.#nextAt = begun + frame;
-    const view = this.view();
+    const view = this.#calm?.isKnown === false ? null : this.view();
     if (view === null) return;
     if (view.observed) {
       this.parts.recorder.view(view, this.network);
       const outside = view.nodes.filter((node) => node.outside).map(({ name }) => name);
-      this.#lastSeen = { state: view.state, databases: view.databases, warnings: view.warnings, outside };
+      const { state, databases, warnings, saving } = view;
+      this.#lastSeen = { state, databases, warnings, outside, saving };
       this.parts.onSummary();
     }
     for (const watcher of [...this.#watchers]) watcher.onView(view);

@@ -11,7 +11,7 @@ import type { NodeAccess } from '../engines/node-access.ts';
 import { linksOf, withTimeoutFactor } from './found-links.ts';
 import { Inventory } from './inventory.ts';
 import { labSummary } from './lab-list.ts';
-import { LabWatch, type Watcher } from './lab-watch.ts';
+import { LabWatch, type LabRecords, type Watcher } from './lab-watch.ts';
 import { Recorder } from './recorder.ts';
 import { settledView, waitForView, type SettleOptions, type WaitOptions } from './view-waits.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
@@ -19,12 +19,15 @@ import type { Catalogue } from '../recipes/catalogue.ts';
 /** Milliseconds. While a lab is deployed, many changes come together and are sent as one. */
 const listFrame = 33;
 
+/** Milliseconds that a failed run waits for the warnings that could explain it. */
+const causeTimeout = 5000;
+
 /** The labs of one engine: their list, their views while they are watched, and their event history. */
 export class Labs {
   readonly #engine: LabListing & NodeAccess;
   readonly #recipes: Catalogue;
   readonly #now: () => Millis;
-  readonly #openRun: ((lab: string) => Promise<Warning | null>) | undefined;
+  readonly #records: LabRecords;
   readonly #endings = new Endings();
   readonly #recorder: Recorder;
   readonly #inventory: Inventory;
@@ -32,14 +35,8 @@ export class Labs {
   readonly #listeners = new Set<(labs: readonly LabSummary[]) => void>();
   #listTimer: NodeJS.Timeout | null = null;
 
-  constructor(deps: {
-    engine: LabListing & NodeAccess;
-    recipes: Catalogue;
-    now?: () => number;
-    /** The warning about a proof or an experiment of a lab that has not ended. */
-    openRun?: (lab: string) => Promise<Warning | null>;
-  }) {
-    this.#openRun = deps.openRun;
+  constructor(deps: LabRecords & { engine: LabListing & NodeAccess; recipes: Catalogue; now?: () => number }) {
+    this.#records = deps;
     this.#engine = deps.engine;
     this.#recipes = deps.recipes;
     this.#now = deps.now ?? Date.now;
@@ -134,6 +131,12 @@ export class Labs {
     return settledView(lab, this.#watch(lab), { ...options, timeout: options.timeout * timeoutFactor });
   }
 
+  /** The warnings of its observers, also those that a view leaves out during a run. @throws LabError of {@link inspect} */
+  async productWarnings(lab: string): Promise<readonly Warning[]> {
+    await this.inspect(lab, { timeout: causeTimeout, warnings: true, usage: false });
+    return this.#watch(lab).productWarnings;
+  }
+
   /** See {@link waitForView}. */
   waitFor(lab: string, unmet: (view: LabView) => string | null, options: WaitOptions): Promise<void> {
     return waitForView(lab, (watcher) => this.#add(lab, watcher), { ...options, unmet });
@@ -199,7 +202,7 @@ export class Labs {
       endings: this.#endings,
       recorder: this.#recorder,
       now: this.#now,
-      openRun: this.#openRun?.bind(null, lab),
+      records: this.#records,
       onSummary: () => this.#listChanged(),
     });
     this.#watches.set(lab, watch);

@@ -20,6 +20,8 @@ export interface Target {
   readonly address: string;
   /** It takes the writes now. */
   readonly writes: boolean;
+  /** The clients that are configured with this address instead of the usual one. */
+  readonly only?: readonly string[];
 }
 
 export interface Attempt extends Target {
@@ -41,6 +43,11 @@ export interface Failure extends Target {
 export interface ClientProbe {
   /** The address by which clients reach this server. Null if they do not connect to it in this role, or not yet. */
   addressOf(replica: Replica, writes: boolean): string | null;
+  /**
+   * The address that the client on a node is configured with now, if that is not the one of `addressOf`. Such clients are tried apart from
+   * the others, but only with the server that takes the writes.
+   */
+  configured?(from: string, target: Target): string | undefined;
   /**
    * Opens a new connection, since an old one outlives a changed password, rule or certificate. If the server takes the
    * writes, tries one that is not committed. If this works, it must leave nothing in data, indexes or logs.
@@ -110,9 +117,14 @@ class ClientPaths implements Part {
     const writer = writers.find(({ path }) => path.result === null || path.result.error === null) ?? writers[0];
     const result = writer?.path.result ?? null;
     this.#hasWorked ||= result?.error === null;
-    const stopped = failures.find(({ node }) => node === writer?.target.node);
+    // A server only refuses clients if it does so at each of its addresses.
+    const failureOf = (node: string | undefined) =>
+      seen.every(({ target, path }) => target.node !== node || (path.result?.error ?? null) !== null)
+        ? failures.find((one) => one.node === node)
+        : undefined;
+    const stopped = failureOf(writer?.target.node);
     const replicas = database.replicas.map((replica) => {
-      const failure = failures.find(({ node }) => node === replica.node);
+      const failure = failureOf(replica.node);
       return failure === undefined ? replica : { ...replica, refusesClients: sentenceOf(failure) };
     });
     return {
@@ -139,8 +151,30 @@ class ClientPaths implements Part {
       const writes = node === leader;
       if (!voting.includes(node) || cut === true || (impaired !== undefined && !writes)) return [];
       const address = this.probe.addressOf(replica, writes);
-      return address === null || this.#clientsOf(node).length === 0 ? [] : [{ node, address, writes }];
+      return address === null || this.#clientsOf(node).length === 0 ? [] : this.#byAddress({ node, address, writes });
     });
+  }
+
+  /** One target for each address by which clients try to reach a server. */
+  #byAddress(usual: Target): readonly Target[] {
+    const able = this.#able(usual.node);
+    const others = [...new Set(able.flatMap((from) => this.#configured(from, usual) ?? []))].map((address) => ({
+      ...usual,
+      address,
+      only: able.filter((from) => this.#configured(from, usual) === address),
+    }));
+    return [...(this.#clientsFor(usual).length > 0 ? [usual] : []), ...others];
+  }
+
+  #configured(from: string, target: Target): string | undefined {
+    return target.writes ? this.probe.configured?.(from, target) : undefined;
+  }
+
+  #clientsFor(target: Target): readonly string[] {
+    if (target.only !== undefined) return target.only;
+    const isUsual = (from: string) => this.#configured(from, target) === undefined;
+    const usual = this.#clientsOf(target.node).filter(isUsual);
+    return usual.length > 0 ? usual : this.#able(target.node).filter(isUsual);
   }
 
   /** A result only holds for one start of a node in one role, and for the same cut links. */
@@ -162,7 +196,7 @@ class ClientPaths implements Part {
     const { lab, probe } = this;
     return new ClientPath({
       writes: target.writes,
-      clients: () => this.#clientsOf(target.node),
+      clients: () => this.#clientsFor(target),
       attempt: (from) => {
         const sockets = lab.sockets(lab.nodes.named(from)?.id ?? '');
         return probe.attempt({ ...target, from, sockets, timeout: attemptLimit * sockets.timeoutFactor });
@@ -174,15 +208,19 @@ class ClientPaths implements Part {
 
   /** Other nodes if there are any, because the server's own node does not use the network. */
   #clientsOf(server: string): readonly string[] {
-    const able = this.#nodes
+    const able = this.#able(server);
+    const others = able.filter((name) => name !== server);
+    return others.length > 0 || this.#reachedBy(server) !== undefined ? others : able;
+  }
+
+  /** The nodes whose clients can try a server. What a cut link does to one is known without trying. */
+  #able(server: string): readonly string[] {
+    const reachedBy = this.#reachedBy(server);
+    return this.#nodes
       .filter(({ state, detached }) => state === 'running' && detached.length === 0)
       .map(({ name }) => name)
-      .filter((name) => this.probe.canRunOn?.(name) ?? this.#withCopy.includes(name));
-    const others = able.filter((name) => name !== server);
-    const reachedBy = this.#reachedBy(server);
-    // What a cut link does to a client is known without trying.
-    if (reachedBy !== undefined) return others.filter((name) => reachedBy.includes(name));
-    return others.length > 0 ? others : able;
+      .filter((name) => this.probe.canRunOn?.(name) ?? this.#withCopy.includes(name))
+      .filter((name) => name === server || reachedBy?.includes(name) !== false);
   }
 
   #reachedBy(server: string): readonly string[] | undefined {

@@ -55,12 +55,14 @@ export function joinAdvice(lab: string, node: string): AdviceWithRemedy {
 /** How to bring back the missing voters, e.g. `Start node-2 · Resume node-3`; empty if there are none. */
 export function remedies(database: DatabaseView, quorum: Quorum): string {
   const away = quorum.members.filter((node) => !quorum.voting.includes(node));
-  return away.map((node) => remedy(node, database)).join(' · ');
+  return away.flatMap((node) => remedy(node, database) ?? []).join(' · ');
 }
 
-function remedy(node: string, { replicas }: DatabaseView): string {
+function remedy(node: string, { replicas }: DatabaseView): string | null {
   const replica = replicas.find((one) => one.node === node);
   if (replica?.kind === 'frozen') return `Resume ${node}`;
   if (replica?.kind === 'gone') return `Start ${node}`;
-  return replica?.answers === true ? `Reconnect ${node} to the others` : `Restart ${node}`;
+  if (replica?.answers !== true) return `Restart ${node}`;
+  const isApart = replica.cut === true || replica.cutFrom !== undefined || replica.peers !== undefined;
+  return isApart ? `Reconnect ${node} to the others` : null;
 }

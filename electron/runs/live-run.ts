@@ -8,15 +8,20 @@ import { undoExecution } from '../steps/execute.ts';
 import { compare, takeInventory, type Inventory } from './lab-inventory.ts';
 import { PlannedSteps, type StepDeps } from './planned-steps.ts';
 import type { Conducted, RunPlan } from './run-plan.ts';
+import { withCause } from './with-cause.ts';
+import type { Warning } from '../../shared/model/lab.ts';
 
 export interface RunDeps extends StepDeps {
   readonly record: (lab: string, event: Omit<LabEvent, 'timestamp'>) => void;
+  /** The warnings of a lab, for the cause of a failure. */
+  readonly warningsOf?: ((lab: string) => Promise<readonly Warning[]>) | undefined;
 }
 
 /** A run, also after it has ended. Pushes a new {@link RunView} after changes, at most one per turn of the event loop. */
 export class LiveRun {
   readonly startedAt = Date.now();
   readonly record: ExecutionRecord;
+  readonly asRemedy: RunPlan['asRemedy'];
   #steps: PlannedSteps;
   #state: RunState = 'running';
   #endedAt: number | null = null;
@@ -36,6 +41,7 @@ export class LiveRun {
   ) {
     this.record = new ExecutionRecord(plan.steps, deps.engine.traits.lines, plan.lab);
     this.#steps = this.#stepsOf(plan);
+    this.asRemedy = plan.asRemedy;
   }
 
   get lab(): string {
@@ -106,7 +112,7 @@ export class LiveRun {
     } catch (thrown) {
       const error = asLabError(thrown);
       if (error.code !== 'cancelled') {
-        this.#error = await this.#steps.goBack(error);
+        this.#error = await this.#steps.goBack(await this.#explained(error));
         this.#end('failed');
       } else if (this.kind === 'destroy' || this.kind === 'remove-node' || this.kind === 'restore-snapshot') {
         this.#end('cancelled');
@@ -182,6 +188,13 @@ export class LiveRun {
       else if (error.code !== 'cancelled') this.#error = error;
       this.#end(conducted.isBack() ? 'undone' : 'kept');
     }
+  }
+
+  /** Before anything is undone, which could remove the cause. */
+  async #explained(error: LabError): Promise<LabError> {
+    const { warningsOf } = this.deps;
+    if (warningsOf === undefined || this.kind === 'destroy') return error;
+    return withCause(error, this.record.views(), () => warningsOf(this.lab));
   }
 
   #stepsOf(plan: RunPlan): PlannedSteps {

@@ -5,7 +5,7 @@ import type { Engine, Engines } from '../engines/engine.ts';
 import type { RunsDeps } from './deps.ts';
 import { observeDuringRun } from './hold-for-waits.ts';
 import { changedElsewhere, type LockLab } from './lab-lock.ts';
-import { LiveRun } from './live-run.ts';
+import { LiveRun, type RunDeps } from './live-run.ts';
 import { Plans } from './plans.ts';
 import type { RunPlan } from './run-plan.ts';
 import { refuseDuringProof } from './snapshots/of-proofs.ts';
@@ -40,6 +40,7 @@ export interface RunsParts extends Omit<RunsDeps, 'engine'> {
   /** Without it, only the runs of this backend take turns. */
   readonly lockLab?: LockLab;
   readonly trials?: TrialRules;
+  readonly warningsOf?: RunDeps['warningsOf'];
 }
 
 /** The runs of this backend. A lab has one at a time, which can be watched, cancelled, retried and undone. */
@@ -121,9 +122,16 @@ export class LiveRuns {
       await approve(plan.steps);
       // After another run has changed the lab, an earlier failed one can no longer be retried or undone.
       for (const run of this.#runs.values()) if (run.lab === lab) run.keep();
-      const { engine, images, labs } = deps;
+      const { engine, images, labs, warningsOf } = deps;
       const record = labs.record.bind(labs);
-      const run = new LiveRun(`run-${randomUUID().slice(0, 8)}`, plan, { engine, images, labs, record, approve });
+      const run = new LiveRun(`run-${randomUUID().slice(0, 8)}`, plan, {
+        engine,
+        images,
+        labs,
+        record,
+        approve,
+        warningsOf,
+      });
       this.#runs.set(run.id, run);
       this.#forgetOld();
       run.watch(() => this.#changed());

@@ -7,6 +7,7 @@ import type { Found } from '../engines/found.ts';
 import type { Step } from '../steps/step.ts';
 import type { FollowUps } from './follow-ups.ts';
 import type { Inventory } from './lab-inventory.ts';
+import type { Remedy } from '../../shared/verdict/remedy.ts';
 
 /** Adds steps to a run and runs them. Their ids must be new. */
 export interface Conductor {
@@ -29,6 +30,8 @@ export interface RunPlan {
   readonly lab: string;
   /** E.g. `Deploy microovn-1`. */
   readonly title: string;
+  /** The same change as a warning would offer it. */
+  readonly asRemedy?: Remedy;
   /** The name of the snapshot that it takes or restores. */
   readonly snapshot?: string;
   readonly steps: readonly Step[];

@@ -26,6 +26,7 @@ import { planWhenIdle } from './recovery/running-commands.ts';
 import { refuseUnapproved } from './approval.ts';
 import { knownRecipeOf, recipeOf } from '../recipes/catalogue.ts';
 import { planWayBack } from './recovery/way-back.ts';
+import { actionRemedy } from '../../shared/verdict/remedy.ts';
 
 /** Everything that users can ask to be changed in a lab. */
 export class Runs extends LiveRuns {
@@ -64,7 +65,8 @@ export class Runs extends LiveRuns {
         (await this.deps.trials?.planEnd(deps, plans, lab)) ??
         (await planWayBack(deps, lab)) ??
         plans.finish(lab, from);
-      return planWhenIdle(deps, { kind: 'finish', lab, title: `Finish ${lab}` }, plan);
+      const planned = await planWhenIdle(deps, { kind: 'finish', lab, title: `Finish ${lab}` }, plan);
+      return { ...planned, asRemedy: { do: 'finish' } };
     });
     return { runId };
   }
@@ -80,8 +82,9 @@ export class Runs extends LiveRuns {
     const { found, view } = await inspectLab(this.deps, lab);
     const max = knownRecipeOf(this.deps.recipes, labelledRequest(lab, found), found)?.info.maxNodes;
     const node = freeNode(found, membersWithoutContainer(found, view), max);
-    const runId = await this.change({ kind: 'add-node', lab, title: `Add ${node} to ${lab}` }, (plans) =>
-      plans.addMember(lab, node),
+    const runId = await this.change(
+      { kind: 'add-node', lab, title: `Add ${node} to ${lab}`, asRemedy: { do: 'add-member' } },
+      (plans) => plans.addMember(lab, node),
     );
     return { runId, node };
   }
@@ -93,13 +96,17 @@ export class Runs extends LiveRuns {
     if (!isThere && !membersWithoutContainer(found, (await inspectLab(this.deps, lab)).view).includes(node))
       throw unknownNode(lab, node, found.nodes);
     const plan = (plans: Plans) => plans.removeMember(lab, node, force);
-    return { runId: await this.change({ kind: 'remove-node', lab, title: `Remove ${node} from ${lab}` }, plan) };
+    const asRemedy = { do: 'remove-member', node, ...(force ? { force } : {}) } as const;
+    return {
+      runId: await this.change({ kind: 'remove-node', lab, title: `Remove ${node} from ${lab}`, asRemedy }, plan),
+    };
   }
 
   /** Runs an action of the recipe. @throws LabError 'input/*' before anything runs */
   async action(lab: string, asked: ActionInput): Promise<{ readonly runId: string }> {
     const { title } = await (await this.#plansOf(lab)).readAction(lab, asked);
-    return { runId: await this.change({ kind: 'action', lab, title }, (plans) => plans.action(lab, asked)) };
+    const asRemedy = actionRemedy(asked.action, asked.node ?? undefined);
+    return { runId: await this.change({ kind: 'action', lab, title, asRemedy }, (plans) => plans.action(lab, asked)) };
   }
 
   /** Ids of the actions that can be started now on a node, or without a node for the whole lab. */
@@ -171,15 +178,15 @@ export class Runs extends LiveRuns {
   }
 
   /** Starts a run whose plan depends on the nodes. @param run its title is for the time until it is planned @returns its id */
-  change(run: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot'>, plan: Prepare): Promise<string> {
-    const { lab } = run;
+  change(run: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot' | 'asRemedy'>, plan: Prepare): Promise<string> {
+    const { lab, asRemedy } = run;
     return this.begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab);
       await this.deps.trials?.refuseWhileRunning(deps, lab);
       const planned = await planWhenIdle(deps, run, () => plan(plans, deps));
       await forgetRestore(deps.engine, lab);
       await this.deps.trials?.changed(deps, lab);
-      return planned;
+      return asRemedy === undefined ? planned : { ...planned, asRemedy };
     });
   }
 

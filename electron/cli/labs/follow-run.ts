@@ -62,7 +62,7 @@ export async function followRun(
   if (run.state === 'done') return run;
   options.failed?.(run);
   const error = run.error ?? cause;
-  if (error) throw fromWireError(error);
+  if (error) throw fromWireError(hasRemovedLogs(run, error) ? { fix: howToKeepLogs, ...error } : error);
   throw new LabError('cancelled', run.state === 'kept' ? `Cancelled; ${run.lab} was kept as it is.` : afterCancel(run));
 }
 
@@ -153,3 +153,9 @@ function jsonLines(cli: Cli): Reporter {
     state = run.state;
   };
 }
+
+/** A failed deploy removes its nodes, and with them the logs that could say why a server did not start. */
+const hasRemovedLogs = ({ kind, state }: RunView, { code }: WireError): boolean =>
+  kind === 'deploy' && state === 'undone' && ['command/failed', 'command/timeout', 'step/timeout'].includes(code);
+
+const howToKeepLogs = 'With `--keep`, a deploy that fails leaves its nodes and their logs.';

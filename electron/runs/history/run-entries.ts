@@ -5,6 +5,7 @@ import type { Engine } from '../../engines/engine.ts';
 import type { Step } from '../../steps/step.ts';
 import type { LiveRun } from '../live-run.ts';
 import type { History } from './history.ts';
+import { repairKey } from '../../../shared/verdict/remedy.ts';
 
 /** Steps whose lines describe one piece of work, which has only one duration. */
 const timedAsOne: readonly Step['kind'][] = ['work', 'copy'];
@@ -30,7 +31,10 @@ export function keepRun(history: History, engine: Pick<Engine, 'list'>, run: Liv
   run.watch((view) => {
     if (view.kind === 'destroy' && view.state === 'done') return history.forget(view.lab, () => Promise.resolve(true));
     const together = run.record.steps.filter(({ step }) => timedAsOne.includes(step.kind)).map(({ step }) => step.id);
-    history.keep(view.lab, entryOf(view, together));
+    // A refusal has tried nothing.
+    const hasFailed = view.error !== undefined && !view.error.code.startsWith('input/');
+    const repair = hasFailed && run.asRemedy !== undefined ? { failedRepair: repairKey(run.asRemedy) } : {};
+    history.keep(view.lab, { ...entryOf(view, together), ...repair });
     if (view.state === 'undone') history.forget(view.lab, isGone);
   });
 }

@@ -5,6 +5,7 @@ import type { LabRequest } from '../../../shared/model/request.ts';
 import type { SnapshotNode } from '../../../shared/model/snapshot.ts';
 import type { NetworkSpec, NodeSpec } from '../../engines/specs.ts';
 import type { Settled } from './settled.ts';
+import type { Owner } from '../../lib/is-alive.ts';
 
 /**
  * Everything except the disks that is needed to restore a lab. It is stored with the snapshot as JSON. Later versions of Quorate must be able
@@ -20,6 +21,8 @@ export interface SnapshotRecord {
   readonly settled: Settled;
   /** The faults of links that had no end. Missing if there were none. */
   readonly links?: readonly LabLink[];
+  /** The process that has paused the nodes for it. Missing in snapshots of earlier versions. */
+  readonly taker?: Owner;
   /** The process whose proof took it, and removes it at its end. With `notesKills`, `finish` can undo a kill without restoring it. */
   readonly proof?: { readonly host: string; readonly pid: number; readonly notesKills?: true };
 }

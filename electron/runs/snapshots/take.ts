@@ -20,6 +20,7 @@ import type { RunPlan } from '../run-plan.ts';
 import type { SavedNode, SnapshotRecord } from './record.ts';
 import { settledIn } from './settled.ts';
 import { ownerOf } from '../../engines/owner.ts';
+import { thisProcess } from '../../lib/is-alive.ts';
 
 /** Milliseconds for all nodes. The data of LXD's nodes can contain instances and images. */
 const timeout = 900_000;
@@ -91,7 +92,10 @@ export function saveStep(
     timeout,
     lines: linesOf(lab, name, engine.traits.lines).map((line) => ({ on: 'engine', line })),
     run: async ({ signal, note }) => {
-      await engine.snapshots.begin(snapshot, JSON.stringify({ ...recordOf(lab, Date.now()), proof }));
+      await engine.snapshots.begin(
+        snapshot,
+        JSON.stringify({ ...recordOf(lab, Date.now()), taker: thisProcess(), proof }),
+      );
       await engine.snapshots.note(snapshot, 'take');
       const begun = performance.now();
       try {
