@@ -39,6 +39,3 @@ export const valuesOfNodes = (nodes: readonly string[], subnets: Subnets): Recor
 
 /** Whether a script may use a variable. Its name is letters and digits. */
 export const mentions = (script: Script, name: string): boolean => new RegExp(`\\b${name}\\b`).test(script);
-
-/** The last line of an output that says something. Empty if there is none. */
-export const lastLine = (output: string): string => output.trim().split('\n').at(-1)?.trim() ?? '';

@@ -14,6 +14,7 @@ import type { ClientNode, TestClient } from './test-client.ts';
 import type { Workloads } from './workloads.ts';
 import type { Observer, ObserveContext } from '../observe/observer.ts';
 import type { SqlClient } from './sql-client.ts';
+import type { RecipeTroubles } from './troubles/trouble.ts';
 
 /**
  * A kind of lab. Plans are data: the same list of steps is run, shown before it runs, tested without an engine, and exported as a script.
@@ -49,6 +50,8 @@ export interface Recipe {
   readonly actions: readonly RecipeAction[];
   /** What a drill writes to. Without it the recipe has no drills. */
   readonly canary?: ClientSpec;
+  /** What `quorate recipe test` stages in a built-in recipe, and the client by which it judges. A folder has them in its file. */
+  readonly troubles?: RecipeTroubles;
   /** How the guard compares the copies of a database without votes. Without it, every change of a primary needs `force`. */
   copies?(lab: Lab): Copies;
   /** Opens the sources of status information. They are open while somebody looks at the lab, or a step waits for it. */

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
@@ -14,11 +15,13 @@ const more = '`quorate recipes NAME` explains the settings and actions of a reci
 export async function recipes(cli: Cli, name?: string): Promise<void> {
   const cards = await cli.client.call('recipe.list', {});
   if (name === undefined) return print(cli, 'recipes', cards, () => [...cards.flatMap(recipeLines), '', more]);
-  const { kind } = findRecipe(name, cli).info;
-  for (const card of cards.filter((one) => one.kind === kind))
+  const { info } = findRecipe(isPath(name) ? resolve(name) : name, cli);
+  const { kind } = info;
+  const found = isPath(name) ? [{ ...info, image: 'unknown' as const }] : cards.filter((one) => one.kind === kind);
+  for (const card of found)
     print(cli, 'recipe', card, () => [
       ...recipeLines({ ...card, parameters: [], actions: [] }),
-      ...(card.parameters.length === 0 ? [] : ['', `Settings (\`quorate deploy ${kind}\`):`]),
+      ...(card.parameters.length === 0 ? [] : ['', `Settings (\`quorate deploy ${isPath(name) ? name : kind}\`):`]),
       ...card.parameters.flatMap((one) => [...parameterLines([one]), `      ${one.help}`]),
       ...(card.actions.length === 0 ? [] : ['', 'Actions (`quorate do LAB ACTION`):']),
       ...card.actions.flatMap((action) => actionLines(action).map((line) => `  ${line}`)),

@@ -12,7 +12,8 @@ import {
 import { isOwnSeries } from '../../recipes/series.ts';
 import type { FileCanary, Script } from '../format/recipe-file.ts';
 import { foreignText } from '../foreign-text.ts';
-import { addressOf, lastLine, scriptWords, valuesOfNodes } from '../run-script.ts';
+import { addressOf, scriptWords, valuesOfNodes } from '../run-script.ts';
+import { causeLine } from '../../../shared/text/cause-line.ts';
 
 /**
  * Numbers from this one on stand for the mark of a series. A mark is written more than once, and each time with another number, so that a table
@@ -112,7 +113,7 @@ function connectionOn(node: string, canary: FileCanary, from: ClientNode, limits
 /** A client that fails may have reached the server before. Only the recipe knows the words that prove a refusal. */
 function failureOf({ exitCode, stdout, stderr }: ExecResult, refusals: readonly string[]): LabError {
   const refusal = `${stdout}\n${stderr}`.split('\n').findLast((line) => refusals.some((text) => line.includes(text)));
-  const said = foreignText(refusal ?? (lastLine(stderr) || lastLine(stdout)));
+  const said = foreignText(refusal ?? (causeLine(stderr) || causeLine(stdout)));
   const message = said || `The client ended with exit code ${exitCode}.`;
   return new LabError(refusal === undefined ? 'source/silent' : 'source/unreadable', message);
 }

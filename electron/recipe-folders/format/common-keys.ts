@@ -1,7 +1,9 @@
 import { nodeLimits } from '../../../shared/model/request.ts';
 import { optional } from '../../files/shape/section.ts';
-import { listOf, mapped } from '../../files/shape/shape.ts';
-import { integer, line, word } from '../../files/shape/values.ts';
+import { listOf, mapOf, mapped, type Shape } from '../../files/shape/shape.ts';
+import { integer, line, numberOr, oneOf, settingValue, word } from '../../files/shape/values.ts';
+import { generalWords } from '../../../shared/model/role-words.ts';
+import { variableName } from './settings.ts';
 
 /** Follows "Use". */
 export const nameRule = 'at most 24 lower-case letters, digits and `-`, with a letter first and no `-` last';
@@ -30,3 +32,18 @@ export const user = (of: string) =>
     null,
     `The user of ${of}. Default: root.`,
   );
+
+/** One of these words, or another one for the same role, e.g. `primary` for `leader`. */
+export function withRoleWords<const W extends string>(...words: readonly [W, ...W[]]): Shape<W> {
+  const meant = (word: string) => words.find((one) => one === (generalWords[word] ?? word));
+  const more = Object.keys(generalWords).filter((word) => ![undefined, word].includes(meant(word)));
+  return mapped(oneOf<string>(...words, ...more), (word) => meant(word) ?? words[0]);
+}
+
+/** Settings by name, as texts. */
+export const values = mapped(mapOf(variableName, settingValue, 'values by name', { most: 30 }), (all) =>
+  Object.fromEntries(all),
+);
+
+/** What a verdict has to say. */
+export const expectation = numberOr(integer(0, nodeLimits.usual - 1), oneOf('followers', 'no-writes', 'split'));

@@ -59,7 +59,12 @@ export const database = section(
       'The service that runs its server. Drills kill it, and tests stop it. Default: the one with the same name.',
     ),
     kill: optional(script, null, 'Kills its server with SIGKILL, if that is not the process of `service`.'),
-    user: user('`status`, `kill`, `unreplicated` and `empty`'),
+    data: optional(
+      path,
+      null,
+      'The folder with its files. The test of the recipe then also wipes it, and fills its disk.',
+    ),
+    user: user('`status`, `kill`, `unreplicated` and `empty`, and the owner of `data`'),
     words: optional(words, words.blank, 'What the product calls its roles.'),
     ports: optional(
       shortOrLong(
@@ -69,7 +74,11 @@ export const database = section(
       null,
       'For faults of single ports, captures and `forward`. One number if peers and clients use the same port.',
     ),
-    leaderless: optional(truth, false, 'For `majority`: its members elect no leader.'),
+    leaderless: optional(
+      truth,
+      false,
+      'For `majority`: its members elect no leader. A member of a working group prints the role `follower`, and one outside it `candidate` or `joining`.',
+    ),
     forwardsWrites: optional(truth, false, 'For `majority`: every server takes writes, and passes them to the leader.'),
     withoutQuorum: optional(
       oneOf('freezes'),
@@ -108,6 +117,7 @@ export function databaseOf([id, written]: readonly [string, typeof database.blan
     title,
     short: written.short ?? title,
     label: written.label ?? kind,
+    data: written.data === null ? null : { path: written.data, user: written.user },
     words: wordsOf(kind, written.words),
   };
 }

@@ -1,7 +1,18 @@
 import { memoryLimits, nodeLimits } from '../../../shared/model/request.ts';
-import { generalWords } from '../../../shared/model/role-words.ts';
 import type { Need } from '../../engines/specs.ts';
-import { name, nodeCount, path, port, sentence, texts, title, user } from './common-keys.ts';
+import {
+  expectation,
+  name,
+  nodeCount,
+  path,
+  port,
+  sentence,
+  texts,
+  title,
+  user,
+  values,
+  withRoleWords,
+} from './common-keys.ts';
 import { database, databaseOf } from './database-keys.ts';
 import {
   effects,
@@ -14,14 +25,8 @@ import {
 import { settings, variableName } from './settings.ts';
 import { optional, required, section } from '../../files/shape/section.ts';
 import { listOf, mapOf, mapped, shortOrLong, type Shape } from '../../files/shape/shape.ts';
-import { integer, line, numberOr, oneOf, script, settingValue, truth, word } from '../../files/shape/values.ts';
-
-/** One of these words, or another one for the same role, e.g. `primary` for `leader`. */
-function withRoleWords<const W extends string>(...words: readonly [W, ...W[]]): Shape<W> {
-  const meant = (word: string) => words.find((one) => one === (generalWords[word] ?? word));
-  const more = Object.keys(generalWords).filter((word) => ![undefined, word].includes(meant(word)));
-  return mapped(oneOf<string>(...words, ...more), (word) => meant(word) ?? words[0]);
-}
+import { integer, line, numberOr, oneOf, script, truth, word } from '../../files/shape/values.ts';
+import { causes, troubles } from './trouble-keys.ts';
 
 const needNames = Object.keys({
   'low-ports': 0,
@@ -75,7 +80,10 @@ const steps = (least?: 1) => listOf(step, 'a list of steps', { most: 40, ...(lea
 const service = section(
   'a service',
   {
-    run: required(script, 'Runs the server in the foreground. End with `exec PROGRAM`, so that signals reach it.'),
+    run: required(
+      script,
+      'Runs the server in the foreground. End with `exec PROGRAM`, so that signals reach it. `/run` is empty at each start of the node, and belongs to root, so a server with a `user` needs its sockets elsewhere.',
+    ),
     user: user('the server'),
   },
   { synonyms: { command: 'run', exec: 'run', ExecStart: 'run' } },
@@ -120,9 +128,9 @@ const action = section(
     needs: optional(name, null, 'A database. Menus leave the action out while that has no quorum or no primary.'),
     loses: optional(sentence, null, 'The data that it erases. Quorate shows this and asks before it runs.'),
     repairs: optional(
-      oneOf('server', 'old primary'),
+      oneOf('server', 'old primary', 'quorum'),
       null,
-      'Quorate offers it as the repair of a stopped `server`, or of an `old primary`, which must follow `$leader` afterwards. A node that was away is still disconnected while its steps run.',
+      'Quorate offers it as the repair of a stopped `server`, or of an `old primary`, which must follow `$leader` afterwards. A node that was away is still disconnected while its steps run. `quorum`: it lets its node form the cluster again, and is offered for the node with the highest `index`.',
     ),
     effect: optional(
       oneOf(...effects),
@@ -169,11 +177,6 @@ const canary = section('the canary', {
   ),
   user: user('these scripts'),
 });
-
-const values = mapped(mapOf(variableName, settingValue, 'values by name', { most: 30 }), (all) =>
-  Object.fromEntries(all),
-);
-const expectation = numberOr(integer(0, nodeLimits.usual - 1), oneOf('followers', 'no-writes', 'split'));
 
 const test: Shape<FileTest> = section(
   'a test',
@@ -259,6 +262,12 @@ const recipe = section(
     ),
     canary: optional(canary, null, 'The test client. Drills, proofs, experiments and the test of the recipe need it.'),
     tests: optional(listOf(test, 'a list of tests', { most: 30 }), [], 'More states for the test of the recipe.'),
+    causes: optional(causes, [], 'What the errors of the product mean, and what repairs them. Warnings say this.'),
+    troubles: optional(
+      troubles,
+      [],
+      'Faults of this product, which the test of the recipe stages beside those of every recipe.',
+    ),
     console: optional(
       listOf(line(300), 'a list of commands', { most: 12 }),
       [],
@@ -304,7 +313,7 @@ const recipe = section(
   },
 );
 
-/** The whole file. The values under `set` and `with` of its tests are still texts. */
+/** The whole file. The values under `set` and `with` of its tests and troubles are still texts. */
 export const recipeShape: Shape<RecipeFile> = mapped(recipe, (written): RecipeFile => {
   const title = written.title ?? written.name;
   const serviceLike = (id: string) => (written.services.some(([name]) => name === id) ? id : null);

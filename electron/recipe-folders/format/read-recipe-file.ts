@@ -10,6 +10,7 @@ import { largestRecipeFile, type RecipeFile } from './recipe-file.ts';
 import { checkReferences } from './references.ts';
 import { checkedTests } from './test-cases.ts';
 import type { Path } from '../../files/shape/tree.ts';
+import { checkCauses, checkedTroubles } from './check-troubles.ts';
 
 /** What was found in a `recipe.yaml`. */
 export interface ReadRecipe {
@@ -55,7 +56,8 @@ export function readRecipeFile(given: string, { reserved = [], check }: ReadOpti
       0,
     );
   checkReferences(written, found);
-  const recipe = { ...written, tests: checkedTests(written, found) };
+  checkCauses(written, found);
+  const recipe = { ...written, tests: checkedTests(written, found), troubles: checkedTroubles(written, found) };
   check?.(recipe, found);
   return {
     recipe: found.mistakes.length === 0 ? recipe : null,

@@ -2,6 +2,7 @@ import type { RoleWords } from '../../../shared/model/database.ts';
 import type { Connection } from '../../../shared/model/recipe.ts';
 import type { Parameter, Setting } from '../../../shared/model/request.ts';
 import type { Need } from '../../engines/specs.ts';
+import type { Expected, Trouble } from '../../recipes/troubles/trouble.ts';
 
 /** The file in a recipe's folder. The first name is the usual one. */
 export const recipeFileNames = ['recipe.yaml', 'recipe.yml'] as const;
@@ -55,6 +56,23 @@ export interface RecipeFile {
   readonly canary: FileCanary | null;
   readonly console: readonly string[];
   readonly tests: readonly FileTest[];
+  readonly causes: readonly FileCause[];
+  /** Only its own. */
+  readonly troubles: readonly Trouble[];
+}
+
+/** Id of the action that every recipe with services has. */
+export const startServicesId = 'start-services';
+
+/** An error of the product, and what to do about it. It has at most one of `repair` and `command`. */
+export interface FileCause {
+  /** For `shared/text/matches.ts`. */
+  readonly pattern: readonly string[];
+  readonly sentence: string;
+  /** Id of an action, or of the removal of a member. */
+  readonly repair: string | null;
+  /** For the node with the problem. */
+  readonly command: string | null;
 }
 
 /** A program that the node's supervisor runs, once a step has enabled it. Its output is a log of the same name. */
@@ -80,6 +98,8 @@ export interface FileDatabase {
   readonly service: string | null;
   /** Kills its server. Null: kill `service`. The canary's database has at least one of the two. */
   readonly kill: Script | null;
+  /** The folder with its files. `user`: its owner. */
+  readonly data: { readonly path: string; readonly user: string | null } | null;
   readonly words: RoleWords;
   /** TCP. Both can be the same port. */
   readonly ports: { readonly peers: number; readonly clients: number | null } | null;
@@ -162,7 +182,7 @@ export interface FileAction {
   /** The data that it erases, for the question before it runs. */
   readonly loses: string | null;
   /** At most one action has each value, and it has `on: node`. `old primary`: its node follows `$leader` afterwards. */
-  readonly repairs: 'server' | 'old primary' | null;
+  readonly repairs: 'server' | 'old primary' | 'quorum' | null;
   readonly onlyReads: boolean;
   /** As it is written. {@link effectOf} adds what follows from other keys. */
   readonly effect: Effect | null;
@@ -210,12 +230,17 @@ export interface FileTest {
   readonly on: 'leader' | 'follower' | 'followers' | 'all';
   /** Id of an action that makes the lab healthy again. */
   readonly repair: string | null;
-  /** A number: it can lose any so many nodes. `followers`: it can lose a follower, but not the leader. */
-  readonly expect: number | 'followers' | 'no-writes' | 'split';
+  readonly expect: Expected;
 }
 
 /** The database whose leader is `$leader`: that of the canary, or the first. */
-export function mainDatabase({ databases, canary }: Pick<RecipeFile, 'databases' | 'canary'>): FileDatabase {
+export function mainDatabase<D extends Pick<FileDatabase, 'id'> = FileDatabase>({
+  databases,
+  canary,
+}: {
+  readonly databases: readonly D[];
+  readonly canary: { readonly database: string } | null;
+}): D {
   const main = databases.find(({ id }) => id === canary?.database) ?? databases[0];
   if (main === undefined) throw new Error('A checked recipe has a database.');
   return main;

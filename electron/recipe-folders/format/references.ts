@@ -1,7 +1,14 @@
 import { memberActions } from '../../../shared/model/member-actions.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
 import type { Findings } from '../../files/shape/findings.ts';
-import { mainDatabase, type FileAction, type FileDatabase, type FileStep, type RecipeFile } from './recipe-file.ts';
+import {
+  mainDatabase,
+  startServicesId,
+  type FileAction,
+  type FileDatabase,
+  type FileStep,
+  type RecipeFile,
+} from './recipe-file.ts';
 import { phases, scriptsOf } from './scripts-of.ts';
 import { shown } from '../../../shared/text/printable.ts';
 import { suggest } from '../../files/shape/shape.ts';
@@ -9,8 +16,11 @@ import type { Path } from '../../files/shape/tree.ts';
 import { variablesOf } from './variables.ts';
 
 /** Actions that Quorate adds to every recipe. */
-const ownActions = [memberActions.add.id, memberActions.remove.id, 'start-services'];
-const ownVariables: readonly string[] = Object.values(variablesOf).flat();
+const ownActions = [memberActions.add.id, memberActions.remove.id, startServicesId];
+/** Released recipes can have a setting with a name that only moves get. */
+const ownVariables: readonly string[] = Object.entries(variablesOf).flatMap(([kind, names]) =>
+  kind === 'move' ? [] : names,
+);
 
 /** Refuses a name that nothing in the recipe has. Null is no name. @param offset of the name in a script */
 type Refer = (
@@ -151,6 +161,8 @@ function checkAction(action: FileAction, recipe: RecipeFile, found: Findings): v
       found.refuse(at(key), [`\`${key}\` is only for actions on a node.`, 'Remove it, or write `on: node`.']);
   if (action.effect?.endsWith(' node') === true && on === 'lab' && found.wasRead(at('on')))
     found.refuse(at('effect'), [`\`${action.effect}\` is only for actions on a node.`, 'Write `on: node`.']);
+  if (repairs === 'quorum' && recipe.databases.every(({ kind }) => kind === 'primary') && found.wasRead(['databases']))
+    found.refuse(at('repairs'), ['The recipe has no database with a quorum.', 'Remove it.']);
   const first = recipe.actions.find((one) => one.repairs === repairs);
   if (repairs !== null && first !== action)
     found.refuse(at('repairs'), [

@@ -28,7 +28,7 @@ const canaryScripts = {
 
 /** Everything of `recipe.yaml` that runs in nodes. */
 export function scriptsOf(recipe: RecipeFile): readonly RecipeScript[] {
-  const { services, databases, actions, canary, tests } = recipe;
+  const { services, databases, actions, canary, tests, troubles } = recipe;
   const one = (path: Path, title: string, text: Script | null, rest: Pick<RecipeScript, 'kind' | 'user'>) =>
     text === null ? [] : [{ path, title, text, ...rest }];
   const ofSteps = (path: Path, of: string, steps: readonly FileStep[]) =>
@@ -57,6 +57,18 @@ export function scriptsOf(recipe: RecipeFile): readonly RecipeScript[] {
     ),
     ...tests.flatMap(({ title, run }, at) =>
       one(['tests', at, 'run'], `test: ${title}`, run, { kind: 'step', user: null }),
+    ),
+    ...troubles.flatMap((trouble) =>
+      (['stage', 'mend'] as const).flatMap((key) =>
+        (trouble[key] ?? []).flatMap((move, at) =>
+          'run' in move
+            ? one(['troubles', trouble.name, key, at, 'run'], `trouble ${trouble.name}: ${key}`, move.run, {
+                kind: 'move',
+                user: move.user ?? null,
+              })
+            : [],
+        ),
+      ),
     ),
   ];
 }

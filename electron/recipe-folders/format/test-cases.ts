@@ -1,4 +1,4 @@
-import type { Parameter, Setting } from '../../../shared/model/request.ts';
+import type { Setting } from '../../../shared/model/request.ts';
 import type { Findings } from '../../files/shape/findings.ts';
 import type { FileTest, RecipeFile } from './recipe-file.ts';
 import { referrer } from './references.ts';
@@ -9,7 +9,7 @@ import type { Path } from '../../files/shape/tree.ts';
 
 /** Checks the entries of `tests` against the rest of the recipe, and gives their values the types of their settings. */
 export function checkedTests(recipe: RecipeFile, found: Findings): readonly FileTest[] {
-  const { tests, actions, nodes } = recipe;
+  const { tests } = recipe;
   if (tests.length > 0 && recipe.canary === null)
     found.refuse(
       ['tests'],
@@ -17,19 +17,9 @@ export function checkedTests(recipe: RecipeFile, found: Findings): readonly File
     );
   return tests.map((test, index) => {
     const at = (key: string) => ['tests', index, key];
-    const size = test.nodes ?? nodes.default;
     if (tests.findIndex(({ title }) => title === test.title) < index)
       found.refuse(at('title'), ['Another test has this title.', 'Choose another one: results are listed by title.']);
-    if (test.nodes !== null && (size > nodes.max || size < nodes.min) && found.wasRead(['nodes', 'max']))
-      found.refuse(at('nodes'), [
-        `A lab has ${nodes.min} to ${nodes.max} nodes.`,
-        'Change it, or `nodes` of the recipe.',
-      ]);
-    if (typeof test.expect === 'number' && test.expect >= size && found.wasRead(at('nodes')))
-      found.refuse(at('expect'), [
-        `A lab of ${size} cannot lose ${test.expect} nodes.`,
-        'Expect fewer, or set `nodes`.',
-      ]);
+    checkSize(recipe, test, at, found);
     if (test.do !== null && test.run !== null)
       found.refuse(at('run'), ['A test has `do` or `run`, not both.', 'Remove one of them.']);
     if (test.do === null && found.has(at('with')))
@@ -38,29 +28,42 @@ export function checkedTests(recipe: RecipeFile, found: Findings): readonly File
         'For settings of the lab, use `set`.',
       ]);
     for (const key of ['do', 'repair'] as const) referrer(recipe, found)(at(key), test[key], 'action');
-    const action = actions.find(({ id }) => id === test.do);
     return {
       ...test,
-      set: typed(test.set, at('set'), { path: ['settings'], parameters: recipe.settings }, found),
-      with:
-        action === undefined
-          ? {}
-          : typed(
-              test.with,
-              at('with'),
-              { path: ['actions', action.id, 'settings'], parameters: action.settings },
-              found,
-            ),
+      set: typedSettings(recipe, null, test.set, at('set'), found),
+      with: test.do === null ? {} : typedSettings(recipe, test.do, test.with, at('with'), found),
     };
   });
 }
 
-function typed(
+/** Checks that the lab of a test or a trouble is possible, and can lose what is expected. */
+export function checkSize(
+  { nodes }: RecipeFile,
+  test: { readonly nodes: number | null; readonly expect: FileTest['expect'] | null },
+  at: (key: string) => Path,
+  found: Findings,
+): void {
+  const size = test.nodes ?? nodes.default;
+  if (test.nodes !== null && (size > nodes.max || size < nodes.min) && found.wasRead(['nodes', 'max']))
+    found.refuse(at('nodes'), [
+      `A lab has ${nodes.min} to ${nodes.max} nodes.`,
+      'Change it, or `nodes` of the recipe.',
+    ]);
+  if (typeof test.expect === 'number' && test.expect >= size && found.wasRead(at('nodes')))
+    found.refuse(at('expect'), [`A lab of ${size} cannot lose ${test.expect} nodes.`, 'Expect fewer, or set `nodes`.']);
+}
+
+/** Gives texts the types of their settings. @param of id of the action that has the settings; null for those of the recipe */
+export function typedSettings(
+  recipe: RecipeFile,
+  of: string | null,
   values: FileTest['set'],
   path: Path,
-  defined: { readonly path: Path; readonly parameters: readonly Parameter[] },
   found: Findings,
 ): FileTest['set'] {
+  const parameters = of === null ? recipe.settings : recipe.actions.find(({ id }) => id === of)?.settings;
+  if (parameters === undefined) return {};
+  const defined = { path: of === null ? ['settings'] : ['actions', of, 'settings'], parameters };
   const keys = defined.parameters.map(({ key }) => key);
   const read = Object.entries(values).flatMap(([key, text]): [string, Setting][] => {
     if (!['type', 'min', 'max', 'choices'].every((part) => found.wasRead([...defined.path, key, part]))) return [];

@@ -10,6 +10,8 @@ export const variablesOf = {
   node: ofNode,
   /** Steps, and `run` of a test. */
   step: [...ofClient, 'leader', 'leaderAddress'],
+  /** The moves of a trouble. */
+  move: [...ofClient, 'leader', 'leaderAddress', 'follower', 'followerAddress', 'other', 'otherAddress'],
   /** The canary's `prepare` and `list`. A client has to find the leader itself. */
   client: ofClient,
   /** The canary's `remove`. */

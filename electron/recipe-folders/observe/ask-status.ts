@@ -2,9 +2,10 @@ import { LabError } from '../../../shared/errors.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import type { FileDatabase } from '../format/recipe-file.ts';
 import { markFile } from '../plans/nodes.ts';
-import { lastLine, scriptWords } from '../run-script.ts';
+import { scriptWords } from '../run-script.ts';
 import { foreignText } from '../foreign-text.ts';
 import { longestStatus, readStatusLine, type Status } from './status-line.ts';
+import { causeLine } from '../../../shared/text/cause-line.ts';
 
 /** Milliseconds for a status script. */
 const statusTimeout = 3000;
@@ -17,6 +18,8 @@ export interface StatusFailure {
   readonly error: string;
   /** It did not end in time. */
   readonly isLate?: true;
+  /** Its error is one of the recipe's causes, so the server has responded. */
+  readonly isRefusal?: true;
 }
 
 export type Answer = ({ readonly status: Status } | { readonly failure: StatusFailure }) & {
@@ -49,7 +52,7 @@ export async function askStatus(
     });
     const [line = '', word] = /^(marked|unmarked)\n/.exec(stdout) ?? [];
     const isMarked = word === undefined ? null : word === 'marked';
-    const failed = (problem: string) => ({ failure: { problem, error: foreignText(lastLine(stderr)) }, isMarked });
+    const failed = (problem: string) => ({ failure: { problem, error: foreignText(causeLine(stderr)) }, isMarked });
     if (timedOut) {
       const { failure } = failed(`did not end within ${timeout / 1000} s`);
       return { failure: { ...failure, isLate: true }, isMarked };

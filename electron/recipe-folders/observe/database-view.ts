@@ -15,6 +15,8 @@ import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
 import type { StatusFailure } from './ask-status.ts';
 import { foreignText } from '../foreign-text.ts';
 import type { Status } from './status-line.ts';
+import { inSync } from '../../../shared/verdict/activity.ts';
+import { copyWords } from '../../../shared/verdict/copy-words.ts';
 
 /** What is known about one database on one node. */
 export interface NodeReport extends Seen<Status> {
@@ -22,6 +24,8 @@ export interface NodeReport extends Seen<Status> {
   readonly failure: StatusFailure | null;
   /** From the log of its service, while it is stopped or silent. */
   readonly logged: Quote | null;
+  /** Its service ends after each start, whatever it reports in between. */
+  readonly isCrashing: boolean;
   readonly isMarked: boolean | null;
   /** It was seen leading or following since its node started, and is not leaving. */
   readonly hasWorked: boolean;
@@ -31,9 +35,10 @@ export interface NodeReport extends Seen<Status> {
 export function databaseView(
   file: Pick<RecipeFile, 'databases' | 'founders'>,
   database: FileDatabase,
-  reports: readonly NodeReport[],
+  given: readonly NodeReport[],
 ): DatabaseView {
   const { promotedBy, withoutQuorum } = database;
+  const reports = database.kind === 'majority' ? withoutGroup(given) : given;
   const view = withoutForeign({
     ...databaseInfo(database, file),
     electionTimer: null,
@@ -52,12 +57,42 @@ export function databaseView(
   const writers = current.filter(({ name }) => (database.leaderless ? voting.includes(name) : name === leader));
   const outage = writers.every((one) => one.outage !== undefined) ? writers[0]?.outage : undefined;
   const count = database.kind === 'primary' ? (writers[0]?.needsFollowers ?? 0) : 0;
-  return {
+  const successorsNeeded = promotedBy === null ? 1 : Math.max(1, ...current.map((one) => one.needsCandidates ?? 1));
+  const whole = {
     ...counted,
+    ...(successorsNeeded === 1 ? {} : { successorsNeeded }),
     // Otherwise the headline would give the reason once for each node.
     ...(outage === undefined ? {} : { outage: { why: outage }, replicas: view.replicas.map(withoutRefusal) }),
     ...(count === 0 ? {} : { needsFollowers: { count } }),
   };
+  return database.kind === 'primary' ? withStricterFollowers(whole, reports) : whole;
+}
+
+/** A follower that asks for more followers than its primary does, and than it would have, could take no writes after a promotion. */
+function withStricterFollowers(view: DatabaseView, reports: readonly NodeReport[]): DatabaseView {
+  const left = inSync(view).length - 1;
+  const replicas = view.replicas.map((replica) => {
+    const { node, kind } = replica;
+    const count = reports.find(({ name }) => name === node)?.report?.needsFollowers ?? 0;
+    if (kind !== 'standby' || count <= Math.max(left, view.needsFollowers?.count ?? 0)) return replica;
+    return { refusesClients: `${node} would refuse writes without ${copyWords(view).backups(count)}`, ...replica };
+  });
+  return { ...view, replicas };
+}
+
+/** Members that wait to join while no group exists have lost their quorum. They have no vote only while there is a group to join. */
+function withoutGroup(reports: readonly NodeReport[]): readonly NodeReport[] {
+  if (
+    reports.some(
+      ({ asking, answers, report }) => asking || (answers && ['leader', 'follower'].includes(report?.role ?? '')),
+    )
+  )
+    return reports;
+  return reports.map((one) =>
+    one.isMarked === true && one.report?.role === 'joining'
+      ? { ...one, report: { ...one.report, role: 'candidate', word: one.report.word ?? 'joining' } }
+      : one,
+  );
 }
 
 function withoutRefusal(replica: Replica): Replica {
@@ -73,7 +108,7 @@ function replicaOf(database: FileDatabase, seen: NodeReport, all: readonly NodeR
     address: database.ports === null ? seen.address : `${seen.address}:${database.ports.peers}`,
     ...(seen.detached.length > 0 ? { cut: true as const } : {}),
   };
-  if (!seen.answers || status === null || status.role === 'stopped')
+  if (!seen.answers || status === null || status.role === 'stopped' || seen.isCrashing)
     return replicaWith({ ...base, ...absent(database, seen, all), answers: false });
   if (status.role === 'none') return replicaWith({ ...base, kind: 'none', votes: false });
   const { role, word, outage, facts } = status;
@@ -103,7 +138,7 @@ function absent(
   all: readonly NodeReport[],
 ): Pick<Replica, 'kind'> & Partial<Replica> {
   const { state, report: last, failure, logged } = seen;
-  const isStopped = seen.answers;
+  const isStopped = seen.answers || seen.isCrashing;
   const kind: ReplicaKind =
     state === 'paused'
       ? 'frozen'
@@ -121,7 +156,10 @@ function absent(
     failure === null ? null : `the status script ${failure.problem}${failure.error === '' ? '' : `: ${failure.error}`}`;
   return {
     kind,
-    status: isStopped ? `stopped${line}` : why && `${why}${line}`,
+    status: isStopped ? `${seen.isCrashing ? 'keeps crashing' : 'stopped'}${line}` : why && `${why}${line}`,
+    ...(failure?.isRefusal === true && !isStopped ? { refusesStatus: true } : {}),
+    // A server that waits for a person can still read its position from its files.
+    ...(seen.answers && last?.role === 'stopped' && database.kind === 'majority' ? { index: last.index ?? null } : {}),
     serverId: last?.id ?? null,
     ...(database.kind === 'majority'
       ? { votes: state !== 'created' && last?.role !== 'none' && last?.role !== 'learner' }
@@ -150,6 +188,9 @@ function asVoter({ leaderless }: FileDatabase, node: string, status: Status, all
     votes,
     connected: role === 'candidate' || role === 'joining' ? false : true,
     leader: leaderless ? null : role === 'leader' ? node : leaderOf(status, all),
+    ...(status.passedOver === undefined || leaderless
+      ? {}
+      : { passedOver: `${node} is not elected: ${status.passedOver}` }),
     // Outside the group, a server may only list itself.
     servers: leaderless && role === 'candidate' ? [] : servers,
     ...(members.some(({ reachable }) => reachable !== undefined)

@@ -3,10 +3,10 @@ import type { Millis } from '../../../shared/model/lab.ts';
 import { followingOf } from '../../../shared/verdict/activity.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 
-/** Milliseconds in which a follower has to reach an index of its primary. */
+/** Milliseconds in which a follower has to reach an index of its leader. */
 const lagLimit = 5000;
 
-/** An index of the primary that a follower has not reached yet. */
+/** An index of the leader that a follower has not reached yet. */
 interface Goal {
   readonly index: number;
   readonly since: Millis;
@@ -29,14 +29,15 @@ export class Lag {
 
   /** To be called with each view. @returns it with these followers as impaired */
   mark(database: DatabaseView): DatabaseView {
-    if (hasVotes(database)) return database;
     const { leader } = tallyOf(database);
     const before = leader === this.#leader ? this.#goals : new Map<string, Goal>();
     const { index: newest = null, observedAt = null } = database.replicas.find(({ node }) => node === leader) ?? {};
     const goals = new Map<string, Goal>();
     const replicas = database.replicas.map((replica): Replica => {
       const { node, index } = replica;
-      const follows = followingOf(replica, database)?.state === 'follows';
+      const follows = hasVotes(database)
+        ? replica.kind === 'voter' && replica.answers && replica.cut !== true
+        : followingOf(replica, database)?.state === 'follows';
       if (!follows || index === null || index < 0 || newest === null || observedAt === null) return replica;
       const old = before.get(node);
       // A primary that restarts without its data counts from the beginning.

@@ -5,6 +5,7 @@ import { copyLine, fileWith, raftLine, StatusLab, type Said } from '../../../tes
 
 const raft = fileWith(`services: { raft: { run: exec server } }
 databases: { raft: { kind: majority, status: raft } }
+join: [{ title: Join, run: join }]
 actions: { clean: { title: Clean up, on: lab, steps: [{ title: Clean, run: clean }] } }`);
 
 async function healthy(): Promise<StatusLab> {
@@ -91,10 +92,11 @@ it('calls no server down whose script has never worked, while another one leads'
 it('quotes the log of a stopped server, and offers to start it', async () => {
   const lab = await healthy();
   lab.says = (_, n) => (n === 2 ? { role: 'stopped' } : raftLine(n, 1));
+  lab.services = 'down: /etc/service/raft: 9s, normally up';
   lab.log = '2026-12-26T16:20:08.12345 {"level":"fatal","msg":"no room"}\n2026-12-26T16:20:08.22345 bye\n';
   await lab.now(2000);
   const { view } = await lab.now(2000);
-  const quote = { text: '{"level":"fatal","msg":"no room"}', log: { file: 'raft' } };
+  const quote = { text: 'no room', log: { file: 'raft' } };
   expect(view.warnings).toMatchObject([{ code: 'replica/stopped', node: 'node-2', quote }]);
   expect(repairsOf(view, lab.recipe.info.actions)).toEqual([
     { do: 'action', action: 'start-services', node: 'node-2' },
@@ -106,7 +108,11 @@ it('shows an outage of all nodes once, with the action that the script names', a
   lab.says = (_, n) => ({ ...raftLine(n, 1), outage: 'It is full.', repair: 'clean' });
   const { view } = await lab.now(2000);
   expect(view.warnings).toMatchObject([
-    { code: 'status/outage', message: 'It is full.', remedies: [{ do: 'action', action: 'clean' }] },
+    {
+      code: 'status/outage',
+      message: 'node-1, node-2 and node-3: It is full.',
+      remedies: [{ do: 'action', action: 'clean' }],
+    },
   ]);
 });
 

@@ -1,5 +1,4 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
-import type { Quote } from '../../../shared/model/quote.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { markLinks } from '../../../shared/verdict/mark-links.ts';
@@ -7,24 +6,25 @@ import { nodeTimers } from '../../lib/node-timers.ts';
 import { addressOn } from '../../nodes/addresses.ts';
 import type { Lasts } from '../../observe/lasting.ts';
 import { Leaderless } from '../../observe/leaderless.ts';
-import type { WatchedNode } from '../../observe/node-sources.ts';
+import type { NodeSources, WatchedNode } from '../../observe/node-sources.ts';
 import { observeWith, type ObservedLab, type Watch } from '../../observe/observed-lab.ts';
 import type { Observations, ObserveContext, Observer } from '../../observe/observer.ts';
 import { observedBy } from '../../observe/poll-nodes.ts';
-import { quoteOf, unknownCause } from '../../recipes/causes.ts';
-import { readLines } from '../../recipes/log-file.ts';
-import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
-import { serviceLog } from '../logs.ts';
+import { mainDatabase, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
+import { logsOf } from '../logs.ts';
 import { forms } from '../plans/nodes.ts';
-import { network, lastLine, memberValues, scriptWords } from '../run-script.ts';
-import { probeClients, type Probed } from '../../observe/client-probe.ts';
+import { network, memberValues, scriptWords } from '../run-script.ts';
+import { probeClients, type ClientProbe, type Probed } from '../../observe/client-probe.ts';
 import { foreignText } from '../foreign-text.ts';
-import { askStatus } from './ask-status.ts';
+import { askStatus, type StatusFailure } from './ask-status.ts';
 import { databaseView, type NodeReport } from './database-view.ts';
-import { withFailsafe } from './failsafe.ts';
+import { bestLine, Diagnosis, type Symptom } from './diagnose.ts';
+import { withManagers } from './managers.ts';
+import { ServiceLooks } from '../../recipes/service-looks.ts';
 import { Lag } from './lag.ts';
 import { StatusSource } from './status-source.ts';
 import { databaseWarnings, nodeWarnings } from './warnings.ts';
+import { causeLine } from '../../../shared/text/cause-line.ts';
 
 /** Milliseconds that a change of roles waits for the answers of the other nodes. With their old ones, a handover would look like a split. */
 const roundLimit = 300;
@@ -36,6 +36,8 @@ export const observeStatus = (file: RecipeFile): ((context: ObserveContext) => O
 class StatusWatch implements Watch {
   readonly #databases;
   readonly #probed;
+  readonly #looks: ServiceLooks;
+  readonly #diagnosis: Diagnosis;
   #nodes: string | null = null;
   #endRound: (() => void) | null = null;
 
@@ -49,12 +51,18 @@ class StatusWatch implements Watch {
       leaderless: new Leaderless(),
       lag: new Lag(),
     }));
-    this.#probed = probeWith(file, lab);
+    this.#looks = lab.add(new ServiceLooks(lab, logsOf(file)));
+    this.#diagnosis = new Diagnosis(lab.request.name, file);
+    this.#probed = probeWith(file, lab, ({ node, quote }) =>
+      this.#diagnosis.advice({ ...this.#symptom(mainDatabase(file), node), error: quote }),
+    );
   }
 
   /** Where a person promotes, plans depend on who is behind, also in a process that has only just begun to watch. */
   get settled(): boolean {
-    return !this.#databases.some(({ database, lag }) => database.promotedBy === null && lag.isOpen);
+    return !this.#databases.some(
+      ({ database, lag }) => database.kind === 'primary' && database.promotedBy === null && lag.isOpen,
+    );
   }
 
   get waiting(): boolean {
@@ -74,31 +82,17 @@ class StatusWatch implements Watch {
   current(lasts: Lasts): Observations {
     const { file, lab } = this;
     const reported = this.#databases.map(({ database, sources, leaderless, lag }) => {
-      const reports = sources.nodes.map((node): NodeReport => {
-        const source = sources.of(node.name);
-        const runs = node.state === 'running';
-        return {
-          ...node,
-          address: addressOn(lab.nodes.named(node.name), network.role) ?? '',
-          answers: runs && source?.answers === true,
-          asking: sources.asking(node.name),
-          lastAnswerAt: source?.lastAnswerAt ?? null,
-          report: source?.status ?? null,
-          failure: runs ? (source?.failure ?? null) : null,
-          logged: runs ? (source?.logged ?? null) : null,
-          isMarked: source?.isMarked ?? null,
-          hasWorked: source?.hasWorked === true && source.isMarked !== false,
-        };
-      });
+      const reports = sources.nodes.map((node) => this.#report(database, node, sources));
       return { database, leaderless, reports, view: lag.mark(databaseView(file, database, reports)) };
     });
     const seen = reported.map((one) => {
       const { database, leaderless, reports } = one;
-      const plain = withFailsafe(one, reported);
+      const plain = withManagers(one, reported);
       leaderless.see(database.leaderless || tallyOf(plain).leaders.length > 0, lab.now());
       const { since } = leaderless;
       const { database: view, warnings } = this.#probed(since === null ? plain : { ...plain, leaderlessSince: since });
-      const facts = { lab: lab.request.name, file, view, reports };
+      const symptom = (node: string) => this.#symptom(database, node);
+      const facts = { lab: lab.request.name, file, view, reports, diagnosis: this.#diagnosis, symptom };
       return { database, view, reports, warnings: [...databaseWarnings(facts, lasts), ...warnings] };
     });
     const names = this.#databases[0]?.sources.nodes.map(({ name }) => name) ?? [];
@@ -122,6 +116,37 @@ class StatusWatch implements Watch {
     };
   }
 
+  #report(database: FileDatabase, node: WatchedNode, sources: NodeSources<StatusSource>): NodeReport {
+    const { name } = node;
+    const source = sources.of(name);
+    const runs = node.state === 'running';
+    const look = this.#looks.known(name);
+    const { service } = database;
+    return {
+      ...node,
+      address: addressOn(this.lab.nodes.named(name), network.role) ?? '',
+      answers: runs && source?.answers === true,
+      asking: sources.asking(name),
+      lastAnswerAt: source?.lastAnswerAt ?? null,
+      report: source?.status ?? null,
+      failure: runs ? this.#withRefusal(source?.failure ?? null) : null,
+      logged: bestLine({ node: name, service, look, fineAt: source?.fineAt ?? null }),
+      isCrashing: look?.services.get(service ?? '')?.isCrashing === true,
+      isMarked: source?.isMarked ?? null,
+      hasWorked: source?.hasWorked === true && source.isMarked !== false,
+    };
+  }
+
+  #withRefusal(failure: StatusFailure | null): StatusFailure | null {
+    const isKnown = this.#diagnosis.causeOf(failure?.error ?? '') !== undefined;
+    return failure !== null && failure.isLate !== true && isKnown ? { ...failure, isRefusal: true } : failure;
+  }
+
+  #symptom({ id, service }: FileDatabase, node: string): Symptom {
+    const source = this.#databases.find(({ database }) => database.id === id)?.sources.of(node);
+    return { node, service, look: this.#looks.want(node), fineAt: source?.fineAt ?? null };
+  }
+
   #sources(): readonly StatusSource[] {
     return this.#databases.flatMap(({ sources }) => sources.all);
   }
@@ -133,10 +158,6 @@ class StatusWatch implements Watch {
       now: lab.now,
       ask: () => askStatus(lab.engine, { id, timeoutFactor }, database),
       turn: () => Math.max(0, lab.nodes.names.indexOf(name)) / Math.max(1, lab.nodes.names.length),
-      readLog: () =>
-        database.service === null
-          ? Promise.resolve(null)
-          : lastError(lab, { id, name, timeoutFactor }, database.service),
       onAnswer: (news) => this.#answered(source, news),
     });
     return source;
@@ -181,23 +202,12 @@ function answersOf(reports: readonly NodeReport[]) {
   });
 }
 
-/** The last error among the last lines of a service's output, or else its last line, unless that only informs. */
-async function lastError(
-  { engine, now }: ObservedLab,
-  { id, name, timeoutFactor }: { readonly id: string; readonly name: string; readonly timeoutFactor: number },
-  service: string,
-): Promise<Quote | null> {
-  const log = serviceLog(service);
-  const { stdout } = await engine.exec(id, ['tail', '-n', '5', log.path], { timeout: 2000 * timeoutFactor });
-  const lines = readLines(stdout, log, { node: name, before: null, changedAt: now() });
-  const line =
-    lines.findLast(({ level }) => level === 'error') ??
-    lines.slice(-1).find(({ text }) => !/\b(?:info|notice)\b/i.test(text));
-  return line === undefined ? null : quoteOf(line);
-}
-
 /** Adds to a database what its links mean, and what the canary's `probe` says about the way of clients. */
-function probeWith({ canary, databases }: RecipeFile, lab: ObservedLab): (database: DatabaseView) => Probed {
+function probeWith(
+  { canary, databases }: RecipeFile,
+  lab: ObservedLab,
+  explain: ClientProbe['explain'],
+): (database: DatabaseView) => Probed {
   const unprobed = (database: DatabaseView): Probed => ({ database: markLinks(database, lab.links), warnings: [] });
   const script = canary?.probe ?? null;
   const probed = databases.find(({ id }) => id === canary?.database);
@@ -207,14 +217,14 @@ function probeWith({ canary, databases }: RecipeFile, lab: ObservedLab): (databa
   const judge = probeClients(lab, {
     addressOf: ({ node }, writes) => (writes || probed.forwardsWrites || probed.leaderless ? addressOf(node) : null),
     canRunOn: (node) => clients.includes(node),
-    explain: ({ quote }) => ({ ...unknownCause(), quote }),
+    explain,
     attempt: async ({ from, address, timeout }) => {
       const environment = { ...memberValues(lab.nodes.names.map((node) => [node, addressOf(node)])), server: address };
       const words = scriptWords(script, canary.user, timeout);
       const result = await lab.engine.exec(lab.nodes.named(from)?.id ?? '', words, { timeout, environment });
       if (result.timedOut) throw new LabError('source/silent', `No response within ${timeout / 1000} s.`);
       if (result.exitCode === 0) return;
-      const why = foreignText(lastLine(result.stderr) || lastLine(result.stdout));
+      const why = foreignText(causeLine(result.stderr) || causeLine(result.stdout));
       throw new LabError('source/unreadable', why || `the probe ended with exit code ${result.exitCode}`);
     },
   });

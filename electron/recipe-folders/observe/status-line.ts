@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { foreignText } from '../foreign-text.ts';
+import type { FileDatabase } from '../format/recipe-file.ts';
 
 /** Most characters that a status script may print. */
 export const longestStatus = 64 * 1024;
@@ -49,6 +50,7 @@ const schema = v.strictObject({
   connected: v.optional(flag),
   passedOver: v.optional(sentence),
   needsFollowers: v.optional(whole(0)),
+  needsCandidates: v.optional(whole(1)),
   failsafe: v.optional(flag),
   outage: v.optional(sentence),
   warning: v.optional(sentence),
@@ -84,6 +86,19 @@ export function readStatusLine(output: string): { readonly status: Status } | { 
   const result = v.safeParse(schema, value, { abortEarly: true });
   return result.success ? { status: result.output } : { problem: `${invalidLine}: ${explain(result.issues[0])}` };
 }
+
+const ignored = {
+  majority: ['connected', 'needsFollowers', 'needsCandidates', 'failsafe'],
+  leaderless: ['connected', 'needsFollowers', 'needsCandidates', 'failsafe', 'leader', 'passedOver'],
+  primary: ['members', 'needed'],
+} as const;
+
+/** The fields of a status line that mean nothing for its kind of database, each in quotes. */
+export const ignoredFields = (
+  { kind, leaderless }: Pick<FileDatabase, 'kind' | 'leaderless'>,
+  status: Status,
+): readonly string[] =>
+  ignored[leaderless ? 'leaderless' : kind].filter((field) => status[field] !== undefined).map((field) => `"${field}"`);
 
 function explain(issue: v.BaseIssue<unknown>): string {
   const path = `"${foreignText(v.getDotPath(issue) ?? '', 60)}"`;

@@ -1,12 +1,11 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/lab.ts';
-import type { Quote } from '../../../shared/model/quote.ts';
 import { PolledSource } from '../../observe/polled-source.ts';
 import type { Answer, StatusFailure } from './ask-status.ts';
 import type { Status } from './status-line.ts';
 
 /** Milliseconds between two questions. */
-const paces = { quick: 200, usual: 1000, calm: 2000, log: 2000 } as const;
+const paces = { quick: 200, usual: 1000, calm: 2000 } as const;
 
 /** Milliseconds after a change. `open`: the pace stays quick for so long if the server neither leads nor follows yet. */
 const afterChange = { quick: 3000, open: 20_000, calm: 15_000 } as const;
@@ -17,8 +16,6 @@ export interface StatusOptions {
   readonly ask: () => Promise<Answer>;
   /** From 0 to below 1: when in each round of a calm lab this node is asked. */
   readonly turn: () => number;
-  /** The line in the log of its service that says best why it does not run. */
-  readonly readLog: () => Promise<Quote | null>;
   /**
    * Called after each question. `roles`: what the others report has probably changed, too. `details`: only the rest is new.
    */
@@ -35,15 +32,14 @@ export class StatusSource extends PolledSource {
   /** Set while the script fails. */
   failure: StatusFailure | null = null;
   isMarked: boolean | null = null;
-  /** Set while the server is stopped or silent, if its log has a line. */
-  logged: Quote | null = null;
   /** It has led or followed. */
   hasWorked = false;
+  /** When it last did, without any problem. */
+  fineAt: Millis | null = null;
   #roles: string | null = null;
   #changedAt: Millis;
   #isHurried = false;
   #took = 0;
-  #loggedAt: Millis = 0;
 
   constructor(private readonly options: StatusOptions) {
     super(options.now);
@@ -78,9 +74,10 @@ export class StatusSource extends PolledSource {
       if ('status' in answer) {
         this.status = answer.status;
         this.hasWorked ||= isWorking(answer.status);
+        const { warning, outage } = answer.status;
+        if (isWorking(answer.status) && (warning ?? outage) === undefined) this.fineAt = startedAt;
         this.heard();
       } else this.silent();
-      await this.#readLog();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       this.failure = null;
@@ -96,7 +93,7 @@ export class StatusSource extends PolledSource {
     const haveChanged = this.#roles !== null && this.#roles !== roles;
     this.#roles = roles;
     if (haveChanged) this.#hurry();
-    const isNews = this.isNews(roles, status, this.failure, this.logged);
+    const isNews = this.isNews(roles, status, this.failure);
     this.options.onAnswer(haveChanged ? 'roles' : isNews ? 'details' : null);
   }
 
@@ -115,16 +112,5 @@ export class StatusSource extends PolledSource {
   #hurry(): void {
     this.#isHurried = true;
     this.#changedAt = this.options.now();
-  }
-
-  async #readLog(): Promise<void> {
-    const { now, readLog } = this.options;
-    if (this.answers && this.status?.role !== 'stopped') {
-      this.logged = null;
-      this.#loggedAt = 0;
-    } else if (now() - this.#loggedAt >= paces.log) {
-      this.#loggedAt = now();
-      this.logged = await readLog();
-    }
   }
 }

@@ -1,36 +1,27 @@
-import { hasVotes, type DatabaseView, type Replica } from '../../../shared/model/database.ts';
+import { hasVotes } from '../../../shared/model/database.ts';
 import type { Warning } from '../../../shared/model/lab.ts';
 import type { WarningCodes } from '../../../shared/model/warning-codes.ts';
 import { listed, plural } from '../../../shared/text/sentences.ts';
-import { followingOf } from '../../../shared/verdict/activity.ts';
 import { copyWords } from '../../../shared/verdict/copy-words.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { actionRemedy, advise, quoted, type Advice } from '../../../shared/verdict/remedy.ts';
 import type { Lasts } from '../../observe/lasting.ts';
-import { disagreement, foreignWarning, remedies } from '../../observe/quorum-remedies.ts';
-import { replicaOn } from '../../recipes/promote-by-hand.ts';
-import type { RecipeFile } from '../format/recipe-file.ts';
-import { startServicesId } from '../plans/actions.ts';
-import type { NodeReport } from './database-view.ts';
+import { disagreement, remedies } from '../../observe/quorum-remedies.ts';
+import { delays, serverWarnings, type WarningFacts } from './server-warnings.ts';
+import { ignoredFields } from './status-line.ts';
 
 /** The warnings that only labs of recipe folders have. */
 export const folderWarnings: WarningCodes = {
   'node/unfinished': 'A node has not run all steps of its recipe. Finishing the lab completes it.',
   'replica/learner': 'A member copies the data, but has no vote.',
+  'replica/lost': 'A node that was a member has lost its data or its set-up.',
+  'replica/outside': 'A server runs, but is not part of the group, or follows no leader.',
   'status/failed': "The recipe's status script fails, hangs, or prints an invalid line. The server's role is unknown.",
+  'status/ignored': 'The status line has a field that its kind of database has no use for.',
   'status/outage': 'The status script reports that clients cannot write.',
+  'status/refused': "A server responds to the status script with an error from the recipe's `causes`.",
   'status/warning': 'The status script reports another problem.',
 };
-
-/** Milliseconds that a problem must last. Nodes are asked at different times, a supervisor restarts a server, and a follower connects again. */
-const delays = { role: 1200, server: 2000, connection: 6000 } as const;
-
-export interface WarningFacts {
-  readonly lab: string;
-  readonly file: RecipeFile;
-  readonly view: DatabaseView;
-  readonly reports: readonly NodeReport[];
-}
 
 export const nodeWarnings = (lab: string, unfinished: ReadonlySet<string>): readonly Warning[] =>
   [...unfinished].map((node) => ({
@@ -49,6 +40,7 @@ export function databaseWarnings(facts: WarningFacts, lastsAny: Lasts): readonly
     ...(hasVotes(view) ? [...voteWarnings(facts, lasts), ...disagreement(view, lasts)] : roleWarnings(facts, lasts)),
     ...reportedWarnings(facts),
     ...reports.flatMap((report) => serverWarnings(facts, report, lasts)),
+    ...ignoredWarnings(facts),
   ].map((warning) => ({ ...warning, database: view.id }));
 }
 
@@ -66,11 +58,14 @@ function voteWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   const { short } = view;
   const warnings: Warning[] = [];
   if (state === 'lost' && lasts('lost', delays.role)) {
-    const fix = remedies(view, quorum);
+    const counted =
+      view.traits.leaderless === true
+        ? `${plural(answering, 'is', 'are')} in a group`
+        : plural(answering, 'votes', 'vote');
     warnings.push({
       code: 'database/no-quorum',
-      message: `${short} has no quorum. ${answering} of ${voters} ${plural(answering, 'votes', 'vote')}, ${needed} are needed. ${withoutQuorumWords(facts)}`,
-      ...(fix === '' ? {} : { fix }),
+      message: `${short} has no quorum. ${answering} of ${voters} ${counted}, ${needed} are needed. ${withoutQuorumWords(facts)}`,
+      ...quorumAdvice(facts, remedies(view, quorum)),
     });
   }
   for (const node of new Set(members))
@@ -82,13 +77,37 @@ function voteWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
         node,
         unfinished: true,
       });
-  if (state !== 'unknown' && voters > 0 && voters % 2 === 0 && needed === voters / 2 + 1)
+  const isWhole = reports.every(({ name, isMarked }) => isMarked === false || members.includes(name));
+  if (state !== 'unknown' && isWhole && voters > 0 && voters % 2 === 0 && needed === voters / 2 + 1)
     warnings.push({
       code: 'database/even-voters',
       message: `${short} has ${voters} voters and can lose ${voters / 2 - 1}, the same as with ${voters - 1}. An even number adds no fault tolerance.`,
       fix: 'Add a node, or remove one.',
     });
   return warnings;
+}
+
+/** The recipe's repair of a lost quorum is for the newest copy. @param returns how the missing voters come back; can be empty */
+function quorumAdvice({ lab, file, view }: WarningFacts, returns: string): Advice {
+  const action = file.actions.find(({ repairs }) => repairs === 'quorum');
+  const copies = view.replicas.filter(({ kind }) => kind !== 'none');
+  const running = copies.filter(({ kind }) => !['gone', 'frozen', 'unknown'].includes(kind));
+  const [newest] = running.toSorted((a, b) => (b.index ?? -1) - (a.index ?? -1));
+  if (action === undefined || newest === undefined) return returns === '' ? {} : { fix: returns };
+  const remedy = { do: 'action', action: action.id, node: newest.node } as const;
+  const unknown = copies.filter(({ index }) => index === null).map(({ node }) => node);
+  if (unknown.length === 0) return advise(lab, `No copy is newer than that on ${newest.node}. ${action.title}`, remedy);
+  const caution = `The position of ${listed(unknown)} is not known. Writes that ${newest.node} lacks would be lost.`;
+  return advise(lab, `${returns === '' ? '' : `${returns}. Otherwise: `}${action.title}`, { ...remedy, caution });
+}
+
+function ignoredWarnings({ file, view, reports }: WarningFacts): readonly Warning[] {
+  const database = file.databases.find(({ id }) => id === view.id);
+  const fields = new Set(reports.flatMap(({ report }) => (database && report ? ignoredFields(database, report) : [])));
+  if (database === undefined || fields.size === 0) return [];
+  const kind = database.leaderless ? 'leaderless' : database.kind;
+  const message = `The status script of ${view.short} prints ${listed([...fields])}, which a ${kind} database ignores.`;
+  return [{ code: 'status/ignored', message, fix: 'Remove that from the recipe, or change its kind.' }];
 }
 
 function roleWarnings({ lab, file, view, reports }: WarningFacts, lasts: Lasts): readonly Warning[] {
@@ -138,91 +157,24 @@ function roleWarnings({ lab, file, view, reports }: WarningFacts, lasts: Lasts):
 }
 
 /** The `outage` and `warning` of status lines. The same sentence from several nodes is one warning. */
-function reportedWarnings({ lab, file, reports }: WarningFacts): readonly Warning[] {
+function reportedWarnings(facts: WarningFacts): readonly Warning[] {
+  const { reports, diagnosis } = facts;
   return (['outage', 'warning'] as const).flatMap((field) => {
     const telling = reports.filter(({ answers, report }) => answers && report?.[field] !== undefined);
     return [...new Set(telling.map(({ report }) => report?.[field]))].map((sentence): Warning => {
-      const [first, ...others] = telling.filter(({ report }) => report?.[field] === sentence);
-      const action = file.actions.find(({ id }) => id === first?.report?.repair);
-      const node = first?.name ?? '';
+      const same = telling.filter(({ report }) => report?.[field] === sentence);
+      const node = same[0]?.name ?? '';
+      const logged = diagnosis.known(facts.symptom(node));
+      const own = diagnosis.ofSentence(sentence ?? '', node);
+      // A line about something else is not quoted.
+      const known = own === null || own.fix === logged?.fix ? logged : own;
+      const repair = diagnosis.repair(same[0]?.report?.repair, node);
       return {
         code: `status/${field}`,
-        message: others.length === 0 ? `${node}: ${sentence}.` : `${sentence}.`,
-        ...(action === undefined
-          ? {}
-          : advise(lab, action.title, actionRemedy(action.id, action.on === 'node' ? node : undefined))),
-        ...(others.length === 0 ? { node } : {}),
+        message: `${listed(same.map(({ name }) => name))}: ${sentence}.`,
+        ...(own === null ? (repair ?? known) : known),
+        ...(same.length === 1 ? { node } : {}),
       };
     });
   });
-}
-
-function serverWarnings(facts: WarningFacts, report: NodeReport, lasts: Lasts): readonly Warning[] {
-  const { lab, file, view } = facts;
-  const { name: node, failure, logged } = report;
-  const replica = replicaOn(view, node);
-  if (replica === undefined || report.state !== 'running') return [];
-  const warn = (code: Warning['code'], message: string, more: Partial<Warning>): readonly Warning[] => [
-    { code, message, ...more, node, ...(report.hasWorked || code === 'status/failed' ? {} : { unfinished: true }) },
-  ];
-  // A server that keeps crashing changes between these states, so they share one delay.
-  if (!replica.answers && !report.asking && !lasts(`down ${node}`, delays.server)) return [];
-  const start = file.actions.find(({ repairs }) => repairs === 'server')?.id ?? startServicesId;
-  if (replica.foreign === true) {
-    const { code, message, ...advice } = foreignWarning(lab, view, replica);
-    const byHand = { fix: 'Save what you need from it. Then erase its data, and let it join again.' };
-    return warn(code, message, file.join.length === 0 ? byHand : advice);
-  }
-  if (report.isMarked !== false && isRemoved(view, replica) && lasts(`removed ${node}`, delays.server))
-    return warn(
-      'node/removed',
-      `${view.short} no longer counts ${node} as a member.`,
-      advise(lab, 'Remove the node', { do: 'remove-member', node }),
-    );
-  if (failure !== null) {
-    const run = { do: 'type', node, command: `node-status ${view.id}` } as const;
-    // If it fails everywhere, the script is the likelier cause.
-    const mayHang =
-      file.services.length > 0 && (failure.isLate === true || view.replicas.some(({ answers }) => answers));
-    const quote = failure.error === '' ? logged : { node, text: failure.error };
-    return warn(
-      'status/failed',
-      `The state of ${view.short} on ${node} is unknown: its status script ${failure.problem}.`,
-      {
-        fix: `Either the server does not respond, or the script has a mistake. To run it: ${quoted(lab, run)}`,
-        remedies: [run, ...(mayHang ? [actionRemedy(start, node)] : [])],
-        ...(quote === null ? {} : { quote }),
-      },
-    );
-  }
-  if (replica.kind === 'stopped')
-    return warn('replica/stopped', `${view.short} is stopped on ${node}.`, {
-      ...(file.services.length === 0 ? {} : advise(lab, 'Start it', actionRemedy(start, node))),
-      ...(logged === null ? {} : { quote: logged }),
-    });
-  if (hasVotes(view) && replica.answers && report.report?.role === 'learner' && lasts(`learner ${node}`, delays.server))
-    return warn(
-      'replica/learner',
-      `${node} is a ${replica.role} of ${view.short}: it copies the data, but has no vote.`,
-      {},
-    );
-  if (replica.impaired?.cause === 'behind')
-    return warn('replica/behind', `${replica.impaired.message}. A failover to it would lose writes.`, {});
-  const following = followingOf(replica, view);
-  // Without a primary, no follower replicates, and that has its own warning.
-  if (following?.state !== 'outOfSync' || quorumOf(view).leader === null || !lasts(`sync ${node}`, delays.connection))
-    return [];
-  const message = `The ${copyWords(view).backup} on ${node} does not replicate: ${following.why}.`;
-  return warn('replica/not-in-sync', message, { peers: [] });
-}
-
-/** Whether the leader does not list a node that has a copy. */
-function isRemoved(view: DatabaseView, { node, kind }: Replica): boolean {
-  const servers = replicaOn(view, quorumOf(view).leader ?? '')?.servers ?? [];
-  return (
-    kind !== 'none' &&
-    kind !== 'joining' &&
-    servers.length > 0 &&
-    servers.every((server) => server.node !== node && server.node !== null)
-  );
 }

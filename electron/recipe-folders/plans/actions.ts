@@ -9,14 +9,22 @@ import { forceParameter } from '../../recipes/losses.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import { nodeAction, type ActionRequest, type RecipeAction } from '../../recipes/recipe.ts';
 import type { Step, StepOf } from '../../steps/step.ts';
-import { effectOf, mainDatabase, type FileAction, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
+import {
+  effectOf,
+  mainDatabase,
+  startServicesId,
+  type FileAction,
+  type FileDatabase,
+  type RecipeFile,
+} from '../format/recipe-file.ts';
 import { withComeback } from './come-back.ts';
 import { digestOf } from './copies.ts';
 import { FileSteps } from './file-steps.ts';
 import { actionGuard, startGuard } from './guarded.ts';
 import { mainIn, membersIn, withMember, type Members } from './members.ts';
 import { canStartEmpty } from './on-disk.ts';
-import { roleStep } from './waits.ts';
+import { refuseOlderCopy } from './refusals.ts';
+import { crashWatch, roleStep } from './waits.ts';
 
 /** The recipe's own actions, and one that starts the services of a node. */
 export function actionsOf(file: RecipeFile): readonly RecipeAction[] {
@@ -28,7 +36,8 @@ export function actionsOf(file: RecipeFile): readonly RecipeAction[] {
 
 function actionOf(file: RecipeFile, action: FileAction): RecipeAction {
   const { id, title, help, group, whichNode, settings, needs, loses, repairs } = action;
-  const isGuarded = effectOf(file, action) !== 'none' || (repairs === 'server' && canStartEmpty(file));
+  const isGuarded =
+    effectOf(file, action) !== 'none' || repairs === 'quorum' || (repairs === 'server' && canStartEmpty(file));
   const canForce = isGuarded && settings.every(({ key }) => key !== forceParameter.key);
   return {
     info: {
@@ -55,6 +64,7 @@ function planOf(file: RecipeFile, action: FileAction, asked: ActionRequest): rea
   const guard = actionGuard(file, action, asked);
   if (promoted !== undefined)
     return [...guard, ...promotionSteps(file, action, asked, promoted), roleStep(promoted, node, 'leader')];
+  if (action.repairs === 'quorum') refuseOlderCopy(action, asked);
   const start = action.repairs === 'server' ? startGuard(file, action.id, asked) : [];
   if (action.repairs !== 'old primary') return [...guard, ...start, ...actionSteps(file, action, asked)];
   // An old primary that is away can be compared once it is awake. Without a digest, it is not woken only to be refused.
@@ -121,9 +131,6 @@ function refuseAway({ name, nodes }: LabView, node: string): never {
   });
 }
 
-/** Id of the action that every recipe with services has. */
-export const startServicesId = 'start-services';
-
 function startServices(file: RecipeFile): RecipeAction {
   const inState = (view: LabView | null, node: string, kind: 'stopped' | 'unknown') =>
     file.databases.filter(
@@ -157,8 +164,10 @@ function startServices(file: RecipeFile): RecipeAction {
         on(node, 'systemctl', 'default'),
       ];
       const ids = [...stopped, ...silent].map(({ id }) => id);
-      const unmet = ({ databases }: LabView) => {
-        const down = databases.find((one) => ids.includes(one.id) && replicaOn(one, node)?.answers !== true);
+      const refuseCrashing = crashWatch([node]);
+      const unmet = (now: LabView) => {
+        refuseCrashing(now);
+        const down = now.databases.find((one) => ids.includes(one.id) && replicaOn(one, node)?.answers !== true);
         return down === undefined ? null : `${down.short}: ${replicaOn(down, node)?.status ?? 'no response yet'}`;
       };
       return [

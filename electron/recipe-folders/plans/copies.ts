@@ -15,8 +15,9 @@ import { TestWrite } from '../client/test-write.ts';
 import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
 import { foreignText } from '../foreign-text.ts';
 import { readStatusLine } from '../observe/status-line.ts';
-import { lastLine, scriptOn } from '../run-script.ts';
+import { scriptOn } from '../run-script.ts';
 import { canStartEmpty, whyNotOnDisk } from './on-disk.ts';
+import { causeLine } from '../../../shared/text/cause-line.ts';
 
 /** Seconds in which a follower has to get what its primary has. */
 const catchUp = 5;
@@ -65,7 +66,7 @@ export class FolderCopies implements Copies {
     const some = all.length > 5 ? [...all.slice(0, 4), `${all.length - 4} more`] : all;
     const what =
       all.length === 0
-        ? `${node} may have data that is not replicated: ${foreignText(lastLine(stderr)) || `exit code ${exitCode}`}`
+        ? `${node} may have data that is not replicated: ${foreignText(causeLine(stderr)) || `exit code ${exitCode}`}`
         : `${node} has the only copy of ${listed(some)}`;
     return { what, instead: 'Save it first, or store it so that it is replicated.' };
   }

@@ -6,8 +6,9 @@ import { isSecret } from '../../secrets/is-secret.ts';
 import type { NodeCommand, StepOf, Word } from '../../steps/step.ts';
 import type { FileStep } from '../format/recipe-file.ts';
 import { foreignText } from '../foreign-text.ts';
-import { addressOf, lastLine, mentions } from '../run-script.ts';
+import { addressOf, mentions } from '../run-script.ts';
 import { stepValues, type Members } from './members.ts';
+import { causeLine } from '../../../shared/text/cause-line.ts';
 
 /** One list of steps in a recipe, and the nodes that it is run for. */
 export interface Part {
@@ -80,10 +81,7 @@ export class FileSteps {
         timeout: step.timeout * 1000,
         // If the step fails, its own script has to put things back.
         ...(part.handsOver === true ? { noWayBack: { mustFinish: true, hadNoEffect: on(first, 'true') } } : {}),
-        explain: (output, { node }, timedOut) => ({
-          ...explain(step, output, node, timedOut),
-          ...(part.once === undefined ? {} : { fix: howToSeeLogs }),
-        }),
+        explain: (output, { node }, timedOut) => explain(step, output, node, timedOut),
       });
     });
   }
@@ -137,11 +135,7 @@ function placesOf(
 }
 
 function explain({ title, timeout }: FileStep, output: string, node: string, timedOut: boolean) {
-  const last = foreignText(lastLine(output));
+  const last = foreignText(causeLine(output));
   const what = timedOut ? `did not end within ${timeout} s` : 'failed';
   return { message: `The step "${title}" ${what} on ${node}${last === '' ? ', and printed nothing.' : `: ${last}`}` };
 }
-
-/** A failed deploy removes its nodes, and with them the reason why a server did not start. */
-const howToSeeLogs =
-  'The logs of the node may say why. On the command line, `--keep` leaves the nodes of a deploy that fails.';

@@ -7,10 +7,13 @@ import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { actionRemedy, quoted } from '../../../shared/verdict/remedy.ts';
 import { refuseQuorumLoss } from '../../recipes/database-health.ts';
 import { viewOf } from '../../recipes/lab-objects.ts';
-import type { Lab } from '../../recipes/recipe.ts';
-import type { RecipeFile } from '../format/recipe-file.ts';
+import type { ActionRequest, Lab } from '../../recipes/recipe.ts';
+import type { FileAction, RecipeFile } from '../format/recipe-file.ts';
 import { heirsIn, membersIn } from './members.ts';
 import { forms } from './nodes.ts';
+import { acceptLosses } from '../../recipes/guard/accept.ts';
+import { consentTo } from '../../recipes/losses.ts';
+import { replicaOn } from '../../recipes/promote-by-hand.ts';
 
 export type Removal = Lab & { readonly node: string; readonly force: boolean };
 
@@ -85,4 +88,32 @@ function refuseEndOfWrites(file: RecipeFile, { node, request }: Removal, databas
       `Without ${node}, ${short} would have too few ${backup}s, so clients could no longer write.`,
       'Add a node first.',
     );
+}
+
+/** The node that forms a cluster again decides what all others keep. @throws LabError 'input/invalid' unless it has the newest copy, or with `force` */
+export function refuseOlderCopy({ id }: FileAction, asked: ActionRequest): void {
+  const node = asked.node ?? '';
+  const losses = viewOf(asked)
+    .databases.filter(hasVotes)
+    .flatMap((database) => {
+      const { short, replicas } = database;
+      if (tallyOf(database).state === 'quorum')
+        return [
+          { what: `${short} has a quorum, so ${node} would begin a second cluster`, instead: 'Let it join that one.' },
+        ];
+      const own = replicaOn(database, node)?.index ?? null;
+      return replicas.flatMap(({ node: other, kind, index }) => {
+        if (other === node || kind === 'none' || (own !== null && index !== null && index <= own)) return [];
+        return own === null || index === null
+          ? {
+              what: `It is not known whether ${other} has writes that ${node} lacks`,
+              instead: 'Start all nodes first.',
+            }
+          : {
+              what: `${other} is at index ${index} of ${short}, and ${node} only at ${own}`,
+              instead: 'Use the node with the highest index.',
+            };
+      });
+    });
+  acceptLosses(losses, consentTo(id, asked), null);
 }

@@ -17,6 +17,9 @@ export const formTimeout = 180_000;
 /** Milliseconds for which a status line may be invalid, e.g. while its server starts. */
 const invalidTimeout = 15_000;
 
+/** Milliseconds for which a server may keep crashing, e.g. because another one has not started yet. */
+const crashTimeout = 10_000;
+
 /** Milliseconds for which a member that was set up earlier may run beside a primary without replicating. */
 const reconnectTimeout = 30_000;
 
@@ -97,6 +100,16 @@ function failsAfter(
   };
 }
 
+/** For each view of a wait: ends it with the cause if the server on one of these nodes keeps crashing. */
+export function crashWatch(nodes: readonly string[]): (view: LabView) => void {
+  const refuse = failsAfter(crashTimeout);
+  return ({ at, warnings }) => {
+    const found = warnings.find(({ code, node = '' }) => code === 'replica/crashing' && nodes.includes(node));
+    const logged = found?.quote === undefined ? '' : ` Its log: ${found.quote.text}`;
+    refuse(at, found === undefined ? null : { ...found, message: `${found.message}${logged}` });
+  };
+}
+
 /** A status script that keeps printing an invalid line has a mistake, and no slow start. */
 function invalidStatus({ databases }: LabView, nodes: readonly string[]) {
   const invalid = databases
@@ -139,6 +152,7 @@ export function joinedStep(
 ): StepOf<'wait'> {
   const [one, other] = nodes;
   const [refuseInvalid, refuseBroken] = [failsAfter(invalidTimeout), failsAfter(reconnectTimeout)];
+  const refuseCrashing = crashWatch(nodes);
   return {
     kind: 'wait',
     id,
@@ -147,6 +161,7 @@ export function joinedStep(
     unmet: (view) => {
       if (view.databases.length === 0) return 'no response yet';
       refuseInvalid(view.at, invalidStatus(view, nodes));
+      refuseCrashing(view);
       refuseBroken(view.at, notReplicating(view, old));
       for (const database of view.databases) {
         const missing = missingIn(database, [...new Set([...nodes, ...workingIn(before, database.id)])]);

@@ -184,10 +184,10 @@ export class Versions {
     return { hash, origin, ...(folder === undefined ? {} : { folder }), ...tested };
   }
 
-  /** A lab of a mended version runs today's scripts, as long as they are for the same image. */
+  /** A lab of a mended version runs today's scripts, which therefore must not need a program that its image lacks. */
   #readerFor(name: string, carried: Carried): ReadText {
     const today = mended.includes(hashOf(carried)) ? this.shipped(name)?.carried : undefined;
-    return (text) => readRecipeFile(today?.build === carried.build ? today.text : text);
+    return (text) => readRecipeFile(today?.text ?? text);
   }
 
   #take(files: FolderFiles): Compiled {

@@ -18,6 +18,7 @@ export function acceptLosses(
   if (force) return `Lost by force: ${sentences}`;
   const ways = instead ?? [...new Set(losses.map((loss) => loss.instead))].join(' ');
   throw new LabError('input/invalid', `Data would be lost. ${sentences}`, {
+    reason: 'loses-data',
     fix: howToForce === null ? ways : `${ways} To accept the loss: ${howToForce}`,
   });
 }

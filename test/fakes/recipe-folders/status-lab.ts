@@ -38,6 +38,10 @@ export class StatusLab {
   links: readonly Omit<LabLink, 'network'>[] = [];
   /** The end of each service's log. */
   log = '';
+  /** What `sv status` prints. */
+  services = '';
+  /** How often the services and logs of a node were read. */
+  looks = 0;
   /** Each status script that was started, as `DATABASE NODE`. */
   asked: string[] = [];
   /** Called after each change that the observer reports. */
@@ -59,7 +63,10 @@ export class StatusLab {
     });
     this.engine.imageTags.add('i');
     this.engine.onExec = ({ command, node }) => {
-      if (command[0] === 'tail') return { stdout: this.log };
+      if (command[2]?.startsWith('sv status')) {
+        this.looks++;
+        return { stdout: `${this.services}\n\x1e${this.log}` };
+      }
       const [database = '', number] = [command.at(-1), Number(node.node.slice(5))];
       this.asked.push(`${database} ${node.node}`);
       const answer = this.says(database, number);

@@ -8,11 +8,25 @@ interface Reported {
   readonly reports: readonly NodeReport[];
 }
 
+/** The view of a database, given what the databases that manage it, or that it manages, report. */
+export function withManagers(one: Reported, all: readonly Reported[]): DatabaseView {
+  const view = withFailsafe(one, all);
+  const { outage, ...rest } = view;
+  // Clients do not write to it. Its primary says itself whether it goes on.
+  const isManager = all.some((other) => other.view.promotionNeeds?.includes(view.id) === true);
+  if (isManager && outage !== undefined) return rest;
+  const { leader } = tallyOf(view);
+  const refusing = all.find((other) => view.promotionNeeds?.includes(other.view.id) && other.view.outage !== undefined);
+  if (refusing === undefined || leader === null) return view;
+  const fails = `${refusing.view.short} refuses writes, so ${view.promotedBy} can promote nothing`;
+  return { ...view, predictions: [...(view.predictions ?? []), { without: [leader], fails }] };
+}
+
 /**
  * The view of a database, given that a primary may report `failsafe`. The lost quorum of its `promotedBy.needs` then only stops promotions, and
  * the primary needs every node instead.
  */
-export function withFailsafe({ view }: Reported, all: readonly Reported[]): DatabaseView {
+function withFailsafe({ view }: Reported, all: readonly Reported[]): DatabaseView {
   const isLost = (id: string) => all.some((one) => one.view.id === id && tallyOf(one.view).state === 'lost');
   const held = all
     .filter((one) => one.view.promotionNeeds?.some(isLost) === true && isInFailsafe(one))

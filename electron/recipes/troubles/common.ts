@@ -1,0 +1,53 @@
+import type { RoleWords } from '../../../shared/model/database.ts';
+import type { Trouble } from './trouble.ts';
+
+/** What the engine can do to the nodes of any recipe. @param words missing if no node leads */
+export function nodeTroubles(words: Pick<RoleWords, 'leader'> | null): readonly Trouble[] {
+  const ofLeader = [
+    ['kill', 'killed'],
+    ['pause', 'paused'],
+    ['cut', 'disconnected'],
+  ] as const;
+  const on = words === null ? 'follower' : 'leader';
+  return ofLeader.map(([act, state]) => ({
+    name: `node-${state}`,
+    title: `${words === null ? 'A node' : `The ${words.leader}'s node`} is ${state}`,
+    stage: [{ on, act }],
+    says: { about: on },
+    // A copy that was cut off can have writes that no other one has.
+    ...(act === 'kill' ? {} : { loses: true }),
+    leavesNoTrace: true,
+  }));
+}
+
+/** A program in each node. */
+export interface Service {
+  /** Begins the names of its troubles. */
+  readonly name: string;
+  /** Stops it as its users do. */
+  readonly stop: string;
+  /** Sends it SIGSTOP. */
+  readonly freeze: string;
+}
+
+/** What can happen to any program, on a follower. */
+export const serviceTroubles = ({ name, stop, freeze }: Service): readonly Trouble[] =>
+  [
+    { name: `${name}-stopped`, title: `${name} is stopped on a node`, run: stop },
+    { name: `${name}-hangs`, title: `${name} hangs on a node`, run: freeze },
+  ].map(({ run, ...named }) => ({
+    ...named,
+    stage: [{ on: 'follower', run }],
+    says: { about: 'follower' },
+    leavesNoTrace: true,
+  }));
+
+/** Fills the file system of `/dev/shm`, which has 64 MiB in every node. */
+export const fillSmallDisk = '{ head -c 70M /dev/zero >/dev/shm/fill || df --output=avail /dev/shm | grep -qx " *0"; }';
+
+/** Undoes {@link fillSmallDisk}. */
+export const freeSmallDisk = 'rm /dev/shm/fill';
+
+/** Drops what a node sends from a port. Nodes have no iptables, and a routing rule does the same. */
+export const blockPort = (port: number, verb: 'add' | 'del' = 'add'): string =>
+  `ip rule ${verb} ipproto tcp sport ${port} blackhole`;
