@@ -32,6 +32,12 @@ export async function expectFullPass(recipe: string): Promise<void> {
   expect(record?.endedAt).toBeGreaterThan(began);
 }
 
+/** Runs the test of any recipe, or some of its cases, which has to pass. */
+export async function expectTroubles(recipe: string, ...only: readonly string[]): Promise<void> {
+  const { exitCode, stderr, failed } = await recipeTest(recipe, ...only.flatMap((name) => ['--only', name]));
+  expect({ exitCode, failed }, stderr).toEqual({ exitCode: 0, failed: [] });
+}
+
 /** A copy of a shipped recipe in a new temporary folder, with one change in its `recipe.yaml`. */
 export async function changedRecipe(recipe: string, from: string | RegExp, to: string): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-changed-'));

@@ -45,7 +45,7 @@ function addRecipeTestVerb(recipe: Command, runner: Pick<Runner, 'withWorkbench'
   const test = recipe
     .command('test')
     .description("prove a recipe's verdict with real faults and writes, on labs of its own")
-    .argument('<recipe>', 'its folder, or its name')
+    .argument('<recipe>', 'its name, or its folder')
     .option('--quick', 'only the basics, the healthy lab and the tests of the recipe')
     .addOption(repeated('--only <case>', 'a group or a case of --list'))
     .option('--list', 'print the cases, and run nothing')

@@ -21,18 +21,22 @@ export function caseLines({ id, title, result, seconds, checks }: CaseResult): r
   ];
 }
 
-/** The table of all checks, and the result. @param recipe e.g. `demo (version 3f2a9c81d0e4)` */
-export function reportLines(recipe: string, report: TestReport): readonly string[] {
+/** The table of all checks, and the result. @param recipe e.g. `demo (version 3f2a9c81d0e4)` @param isRecorded it is a folder */
+export function reportLines(recipe: string, report: TestReport, isRecorded = true): readonly string[] {
   const ran = report.cases.filter(({ checks }) => checks.length > 0);
   const rows = ran.flatMap(({ checks }) =>
     checks.map(({ result, what, claimed, happened }) => [`  ${marks[result]} ${what}`, claimed, happened]),
   );
   const [heading = '', ...lines] = table([['CASE', 'CLAIMED', 'HAPPENED'], ...rows]);
   const body = ran.flatMap(({ id, title, checks }) => [`${id}: ${title}`, ...lines.splice(0, checks.length)]);
-  return [...(ran.length === 0 ? [] : ['', heading, ...body, '']), ...summaryLines(recipe, report)];
+  return [...(ran.length === 0 ? [] : ['', heading, ...body, '']), ...summaryLines(recipe, report, isRecorded)];
 }
 
-function summaryLines(recipe: string, { scope, passed, seconds, cases, kept }: TestReport): readonly string[] {
+function summaryLines(
+  recipe: string,
+  { scope, passed, seconds, cases, kept }: TestReport,
+  isRecorded: boolean,
+): readonly string[] {
   const ids = (wanted: CaseResult['result']) => cases.filter(({ result }) => result === wanted).map(({ id }) => id);
   const [failed, warned, left] = [ids('failed'), ids('warning'), ids('not-run')];
   const count = (some: readonly unknown[]) => `${some.length} ${plural(some.length, 'case', 'cases')}`;
@@ -44,7 +48,7 @@ function summaryLines(recipe: string, { scope, passed, seconds, cases, kept }: T
     ...(failed.length === 0 ? [] : [`Failed: ${failed.join(', ')}`]),
     ...(warned.length === 0 ? [] : [`Warnings: ${warned.join(', ')}`]),
     ...(left.length === 0 ? [] : [`Not run: ${count(left)}.`]),
-    ...(passed && scope !== 'full' ? ['Only the full test is recorded as a pass.'] : []),
+    ...(isRecorded && passed && scope !== 'full' ? ['Only the full test is recorded as a pass.'] : []),
     ...kept.map((lab) => `${lab} was kept: \`quorate inspect ${lab}\`. The next test removes it.`),
   ];
 }

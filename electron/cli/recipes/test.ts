@@ -3,15 +3,16 @@ import { LabError } from '../../../shared/errors.ts';
 import { shortHash, type RecipeReview } from '../../../shared/model/recipe-folder.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { readRecipeFile } from '../../recipe-folders/format/read-recipe-file.ts';
-import { recipeFileNames } from '../../recipe-folders/format/recipe-file.ts';
+import { recipeFileNames, type RecipeFile } from '../../recipe-folders/format/recipe-file.ts';
 import { hasMistakes, type LineOf } from '../../trials/recipe-test/cases/file.ts';
 import { backendOf } from '../../trials/recipe-test/lab/backend-of.ts';
-import { casesOf, planTest, type TestPlan } from '../../trials/recipe-test/plan.ts';
+import { casesOf, planBuiltIn, planTest, type Choice, type TestPlan } from '../../trials/recipe-test/plan.ts';
 import { resultToKeep, type CaseResult } from '../../trials/recipe-test/report.ts';
 import { runRecipeTest } from '../../trials/recipe-test/run-recipe-test.ts';
 import { needEngine, note, print, table, type Cli } from '../cli.ts';
 import { approve, lookAt, type ApprovalOptions } from './approve.ts';
 import { caseLines, reportLines } from './test-lines.ts';
+import { testedOf, type Tested } from '../../trials/recipe-test/tested.ts';
 
 export interface RecipeTestOptions extends ApprovalOptions {
   readonly only: readonly string[];
@@ -27,29 +28,30 @@ export interface RecipeTestOptions extends ApprovalOptions {
 const jobLimits = { usual: 4, most: 16 } as const;
 
 /**
- * Tests a recipe on labs of its own, and records a full pass or any failure for its version.
+ * Tests a recipe on labs of its own, and records a full pass or any failure for the version of a folder.
  * @returns the exit code: 1 if a case has failed, 2 if a script has a mistake in its syntax
  * @throws LabError 'input/*' before anything runs; 'cancelled', 'engine/*' and 'image/*' after the labs were removed
  */
 export async function testRecipe(cli: Cli, target: string, options: RecipeTestOptions): Promise<number> {
   const jobs = readJobs(options);
-  const review = await lookAt(cli, target);
-  const { file, lineOf } = readReviewed(review);
   const quick = options.quick === true;
-  const plan = planTest(file, lineOf, { only: options.only.flatMap((names) => names.split(',')), quick });
+  const choice = { only: options.only.flatMap((names) => names.split(',')), quick };
+  const { tested, plan, file, approved } = builtIn(cli, target, choice) ?? (await folder(cli, target, choice, options));
   if (options.list) return listCases(cli, plan);
-  const { name, hash } = await approve(cli, review, options);
+  const { name } = tested;
+  const hash = await approved();
   await needEngine(cli);
   const { on, vm } = options;
-  const request = { recipe: name, recipeVersion: hash, ...(on === undefined ? {} : { on }), ...(vm && { vm }) };
+  const version = hash === null ? {} : { recipeVersion: hash };
+  const request = { recipe: name, ...version, ...(on === undefined ? {} : { on }), ...(vm && { vm }) };
   // A wrong place must not count as a failure of the recipe.
   await cli.client.call('lab.check', request);
-  const recipe = `${name} (version ${shortHash(hash)})`;
+  const recipe = hash === null ? name : `${name} (version ${shortHash(hash)})`;
   note(cli, `Testing ${recipe}. The first test also builds its image.`);
   const progress = new Progress(cli);
   const { report, error } = await runRecipeTest(plan, {
     backend: backendOf(file, cli),
-    file,
+    recipe: tested,
     request,
     jobs,
     quick,
@@ -58,14 +60,40 @@ export async function testRecipe(cli: Cli, target: string, options: RecipeTestOp
     onProgress: (id, words) => progress.doing(id, words),
     onCase: (result) => progress.ended(result),
   }).finally(() => progress.close());
-  print(cli, 'recipe-test', { recipe: name, hash, ...report }, () => reportLines(recipe, report));
+  print(cli, 'recipe-test', { recipe: name, hash: hash ?? '', ...report }, () =>
+    reportLines(recipe, report, hash !== null),
+  );
   if (report.cases.some((one) => one.result === 'failed')) noteLoad(cli);
   const result = resultToKeep(report, Date.now());
-  if (result !== null) await cli.client.call('recipe.keepTest', { hash, result });
+  if (result !== null && hash !== null) await cli.client.call('recipe.keepTest', { hash, result });
   if (error instanceof LabError && error.code === 'cancelled')
     throw new LabError('cancelled', 'Cancelled; the labs of the test were removed.');
   if (error !== undefined) throw error;
   return report.passed ? 0 : hasMistakes(report) ? 2 : 1;
+}
+
+/** A recipe, and the cases that were chosen. */
+interface Target {
+  readonly tested: Tested;
+  readonly plan: TestPlan;
+  readonly file: RecipeFile | null;
+  /** Asks for the approval of a folder. @returns its hash; null for a built-in recipe */
+  readonly approved: () => Promise<string | null>;
+}
+
+function builtIn({ recipes }: Cli, target: string, choice: Choice): Target | null {
+  const { info, troubles } = recipes.get(target) ?? {};
+  if (info === undefined || troubles === undefined) return null;
+  const tested = testedOf(info, troubles);
+  const plan = planBuiltIn(tested, troubles.troubles, choice);
+  return { tested, plan, file: null, approved: () => Promise.resolve(null) };
+}
+
+async function folder(cli: Cli, target: string, choice: Choice, options: ApprovalOptions): Promise<Target> {
+  const review = await lookAt(cli, target);
+  const { file, lineOf } = readReviewed(review);
+  const approved = async () => (await approve(cli, review, options)).hash;
+  return { tested: file, plan: planTest(file, lineOf, choice), file, approved };
 }
 
 /** Status scripts and failovers that wait for a processor miss their limits. */

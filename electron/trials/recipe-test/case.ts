@@ -1,12 +1,13 @@
 import type { RecipeFile } from '../../recipe-folders/format/recipe-file.ts';
+import type { Tested } from './tested.ts';
 import type { Bench } from './lab/bench.ts';
 import type { Check } from './report.ts';
 
 /** What a case works with. */
-export interface Trying {
+export interface Trying<R extends Tested = Tested> {
   /** Of the case. */
   readonly id: string;
-  readonly file: RecipeFile;
+  readonly recipe: R;
   readonly bench: Bench;
   /** Leaves out the kills after which the verdict promises nothing. They take longest, and can only end in a warning. */
   readonly quick: boolean;
@@ -18,15 +19,19 @@ export interface Trying {
 }
 
 /** One line of `quorate recipe test --list`. Each can run alone. */
-export interface Case {
+export interface Case<R extends Tested = Tested> {
   /** `GROUP/NAME`. */
   readonly id: string;
   readonly title: string;
   /** It is part of a quick run. */
   readonly quick?: true;
   /** @throws LabError if a step of the recipe fails, which fails the case; 'cancelled', 'engine/*' */
-  run(trying: Trying): Promise<void>;
+  readonly run: (trying: Trying<R>) => Promise<void>;
 }
+
+/** For the cases that test the scripts of a folder. */
+export type FolderTrying = Trying<RecipeFile>;
+export type FolderCase = Case<RecipeFile>;
 
 /** A check with two outcomes. @param wrong what happened instead of the claim; null if nothing did */
 export function checkOf(what: string, claimed: string, wrong: string | null, details: readonly string[] = []): Check {

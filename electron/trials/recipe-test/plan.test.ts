@@ -27,6 +27,10 @@ test('the full test has every group and state, each setting the other way, and f
         `healthy no-quorum restart-without-quorum follower-killed follower-paused follower-cut leader-killed leader-paused leader-cut
         follower-without-server leader-without-server test-1 sync-true five-nodes`,
       ),
+      ...inGroup(
+        'troubles',
+        'node-killed node-paused node-disconnected server-stopped server-hangs server-crashes removed-by-hand',
+      ),
       ...inGroup('data', 'remove-leader remove-follower'),
       ...inGroup('members', 'add remove-leader remove-dead leave-twice verdict'),
       ...inGroup('lab', 'restart snapshot destroy'),

@@ -1,16 +1,20 @@
 import { LabError } from '../../../shared/errors.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import type { RecipeFile } from '../../recipe-folders/format/recipe-file.ts';
-import type { Case } from './case.ts';
+import type { Case, FolderCase } from './case.ts';
 import { canaryCases } from './cases/canary.ts';
 import { dataCases } from './cases/data.ts';
 import { fileCases, type LineOf } from './cases/file.ts';
 import { memberCases } from './cases/members.ts';
 import { ownCases } from './cases/own-tests.ts';
 import { statusCases, unformedCase } from './cases/status.ts';
-import { stateCases, variantCases } from './cases/verdict.ts';
+import { healthyCase, stateCases, variantCases } from './cases/verdict.ts';
 import { labCases } from './cases/whole-lab.ts';
 import { groups, type TestReport } from './report.ts';
+import { troublesOf } from '../../recipe-folders/troubles.ts';
+import type { Trouble } from '../../recipes/troubles/trouble.ts';
+import { troubleCases } from './cases/troubles.ts';
+import type { Tested } from './tested.ts';
 
 /** The cases of one run, as data. */
 export interface TestPlan {
@@ -39,23 +43,41 @@ export const casesOf = ({ basics, series }: Omit<TestPlan, 'scope'>): readonly C
   ...series.flatMap(({ cases }) => cases),
 ];
 
-/** @throws LabError 'input/unknown' if `only` names no case */
-export function planTest(file: RecipeFile, lineOf: LineOf, { only, quick }: Choice): TestPlan {
-  const basics = [...fileCases(lineOf), unformedCase, ...statusCases(file), ...canaryCases];
-  const series: readonly Series[] = [
-    ...[...stateCases(file), ...ownCases(file), ...variantCases(file), ...dataCases(file)].map((one) => ({
-      cases: [one],
-    })),
-    { cases: memberCases(file), usesUpLab: true },
-    { cases: labCases, usesUpLab: true },
-  ];
+/** The test of a folder. @throws LabError 'input/unknown' if `only` names no case */
+export function planTest(file: RecipeFile, lineOf: LineOf, choice: Choice): TestPlan {
+  const bound = (cases: readonly FolderCase[]) =>
+    cases.map((one): Case => ({ ...one, run: (trying) => one.run({ ...trying, recipe: file }) }));
+  const states = [...stateCases(file), ...ownCases(file), ...variantCases(file)];
+  return choose(file, choice, {
+    basics: bound([...fileCases(lineOf), unformedCase, ...statusCases(file), ...canaryCases]),
+    series: [
+      ...apart(bound([...states, ...troubleCases(troublesOf(file)), ...dataCases(file)])),
+      { cases: bound(memberCases(file)), usesUpLab: true },
+      { cases: labCases, usesUpLab: true },
+    ],
+  });
+}
+
+/** The test of a built-in recipe, which has no scripts to check. @throws LabError as {@link planTest} */
+export const planBuiltIn = (recipe: Tested, troubles: readonly Trouble[], choice: Choice): TestPlan =>
+  choose(recipe, choice, {
+    basics: [],
+    series: [...apart([healthyCase(recipe), ...troubleCases(troubles)]), { cases: labCases, usesUpLab: true }],
+  });
+
+const apart = (cases: readonly Case[]): readonly Series[] => cases.map((one) => ({ cases: [one] }));
+
+function choose(recipe: Tested, { only, quick }: Choice, { basics, series }: Omit<TestPlan, 'scope'>): TestPlan {
   const all = casesOf({ basics, series });
   const isNamed = ({ id }: Case, name: string) => id === name || id.startsWith(`${name}/`);
   const unknown = only.find((name) => !all.some((one) => isNamed(one, name)));
   if (unknown !== undefined)
-    throw new LabError('input/unknown', `${file.name} has no case or group "${unknown}".`, {
+    throw new LabError('input/unknown', `${recipe.name} has no case or group "${unknown}".`, {
       field: 'only',
-      fix: `Name ${listed(groups, 'or')}, or a case of \`--list\`.`,
+      fix: `Name ${listed(
+        groups.filter((group) => all.some((one) => isNamed(one, group))),
+        'or',
+      )}, or a case of \`--list\`.`,
     });
   const isChosen = (one: Case) =>
     only.length === 0 ? !quick || one.quick === true : only.some((name) => isNamed(one, name));

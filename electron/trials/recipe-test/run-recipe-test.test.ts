@@ -22,14 +22,14 @@ interface Given extends Partial<Pick<TestOptions, 'jobs' | 'quick' | 'keep' | 's
 }
 
 async function tested({ kind = 'majority', flaws, yaml, only = [], prepare, quick = false, ...rest }: Given) {
-  const file = simulatedRecipe(kind, yaml);
+  const recipe = simulatedRecipe(kind, yaml);
   const backend = new SimulatedBackend(kind, flaws);
   prepare?.(backend);
-  const plan = planTest(file, ({ path }, line) => 10 * path.length + line, { only, quick });
+  const plan = planTest(recipe, ({ path }, line) => 10 * path.length + line, { only, quick });
   const quiet = { onProgress: () => undefined, onCase: () => undefined };
   const usual = { jobs: 1, keep: false, signal: new AbortController().signal, request: { recipe: 'demo' } };
   let isOver = false;
-  const running = runRecipeTest(plan, { ...usual, ...quiet, ...rest, backend, file, quick });
+  const running = runRecipeTest(plan, { ...usual, ...quiet, ...rest, backend, recipe, quick });
   void running.finally(() => (isOver = true));
   while (!isOver) await vi.advanceTimersByTimeAsync(1000);
   return { ...(await running), backend };
@@ -45,9 +45,60 @@ const checks = ({ cases }: TestReport, wanted = 'failed') =>
 
 const noPromotion = 'tests: [{ title: No promotion, on: followers, run: no-promotion, expect: followers }]';
 
+/** The simulated manager starts no server, and Quorate leaves that to it. */
+const ownStart = `troubles:${['server-stopped', 'server-hangs', 'removed-by-hand']
+  .map(
+    (name) => `
+  ${name}: { title: ${name}, about: follower, stage: [{ on: follower, run: systemctl stop server }], mend: [{ on: follower, run: systemctl start server }] }`,
+  )
+  .join('')}`;
+
+describe('a trouble fails', () => {
+  const own = (lines: string) => ({ yaml: `troubles: { own: { title: Own, ${lines} } }`, only: ['troubles/own'] });
+  const stopped = { only: ['troubles/server-stopped'] };
+  test.each<[string, Given, RegExp]>([
+    ['law 1 if the advice erases writes', { ...stopped, flaws: { restart: 'erases' } }, /law 1: list .* has lost/],
+    [
+      'law 2 if a green lab takes no writes',
+      { ...own('harmless: true, stage: [{ on: all, run: systemctl stop server }]'), flaws: { alwaysHealthy: true } },
+      /law 2: write \| writes work \| they fail/,
+    ],
+    [
+      'law 2 if the loss that the headline allows stops writes',
+      {
+        ...own('harmless: true, stage: [{ on: followers, run: no-promotion }]'),
+        kind: 'primary',
+        flaws: { hidesPassedOver: true },
+      },
+      /law 2: kill node-1 \(active\) \| writes go on \| no write/,
+    ],
+    [
+      'law 3 if a red lab takes writes',
+      { ...stopped, flaws: { needed: 3 } },
+      /law 3: write \| writes fail \| they work/,
+    ],
+    [
+      'law 4 if no warning has the cause',
+      own('about: follower, says: disk full, stage: [{ on: follower, run: systemctl stop server }]'),
+      /law 4: .* about node-2 with "disk full" \| there is none/,
+    ],
+    [
+      'law 5 if the advice does not help',
+      { ...stopped, flaws: { restart: 'fails' } },
+      /law 5: quorate restart LAB node-2 /,
+    ],
+  ])('%s', async (_law, given, failure) => {
+    const { report, backend } = await tested(given);
+    expect([checks(report), backend.labs.size]).toEqual([[expect.stringMatching(failure)], 0]);
+  });
+});
+
 describe('a sound recipe', () => {
   test.each(['majority', 'primary'] as const)('of the kind %s passes, and leaves no lab', async (kind) => {
-    const { report, backend, error } = await tested({ kind, yaml: kind === 'primary' ? noPromotion : '' });
+    const { report, backend, error } = await tested({
+      kind,
+      yaml: kind === 'primary' ? `${noPromotion}\n${ownStart}` : '',
+    });
     expect([error, checks(report), checks(report, 'warning')]).toEqual([undefined, [], []]);
     expect([backend.labs.size, backend.mostLabs]).toEqual([0, 1]);
     expect(resultToKeep(report, 7)).toMatchObject({ passed: true, scope: 'full', cases: report.cases.length });

@@ -100,7 +100,7 @@ class RecipeTest {
   }
 
   async #runCase(bench: Bench, { id, title, run }: Case): Promise<CaseResult['result']> {
-    const { file, quick, keep, signal, onProgress, onCase } = this.options;
+    const { recipe, quick, keep, signal, onProgress, onCase } = this.options;
     if (signal.aborted || this.#stop.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     const began = Date.now();
     const checks: Check[] = [];
@@ -114,7 +114,7 @@ class RecipeTest {
       if (result !== 'not-run') onCase(ended);
     };
     try {
-      await run({ id, file, bench, quick, tried: this.#tried, note, report: (check) => void checks.push(check) });
+      await run({ id, recipe, bench, quick, tried: this.#tried, note, report: (check) => void checks.push(check) });
     } catch (error) {
       const { code, message, detail = '' } = toWireError(error);
       if (!ofRecipe.includes(code) || signal.aborted) {

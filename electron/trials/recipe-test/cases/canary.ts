@@ -1,5 +1,5 @@
 import { allEnded } from '../../../lib/all-ended.ts';
-import { checkOf, type Case, type Trying } from '../case.ts';
+import { checkOf, type FolderCase, type FolderTrying } from '../case.ts';
 import { shapeOf } from '../lab/shape.ts';
 import { mustRun, stopServices } from '../lab/services.ts';
 import { CanaryClient, printedBy } from '../writing/canary-client.ts';
@@ -7,13 +7,13 @@ import { putBack, writtenLab } from '../writing/faults.ts';
 import { lackWords } from '../writing/judge.ts';
 
 /** The cases that prove the test client, on which all later ones rely. */
-export const canaryCases: readonly Case[] = [
+export const canaryCases: readonly FolderCase[] = [
   { id: 'canary/writes', title: 'The client finds its writes, and no others', quick: true, run: tryWrites },
   { id: 'canary/stopped', title: 'With all servers stopped, no write is acknowledged', quick: true, run: tryStopped },
 ];
 
-async function tryWrites(trying: Trying): Promise<void> {
-  const client = await writtenLab(trying, shapeOf(trying.file));
+async function tryWrites(trying: FolderTrying): Promise<void> {
+  const client = await writtenLab(trying, shapeOf(trying.recipe));
   const { lab } = client;
   const check = (what: string, claimed: string, wrong: string | null) =>
     trying.report(checkOf(what, claimed, wrong, client.lastFailure));
@@ -30,7 +30,7 @@ async function tryWrites(trying: Trying): Promise<void> {
   if (client.canary.probe !== null)
     check('probe', 'it succeeds', (await client.succeed('probe', () => probed(client))) === null ? 'it fails' : null);
 
-  const other = await writtenLab(trying, shapeOf(trying.file));
+  const other = await writtenLab(trying, shapeOf(trying.recipe));
   check('remove, twice', 'only the writes of its drill are gone', await whyNotRemoved(client, other));
 }
 
@@ -40,7 +40,7 @@ function probed({ lab, roles }: CanaryClient): { readonly server: string } {
   return { server: lab.view.nodes.find(({ name }) => name === node)?.addresses[0]?.address ?? '' };
 }
 
-async function tryUnwritten({ report }: Trying, client: CanaryClient, n: number): Promise<void> {
+async function tryUnwritten({ report }: FolderTrying, client: CanaryClient, n: number): Promise<void> {
   for (const node of client.lab.usable) {
     const result = await client.run('has', node, { n });
     const details = printedBy('canary.has', node, result);
@@ -74,12 +74,12 @@ async function whyNotRemoved(client: CanaryClient, other: CanaryClient): Promise
   return (await other.lostRows()) === 0 ? null : 'those of another drill are gone, too';
 }
 
-async function tryStopped(trying: Trying): Promise<void> {
-  const { file, bench, report } = trying;
-  const client = await writtenLab(trying, shapeOf(file));
+async function tryStopped(trying: FolderTrying): Promise<void> {
+  const { recipe, bench, report } = trying;
+  const client = await writtenLab(trying, shapeOf(recipe));
   const { lab } = client;
   const server = probed(client);
-  const services = file.services.map(({ name }) => name);
+  const services = recipe.services.map(({ name }) => name);
   if (services.length > 0) await stopServices(lab, lab.usable, services);
   else await killServers(trying, client);
   const names = client.canary.probe === null ? (['write'] as const) : (['write', 'probe'] as const);
@@ -98,8 +98,8 @@ async function tryStopped(trying: Trying): Promise<void> {
 }
 
 /** Without services, nothing starts a killed server again. */
-async function killServers({ file }: Trying, { lab }: CanaryClient): Promise<void> {
-  for (const { id, kill, user } of file.databases) {
+async function killServers({ recipe }: FolderTrying, { lab }: CanaryClient): Promise<void> {
+  for (const { id, kill, user } of recipe.databases) {
     if (kill === null) continue;
     const killOn = async (node: string) => {
       await mustRun(lab, node, `kill of ${id}`, { text: kill, user, kind: 'node' });

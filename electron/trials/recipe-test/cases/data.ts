@@ -8,7 +8,7 @@ import {
   type FileAction,
   type RecipeFile,
 } from '../../../recipe-folders/format/recipe-file.ts';
-import { checkOf, type Case, type Trying } from '../case.ts';
+import { checkOf, type FolderCase, type FolderTrying } from '../case.ts';
 import { shapeOf, type Shape } from '../lab/shape.ts';
 import type { CanaryClient } from '../writing/canary-client.ts';
 import { writtenLab } from '../writing/faults.ts';
@@ -30,29 +30,31 @@ interface Attempt {
 }
 
 /** Each action and removal, while one follower lacks acknowledged writes. */
-export function dataCases(file: RecipeFile): readonly Case[] {
-  if (file.nodes.default === 1) return [];
-  const { words, leaderless, promotedBy } = mainDatabase(file);
+export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
+  if (recipe.nodes.default === 1) return [];
+  const { words, leaderless, promotedBy } = mainDatabase(recipe);
   const stalled = `while one ${words.follower} is stalled`;
-  const actions = file.actions.map((action): Case => ({
+  const actions = recipe.actions.map((action): FolderCase => ({
     id: `data/do-${action.id}`,
     title: `Do ${action.id} ${stalled}`,
     run: (trying) => tryAction(trying, action),
   }));
-  const canRemove = file.join.length > 0 && file.nodes.max > file.nodes.min;
-  const removals = (leaderless ? (['follower'] as const) : (['leader', 'follower'] as const)).map((role): Case => ({
-    id: `data/remove-${role}`,
-    title: role === 'leader' ? `Remove the ${words.leader} ${stalled}` : `Remove a ${words.follower} that is stalled`,
-    run: (trying) => tryRemoval(trying, role),
-  }));
+  const canRemove = recipe.join.length > 0 && recipe.nodes.max > recipe.nodes.min;
+  const removals = (leaderless ? (['follower'] as const) : (['leader', 'follower'] as const)).map(
+    (role): FolderCase => ({
+      id: `data/remove-${role}`,
+      title: role === 'leader' ? `Remove the ${words.leader} ${stalled}` : `Remove a ${words.follower} that is stalled`,
+      run: (trying) => tryRemoval(trying, role),
+    }),
+  );
   const failover = { id: 'data/failover', title: `Kill the ${words.leader} ${stalled}`, run: tryFailover };
   return [...actions, ...(canRemove ? removals : []), ...(promotedBy?.choosesNewest === true ? [failover] : [])];
 }
 
-async function tryAction(trying: Trying, action: FileAction): Promise<void> {
-  const { file, bench } = trying;
-  const shape = shapeOf(file);
-  const effect = effectOf(file, action);
+async function tryAction(trying: FolderTrying, action: FileAction): Promise<void> {
+  const { recipe, bench } = trying;
+  const shape = shapeOf(recipe);
+  const effect = effectOf(recipe, action);
   const attemptOn = ({ lab }: CanaryClient, node: string): Attempt => {
     const on = action.on === 'node' ? { node } : {};
     return {
@@ -73,9 +75,9 @@ async function tryAction(trying: Trying, action: FileAction): Promise<void> {
     await bench.discard();
 }
 
-async function tryRemoval(trying: Trying, role: 'leader' | 'follower'): Promise<void> {
-  const { file, bench } = trying;
-  const stall = await stalledLab(trying, shapeOf(file, Math.max(file.nodes.default, file.nodes.min + 1)));
+async function tryRemoval(trying: FolderTrying, role: 'leader' | 'follower'): Promise<void> {
+  const { recipe, bench } = trying;
+  const stall = await stalledLab(trying, shapeOf(recipe, Math.max(recipe.nodes.default, recipe.nodes.min + 1)));
   if (stall === null) return;
   const { lab, roles } = stall.client;
   const node = role === 'leader' ? roles.pick('leader') : stall.node;
@@ -84,9 +86,9 @@ async function tryRemoval(trying: Trying, role: 'leader' | 'follower'): Promise<
 }
 
 /** Tests the claim `choosesNewest`. */
-async function tryFailover(trying: Trying): Promise<void> {
-  const { file, bench, report, note } = trying;
-  const stall = await stalledLab(trying, shapeOf(file));
+async function tryFailover(trying: FolderTrying): Promise<void> {
+  const { recipe, bench, report, note } = trying;
+  const stall = await stalledLab(trying, shapeOf(recipe));
   if (stall === null) return;
   const { client, node, written } = stall;
   const { lab, roles } = client;
@@ -123,12 +125,12 @@ interface Stall {
  * A lab with writes that one follower lacks. Its link is delayed and not cut, so that Quorate has to learn it from the recipe's scripts.
  * @returns null if the engine has no faults of links @throws LabError 'command/failed' if no write is acknowledged
  */
-async function stalledLab(trying: Trying, shape: Shape): Promise<Stall | null> {
+async function stalledLab(trying: FolderTrying, shape: Shape): Promise<Stall | null> {
   const client = await writtenLab(trying, shape);
   const { lab, roles } = client;
   const node = roles.pick('follower');
   const others = lab.usable.filter((one) => one !== node);
-  const port = mainDatabase(trying.file).ports?.peers;
+  const port = mainDatabase(trying.recipe).ports?.peers;
   const fault = { delayMs: linkLimits.delayMs, loss: 0, ...(port === undefined ? {} : { port }) };
   const links = (roles.leader === null ? others : [roles.leader]).map((from) => ({ ...fault, from, to: node }));
   trying.note(`stalling ${node}`);
@@ -153,7 +155,7 @@ async function stalledLab(trying: Trying, shape: Shape): Promise<Stall | null> {
 
 /** Makes a change while the other nodes write, ends the stall, and reads back. @returns whether Quorate has refused it */
 async function tryChange(
-  trying: Trying,
+  trying: FolderTrying,
   { client, node, written, isStalled }: Stall,
   attempt: Attempt,
 ): Promise<boolean> {
@@ -173,7 +175,7 @@ async function tryChange(
     }
   };
   const heal = async () => {
-    await lab.until(longestStall[mainDatabase(trying.file).kind] * lab.factor, () => ended.isOver === true);
+    await lab.until(longestStall[mainDatabase(trying.recipe).kind] * lab.factor, () => ended.isOver === true);
     await lab.repair();
   };
   const meanwhile = await writeDuring(client, node, async () => void (await allEnded([change(), heal()])));

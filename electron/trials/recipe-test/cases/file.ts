@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { scriptsOf, type RecipeScript } from '../../../recipe-folders/format/scripts-of.ts';
-import { checkOf, type Case, type Trying } from '../case.ts';
+import { checkOf, type FolderCase, type FolderTrying } from '../case.ts';
 import type { TestedLab } from '../lab/tested-lab.ts';
 import { lastLines, type TestReport } from '../report.ts';
 
@@ -14,7 +14,7 @@ const parseTimeout = 10_000;
 export const unformed = { nodes: 1, settings: { form: false } } as const;
 
 /** The mistakes that only the image's own bash can find. All others were found when the file was read. */
-export const fileCases = (lineOf: LineOf): readonly Case[] => [
+export const fileCases = (lineOf: LineOf): readonly FolderCase[] => [
   {
     id: 'file/scripts',
     title: 'The image builds, and its bash can read every script',
@@ -22,7 +22,7 @@ export const fileCases = (lineOf: LineOf): readonly Case[] => [
     run: async (trying) => {
       const failure = await failureOfPrepare(trying);
       const lab = await trying.bench.open();
-      const scripts = scriptsOf(trying.file);
+      const scripts = scriptsOf(trying.recipe);
       const mistakes = [];
       for (const script of scripts) mistakes.push(...(await mistakesIn(lab, script, lineOf)));
       for (const mistake of mistakes) trying.report(mistake);
@@ -34,7 +34,7 @@ export const fileCases = (lineOf: LineOf): readonly Case[] => [
 ];
 
 /** A mistake in the syntax of `prepare` fails the deploy, but leaves a node in which it can be found. */
-async function failureOfPrepare({ bench }: Trying): Promise<LabError | null> {
+async function failureOfPrepare({ bench }: FolderTrying): Promise<LabError | null> {
   try {
     await bench.deploy(unformed);
     return null;

@@ -1,5 +1,5 @@
 import { mainDatabase, type RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
-import { checkOf, type Case, type Trying } from '../case.ts';
+import { checkOf, type FolderCase, type FolderTrying } from '../case.ts';
 import { shapeOf, type Shape } from '../lab/shape.ts';
 import type { CanaryClient } from '../writing/canary-client.ts';
 import { writtenLab } from '../writing/faults.ts';
@@ -8,16 +8,16 @@ import { tryRounds } from '../writing/rounds.ts';
 import { writeDuring } from '../writing/writes.ts';
 
 /** The default lab, or a smaller one if that cannot grow. */
-const shapeFor = (file: RecipeFile): Shape => shapeOf(file, Math.min(file.nodes.default, file.nodes.max - 1));
+const shapeFor = (recipe: RecipeFile): Shape => shapeOf(recipe, Math.min(recipe.nodes.default, recipe.nodes.max - 1));
 
 /** Each removal begins with one node more than the lab was deployed with. They share a lab, so that what they leave behind adds up. */
-export function memberCases(file: RecipeFile): readonly Case[] {
-  if (file.join.length === 0 || file.nodes.max === file.nodes.min) return [];
-  const { words } = mainDatabase(file);
-  const role = firstRemoved(file);
+export function memberCases(recipe: RecipeFile): readonly FolderCase[] {
+  if (recipe.join.length === 0 || recipe.nodes.max === recipe.nodes.min) return [];
+  const { words } = mainDatabase(recipe);
+  const role = firstRemoved(recipe);
   // A single node cannot outvote the dead one.
   const dead =
-    shapeFor(file).nodes === 1 ? [] : [{ id: 'members/remove-dead', title: 'Remove a dead node', run: removeDead }];
+    shapeFor(recipe).nodes === 1 ? [] : [{ id: 'members/remove-dead', title: 'Remove a dead node', run: removeDead }];
   const twice = { id: 'members/leave-twice', title: 'Remove a node that has left already', run: leaveTwice };
   return [
     { id: 'members/add', title: 'Add a node', run: async (trying) => void (await grown(trying)) },
@@ -27,21 +27,21 @@ export function memberCases(file: RecipeFile): readonly Case[] {
       run: removeRunning,
     },
     ...dead,
-    ...(file.leave.length === 0 ? [] : [twice]),
+    ...(recipe.leave.length === 0 ? [] : [twice]),
     { id: 'members/verdict', title: 'Healthy, after nodes were added and removed', run: tryAfterwards },
   ];
 }
 
 /** The leader, if there is one. Quorate refuses to remove a primary that cannot hand over by itself. */
-function firstRemoved(file: RecipeFile): 'leader' | 'follower' {
-  const { kind, leaderless, promotedBy } = mainDatabase(file);
-  const handsOver = kind === 'majority' ? !leaderless : promotedBy !== null && file.leave.length > 0;
+function firstRemoved(recipe: RecipeFile): 'leader' | 'follower' {
+  const { kind, leaderless, promotedBy } = mainDatabase(recipe);
+  const handsOver = kind === 'majority' ? !leaderless : promotedBy !== null && recipe.leave.length > 0;
   return handsOver ? 'leader' : 'follower';
 }
 
 /** Reports whether the lab works after a change, with all its earlier writes on all copies. @param meanwhile the writes that were acknowledged during the change */
 async function checkChange(
-  { bench, report }: Trying,
+  { bench, report }: FolderTrying,
   client: CanaryClient,
   what: string,
   meanwhile: readonly number[] = [],
@@ -64,8 +64,8 @@ async function whyNotWritten(client: CanaryClient): Promise<string | null> {
 }
 
 /** A lab to which a node was added, now or by the case before. */
-async function grown(trying: Trying): Promise<CanaryClient> {
-  const shape = shapeFor(trying.file);
+async function grown(trying: FolderTrying): Promise<CanaryClient> {
+  const shape = shapeFor(trying.recipe);
   const client = await writtenLab(trying, shape);
   const { lab } = client;
   if (lab.view.nodes.length > shape.nodes) return client;
@@ -75,7 +75,13 @@ async function grown(trying: Trying): Promise<CanaryClient> {
   return client;
 }
 
-async function remove(trying: Trying, client: CanaryClient, node: string, what: string, force = false): Promise<void> {
+async function remove(
+  trying: FolderTrying,
+  client: CanaryClient,
+  node: string,
+  what: string,
+  force = false,
+): Promise<void> {
   const { lab } = client;
   trying.note(what);
   const meanwhile = await writeDuring(client, node, async () => {
@@ -84,13 +90,13 @@ async function remove(trying: Trying, client: CanaryClient, node: string, what: 
   await checkChange(trying, client, what, meanwhile);
 }
 
-async function removeRunning(trying: Trying): Promise<void> {
+async function removeRunning(trying: FolderTrying): Promise<void> {
   const client = await grown(trying);
-  const node = client.roles.pick(firstRemoved(trying.file));
+  const node = client.roles.pick(firstRemoved(trying.recipe));
   await remove(trying, client, node, `remove ${client.roles.named(node)}`);
 }
 
-async function removeDead(trying: Trying): Promise<void> {
+async function removeDead(trying: FolderTrying): Promise<void> {
   const client = await grown(trying);
   const { lab } = client;
   const node = client.roles.pick('follower');
@@ -101,7 +107,7 @@ async function removeDead(trying: Trying): Promise<void> {
 }
 
 /** `finish` runs `leave` again after a run was interrupted. */
-async function leaveTwice(trying: Trying): Promise<void> {
+async function leaveTwice(trying: FolderTrying): Promise<void> {
   const client = await grown(trying);
   const { lab } = client;
   const node = client.roles.pick('follower');
@@ -114,8 +120,8 @@ async function leaveTwice(trying: Trying): Promise<void> {
 }
 
 /** Members that were never forgotten still count for a majority, which only a failover shows. */
-async function tryAfterwards(trying: Trying): Promise<void> {
-  const shape = shapeFor(trying.file);
+async function tryAfterwards(trying: FolderTrying): Promise<void> {
+  const shape = shapeFor(trying.recipe);
   const { view } = await trying.bench.healthy(shape);
   const isAsDeployed = view.nodes.every(({ name }, at) => name === `node-${at + 1}`);
   if (isAsDeployed || view.nodes.length > shape.nodes) await removeRunning(trying);

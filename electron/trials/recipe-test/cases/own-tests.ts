@@ -1,38 +1,38 @@
-import { listed, plural } from '../../../../shared/text/sentences.ts';
-import { canWrite } from '../../../../shared/verdict/can-write.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
 import { allEnded } from '../../../lib/all-ended.ts';
 import type { FileTest, RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
-import { checkOf, type Case, type Trying } from '../case.ts';
+import { checkOf, type FolderCase, type FolderTrying } from '../case.ts';
 import { shapeOf } from '../lab/shape.ts';
 import { mustRun } from '../lab/services.ts';
 import type { CanaryClient } from '../writing/canary-client.ts';
 import { headlineWords, tryState, writtenLab } from '../writing/faults.ts';
 import { tryRounds } from '../writing/rounds.ts';
+import { expectedWords, isExpected } from '../writing/expected.ts';
 
 /** Milliseconds, beyond `failover`, in which the verdict has to show what a test expects. */
 const grace = 10_000;
 
 /** A case for each entry of the recipe's `tests`. */
-export const ownCases = (file: RecipeFile): readonly Case[] =>
-  file.tests.map((test, at) => ({
+export const ownCases = (recipe: RecipeFile): readonly FolderCase[] =>
+  recipe.tests.map((test, at) => ({
     id: `verdict/test-${at + 1}`,
     title: test.title,
     quick: true,
     run: (trying) => tryTest(trying, test, `test ${at + 1}`),
   }));
 
-async function tryTest(given: Trying, test: FileTest, name: string): Promise<void> {
-  const shape = shapeOf(given.file, test.nodes, test.set);
+async function tryTest(given: FolderTrying, test: FileTest, name: string): Promise<void> {
+  const shape = shapeOf(given.recipe, test.nodes, test.set);
   const hasFault = test.do !== null || test.run !== null;
   let hasFailed = false;
-  const trying: Trying = {
+  const trying: FolderTrying = {
     ...given,
     report: (check) => {
       hasFailed ||= check.result === 'failed';
       given.report(check);
     },
   };
-  const reach = async (reaching: Trying, client: CanaryClient) => {
+  const reach = async (reaching: FolderTrying, client: CanaryClient) => {
     await strike(reaching, client, test);
     await awaitExpected(reaching, client, test);
     if (hasFault) await tryState(reaching, client, 'write');
@@ -47,21 +47,27 @@ function nodesOf({ roles, lab }: CanaryClient, { on }: FileTest): readonly strin
   return on === 'followers' ? roles.followers : [roles.pick(on)];
 }
 
-async function runAction(client: CanaryClient, action: string, nodes: readonly string[], settings: FileTest['with']) {
-  const { lab, file } = client;
-  const isOnNode = file.actions.some(({ id, on }) => id === action && on === 'node');
+async function runAction(
+  { recipe }: FolderTrying,
+  { lab }: CanaryClient,
+  action: string,
+  nodes: readonly string[],
+  settings: FileTest['with'],
+) {
+  const isOnNode = recipe.actions.some(({ id, on }) => id === action && on === 'node');
   for (const on of isOnNode ? nodes.map((node) => ({ node })) : [{}])
     await lab.perform((backend) => backend.call('lab.action', { lab: lab.name, action, settings, ...on }));
 }
 
 /** @returns the nodes that the test is `on` */
-async function strike({ note }: Trying, client: CanaryClient, test: FileTest): Promise<readonly string[]> {
+async function strike(trying: FolderTrying, client: CanaryClient, test: FileTest): Promise<readonly string[]> {
+  const { note } = trying;
   const { lab } = client;
   const nodes = nodesOf(client, test);
   const { run: text } = test;
   if (test.do !== null) {
     note(`do ${test.do}`);
-    await runAction(client, test.do, nodes, test.with);
+    await runAction(trying, client, test.do, nodes, test.with);
   } else if (text !== null) {
     note(`run on ${listed(nodes)}`);
     const runOn = async (node: string) => {
@@ -72,25 +78,7 @@ async function strike({ note }: Trying, client: CanaryClient, test: FileTest): P
   return nodes;
 }
 
-/** Whether the verdict is what a test expects. */
-function isExpected({ lab, roles }: CanaryClient, expected: FileTest['expect']): boolean {
-  const now = canWrite(lab.view, []);
-  const { margin, expendable } = lab.verdict;
-  if (expected === 'split') return !now.can && now.cause === 'split';
-  if (expected === 'no-writes') return !now.can && !['split', 'unknown', 'electing'].includes(now.cause);
-  if (!now.can) return false;
-  if (expected !== 'followers') return margin === expected;
-  return roles.followers.some((node) => expendable.includes(node)) && !expendable.includes(roles.leader ?? '');
-}
-
-const expectedWords = (expected: FileTest['expect']): string =>
-  expected === 0
-    ? 'there is a node that it cannot lose'
-    : typeof expected === 'number'
-      ? `it can lose any ${expected} ${plural(expected, 'node', 'nodes')}`
-      : { followers: 'it can lose only followers', 'no-writes': 'no writes', split: 'split' }[expected];
-
-async function awaitExpected({ report, note }: Trying, client: CanaryClient, test: FileTest): Promise<void> {
+async function awaitExpected({ report, note }: FolderTrying, client: CanaryClient, test: FileTest): Promise<void> {
   const { lab } = client;
   const claimed = expectedWords(test.expect);
   note(`waiting for the verdict: ${claimed}`);
@@ -100,14 +88,14 @@ async function awaitExpected({ report, note }: Trying, client: CanaryClient, tes
   report({ ...check, result: isShown ? 'passed' : 'failed', details: [`The verdict was ${headlineWords(lab)}.`] });
 }
 
-async function tryRepair(trying: Trying, test: FileTest, repair: string): Promise<void> {
-  const { bench, report, note, file } = trying;
-  const client = await writtenLab(trying, shapeOf(file, test.nodes, test.set));
+async function tryRepair(trying: FolderTrying, test: FileTest, repair: string): Promise<void> {
+  const { bench, report, note, recipe } = trying;
+  const client = await writtenLab(trying, shapeOf(recipe, test.nodes, test.set));
   const nodes = await strike(trying, client, test);
   const { lab } = client;
   await lab.until(client.failover + grace * lab.factor, () => lab.isSteady && isExpected(client, test.expect));
   note(`do ${repair}`);
-  await runAction(client, repair, nodes, {});
+  await runAction(trying, client, repair, nodes, {});
   const wrong = (await bench.whyNotBack()) ?? ((await client.write()) === null ? 'no write works' : null);
   report(checkOf(`do ${repair}`, 'the lab is healthy, and writes work', wrong, client.lastFailure));
   if (wrong === null) await bench.discard();

@@ -1,5 +1,5 @@
 import type { FileDatabase, RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
-import type { Case, Trying } from '../case.ts';
+import type { FolderCase, FolderTrying } from '../case.ts';
 import { shapeOf } from '../lab/shape.ts';
 import { Roles } from '../lab/roles.ts';
 import { stopServices } from '../lab/services.ts';
@@ -7,6 +7,7 @@ import type { TestedLab } from '../lab/tested-lab.ts';
 import type { Check } from '../report.ts';
 import { runStatus, statusDetails, type StatusRun } from '../writing/status-run.ts';
 import { unformed } from './file.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
 
 /** Milliseconds of processor time above which a status script is too dear: it runs every second or two on every node. */
 const dearScript = 50;
@@ -19,14 +20,14 @@ for _ in 1 2 3; do time bash -eu -o pipefail -c "$script" >/dev/null 2>&1 || tru
 const timedTimeout = 30_000;
 
 /** The case that needs the lab of `file/scripts`. */
-export const unformedCase: Case = {
+export const unformedCase: FolderCase = {
   id: 'status/unformed',
   title: 'Before bootstrap, every status is none',
   quick: true,
-  run: async ({ file, bench, report }) => {
+  run: async ({ recipe, bench, report }) => {
     if (bench.lab === null) await bench.deploy(unformed);
     const lab = await bench.open();
-    for (const database of file.databases) {
+    for (const database of recipe.databases) {
       const run = await runStatus(lab, database, lab.view.nodes[0]?.name ?? '');
       report(checkOfRun(`status of ${database.id}`, 'role none', run, run.role === 'none' ? 'passed' : 'failed'));
     }
@@ -34,9 +35,9 @@ export const unformedCase: Case = {
 };
 
 /** The cases for status scripts in a lab that has formed. */
-export const statusCases = (file: RecipeFile): readonly Case[] => [
+export const statusCases = (recipe: RecipeFile): readonly FolderCase[] => [
   { id: 'status/healthy', title: 'Every node prints a valid status, and cheaply', quick: true, run: tryHealthy },
-  ...(file.services.length === 0
+  ...(recipe.services.length === 0
     ? []
     : [
         {
@@ -56,14 +57,20 @@ const checkOfRun = (what: string, claimed: string, run: StatusRun, result: Check
   details: statusDetails(run),
 });
 
-async function tryHealthy({ file, bench, report }: Trying): Promise<void> {
-  const lab = await bench.healthy(shapeOf(file));
-  for (const database of file.databases) {
+async function tryHealthy({ recipe, bench, report }: FolderTrying): Promise<void> {
+  const lab = await bench.healthy(shapeOf(recipe));
+  for (const database of recipe.databases) {
     const costs = [];
     for (const node of lab.usable) {
       const run = await runStatus(lab, database, node);
       const check = checkOfRun(`status of ${database.id} on ${node}`, 'a valid line', run, 'passed');
       if (run.role === null) report({ ...check, result: 'failed' });
+      else if (run.ignored.length > 0)
+        report({
+          ...check,
+          happened: `${run.words}, and ${listed(run.ignored)}, which this kind ignores`,
+          result: 'warning',
+        });
       else if (run.stderr.length === 0) report(check);
       else report({ ...check, happened: `${run.words}, and errors on stderr`, result: 'warning' });
       costs.push(await processorTime(lab, database, node));
@@ -85,13 +92,13 @@ async function processorTime(lab: TestedLab, { status, user }: FileDatabase, nod
   return Math.min(...runs.map(([, a, b, c, d]) => Number(`${a}${b}`) + Number(`${c}${d}`)));
 }
 
-async function tryStopped({ file, bench, report }: Trying): Promise<void> {
-  const lab = await bench.healthy(shapeOf(file));
-  const roles = new Roles(file, lab.view);
+async function tryStopped({ recipe, bench, report }: FolderTrying): Promise<void> {
+  const lab = await bench.healthy(shapeOf(recipe));
+  const roles = new Roles(recipe, lab.view);
   const node = roles.followers[0] ?? roles.pick('leader');
-  const services = file.services.map(({ name }) => name);
+  const services = recipe.services.map(({ name }) => name);
   await stopServices(lab, [node], services);
-  for (const database of file.databases) {
+  for (const database of recipe.databases) {
     const run = await runStatus(lab, database, node);
     const works = run.role === 'leader' || run.role === 'follower';
     const result = works ? 'failed' : run.role === 'stopped' ? 'passed' : 'warning';

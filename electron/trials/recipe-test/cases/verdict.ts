@@ -6,6 +6,7 @@ import { stopServices } from '../lab/services.ts';
 import type { CanaryClient } from '../writing/canary-client.ts';
 import { tryLoss, tryState } from '../writing/faults.ts';
 import { keyOfKill, tryRounds, type State } from '../writing/rounds.ts';
+import type { Tested } from '../tested.ts';
 
 const losses = { kill: 'killed', pause: 'paused', cut: 'cut' } as const;
 
@@ -18,13 +19,19 @@ const caseOf = (name: string, title: string, state: State): Case => ({
   run: (trying) => tryRounds(trying, state),
 });
 
-/** The states that every recipe is tested in, with its default lab. */
-export function stateCases(file: RecipeFile): readonly Case[] {
-  const shape = shapeOf(file);
-  const healthy: Case = { ...caseOf('healthy', 'Healthy', { shape, fault: '' }), quick: true };
+/** The kills in a healthy lab. */
+export const healthyCase = (recipe: Tested): Case => ({
+  ...caseOf('healthy', 'Healthy', { shape: shapeOf(recipe), fault: '' }),
+  quick: true,
+});
+
+/** The states that every folder is tested in, with its default lab. */
+export function stateCases(recipe: RecipeFile): readonly Case[] {
+  const shape = shapeOf(recipe);
+  const healthy = healthyCase(recipe);
   // The client needs a node that is left.
   if (shape.nodes === 1) return [healthy];
-  const { leaderless, words } = mainDatabase(file);
+  const { leaderless, words } = mainDatabase(recipe);
   const roles = leaderless ? (['follower'] as const) : (['follower', 'leader'] as const);
   const who = (role: 'leader' | 'follower') => (role === 'leader' ? `the ${words.leader}` : `one ${words.follower}`);
   const lost = roles.flatMap((role) =>
@@ -36,7 +43,7 @@ export function stateCases(file: RecipeFile): readonly Case[] {
       }),
     ),
   );
-  const stopped = file.services.flatMap(({ name }) =>
+  const stopped = recipe.services.flatMap(({ name }) =>
     roles.map((role) =>
       caseOf(`${role}-without-${name}`, `With the service ${name} stopped on ${who(role)}`, {
         shape,
@@ -50,15 +57,15 @@ export function stateCases(file: RecipeFile): readonly Case[] {
       }),
     ),
   );
-  return [healthy, ...quorumCases(file), ...lost, ...stopped];
+  return [healthy, ...quorumCases(recipe), ...lost, ...stopped];
 }
 
 /** So many followers that no majority is left. That is counted here, because the status may be wrong about its quorum. */
 const majorityOf = ({ lab, roles }: CanaryClient) => roles.followers.slice(0, Math.ceil(lab.usable.length / 2));
 
-function quorumCases(file: RecipeFile): readonly Case[] {
-  if (!file.databases.some(({ kind }) => kind === 'majority')) return [];
-  const shape = shapeOf(file);
+function quorumCases(recipe: RecipeFile): readonly Case[] {
+  if (!recipe.databases.some(({ kind }) => kind === 'majority')) return [];
+  const shape = shapeOf(recipe);
   const lose = (trying: Trying, client: CanaryClient) => {
     trying.tried.set(keyOfKill({ shape, fault: '' }, client, majorityOf(client)), trying.id);
     return tryLoss(trying, client, 'kill', majorityOf(client));
@@ -78,13 +85,16 @@ function quorumCases(file: RecipeFile): readonly Case[] {
 }
 
 /** The healthy case in other labs: with the other value of each boolean setting, and with five nodes. */
-export function variantCases(file: RecipeFile): readonly Case[] {
-  const flipped = file.settings.flatMap(({ key, type, default: usual }) => {
+export function variantCases(recipe: RecipeFile): readonly Case[] {
+  const flipped = recipe.settings.flatMap(({ key, type, default: usual }) => {
     if (type !== 'boolean') return [];
-    const shape = shapeOf(file, null, { [key]: !usual });
+    const shape = shapeOf(recipe, null, { [key]: !usual });
     return [caseOf(`${key}-${!usual}`, `Healthy, with ${key}=${!usual}`, { shape, fault: '' })];
   });
-  const { min, max, default: usual } = file.nodes;
+  const { min, max, default: usual } = recipe.nodes;
   if (min > largerLab || max < largerLab || usual === largerLab) return flipped;
-  return [...flipped, caseOf('five-nodes', 'Healthy, with five nodes', { shape: shapeOf(file, largerLab), fault: '' })];
+  return [
+    ...flipped,
+    caseOf('five-nodes', 'Healthy, with five nodes', { shape: shapeOf(recipe, largerLab), fault: '' }),
+  ];
 }

@@ -10,9 +10,9 @@ import { execute } from '../../../steps/execute.ts';
 import { ExecutionRecord } from '../../../steps/execution-record.ts';
 import { withStep, type Backend, type ScriptCall } from './backend.ts';
 
-/** The backend for a test of this recipe on real engines. */
+/** The backend for a test of this recipe on real engines. @param file null if it is built in */
 export function backendOf(
-  file: RecipeFile,
+  file: RecipeFile | null,
   given: Pick<Backend, 'client' | 'openTrials'> & { readonly engine: Pick<Engines, 'list' | 'exec' | 'of'> },
 ): Backend {
   const { client, engine, openTrials } = given;
@@ -23,18 +23,27 @@ export function backendOf(
     runScript: (view, node, script, limits) => {
       const id = view.nodes.find(({ name }) => name === node)?.id;
       if (id === undefined) return Promise.reject(new LabError('node/not-running', `${node} does not exist.`));
-      const environment = { ...valuesOf(file, view, script), ...script.values };
+      const environment = { ...valuesOf(file, view, node, script), ...script.values };
       return engine.exec(id, scriptWords(script.text, script.user, limits.timeout), { ...limits, environment });
     },
-    leave: async (view, node, signal) => leave(file, await engine.of(view.name), { view, node }, signal),
+    leave: async (view, node, signal) => {
+      if (file === null) throw new LabError('internal', 'Only a folder has the steps of leave.');
+      await leave(file, await engine.of(view.name), { view, node }, signal);
+    },
   };
 }
 
-function valuesOf(file: RecipeFile, view: LabView, { kind }: ScriptCall): Record<string, string> {
+function valuesOf(file: RecipeFile | null, view: LabView, node: string, { kind }: ScriptCall): Record<string, string> {
+  const addressOf = (name: string | null) => view.nodes.find((one) => one.name === name)?.addresses[0]?.address ?? '';
+  const withAddresses = (all: readonly string[]) => memberValues(all.map((one) => [one, addressOf(one)]));
+  if (file === null) {
+    // The nodes of a folder have the first two in their environment.
+    const all = view.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
+    return { node, address: addressOf(node), ...withAddresses(all) };
+  }
   if (kind === 'node') return {};
-  const addressOf = (node: string | null) => view.nodes.find(({ name }) => name === node)?.addresses[0]?.address ?? '';
   const { all, leader } = membersIn(file, view);
-  const values = memberValues(all.map((node) => [node, addressOf(node)]));
+  const values = withAddresses(all);
   return kind === 'client' ? values : { ...values, leader: leader ?? '', leaderAddress: addressOf(leader) };
 }
 

@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { RequestInput } from '../../../../shared/model/request.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import { whyUnhealthy } from '../../../../shared/verdict/health.ts';
-import type { RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
+import type { Tested } from '../tested.ts';
 import type { Shape } from './shape.ts';
 import { finished, removeLab, type Backend } from './backend.ts';
 import { TestedLab } from './tested-lab.ts';
@@ -11,7 +11,7 @@ import { allEnded } from '../../../lib/all-ended.ts';
 
 export interface BenchOptions {
   readonly backend: Backend;
-  readonly file: RecipeFile;
+  readonly recipe: Tested;
   /** Which version of the recipe, and where its labs run. */
   readonly request: Pick<RequestInput, 'recipe' | 'recipeVersion' | 'on' | 'vm'>;
   readonly nextName: () => string;
@@ -22,6 +22,7 @@ export interface BenchOptions {
 interface Baseline {
   readonly margin: number;
   readonly warnings: number;
+  readonly isGreen: boolean;
 }
 
 /** The one lab that a series of cases uses. It is kept for the next case of the same shape, and replaced otherwise. */
@@ -40,6 +41,11 @@ export class Bench {
     return this.#lab;
   }
 
+  /** Milliseconds in which a lab has to work again, before its factor. */
+  get recovery(): number {
+    return Math.max(90, 3 * (this.options.recipe.canary?.failover ?? 0)) * 1000;
+  }
+
   /** A lab in which everything works. @throws LabError of its deploy, 'step/timeout' if its verdict does not become steady */
   async healthy(shape: Shape): Promise<TestedLab> {
     const isSame = this.#shape === JSON.stringify(shape);
@@ -49,7 +55,11 @@ export class Bench {
     const why = await this.whyNotBack();
     if (why !== null) throw new LabError('step/timeout', `The new lab does not work: ${why}.`);
     this.#shape = JSON.stringify(shape);
-    this.#baseline = { margin: lab.verdict.margin, warnings: lab.view.warnings.length };
+    this.#baseline = {
+      margin: lab.verdict.margin,
+      warnings: lab.view.warnings.length,
+      isGreen: lab.verdict.mark === 'ok',
+    };
     return lab;
   }
 
@@ -73,9 +83,8 @@ export class Bench {
   /** Waits until the lab works as it did after its deploy. @returns what is still missing at the limit, without a full stop; else null */
   async whyNotBack(): Promise<string | null> {
     const lab = await this.open();
-    const seconds = Math.max(90, 3 * (this.options.file.canary?.failover ?? 0));
-    if (await lab.until(seconds * 1000 * lab.factor, () => lab.isSteady && this.#missing(lab) === null)) return null;
-    return this.#missing(lab) ?? `its verdict keeps changing, now "${lab.verdict.text}"`;
+    if (await lab.until(this.recovery * lab.factor, () => lab.isSteady && this.missing(lab) === null)) return null;
+    return this.missing(lab) ?? `its verdict keeps changing, now "${lab.verdict.text}"`;
   }
 
   /** Destroys the lab, if there is one. @throws LabError 'engine/refused' if something of it is left */
@@ -106,12 +115,14 @@ export class Bench {
     this.#shape = '';
   }
 
-  #missing({ view, verdict }: TestedLab): string | null {
+  /** What keeps a lab from working as it did after its deploy, without a full stop. Null if nothing does. */
+  missing({ view, verdict }: TestedLab): string | null {
     // A setting can cause a warning on purpose, so only more of them than after the deploy count.
-    const { margin, warnings } = this.#baseline ?? { margin: 0, warnings: Number.POSITIVE_INFINITY };
+    const { margin, warnings, isGreen } = this.#baseline ?? { margin: 0, warnings: Infinity, isGreen: false };
     return (
       whyUnhealthy(view.warnings.length > warnings ? view : { ...view, warnings: [] }) ??
-      (verdict.margin < margin ? `the verdict is "${verdict.text}", but it could lose any ${margin} before` : null)
+      (verdict.margin < margin ? `the verdict is "${verdict.text}", but it could lose any ${margin} before` : null) ??
+      (isGreen && verdict.mark !== 'ok' ? `the verdict "${verdict.text}" is not green` : null)
     );
   }
 }

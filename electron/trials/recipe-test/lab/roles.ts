@@ -4,7 +4,8 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import { followers, inSync } from '../../../../shared/verdict/activity.ts';
 import { tallyOf } from '../../../../shared/verdict/quorum.ts';
 import { followersIn, resolveNode } from '../../../../shared/verdict/roles.ts';
-import { mainDatabase, type RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
+import { mainDatabase } from '../../../recipe-folders/format/recipe-file.ts';
+import type { Tested } from '../tested.ts';
 
 /** The nodes whose server of a database the verdict counts on. */
 export function workingIn(database: DatabaseView): readonly string[] {
@@ -24,10 +25,10 @@ export class Roles {
   readonly #working: readonly (readonly string[])[];
 
   constructor(
-    file: RecipeFile,
+    recipe: Tested,
     private readonly view: LabView,
   ) {
-    const { id, leaderless } = mainDatabase(file);
+    const { id, leaderless } = mainDatabase(recipe);
     const database = view.databases.find((one) => one.id === id);
     if (database === undefined) throw new LabError('internal', `${view.name} has no database ${id}.`);
     this.database = database;

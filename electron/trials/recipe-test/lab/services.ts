@@ -2,13 +2,22 @@ import { LabError } from '../../../../shared/errors.ts';
 import { allEnded } from '../../../lib/all-ended.ts';
 import type { ScriptCall } from './backend.ts';
 import type { TestedLab } from './tested-lab.ts';
+import type { ExecResult } from '../../../engines/node-access.ts';
 
 /** Milliseconds for a script that causes or ends a fault. */
 const faultTimeout = 60_000;
 
 /** Runs a script that has to succeed. @param title for the error @throws LabError 'command/failed' | 'command/timeout' */
 export async function mustRun(lab: TestedLab, node: string, title: string, script: ScriptCall): Promise<string> {
-  const { exitCode, stdout, stderr, timedOut } = await lab.run(node, script, faultTimeout);
+  return requireSuccess(await lab.run(node, script, faultTimeout), node, title);
+}
+
+/** What a script has printed. @throws LabError as {@link mustRun} */
+export function requireSuccess(
+  { exitCode, stdout, stderr, timedOut }: ExecResult,
+  node: string,
+  title: string,
+): string {
   if (exitCode === 0) return stdout;
   const detail = `${stdout}${stderr}`;
   if (timedOut) throw new LabError('command/timeout', `${title} did not end on ${node}.`, { detail });

@@ -1,5 +1,5 @@
 import type { Setting } from '../../../../shared/model/request.ts';
-import type { RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
+import type { Tested } from '../tested.ts';
 
 /** The size and settings of a lab. Cases with the same shape share one. */
 export interface Shape {
@@ -9,10 +9,11 @@ export interface Shape {
 }
 
 /** The lab of a recipe with these changes. */
-export function shapeOf(file: RecipeFile, nodes: number | null = null, set: Shape['settings'] = {}): Shape {
-  const changed = file.settings.flatMap(({ key, default: usual }) => {
-    const value = Object.hasOwn(set, key) ? set[key] : undefined;
+export function shapeOf(recipe: Tested, nodes: number | null = null, set: Shape['settings'] = {}): Shape {
+  const all = { ...recipe.usualSettings, ...set };
+  const changed = recipe.settings.flatMap(({ key, default: usual }) => {
+    const value = Object.hasOwn(all, key) ? all[key] : undefined;
     return value === undefined || value === usual ? [] : [[key, value] as const];
   });
-  return { nodes: nodes ?? file.nodes.default, settings: Object.fromEntries(changed) };
+  return { nodes: nodes ?? recipe.nodes.default, settings: Object.fromEntries(changed) };
 }

@@ -72,6 +72,20 @@ export class TestedLab {
     return this.#view.nodes.filter(({ state, cut }) => state === 'running' && !cut).map(({ name }) => name);
   }
 
+  /** Those of {@link usable} that have a client of this cluster. A load balancer has none, and a foreign server is that of another one. */
+  get members(): readonly string[] {
+    const { nodes, databases } = this.#view;
+    const others = [
+      ...nodes.filter(({ auxiliary }) => auxiliary !== undefined).map(({ name }) => name),
+      ...databases.flatMap(({ replicas }) => replicas.filter(({ foreign }) => foreign).map(({ node }) => node)),
+    ];
+    return this.usable.filter((node) => !others.includes(node));
+  }
+
+  get client(): Backend['client'] {
+    return this.backend.client;
+  }
+
   /** Whether {@link repair} has anything to do. */
   get isBroken(): boolean {
     return this.#faults.areNoted;

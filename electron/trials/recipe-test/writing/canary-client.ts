@@ -1,7 +1,8 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { ExecResult } from '../../../engines/node-access.ts';
 import { readList } from '../../../recipe-folders/client/script-client.ts';
-import type { FileCanary, RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
+import type { ClientScripts } from '../../../recipes/troubles/trouble.ts';
+import type { Tested } from '../tested.ts';
 import { Roles, workingIn } from '../lab/roles.ts';
 import type { TestedLab } from '../lab/tested-lab.ts';
 import { lastLines } from '../report.ts';
@@ -13,7 +14,7 @@ const scriptTimeout = 10_000;
 /** Milliseconds between two attempts at a script that has failed. */
 const retryPause = 500;
 
-type ScriptName = 'prepare' | 'write' | 'has' | 'list' | 'remove' | 'probe';
+type ScriptName = 'prepare' | 'write' | 'has' | 'list' | 'remove' | 'probe' | 'works';
 
 type Values = { readonly n?: number; readonly server?: string };
 
@@ -28,19 +29,19 @@ export class CanaryClient {
   readonly drill = newSeries();
   /** Acknowledged writes that have reached all copies. They must outlive every loss that the verdict allows. */
   readonly rows = new Set<number>();
-  readonly canary: FileCanary;
+  readonly canary: ClientScripts;
   /** What the last script that failed has printed. */
   lastFailure: readonly string[] = [];
   #count = 0;
 
   /** @throws LabError 'input/invalid' if the recipe has no canary */
   constructor(
-    readonly file: RecipeFile,
+    readonly recipe: Tested,
     readonly lab: TestedLab,
   ) {
-    if (file.canary === null)
+    if (recipe.canary === null)
       throw new LabError('input/invalid', 'The recipe has no canary, so no write can be tried.');
-    this.canary = file.canary;
+    this.canary = recipe.canary;
   }
 
   /** Milliseconds within which writes must work again. */
@@ -54,7 +55,7 @@ export class CanaryClient {
   }
 
   get roles(): Roles {
-    return new Roles(this.file, this.lab.view);
+    return new Roles(this.recipe, this.lab.view);
   }
 
   /** A number that was not written yet. */
@@ -64,13 +65,13 @@ export class CanaryClient {
 
   /** Runs a script once. One that the recipe does not have succeeds, and one on a node that has just ended fails. */
   async run(name: ScriptName, node: string, values: Values = {}, signal?: AbortSignal) {
-    const text = this.canary[name];
+    const text = this.canary[name] ?? null;
     if (text === null) return { exitCode: 0, stdout: '', stderr: '', timedOut: false };
     const given = {
       ...(['write', 'has', 'remove'].includes(name) ? { drill: this.drill } : {}),
       ...Object.fromEntries(Object.entries(values).map(([key, value]) => [key, String(value)])),
     };
-    const script = { text, user: this.canary.user, kind: 'client', values: given } as const;
+    const script = { text, user: this.canary.user ?? null, kind: 'client', values: given } as const;
     const result = await this.lab.run(node, script, scriptTimeout, signal).catch(asFailure);
     if (result.exitCode !== 0) this.lastFailure = printedBy(`canary.${name}`, node, result);
     return result;
@@ -81,7 +82,7 @@ export class CanaryClient {
     let printed: string | null = null;
     let attempts = 0;
     await this.#retry(async () => {
-      const among = nodes ?? this.lab.usable;
+      const among = nodes ?? this.lab.members;
       const node = among[attempts++ % among.length];
       const result = node === undefined ? null : await this.run(name, node, values());
       if (result?.exitCode === 0) printed = result.stdout;

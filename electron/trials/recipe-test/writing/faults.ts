@@ -9,7 +9,7 @@ import type { TestedLab } from '../lab/tested-lab.ts';
 import { secondsSince } from '../report.ts';
 import { CanaryClient } from './canary-client.ts';
 import { judgeFault, lackWords, lostWords, type Evidence, type Rows } from './judge.ts';
-import { silentStatuses } from './status-run.ts';
+import { silentServers, silentStatuses } from './status-run.ts';
 import { watchWrites, type Watched } from './watch-writes.ts';
 
 /** The headline with its second line, for the details of a check. */
@@ -19,8 +19,8 @@ export function headlineWords({ view }: Pick<TestedLab, 'view'>): string {
 }
 
 /** A healthy lab, in which a write has reached all copies. @throws LabError if there is no such write, or of the deploy */
-export async function writtenLab({ file, bench, note }: Trying, shape: Shape): Promise<CanaryClient> {
-  const client = new CanaryClient(file, await bench.healthy(shape));
+export async function writtenLab({ recipe, bench, note }: Trying, shape: Shape): Promise<CanaryClient> {
+  const client = new CanaryClient(recipe, await bench.healthy(shape));
   note('writing to the healthy lab');
   const failed = (message: string) =>
     new LabError('command/failed', message, { detail: client.lastFailure.join('\n') });
@@ -46,35 +46,39 @@ export async function tryLoss(
   const what = `${action} ${listed(nodes.map((node) => roles.named(node)))}`;
   const before = canWrite(lab.view, nodes);
   const said = `The verdict was ${headlineWords(lab)}${before.can ? '' : `: ${before.why}`}.`;
+  const silent = silentServers(lab);
   trying.note(what);
   await lab.act(action, nodes);
   // A new leader has needed the quorum that the old one may only not have missed yet.
   const needsNewLeader = roles.leader !== null && nodes.includes(roles.leader);
   const watched = await watchWrites(client, !needsNewLeader && !(isFirstStep && before.can));
-  await reportFault(trying, client, { what, before, said: [said] }, watched);
+  await reportFault(trying, client, { what, before, said: [said], silent }, watched);
 }
 
 /** Compares the writes with what the verdict says now, after a fault that it does not predict. */
 export async function tryState(trying: Trying, client: CanaryClient, what: string): Promise<void> {
   trying.note(what);
   const watched = await watchWrites(client, !canWrite(client.lab.view, []).can);
-  await reportFault(trying, client, { what, before: null, said: [] }, watched);
+  await reportFault(trying, client, { what, before: null, said: [], silent: [] }, watched);
 }
 
 interface Fault extends Pick<Evidence, 'before'> {
   readonly what: string;
   /** Lines about the verdict before it. */
   readonly said: readonly string[];
+  /** The nodes whose servers did not respond before it, e.g. because they hang. */
+  readonly silent: readonly string[];
 }
 
-async function reportFault(trying: Trying, client: CanaryClient, { what, before, said }: Fault, watched: Watched) {
+async function reportFault(trying: Trying, client: CanaryClient, fault: Fault, watched: Watched) {
+  const { what, before, said, silent } = fault;
   const { writes, pause, last, view } = watched;
   const now = canWrite(view, []);
   const rows = writes === 'stop' || last === null ? {} : { rows: await rowsAfter(client, last, now) };
   const outcome = judgeFault({ before, now, writes, pause, ...rows });
   const printed = outcome.result === 'failed' ? client.lastFailure : [];
   trying.report({ what, ...outcome, details: [...said, `Afterwards it was ${headlineWords(watched)}.`, ...printed] });
-  for (const silent of await silentStatuses(trying.file, client.lab)) trying.report(silent);
+  for (const check of await silentStatuses(trying.recipe, client.lab, silent)) trying.report(check);
 }
 
 async function rowsAfter(client: CanaryClient, last: number, now: Writability): Promise<Rows> {

@@ -98,7 +98,7 @@ function openRounds(trying: Trying, state: State, client: CanaryClient, done: Se
   if (!canWrite(lab.view, []).can) return [];
   return roundsIn(roles, lab.verdict.margin).filter(({ label, nodes }) => {
     // The client needs a node.
-    if (done.has(label) || lab.usable.length <= nodes.length) return false;
+    if (done.has(label) || lab.members.length <= nodes.length) return false;
     const isPromised = canWrite(lab.view, nodes).can;
     const same = trying.tried.get(keyOfKill(state, client, nodes));
     if (same === undefined && (isPromised || !trying.quick)) return true;

@@ -1,5 +1,5 @@
-import type { FileDatabase, RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
-import { readStatusLine } from '../../../recipe-folders/observe/status-line.ts';
+import type { Tested } from '../tested.ts';
+import { ignoredFields, readStatusLine } from '../../../recipe-folders/observe/status-line.ts';
 import type { TestedLab } from '../lab/tested-lab.ts';
 import { lastLines, type Check } from '../report.ts';
 
@@ -12,21 +12,33 @@ export interface StatusRun {
   readonly role: string | null;
   /** E.g. `role leader`, or why there is no valid line. */
   readonly words: string;
+  /** The fields that its kind of database has no use for. */
+  readonly ignored: readonly string[];
   readonly stdout: readonly string[];
   readonly stderr: readonly string[];
 }
 
 /** Runs the status script of a database on a node. One that takes too long gets a second chance, since the machine can be busy. */
-export async function runStatus(lab: TestedLab, { status, user }: FileDatabase, node: string): Promise<StatusRun> {
+export async function runStatus(
+  lab: TestedLab,
+  database: Tested['databases'][number],
+  node: string,
+): Promise<StatusRun> {
+  const { status = '', user = null } = database;
   const run = () => lab.run(node, { text: status, user, kind: 'node' }, statusTimeout);
   const first = await run();
   const { exitCode, stdout, stderr, timedOut } = first.timedOut ? await run() : first;
-  const printed = { stdout: lastLines(stdout), stderr: lastLines(stderr) };
+  const printed = { ignored: [], stdout: lastLines(stdout), stderr: lastLines(stderr) };
   if (timedOut) return { role: null, words: `no line within ${statusTimeout / 1000} s`, ...printed };
   if (exitCode !== 0) return { role: null, words: `exit code ${exitCode}`, ...printed };
   const read = readStatusLine(stdout);
   if ('problem' in read) return { role: null, words: `it ${read.problem}`, ...printed };
-  return { role: read.status.role, words: `role ${read.status.role}`, ...printed };
+  return {
+    role: read.status.role,
+    words: `role ${read.status.role}`,
+    ...printed,
+    ignored: ignoredFields(database, read.status),
+  };
 }
 
 /** What a status script has printed, for the details of a check. */
@@ -35,13 +47,21 @@ export const statusDetails = ({ stdout, stderr }: StatusRun): readonly string[] 
   ...stderr.map((line) => `stderr: ${line}`),
 ];
 
+/** The nodes with a server whose state is not known. */
+export const silentServers = ({ view }: TestedLab): readonly string[] =>
+  view.databases.flatMap(({ replicas }) => replicas.filter(({ kind }) => kind === 'unknown').map(({ node }) => node));
+
 /** A warning for each database whose status script fails on a running node now. It has to work in a broken lab, too. */
-export async function silentStatuses(file: RecipeFile, lab: TestedLab): Promise<readonly Check[]> {
+export async function silentStatuses(
+  recipe: Tested,
+  lab: TestedLab,
+  except: readonly string[] = [],
+): Promise<readonly Check[]> {
   const checks: Check[] = [];
-  for (const database of file.databases) {
+  for (const database of recipe.databases.filter(({ status }) => status !== undefined)) {
     const { replicas = [] } = lab.view.databases.find(({ id }) => id === database.id) ?? {};
     const isRunning = (node: string) => lab.view.nodes.some(({ name, state }) => name === node && state === 'running');
-    const silent = replicas.find(({ kind, node }) => kind === 'unknown' && isRunning(node));
+    const silent = replicas.find(({ kind, node }) => kind === 'unknown' && isRunning(node) && !except.includes(node));
     if (silent === undefined) continue;
     const run = await runStatus(lab, database, silent.node);
     if (run.role !== null) continue;

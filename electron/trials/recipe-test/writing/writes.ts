@@ -54,7 +54,7 @@ export class Writes {
   /** Starts the next write if it is due. @throws the error of an earlier one that says nothing about the lab, e.g. of the engine */
   keepUp(pace: number): void {
     if (this.#errors.length > 0) throw this.#errors[0];
-    const usable = this.client.lab.usable.filter((node) => node !== this.apart);
+    const usable = this.client.lab.members.filter((node) => node !== this.apart);
     const { history } = this;
     const node = usable[history.writes.length % usable.length];
     history.pace = pace;

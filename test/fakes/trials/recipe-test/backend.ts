@@ -120,7 +120,9 @@ export class SimulatedBackend implements Backend {
     if (word === 'remove')
       cluster.rows = new Set([...cluster.rows].filter((one) => !one.startsWith(`${values['drill']} `)));
     if (word === 'no-promotion') cluster.change(node, { promotable: false });
-    if (text.includes('systemctl')) cluster.change(node, { serves: text.includes('systemctl start') });
+    if (text.includes('sed -i'))
+      cluster.change(node, { crashes: text.includes('missing.conf'), serves: !text.includes('missing.conf') });
+    else if (text.includes('systemctl')) cluster.change(node, { serves: text.includes('systemctl start') });
     return ended(
       true,
       text.includes('systemctl stop') ? 'server\n' : '',
@@ -128,7 +130,8 @@ export class SimulatedBackend implements Backend {
     );
   }
 
-  async leave(_view: LabView, node: string): Promise<void> {
+  async leave({ name }: LabView, node: string): Promise<void> {
+    this.#cluster(name).change(node, { serves: false });
     this.#note(`leave ${node}`);
   }
 
@@ -136,6 +139,7 @@ export class SimulatedBackend implements Backend {
     const { lab, node, action } = input;
     const run = { runId: 'run' };
     if (name === 'snapshot.list') return [];
+    if (name === 'lab.recipe') return { card: { actions: [], canResize: true } };
     if (name === 'lab.inspect') return this.#cluster(lab).view();
     this.#note(name === 'node.act' ? `${action} ${node}` : name);
     if (name === 'lab.deploy') {
@@ -145,7 +149,9 @@ export class SimulatedBackend implements Backend {
     }
     const cluster = this.#cluster(lab);
     if (name === 'lab.destroy') this.labs.delete(lab);
-    if (name === 'node.act') cluster.change(node, changes[action]);
+    if (name === 'node.act' && !(action === 'restart' && this.flaws.restart === 'fails'))
+      cluster.change(node, changes[action]);
+    if (action === 'restart' && this.flaws.restart === 'erases') cluster.rows.clear();
     if (name === 'lab.act')
       for (const one of cluster.nodes.keys())
         cluster.change(one, { ...changes[action], serves: this.flaws.cannotStartCold !== true });

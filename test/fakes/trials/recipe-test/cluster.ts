@@ -2,6 +2,7 @@ import type { DatabaseView, Replica } from '../../../../shared/model/database.ts
 import type { LabView, NodeView } from '../../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import { activeBackup, database, replica } from '../../shared/replicas.ts';
+import { withMissingWarnings } from '../../../../electron/labs/missing-warnings.ts';
 
 /** What a simulated product does, and what its recipe says about it. Without any of these, both are sound. */
 export interface Flaws {
@@ -21,6 +22,8 @@ export interface Flaws {
   readonly actionsErase?: true;
   /** Removed members still count for the majority, which the status does not show. */
   readonly neverForgets?: true;
+  /** What a restart of a node does, which is the advice for a stopped server. */
+  readonly restart?: 'fails' | 'erases';
   /** After all nodes were stopped, none starts its server. */
   readonly cannotStartCold?: true;
 }
@@ -33,6 +36,7 @@ interface Node {
   cut: boolean;
   serves: boolean;
   promotable: boolean;
+  crashes?: boolean;
 }
 
 /** One lab of a product with a leader. Its state follows the clock, so tests use fake timers. */
@@ -114,15 +118,11 @@ export class Cluster {
     });
     const databases = [this.kind === 'majority' ? this.#voters() : this.#copies()];
     const { request } = this;
-    return {
-      name: request.name,
-      request,
-      state: 'complete',
-      nodes,
-      databases,
-      warnings: [],
-      at: 0,
-    } as unknown as LabView;
+    const warnings = [...this.nodes]
+      .filter(([, { crashes }]) => crashes)
+      .map(([node]) => ({ code: 'replica/crashing', message: '', node, quote: { node, text: 'missing.conf' } }));
+    const view = { name: request.name, request, state: 'complete', observed: true, nodes, databases, warnings, at: 0 };
+    return withMissingWarnings(view as unknown as LabView, [], () => true);
   }
 
   #silent(name: string): Partial<Replica> | null {

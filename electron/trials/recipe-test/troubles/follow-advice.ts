@@ -1,0 +1,63 @@
+import { commandOf, type Remedy } from '../../../../shared/verdict/remedy.ts';
+import { checkOf, type Trying } from '../case.ts';
+import type { Check } from '../report.ts';
+import type { CanaryClient } from '../writing/canary-client.ts';
+import { shownLines } from './judge-state.ts';
+import type { User } from './user.ts';
+
+/** Milliseconds for a repair to work, before one is followed that has only been offered since. */
+const patience = 30_000;
+
+/** More repairs than one for each service of three nodes lead nowhere. */
+const mostRepairs = 10;
+
+/**
+ * Follows the first repair that is offered, and then the next one, until the lab works as it did after its deploy.
+ * @param isMended the user has just done what the advice said in words
+ * @throws LabError of a repair that fails
+ */
+export async function followAdvice(
+  { bench, note }: Trying,
+  user: User,
+  client: CanaryClient,
+  isMended: boolean,
+): Promise<Check> {
+  const { lab } = user;
+  const lineOf = (remedy: Remedy) => commandOf(lab.name, remedy);
+  const followed: string[] = [];
+  const next = () => user.offered.find((remedy) => !followed.includes(lineOf(remedy)));
+  let isDue: (remedy: Remedy) => boolean = () => !isMended;
+  let since = Date.now();
+  const isBack = () => lab.isSteady && bench.missing(lab) === null;
+  const isNext = () => {
+    const remedy = lab.isSteady ? next() : undefined;
+    return remedy !== undefined && (isDue(remedy) || Date.now() - since > patience * lab.factor);
+  };
+  while (followed.length < mostRepairs) {
+    await lab.until(bench.recovery * lab.factor, () => isBack() || isNext());
+    const remedy = isBack() ? undefined : next();
+    if (remedy === undefined) break;
+    followed.push(lineOf(remedy));
+    // The same fault on another node has a repair of its own, and a node that was removed is replaced.
+    const others = user.offered.map(lineOf);
+    note(`law 5: ${lineOf(remedy)}`);
+    await user.follow(remedy);
+    since = Date.now();
+    isDue = (one) => one.do === 'add-member' || others.includes(lineOf(one));
+  }
+  const done = [...(isMended ? ['mend'] : []), ...followed.map((line) => line.replaceAll(` ${lab.name}`, ' LAB'))];
+  const wrong = bench.missing(lab) ?? (await whyNoWork(client));
+  const what = `law 5: ${done.join('; ') || 'follow the advice'}`;
+  const happened = wrong !== null && done.length === 0 ? 'no repair is offered' : wrong;
+  return checkOf(what, 'the lab is healthy, and works', happened, [...shownLines(client), ...client.lastFailure]);
+}
+
+/** Why a client on some member gets no work done, without a full stop. Null if all do. */
+export async function whyNoWork(client: CanaryClient): Promise<string | null> {
+  client.lastFailure = [];
+  for (const node of client.lab.members) {
+    if ((await client.write([node])) === null) return `a client on ${node} cannot write`;
+    if ((await client.succeed('works', undefined, [node])) === null) return `the work on ${node} does not get done`;
+  }
+  return null;
+}

@@ -1,0 +1,23 @@
+import { plural } from '../../../../shared/text/sentences.ts';
+import { canWrite } from '../../../../shared/verdict/can-write.ts';
+import type { Expected } from '../../../recipes/troubles/trouble.ts';
+import type { CanaryClient } from './canary-client.ts';
+
+/** Whether the verdict is what a test expects. */
+export function isExpected({ lab, roles }: CanaryClient, expected: Expected): boolean {
+  const now = canWrite(lab.view, []);
+  const { margin, expendable } = lab.verdict;
+  if (expected === 'split') return !now.can && now.cause === 'split';
+  if (expected === 'no-writes') return !now.can && !['split', 'unknown', 'electing'].includes(now.cause);
+  if (!now.can) return false;
+  if (expected !== 'followers') return margin === expected;
+  return roles.followers.some((node) => expendable.includes(node)) && !expendable.includes(roles.leader ?? '');
+}
+
+/** For the claim of a check. */
+export const expectedWords = (expected: Expected): string =>
+  expected === 0
+    ? 'there is a node that it cannot lose'
+    : typeof expected === 'number'
+      ? `it can lose any ${expected} ${plural(expected, 'node', 'nodes')}`
+      : { followers: 'it can lose only followers', 'no-writes': 'no writes', split: 'split' }[expected];
