@@ -5,16 +5,16 @@ import type { History } from '../history.ts';
 
 /** Adds the last and the first good write to the events, if writes were interrupted. */
 export function lapsWithWrites(seen: readonly Lap[], history: History, at: Millis): DrillView['laps'] {
-  if (!wasInterrupted(history, at)) {
-    const moved = lapOf({ laps: seen }, 'leader') !== undefined;
-    return seen.filter(({ id }) => moved || id !== 'settled');
-  }
+  const moved = lapOf({ laps: seen }, 'leader') !== undefined;
+  if (!wasInterrupted(history, at)) return seen.filter(({ id }) => moved || id !== 'settled');
   const { last, first } = longestGap(history, at);
   const written = [
     ...(last === null ? [] : [{ id: 'last-write', title: 'Last good write', ms: last - at }]),
     ...(first === null ? [] : [{ id: 'first-write', title: 'First good write', ms: first - at }]),
   ];
-  return [...seen, ...written].toSorted((a, b) => a.ms - b.ms);
+  // Without a new leader, the roles can look stable only because the cluster has not noticed the fault yet.
+  const isEarly = ({ id, ms }: Lap) => id === 'settled' && !moved && (first === null || ms < first - at);
+  return [...seen.filter((lap) => !isEarly(lap)), ...written].toSorted((a, b) => a.ms - b.ms);
 }
 
 /**

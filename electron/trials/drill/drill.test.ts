@@ -50,6 +50,26 @@ test('records the events after a leader is killed with their times, and removes 
   expect(drill.view().left).toBeNull();
 });
 
+test('does not call a cluster stable whose writes still fail', async () => {
+  const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
+  const group = (...states: ('up' | 'silent')[]) => {
+    const seen = cluster(states, false);
+    return viewOf([{ ...seen, traits: { ...seen.traits, leaderless: true } }], states[0] === 'up' ? [] : ['node-1']);
+  };
+  const { drill, task, strike, see } = openDrill(servers, group('up', 'up', 'up'));
+  await finish(drill.baseline(task));
+  await strike();
+  const measuring = drill.measure(task);
+  await pass(600);
+  see(group('silent', 'up', 'up'));
+  await pass(2000);
+  const at = Date.now();
+  servers.lead('node-2');
+  await finish(measuring);
+  const { laps, at: faultAt } = drill.view();
+  expect(laps.filter(({ id, ms }) => id === 'settled' && ms < at - (faultAt ?? 0))).toEqual([]);
+});
+
 test('writes to the new leader immediately while a paused one still holds its connection', async () => {
   const servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
   const { drill, task, strike, see, breakNode } = openDrill(servers, clusterView('up', 'up', 'up'), { fault: 'pause' });

@@ -12,6 +12,7 @@ import { leaderOf } from '../checks/stable.ts';
 export class Laps {
   readonly #laps: Lap[] = [];
   readonly #leader: string | null;
+  readonly #hasLeaders: boolean;
   /** Whether a kernel has reported that an address moved. */
   #hasArrived = false;
   /** Whether there was a time without a leader. */
@@ -29,6 +30,7 @@ export class Laps {
   ) {
     const found = before.databases.find(({ id }) => id === database);
     this.#leader = found === undefined ? null : leaderOf(found);
+    this.#hasLeaders = found?.traits.leaderless !== true;
     this.#addresses = addressesIn(before);
   }
 
@@ -69,7 +71,7 @@ export class Laps {
    * @param again whether it can be the old leader, whose server was killed
    */
   leads(node: string, at: Millis, again: boolean): void {
-    if (node !== this.#leader || again) this.add('leader', `${node} leads`, at);
+    if (this.#hasLeaders && (node !== this.#leader || again)) this.add('leader', `${node} leads`, at);
   }
 
   see(view: LabView): void {
