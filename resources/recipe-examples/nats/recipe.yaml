@@ -43,7 +43,7 @@ databases:
       systemctl is-active -q nats || exec echo '{"role":"stopped"}'
       ask-http 8222 '/raftz?acc=$G' | jq -c --arg node "$node" 'first(.[][]) // null |
         if . == null then {role: "joining"} else {
-          role: (if .state == "LEADER" then "leader" elif .leader then "follower" else "candidate" end),
+          role: (if .state == "LEADER" then "leader" elif .catching_up then "joining" elif .leader then "follower" else "candidate" end),
           id, leader, term, index: .applied, needed: .quorum_needed,
           members: ([{id, address: $node}] + [.peers | to_entries[] | {id: .key, address: .value.name}])} end'
 

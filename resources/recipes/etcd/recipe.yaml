@@ -33,6 +33,7 @@ databases:
     label: Raft
     service: etcd
     ports: { peers: 2380, clients: 2379 }
+    data: /var/lib/etcd
     forwardsWrites: true
     words: { id: Member ID }
     status: |
@@ -54,14 +55,22 @@ databases:
         json=${json//\":\"$id\"/$hex}
         json=${json//\":$id/$hex}
       done
-      exec jq -sc '. as [$members, $s] | if $s.error then error($s.error) end
-        | ($s.errors // [] | any(contains("NOSPACE"))) as $full | {
+      # Reads need no sync, so only the log shows a slow disk. That is over when the WAL was written later without such a line.
+      log=/var/log/services/etcd/current slow=
+      if [[ $(<$log) == *'slow fdatasync'* ]]; then
+        since=$(($(stat -c %Y /var/lib/etcd/member/wal/*.wal | sort -n | tail -n 1) - 15))
+        since=$(date -u +%FT%T -d "@$((since > EPOCHSECONDS - 180 ? since : EPOCHSECONDS - 180))")
+        slow=$(awk -v since="$since" '$1 >= since && /slow fdatasync/ && ++count == 2 { print "yes" }' $log)
+      fi
+      exec jq -sc --arg slow "$slow" '. as [$members, $s] | if $s.error then error($s.error) end
+        | ([$s.errors[]? | capture("alarm:(?<name>\\w+)").name] | unique | join(" and ")) as $alarms | {
         role: (if $s.isLearner then "learner" elif $s.leader == null then "candidate"
                elif $s.leader == $s.header.member_id then "leader" else "follower" end),
         id: $s.header.member_id, cluster: $s.header.cluster_id, leader: $s.leader,
         term: ($s.raftTerm | tonumber? // null), index: ($s.raftAppliedIndex | tonumber? // null),
         members: [$members[] | {id: (.id | tostring), address: .peerURLs[0], votes: (.isLearner | not)}],
-        outage: (if $full then "etcd has raised the alarm NOSPACE" else null end), repair: "free-space",
+        outage: (if $alarms == "" then null else "etcd has raised the alarm \($alarms)" end),
+        warning: (if $slow == "" then null else "etcd has logged a slow fdatasync for its last writes" end),
         facts: {Revision: $s.header.revision, Size: ($s.dbSize | if . then "\(tonumber / 1024) KiB" end)}}' <<<"$json"
 
 prepare:
@@ -185,3 +194,102 @@ connect:
 
 tests:
   - { title: The quota is used up, set: { quota: 4 }, do: fill, expect: no-writes, repair: free-space }
+
+causes:
+  # Freeing space would also clear this alarm, without repairing the member.
+  - pattern: [alarm*CORRUPT, corrupt cluster]
+    sentence: The data of a member differs from that of the others. Find it with etcdctl endpoint hashkv --cluster, and replace it. Then run etcdctl alarm disarm.
+  - pattern: [alarm NOSPACE, database space exceeded]
+    sentence: The database has reached its quota, and keeps every old revision until it is compacted.
+    repair: free-space
+  - pattern: slow fdatasync
+    sentence: The disk needs more than a second for a sync, so writes and heartbeats time out. Give etcd a faster disk, or one of its own.
+  - pattern: no space left on device
+    sentence: The disk is full. Free some space, and etcd starts again.
+  - pattern: [tocommit(*) is out of range, has already been bootstrapped, member count is unequal]
+    sentence: It has lost its data, but the others remember what it had. It can only join again as a new member.
+    repair: remove-member
+  - pattern: [crc mismatch, max entry size limit exceeded, failed to open database, failed to recover v3 backend]
+    sentence: Its files are damaged. It can only join again as a new member.
+    repair: remove-member
+  - pattern: member has been permanently removed
+    sentence: It was removed from the cluster, and cannot return with its old data.
+    repair: remove-member
+  - pattern: [error converting YAML, error unmarshaling]
+    sentence: /etc/etcd.yaml has a mistake. Correct it, and etcd starts again.
+  - pattern: Failed to connect to * port 2379
+    sentence: Nothing listens on that address. Check listen-client-urls in /etc/etcd.yaml, and restart etcd.
+
+troubles:
+  quota-full:
+    title: The quota is used up
+    set: { quota: 4 }
+    stage: [{ do: fill }]
+    says: [NOSPACE, free-space]
+    expect: no-writes
+  corrupt-alarm:
+    title: The alarm CORRUPT is raised
+    stage:
+      - run: |
+          id=$(ask-http 2379 /v3/maintenance/status {} | jq .header.member_id)
+          ask-http 2379 /v3/maintenance/alarm "{\"action\":\"ACTIVATE\",\"alarm\":\"CORRUPT\",\"memberID\":$id}"
+    says: [CORRUPT, hashkv]
+    expect: no-writes
+    mend: [{ run: etcdctl alarm disarm }]
+  # The WAL alone is larger than the small disk.
+  disk-full:
+    title: The disk of a member is full
+    stage:
+      - on: follower
+        run: |
+          systemctl stop etcd
+          mv /var/lib/etcd/member/snap /dev/shm/ && ln -s /dev/shm/snap /var/lib/etcd/member/snap
+          head -c 70M /dev/zero >/dev/shm/fill || systemctl start etcd
+      - { run: head -c 750000 /dev/zero | base64 -w0 | etcdctl put ballast }
+    about: follower
+    says: The disk is full
+    quotes: no space left on device
+    expect: 0
+    mend: [{ on: follower, run: rm /dev/shm/fill }]
+  wal-damaged:
+    title: The WAL of a member is damaged
+    stage:
+      - on: follower
+        run: |
+          systemctl stop etcd
+          for wal in /var/lib/etcd/member/wal/*.wal; do printf damaged | dd of="$wal" bs=1 seek=40 conv=notrunc; done
+          systemctl start etcd
+    about: follower
+    says: [keeps crashing, member remove]
+    expect: 0
+  founder-wiped:
+    title: The first member has lost its data, and was set up again with a new token
+    stage:
+      - { on: follower, do: move-leader }
+      - run: |
+          systemctl stop etcd && rm -r /var/lib/etcd/member
+          sed -i 's/^initial-cluster-token:.*/&-new/' /etc/etcd.yaml && systemctl start etcd
+    about: leader
+    says: another cluster
+    expect: 0
+  member-never-started:
+    title: A member was added, and never started
+    stage:
+      - run: until etcdctl member add ghost --peer-urls="http://${address%.*}.14:2380"; do sleep 1; done
+    says: [node-4, member remove]
+    expect: 0
+  config-typo:
+    title: The configuration of a member has a typo
+    stage: [{ on: follower, run: "echo 'heartbeat-interval: fast' >>/etc/etcd.yaml && systemctl restart etcd" }]
+    about: follower
+    says: [keeps crashing, has a mistake]
+    expect: 0
+    mend: [{ on: follower, run: sed -i /heartbeat-interval/d /etc/etcd.yaml }]
+  listens-locally:
+    title: A member only listens for clients on 127.0.0.1
+    stage:
+      [{ on: follower, run: "sed -i '/listen-client/s/0.0.0.0/127.0.0.1/' /etc/etcd.yaml && systemctl restart etcd" }]
+    about: follower
+    says: listen-client-urls
+    mend:
+      [{ on: follower, run: "sed -i '/listen-client/s/127.0.0.1/0.0.0.0/' /etc/etcd.yaml && systemctl restart etcd" }]

@@ -52,6 +52,7 @@ databases:
     user: postgres
     kill: pkill -KILL -F /var/lib/postgresql/data/postmaster.pid
     ports: 5432
+    data: /var/lib/postgresql/data
     words: { leader: primary, follower: standby, term: timeline }
     # Before it promotes, a standby asks the others for their positions.
     promotedBy: { title: Patroni, needs: etcd, choosesNewest: true }
@@ -85,8 +86,13 @@ databases:
       if [[ $server != *'"replica"'* && ($patroni == null || $patroni == *'"pause": true'*) ]]; then
         lock=$(ask-http 2379 /v3/kv/range '{"key":"L3NlcnZpY2UvbGFiL2xlYWRlcg==","serializable":true}' 2>/dev/null | jq '.kvs[0].value // "" | @base64d') || lock=null
       fi
-      exec jq -nc --argjson lock "${lock:-null}" --arg node "$node" --argjson patroni "$patroni" --argjson server "$server" --argjson config "$config" --arg source "$source" '
-        def on: . == true or . == "on" or . == "quorum";
+      # In quorum mode, a candidate has to hear from as many other standbys as the key /service/lab/sync says.
+      voters=null
+      if [[ $server != *'"replica"'* && ${config,,} == *'"quorum"'* ]]; then
+        voters=$(ask-http 2379 /v3/kv/range '{"key":"L3NlcnZpY2UvbGFiL3N5bmM=","serializable":true}' 2>/dev/null | jq '.kvs[0].value // "e30=" | @base64d | fromjson.quorum') || voters=null
+      fi
+      exec jq -nc --argjson lock "${lock:-null}" --argjson voters "${voters:-null}" --arg node "$node" --argjson patroni "$patroni" --argjson server "$server" --argjson config "$config" --arg source "$source" '
+        def on: tostring | ascii_downcase | IN("on", "true", "yes", "1", "quorum");
         ($config.synchronous_mode | on) as $synchronous
         | ($patroni.sync_standby or $patroni.quorum_standby) as $confirms
         | (now - ($patroni.dcs_last_seen // 0) > ($config.loop_wait // 10) + ($config.retry_timeout // 10)) as $withoutEtcd
@@ -95,6 +101,7 @@ databases:
            facts: {"Synchronous mode": $synchronous, "Failsafe mode": ($config.failsafe_mode | on), "Restart pending": $patroni.pending_restart}}
         + if $server.role == "primary" then {
             role: "leader", failsafe: ($patroni.failsafe_mode_is_active and ($config.failsafe_mode | on)),
+            needsCandidates: (($voters // 0) + 1),
             needsFollowers: (if $synchronous and ($config.synchronous_mode_strict | on) then 1 else 0 end)}
           + if ($lock // "") != "" and $lock != $node then {warning: "PostgreSQL takes writes, but \($lock) holds the leader lock", repair: "rejoin"}
             elif $patroni == null then {warning: "PostgreSQL takes writes, but Patroni does not respond. Without it, the leader lock expires"}
@@ -107,10 +114,14 @@ databases:
             passedOver: (if $patroni == null then "its Patroni does not respond"
               elif $patroni.pause then "Patroni is paused"
               elif $withoutEtcd then "its Patroni does not reach etcd"
+              elif $patroni.watchdog_failed then "its watchdog is required, and does not work"
               elif $patroni.tags.nofailover then "it has the tag nofailover"
               elif ($patroni.tags.failover_priority // 1) <= 0 then "its failover_priority is 0"
               elif $synchronous and ($confirms | not) then "it is not the synchronous standby"
-              else null end)} end'
+              else null end)}
+          + if $patroni == null then {warning: "PostgreSQL runs, but its Patroni does not respond", repair: "restart-patroni"}
+            elif $patroni.watchdog_failed then {warning: "Patroni requires a watchdog that it cannot use, so it does not promote this standby"}
+            else {} end end'
   etcd:
     kind: majority
     label: Raft
@@ -139,12 +150,13 @@ databases:
         printf -v hex '%s":"%x"' "${BASH_REMATCH[@]:1}"
         json=${json//"${BASH_REMATCH[0]}"/$hex}
       done
-      exec jq -sc '. as [$members, $s] | if $s.error then error($s.error) end | {
+      exec jq -sc '. as [$members, $s] | if $s.error then error($s.error) end
+        | ([$s.errors[]? | capture("alarm:(?<name>\\w+)").name] | unique | join(" and ")) as $alarms | {
         role: (if $s.isLearner then "learner" elif $s.leader == null then "candidate"
                elif $s.leader == $s.header.member_id then "leader" else "follower" end),
         id: $s.header.member_id, cluster: $s.header.cluster_id, leader: $s.leader, term: ($s.raftTerm | tonumber? // null),
         members: [$members[] | {id: (.id | tostring), address: .peerURLs[0], votes: (.isLearner | not)}],
-        outage: (if $s.errors // [] | any(contains("NOSPACE")) then "etcd has raised the alarm NOSPACE" else null end)}' <<<"$json"
+        outage: (if $alarms == "" then null else "etcd has raised the alarm \($alarms)" end)}' <<<"$json"
 
 prepare:
   - title: Configure etcd and Patroni
@@ -395,7 +407,8 @@ actions:
         run: |
           holder=$(etcdctl get --print-value-only /service/lab/leader)
           [ "$holder" = "$leader" ] || { echo "$leader does not hold the leader lock: ${holder:-nobody} does." >&2; exit 1; }
-      - title: Restart Patroni
+      - &restart-patroni
+        title: Restart Patroni
         run: |
           if systemctl -q is-active patroni; then systemctl kill --signal=KILL patroni; fi
           systemctl enable --now patroni
@@ -403,6 +416,15 @@ actions:
         title: Wait until it replicates
         run: until [ "$(psql -XAtc 'SELECT status FROM pg_stat_wal_receiver' 2>/dev/null)" = streaming ]; do sleep 0.5; done
         timeout: 180
+  restart-patroni:
+    title: Restart Patroni
+    help: Kills a Patroni that hangs, and starts it again. PostgreSQL keeps running.
+    group: Repair
+    on: node
+    effect: ends split
+    steps:
+      - *restart-patroni
+      - { title: Wait until it responds, run: ask-http 8008 /patroni >/dev/null, retry: true }
   reinit:
     title: Copy the data again
     help: Replaces the data of this standby by a new copy, e.g. if it cannot be rewound.
@@ -468,3 +490,122 @@ tests:
     on: followers
     run: systemctl stop etcd
     expect: 0
+
+causes:
+  - pattern:
+      [
+        requested WAL segment * has already been removed,
+        can no longer get changes from replication slot,
+        can no longer access replication slot,
+      ]
+    sentence: The primary no longer has the WAL that this standby needs.
+    repair: reinit
+  - pattern: password authentication failed for user "replicator"
+    sentence: The primary does not accept its password. Correct postgresql.authentication.replication in /etc/patroni/config.yml, and restart Patroni.
+  - pattern: [no pg_hba.conf entry for replication, pg_hba.conf rejects replication]
+    sentence: The pg_hba.conf of the primary does not let it replicate. Correct postgresql.pg_hba in /etc/patroni/config.yml there, and reload Patroni.
+  - pattern: password authentication failed for user "postgres"
+    sentence: The password of postgres is not the one in /root/.pgpass of the client. Change one of them.
+  - pattern: session is read-only
+    sentence: The primary makes every transaction read-only. Turn off default_transaction_read_only.
+  - pattern: requires a watchdog
+    sentence: Give the node the device, or change watchdog.mode in /etc/patroni/config.yml and restart Patroni.
+  - pattern: system ID mismatch
+    sentence: Its data directory is that of another cluster. Save what you need from it, and empty it. Patroni then copies the data again.
+  - pattern: [No space left on device, no space left on device]
+    sentence: The disk is full. Free some space.
+  - pattern: [yaml.scanner.ScannerError, yaml.parser.ParserError]
+    sentence: /etc/patroni/config.yml has a mistake. Correct it, and Patroni starts again.
+  - pattern: alarm*CORRUPT
+    sentence: The data of a member of etcd differs from that of the others. Find it with etcdctl endpoint hashkv --cluster, and replace it. Then run etcdctl alarm disarm.
+  - pattern: alarm NOSPACE
+    sentence: etcd has reached its quota. Run etcdctl compact and etcdctl defrag --cluster, and then etcdctl alarm disarm.
+  - pattern:
+      [
+        tocommit(*) is out of range,
+        has already been bootstrapped,
+        member count is unequal,
+        member has been permanently removed,
+      ]
+    sentence: Its etcd has lost its data or its place in the cluster. It can only join again as a new member.
+    repair: remove-member
+
+troubles:
+  wal-removed:
+    title: The WAL that a standby needs was removed
+    stage:
+      - { run: patronictl edit-config --force -p wal_keep_size=16MB -p max_slot_wal_keep_size=16MB }
+      - { on: follower, run: systemctl stop patroni }
+      - run: for _ in $(seq 8); do psql -X -c 'SELECT txid_current()' -c 'SELECT pg_switch_wal()' -c CHECKPOINT; sleep 1; done
+      - { on: follower, run: systemctl start patroni }
+    about: follower
+    says: [does not replicate, reinit]
+    expect: 1
+  watchdog-missing:
+    title: The standbys require a watchdog that they do not have
+    stage:
+      - on: followers
+        run: |
+          echo 'watchdog: { mode: required, device: /nonexistent/watchdog }' >>/etc/patroni/config.yml
+          systemctl restart patroni
+    about: followers
+    says: watchdog.mode
+    expect: followers
+    mend: [{ on: followers, run: sed -i /^watchdog/d /etc/patroni/config.yml && systemctl restart patroni }]
+  etcd-corrupt:
+    title: etcd has raised the alarm CORRUPT
+    stage:
+      - run: |
+          id=$(ask-http 2379 /v3/maintenance/status {} | jq .header.member_id)
+          ask-http 2379 /v3/maintenance/alarm "{\"action\":\"ACTIVATE\",\"alarm\":\"CORRUPT\",\"memberID\":$id}"
+    says: [CORRUPT, hashkv]
+    expect: followers
+    mend: [{ run: etcdctl alarm disarm }]
+  left-paused:
+    title: Patroni was left paused
+    stage: [{ do: pause }]
+    says: [paused, resume]
+    expect: followers
+  quorum-commit:
+    title: Five nodes commit with a quorum of one
+    nodes: 5
+    stage: [{ run: patronictl edit-config --force -s synchronous_mode=quorum }]
+    harmless: true
+    expect: 1
+  replication-refused:
+    title: A standby has a wrong password for replication
+    stage:
+      - on: follower
+        run: |
+          sed -i '/username: replicator/s/password: "/&wrong/' /etc/patroni/config.yml
+          systemctl restart patroni
+    about: follower
+    quotes: password authentication failed
+    says: config.yml
+    mend: [{ on: follower, run: 'sed -i ''s/"wrong/"/'' /etc/patroni/config.yml && systemctl restart patroni' }]
+  read-only:
+    title: Transactions are read-only by default
+    stage: [{ run: patronictl edit-config --force -p default_transaction_read_only=on }]
+    about: leader
+    says: default_transaction_read_only
+    expect: no-writes
+    mend: [{ run: patronictl edit-config --force -p default_transaction_read_only=off }]
+  config-typo:
+    title: The configuration of a standby has a typo
+    stage: [{ on: follower, run: "echo 'tags: {' >>/etc/patroni/config.yml && systemctl restart patroni" }]
+    about: follower
+    says: [keeps crashing, has a mistake]
+    mend: [{ on: follower, run: "sed -i '$d' /etc/patroni/config.yml" }]
+  # The whole data directory is larger than the small disk.
+  disk-full:
+    title: The disk of a standby is full
+    stage:
+      - { on: follower, run: systemctl stop patroni }
+      - on: follower
+        user: postgres
+        run: cd /var/lib/postgresql/data && mv base /dev/shm/ && ln -s /dev/shm/base base
+      - { on: follower, run: head -c 70M /dev/zero >/dev/shm/fill || systemctl start patroni }
+      - { run: "psql -Xc 'CREATE TABLE ballast AS SELECT generate_series(1, 10000)'" }
+    about: follower
+    says: The disk is full
+    mend: [{ on: follower, run: rm /dev/shm/fill }]

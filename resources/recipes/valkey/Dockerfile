@@ -5,3 +5,5 @@ RUN apt-get update \
  && apt-get clean && rm -rf /var/lib/apt/lists/* /etc/valkey /var/lib/valkey \
  && mkdir /etc/valkey /var/lib/valkey
 COPY ask-valkey primary-address /usr/local/bin/
+COPY password.bash /usr/local/lib/
+ENV BASH_ENV=/usr/local/lib/password.bash

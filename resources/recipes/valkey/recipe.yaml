@@ -48,6 +48,7 @@ databases:
     kind: primary
     service: valkey
     ports: 6379
+    data: /var/lib/valkey
     promotedBy: { title: Sentinel, needs: sentinel }
     indexCounts: bytes
     onDisk:
@@ -59,11 +60,13 @@ databases:
     unreplicated: |
       [[ $(ask-valkey 6379 'INFO replication') != *slave_read_only:0* ]] || echo 'what clients have written to this writable replica'
     status: |
-      if ! server=$(ask-valkey 6379 'INFO replication' 'CONFIG GET min-replicas-to-write min-replicas-max-lag'); then
+      if ! server=$(ask-valkey 6379 'INFO replication' 'CONFIG GET min-replicas-to-write min-replicas-max-lag maxmemory'); then
         systemctl -q is-enabled valkey || exec echo '{"role":"none"}'
         systemctl -q is-active valkey || exec echo '{"role":"stopped"}'
         exit 1
       fi
+      # A replica ignores maxmemory until it is promoted.
+      [[ $server != *role:slave* || $server == *$'maxmemory\r\n$1\r\n0'* ]] || server+=$(ask-valkey 6379 'INFO memory')
       known=true
       # A Sentinel only promotes a replica that it knows, and it looks for new ones every 10 s.
       if [[ $server == *role:slave* ]] && replicas=$(ask-valkey 26379 'SENTINEL REPLICAS lab' 2>/dev/null) && [[ $replicas != *"$address:6379"* ]]; then known=false; fi
@@ -73,6 +76,7 @@ databases:
         {needsFollowers: (if setting("min-replicas-max-lag") == 0 then 0 else setting("min-replicas-to-write") end), index: ($info.master_repl_offset | tonumber)} +
         if $info.role == "master" then {role: "leader"}
         else {role: "follower", leader: $info.master_host, connected: ($info.master_link_status == "up"), facts: {Priority: $info.slave_priority},
+          outage: (if $info.maxmemory_policy == "noeviction" and ($info.used_memory | tonumber) > setting("maxmemory") then "it has more data than its maxmemory" else null end),
           passedOver: (if $info.slave_priority == "0" then "its replica-priority is 0" elif $known then null else "Sentinel has not found it yet" end)} end' <<<"$server"
   sentinel:
     title: Sentinel
@@ -259,7 +263,7 @@ canary:
   write: |
     primary=$(primary-address $addresses)
     valkey-cli -e -t 1 -h "$primary" SET "quorate:$drill:$n" ''
-  refused: [READONLY, NOREPLICAS, OOM, LOADING, Could not connect, No Sentinel names a primary]
+  refused: [READONLY, NOREPLICAS, OOM, LOADING, MISCONF, NOAUTH, Could not connect, No Sentinel names a primary]
   has: valkey-cli EXISTS "quorate:$drill:$n" | grep -x 1
   list: |
     primary=$(primary-address $addresses)
@@ -295,3 +299,94 @@ tests:
     expect: no-writes
     repair: min-replicas
   - { title: The memory is used up, on: leader, run: valkey-cli -e CONFIG SET maxmemory 1, expect: no-writes }
+
+causes:
+  - pattern: [OOM command not allowed, more data than its maxmemory]
+    sentence: With the policy noeviction, a primary refuses writes above its memory limit. Raise maxmemory, delete keys, or choose a maxmemory-policy that evicts.
+  - pattern: [Unable to AUTH to, PRIMARY aborted replication with an error*NOAUTH, Unexpected reply to PSYNC*NOAUTH]
+    sentence: The primary does not accept the password of this replica. Set its primaryauth to the requirepass of the primary.
+  - pattern: [NOAUTH, WRONGPASS]
+    sentence: The server asks for a password, and Quorate only knows the requirepass in /etc/valkey/valkey.conf. CONFIG REWRITE saves it there.
+  - pattern: [No space left on device]
+    sentence: The disk is full. Free some space.
+  - pattern: MISCONF
+    sentence: The last save has failed, so Valkey refuses writes until one works. Its log says why.
+  - pattern: Bad file format reading the append only file
+    sentence: Its append-only file is damaged. valkey-check-aof --fix cuts it at that place, and a replica then gets the rest from its primary.
+  - pattern: [Bad directive or wrong number of arguments, FATAL CONFIG FILE ERROR]
+    sentence: Its configuration in /etc/valkey has a mistake. Correct it, and the server starts again.
+
+troubles:
+  password-set:
+    title: All servers get a password
+    stage:
+      - {
+          on: all,
+          run: valkey-cli -e -p 26379 SENTINEL SET lab auth-pass example && valkey-cli -e CONFIG SET primaryauth example,
+        }
+      - { on: all, run: "printf '%s\\n' 'CONFIG SET requirepass example' 'AUTH example' 'CONFIG REWRITE' | valkey-cli" }
+    harmless: true
+    expect: 1
+  password-unknown:
+    title: A replica gets a password that is not saved
+    stage: [{ on: follower, run: valkey-cli -e CONFIG SET requirepass example }]
+    about: follower
+    says: [refuses, password]
+    quotes: NOAUTH
+    mend: [{ on: follower, run: REDISCLI_AUTH=example valkey-cli -e CONFIG SET requirepass '' }]
+  replication-refused:
+    title: A replica has a wrong password for its primary
+    stage: [{ on: follower, run: valkey-cli -e CONFIG SET primaryauth wrong && valkey-cli -e CLIENT KILL TYPE primary }]
+    about: follower
+    says: [does not replicate, primaryauth]
+    quotes: AUTH
+    expect: followers
+    mend: [{ on: follower, run: valkey-cli -e CONFIG SET primaryauth '' }]
+  memory-full:
+    title: The memory limit is reached
+    stage: [{ on: all, run: valkey-cli -e CONFIG SET maxmemory 1 }]
+    about: leader
+    says: maxmemory
+    quotes: OOM
+    expect: no-writes
+    mend: [{ on: all, run: valkey-cli -e CONFIG SET maxmemory 0 }]
+  successor-memory:
+    title: A replica has a memory limit that is too small for a primary
+    stage: [{ on: follower, run: valkey-cli -e CONFIG SET maxmemory 1 }]
+    about: follower
+    says: maxmemory
+    expect: followers
+    mend: [{ on: follower, run: valkey-cli -e CONFIG SET maxmemory 0 }]
+  successor-min-replicas:
+    title: A replica would need more replicas than are left
+    stage: [{ on: follower, run: valkey-cli -e CONFIG SET min-replicas-to-write 2 }]
+    about: follower
+    says: 2 replicas
+    expect: followers
+    mend: [{ do: min-replicas, with: { count: 0 } }]
+  save-fails:
+    title: The primary cannot save its snapshot
+    stage:
+      [{ run: rm -f /var/lib/valkey/dump.rdb && mkdir /var/lib/valkey/dump.rdb && valkey-cli -e CONFIG SET save '1 1' }]
+    about: leader
+    quotes: MISCONF
+    expect: no-writes
+    mend: [{ run: rmdir /var/lib/valkey/dump.rdb }]
+  log-damaged:
+    title: The append-only file of a replica is damaged
+    stage:
+      - on: follower
+        run: |
+          systemctl stop valkey
+          for file in /var/lib/valkey/appendonlydir/*.incr.aof; do echo damaged >>"$file"; done
+          systemctl start valkey
+    about: follower
+    says: [keeps crashing, valkey-check-aof]
+    mend: [{ on: follower, run: echo y | valkey-check-aof --fix /var/lib/valkey/appendonlydir/appendonly.aof.manifest }]
+  no-successor:
+    title: No replica may be promoted
+    stage: [{ on: followers, do: priority, with: { priority: 0 } }]
+    about: followers
+    says: replica-priority
+    expect: followers
+    mend: [{ on: followers, do: priority }]
