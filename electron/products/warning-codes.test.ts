@@ -9,7 +9,7 @@ import { recipes } from './index.ts';
 function codesIn(folder: string): readonly string[] {
   const root = join(packageRoot, 'electron', folder);
   return readdirSync(root, { recursive: true, encoding: 'utf8' })
-    .filter((file) => /(?<!\.test|warning-codes)\.ts$/.test(file))
+    .filter((file) => /(?<!\.test|warning-codes)\.ts$/.test(file) && !file.includes('troubles'))
     .flatMap((file) => readFileSync(join(root, file), 'utf8').match(/\bcode(?::| =) .*/g) ?? [])
     .flatMap((line) => line.match(/(?<=')[a-z]+\/[a-z-]+(?=')/g) ?? []);
 }

@@ -24,7 +24,7 @@ export const everyCommit = {
   files: `
     engine/contract engine/other-engines engine/cli-lab engine/terminals
     engine/recipe-ovn-raft engine/recipe-microovn engine/recipe-ovn-active-backup engine/recipe-ovn-pacemaker
-    engine/recipe-lxd engine/recipe-incus engine/recipe-etcd
+    engine/recipe-lxd engine/recipe-incus engine/recipe-etcd engine/troubles
     engine/recipe-postgres engine/postgres-safety engine/recipe-ovn-active-backup-safety engine/recipe-openattic
     e2e/first-lab e2e/toy e2e/first-run e2e/electron`,
   images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic etcd net',
@@ -52,6 +52,17 @@ export const parts = [
   {
     name: 'postgres',
     files: 'engine/postgres-* engine/openattic-* endurance/faults-postgres',
+    images: 'postgres openattic',
+  },
+  { name: 'troubles-ovn-raft', files: 'endurance/troubles-ovn-raft', images: 'ovn net' },
+  { name: 'troubles-microovn', files: 'endurance/troubles-microovn', images: 'ovn microovn' },
+  { name: 'troubles-active-backup', files: 'endurance/troubles-ovn-active-backup', images: 'ovn ovn-active-backup' },
+  { name: 'troubles-pacemaker', files: 'endurance/troubles-ovn-pacemaker', images: 'pacemaker haproxy' },
+  { name: 'troubles-lxd', files: 'endurance/troubles-lxd', images: 'lxd' },
+  { name: 'troubles-incus', files: 'endurance/troubles-incus', images: 'incus' },
+  {
+    name: 'troubles-postgres',
+    files: 'endurance/troubles-postgres endurance/troubles-openattic',
     images: 'postgres openattic',
   },
   {

@@ -1,6 +1,6 @@
 import { pidFile, settingsFolder } from '../../electron/products/postgres/commands.ts';
 import { faultSuite, type Fault, type FaultLab } from './fault-suite.ts';
-import { fillLogDisk } from './hunt/changes-postgres.ts';
+import { fillLogDisk } from '../../electron/products/postgres/troubles.ts';
 
 /** Root in these nodes cannot send signals to other users. */
 const pkill = 'runuser -u postgres -- pkill';

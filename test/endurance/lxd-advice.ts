@@ -4,7 +4,7 @@ import type { Dialect } from '../../electron/products/lxd/dialect.ts';
 import type { LabView, Warning } from '../../shared/model/lab.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { LxdActionLab, quorumIn } from '../engine/lxd-action-lab.ts';
-import { breaksOf } from './lxd-breaks.ts';
+import { breaksOf } from '../../electron/products/lxd/troubles/breaks.ts';
 
 /** Breaks one lab in one way after the other, and does what its warning says. The lab must then be healthy again. */
 export function lxdAdvice(dialect: Dialect): void {

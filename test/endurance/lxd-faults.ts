@@ -1,6 +1,6 @@
 import type { Dialect } from '../../electron/products/lxd/dialect.ts';
 import { faultSuite, type Fault, type FaultLab } from './fault-suite.ts';
-import { breaksOf } from './lxd-breaks.ts';
+import { breaksOf } from '../../electron/products/lxd/troubles/breaks.ts';
 
 /** Breaks the daemon, the node or the network of the leader or a follower, with LXD or Incus. */
 export function lxdFaults(dialect: Dialect): void {

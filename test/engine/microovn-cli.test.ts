@@ -189,6 +189,20 @@ test('the shims of snap and systemd show, stop and restart services', async () =
   await nodes.ok(2, 'snap', 'restart', 'microovn.chassis');
   expect(await active()).toBe('active 0');
   expect(await nodes.ok(2, 'journalctl', '-u', 'snap.microovn.chassis', '-n', '1')).toMatch(/^\d{4}-\d\d-\d\dT\S+\|/);
+  const status = async () => (await nodes.run(2, 'systemctl', 'status', 'snap.microovn.chassis')).stdout;
+  expect(await status()).toContain('Active: active (running)');
+  await nodes.ok(2, 'systemctl', 'stop', 'snap.microovn.chassis.service');
+  expect(await status()).toContain('Active: inactive (dead)');
+  await nodes.ok(2, 'systemctl', 'restart', 'snap.microovn.chassis');
+  expect(await status()).toContain('Active: active (running)');
+  expect(await nodes.fails(2, 'systemctl', 'mask', 'snap.microovn.chassis')).toContain('it has no verb "mask"');
+  expect(await nodes.ok(2, 'snap', 'list')).toMatch(/^microovn +0\.1\.0-quorate/m);
+  expect(await nodes.ok(2, 'snap', 'logs', 'microovn', '-n', 'all')).toMatch(
+    /\|raft\|.*\|ofctrl\||\|raft\|.*\|rconn\|/s,
+  );
+  expect(await nodes.ok(2, 'journalctl', '--since', '1h ago')).toContain('|raft|');
+  expect(await nodes.ok(2, 'journalctl', '--since', '2099-01-01')).toBe('');
+  expect(await nodes.fails(2, 'journalctl', '--since', 'soon')).toContain('cannot read the time');
   expect(await nodes.fails(2, 'snap', 'install', 'x')).toContain('this is a shim');
 });
 

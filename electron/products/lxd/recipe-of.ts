@@ -14,6 +14,7 @@ import { checkSettings, settingsFrom } from './settings.ts';
 import { apiClient } from './test-client.ts';
 import { logOf } from './logs.ts';
 import { apiPort } from './commands.ts';
+import { troublesOf } from './troubles/troubles.ts';
 
 /** The recipe for LXD or Incus. They have the same plans with different names. */
 export function recipeOf(dialect: Dialect): Recipe {
@@ -37,6 +38,7 @@ export function recipeOf(dialect: Dialect): Recipe {
       // Its supervisor starts it again.
       killServer: (node) => on(node, 'sv', 'kill', dialect.service),
     },
+    troubles: troublesOf(dialect),
     documents: (lab) => documentsOf(dialect, lab),
     observe: observeWith((lab) => watchLxd(lab, dialect.kind === 'lxd' ? lxdSources : incusSources)),
     respondsUnformed: true,

@@ -21,6 +21,7 @@ import { serverLog } from '../postgres/logs.ts';
 import { streaming } from '../postgres/traits.ts';
 import { openatticWarnings } from './warning-codes.ts';
 import { psql } from '../postgres/psql.ts';
+import { troubles } from './troubles.ts';
 
 const database = { id: 'postgres', title: 'Shared database', short: 'Database', ...streaming } as const;
 
@@ -100,6 +101,7 @@ export const openattic = defineRecipe({
     replayAction,
     startServerAction,
   ],
+  troubles,
   copies: () => postgresCopies,
   canary: {
     ...canaryOf(client, (_drill, nodes, primary) => nodes.map((node) => useDatabaseOn(node, primary))),

@@ -48,6 +48,7 @@ function pathsOf(id: 'nb' | 'sb') {
     socket: `/var/run/ovn/ovn${id}_db.sock`,
     ctl: `/var/run/ovn/ovn${id}_db.ctl`,
     file: `/var/lib/ovn/ovn${id}_db.db`,
+    service: { name: `ovn-${id}`, start: `sv up ovn-${id}` },
     unstarted: `/etc/service/ovn-${id}/down`,
     log: `/var/log/ovn/ovsdb-server-${id}.log`,
   };

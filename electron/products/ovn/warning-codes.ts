@@ -8,6 +8,7 @@ export const chassisWarnings: WarningCodes = {
 };
 
 const northdWarnings: WarningCodes = {
+  'database/old-schema': 'A database has an older schema than the programs expect.',
   'northd/absent': 'ovn-northd runs on no node.',
   'northd/none-active': 'Every ovn-northd that works is a standby, so changes do not reach the Southbound.',
   'northd/not-working':

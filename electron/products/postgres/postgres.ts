@@ -16,6 +16,7 @@ import { startsActive } from './server-state.ts';
 import { serverLog } from './logs.ts';
 import { streaming } from './traits.ts';
 import { psql } from './psql.ts';
+import { troublesOf } from './troubles.ts';
 
 const database = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', ...streaming } as const;
 
@@ -101,6 +102,7 @@ export const postgres = defineRecipe({
     ),
   actions,
   canary: canaryOf(client),
+  troubles: troublesOf(client),
   copies: () => postgresCopies,
   observe: observeWith((lab) => watchPostgres(lab, database, clientsOf(lab.request.name))),
 });

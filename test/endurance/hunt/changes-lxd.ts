@@ -1,5 +1,5 @@
 import { incusDialect, lxdDialect, type Dialect } from '../../../electron/products/lxd/dialect.ts';
-import { breaksOf } from '../lxd-breaks.ts';
+import { breaksOf } from '../../../electron/products/lxd/troubles/breaks.ts';
 import type { Change, ChangedLab, ChangeList } from './change.ts';
 import { linkChanges } from './link-changes.ts';
 

@@ -1,6 +1,7 @@
-import { dataFolder, pidFile, settingsFolder, walFolder } from '../../../electron/products/postgres/commands.ts';
+import { dataFolder, pidFile, settingsFolder } from '../../../electron/products/postgres/commands.ts';
 import type { Change, ChangedLab, ChangeList } from './change.ts';
 import { linkChanges } from './link-changes.ts';
+import { fillLogDisk } from '../../../electron/products/postgres/troubles.ts';
 
 type Where = (lab: ChangedLab) => string;
 const primary: Where = ({ leader }) => leader;
@@ -25,11 +26,6 @@ const reconnect = "psql -c 'SELECT pg_terminate_backend(pid) FROM pg_stat_replic
 /** `/dev/shm` of a node has 64 MiB. */
 const fill = (folder: string) =>
   `systemctl stop postgresql && ${asPostgres(`mv ${folder} /dev/shm/moved && ln -s /dev/shm/moved ${folder}`)} && systemctl start postgresql && ! head -c 70M /dev/zero >/dev/shm/fill`;
-
-/** The files of the log may not fit into it, so only new ones get there. */
-export const fillLogDisk = `systemctl stop postgresql && ${asPostgres(
-  `mv ${walFolder} ${dataFolder}.wal && mkdir /dev/shm/wal && ln -s ${dataFolder}.wal/* /dev/shm/wal/ && ln -s /dev/shm/wal ${walFolder}`,
-)} && systemctl start postgresql && ! head -c 70M /dev/zero >/dev/shm/fill`;
 
 /** What operators do to a primary and its standbys. */
 export const postgresChanges: readonly Change[] = [

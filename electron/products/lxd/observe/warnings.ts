@@ -237,11 +237,13 @@ function waysBack(database: DatabaseView, quorum: Quorum, faults: WarningFacts['
 }
 
 /**
- * The voter to recover with: the one that knows the newest term. The action itself compares the copies. Null while a missing voter still
+ * The member to recover with: the voter, or else the stand-by, that knows the newest term. The action itself compares the copies. Null while a missing voter still
  * responds, since it may have newer writes.
  */
 function survivorOf({ replicas }: DatabaseView, { members, voting }: Quorum): string | null {
   const responding = replicas.filter(({ node, answers }) => answers && members.includes(node));
   if (responding.some(({ node }) => !voting.includes(node))) return null;
-  return responding.toSorted((a, b) => (b.term ?? 0) - (a.term ?? 0))[0]?.node ?? null;
+  const copies =
+    responding.length > 0 ? responding : replicas.filter(({ kind, answers }) => answers && kind === 'standby');
+  return copies.toSorted((a, b) => (b.term ?? 0) - (a.term ?? 0))[0]?.node ?? null;
 }

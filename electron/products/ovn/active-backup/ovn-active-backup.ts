@@ -16,6 +16,7 @@ import { syncWarnings } from '../warning-codes.ts';
 import { ovnPorts } from '../traffic/ports.ts';
 import { ovnConnection } from '../connections.ts';
 import { activeBackupCopies } from './copies.ts';
+import { troubles } from './troubles.ts';
 
 const northbound = {
   id: 'nb',
@@ -105,6 +106,7 @@ export const ovnActiveBackup = defineRecipe({
   addMember: addSteps,
   removeMember: removeSteps,
   actions,
+  troubles,
   canary,
   copies: () => activeBackupCopies,
   observe: observeWith((lab) => watchOvn(lab, sources)),

@@ -13,6 +13,8 @@ export interface OvsdbClients {
   tlsOf(node: string): Tls | null;
   /** Path of the certificate of a server, if that is not the one of its node's clients. */
   serverCertificate?(database: 'nb' | 'sb'): string;
+  /** The clients on a node use the addresses in `external_ids:ovn-nb` of its Open vSwitch. */
+  readonly usesOvnNb?: true;
   /** Where the servers get the address that they listen on. Missing if a cluster manager decides that. */
   readonly listens?: 'by option' | 'by table';
   /** Gives a node a new certificate, for the server of a database or for its clients. */

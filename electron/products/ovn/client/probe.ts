@@ -1,6 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { hasVotes } from '../../../../shared/model/database.ts';
-import type { Advice } from '../../../../shared/verdict/remedy.ts';
+import { shellLine } from '../../../../shared/text/shell-line.ts';
+import { advise, type Advice } from '../../../../shared/verdict/remedy.ts';
 import type { Json } from '../../../../shared/ovsdb/session.ts';
 import type { Millis } from '../../../../shared/model/lab.ts';
 import { addressOn } from '../../../nodes/addresses.ts';
@@ -56,11 +57,28 @@ export class Handshakes {
   }
 }
 
+/** The usual address of a server for its clients, e.g. `tcp:172.28.31.11:6641`. Null if there is no such node. */
+export function clientAddress(
+  { nodes }: ObservedLab,
+  clients: OvsdbClients,
+  id: 'nb' | 'sb',
+  node: string,
+): string | null {
+  const host = addressOn(nodes.named(node), 'mgmt');
+  return host === null ? null : `${clients.tlsOf(node) === null ? 'tcp' : 'ssl'}:${host}:${ports[id]}`;
+}
+
 /**
  * Asks the servers of the Northbound or the Southbound as their clients do, for `probeClients`. It uses OVN's usual port on the management
  * network; replace `addressOf` if clients use another address.
+ * @param remotesOf the setting `ovn-nb` of a node, if its clients go by that
  */
-export function ovsdbProbe(lab: ObservedLab, database: OvnDatabase, clients: OvsdbClients): ClientProbe {
+export function ovsdbProbe(
+  lab: ObservedLab,
+  database: OvnDatabase,
+  clients: OvsdbClients,
+  remotesOf: (node: string) => string | undefined = () => undefined,
+): ClientProbe {
   const id = database.id === 'sb' ? 'sb' : 'nb';
   /** Causes that the server's settings showed when an attempt failed. */
   const found = new WeakMap<LabError, Advice>();
@@ -76,17 +94,16 @@ export function ovsdbProbe(lab: ObservedLab, database: OvnDatabase, clients: Ovs
       : await Promise.all([readListeners(sockets, database), readCertificate(sockets, certificate)]);
     return JSON.stringify([address, nodeId, since, settings]);
   };
+  const addressOf = (node: string) => clientAddress(lab, clients, id, node);
   return {
-    addressOf: ({ node }) => {
-      const host = addressOn(lab.nodes.named(node), 'mgmt');
-      return host === null ? null : `${clients.tlsOf(node) === null ? 'tcp' : 'ssl'}:${host}:${ports[id]}`;
-    },
+    addressOf: ({ node }) => addressOf(node),
+    configured: (from, { address }) => otherRemote(remotesOf(from), address),
     attempt: async (attempt) => {
       const { node, address, from, writes } = attempt;
       try {
         const isBackup = !writes && !hasVotes(database);
         const run = () => attemptOvsdb(attempt, { database: id, tls: clients.tlsOf(from), isBackup });
-        if (!address.startsWith('ssl:')) await run();
+        if (!address.startsWith('ssl:') || attempt.only !== undefined) await run();
         else await handshakes.run(node, await stateOf(attempt), writes ? rests[id] : rests.follower, run);
       } catch (error) {
         // eslint-disable-next-line words/own -- the words of the C library and of ovsdb-server
@@ -99,10 +116,31 @@ export function ovsdbProbe(lab: ObservedLab, database: OvnDatabase, clients: Ovs
         throw error;
       }
     },
-    explain: ({ node, address, error, quote }) =>
-      found.get(error) ??
-      explain(quote, certificateCauses({ lab: name, node, address, database, clients }, quote.node)),
+    explain: ({ node, address, error, quote, only }) => {
+      if (only === undefined)
+        return (
+          found.get(error) ??
+          explain(quote, certificateCauses({ lab: name, node, address, database, clients }, quote.node))
+        );
+      const own = remotesOf(quote.node) ?? '';
+      const right = own.replaceAll(
+        /(?:tcp|ssl):([\d.]+):\d+/g,
+        (remote, host: string) => addressOf(lab.nodes.at(host) ?? '') ?? remote,
+      );
+      const command = shellLine(['ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:ovn-nb="${right}"`]);
+      const lead = `Its ovn-nb has ${address}, but the server listens for clients on ${addressOf(node)}. Set it`;
+      return advise(name, lead, { do: 'type', node: quote.node, command });
+    },
   };
+}
+
+/** The entry of a list of remotes that has the host of the usual one, but another protocol or port. None if the list also has the usual one. */
+export function otherRemote(list: string | undefined, usual: string): string | undefined {
+  const remotes = list?.split(/[, ]+/) ?? [];
+  const host = usual.split(':')[1];
+  return remotes.includes(usual)
+    ? undefined
+    : remotes.find((remote) => /^(?:tcp|ssl):([\d.]+):\d+$/.exec(remote)?.[1] === host);
 }
 
 /** Null if it cannot be read. The attempt then tells what that means for clients. */

@@ -2,6 +2,9 @@ import type { NodeCommand } from '../../../steps/step.ts';
 import type { DatapathType } from '../datapath.ts';
 import type { OvnPlace } from '../info.ts';
 import { on } from '../../../recipes/commands.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { serversOn } from '../../../recipes/database-health.ts';
 
 /** The data folder of MicroOVN, as in its snap. */
 export const common = '/var/snap/microovn/common';
@@ -75,3 +78,20 @@ export function logicalPorts(peer: string, places: readonly OvnPlace[]): NodeCom
 const workloadMac = (number: number) => `02:00:00:00:00:0${number}`;
 
 const words = (line: string) => line.split(' ');
+
+/**
+ * Removes the servers of a node from OVN's databases, including old ones that were replaced but are still listed.
+ * @param leaves the current server leaves by itself
+ */
+export function kick(view: LabView, node: string, leaves: boolean): readonly NodeCommand[] {
+  return ovnDatabases.flatMap(({ id, ctl, name }) => {
+    const database = view.databases.find((one) => one.id === id);
+    if (database === undefined) return [];
+    const { leader, voting } = quorumOf(database);
+    const by = [...(leader === null ? [] : [leader]), ...voting].find((one) => one !== node);
+    if (by === undefined) return [];
+    return serversOn(database, node, leaves ? 'old' : 'all').map((server) =>
+      on(by, 'microovn.ovn-appctl', '-t', ctl, 'cluster/kick', name, server),
+    );
+  });
+}

@@ -16,9 +16,19 @@ import { packetSteps } from '../packet.ts';
 import { mtuCommand } from '../workloads/mtu.ts';
 import type { LabNow } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
-import { addMember, integrationBridge, joinMember, logicalPorts, revokeToken, workloadPort } from './commands.ts';
+import {
+  addMember,
+  integrationBridge,
+  joinMember,
+  logicalPorts,
+  revokeToken,
+  workloadPort,
+  common,
+  kick,
+} from './commands.ts';
 import { explain } from './explain.ts';
 import { healthStep } from './health.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
 
 type CommandsStep = StepOf<'commands'>;
 
@@ -64,6 +74,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
             { timeout: 120_000, explain },
           ),
         ]),
+    ...(members.size === 0 ? [] : joining.flatMap(({ node }) => resetSteps(lab.view, node))),
     ...joining.map(({ node }) => tokenStep(first.node, node, members.size > 0)).map(besideOthers),
     ...joining.map(({ node }) => joinStep(node)).map(besideOthers),
     workloadStep(request, first.node, places),
@@ -71,6 +82,19 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
     ...packetSteps(lab, places, demo, health),
     ...exampleSteps(lab, 'microovn.', places),
   ];
+}
+
+/**
+ * A node that was removed by force keeps its old state, and its votes in OVN's databases. Those votes prove that its data is this cluster's own,
+ * and MicroOVN moves it to a backup folder.
+ */
+function resetSteps(view: LabView | null, node: string): readonly Step[] {
+  const kicks = view === null ? [] : kick(view, node, false);
+  if (kicks.length === 0) return [];
+  const reset = on(node, 'sh', '-c', `[ ! -e ${common}/state/cluster.crt ] || microovn cluster remove ${node} --force`);
+  const ready = on(node, 'microovn', 'waitready', '--timeout', '60');
+  const title = `Reset ${node}, which was removed from the cluster`;
+  return [commandsStep(`reset:${node}`, title, [[...kicks, reset, ready]], { timeout: 120_000, explain })];
 }
 
 /** Waits for the daemons, which run before there is a cluster. */

@@ -20,6 +20,8 @@ import { ovnRaftPorts } from '../traffic/ports.ts';
 import { ovnConnection } from '../connections.ts';
 import type { LogFile } from '../../../recipes/log-file.ts';
 import { ovsLogs } from '../logs.ts';
+import { troubles } from './troubles.ts';
+import { withFormerMembers } from './observe/former-members.ts';
 
 const cluster = {
   id: 'cluster',
@@ -97,13 +99,16 @@ const server = (base: string, log: string) => ({
   ctl: `${common}/run/${base}.ctl`,
   log: `${common}/logs/${log}.log`,
   appctl: 'microovn.ovn-appctl',
+  // The daemon starts its own database.
+  ...(log === 'cluster' ? {} : { service: { name: log, start: `snap start microovn.${log}` } }),
 });
 
 const northboundServer = server('ovn/ovnnb_db', 'ovn-ovsdb-server-nb');
 
-const daemon = (program: string, folder: string, service: string) => ({
+const daemon = (program: string, folder: string, service: string, unit = service) => ({
   program,
   service,
+  start: `snap start microovn.${unit}`,
   run: `${common}/run/${folder}`,
   log: `${common}/logs/${service}.log`,
 });
@@ -136,11 +141,16 @@ const sources: OvnSources = {
       command: `microovn certificates reissue ${owner === 'client' ? owner : `ovn${owner}`}`,
     }),
   },
-  northd: { run: `${common}/run/ovn`, log: `${common}/logs/ovn-northd.log`, startedBy: 'runit' },
+  northd: {
+    run: `${common}/run/ovn`,
+    log: `${common}/logs/ovn-northd.log`,
+    startedBy: 'runit',
+    start: 'snap start microovn.ovn-northd',
+  },
   chassis: {
     controller: daemon('ovn-controller', 'ovn', 'chassis'),
     vswitchd: daemon('ovs-vswitchd', 'switch', 'switch'),
-    database: daemon('ovsdb-server', 'switch', 'switch-database'),
+    database: daemon('ovsdb-server', 'switch', 'switch-database', 'switch'),
   },
 };
 
@@ -174,6 +184,7 @@ export const microovn = defineRecipe({
   // The command `microovn` runs for as long as a bootstrap or a join.
   waitUntilIdle: untilEnded('microovn', 90),
   actions: [addWorkload('microovn.')],
+  troubles,
   canary,
-  observe: observeWith((lab) => watchOvn(lab, sources)),
+  observe: observeWith((lab) => withFormerMembers(lab.request.name, watchOvn(lab, sources))),
 });

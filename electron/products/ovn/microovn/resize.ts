@@ -4,13 +4,13 @@ import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeCommand, Step } from '../../../steps/step.ts';
 import { nodesStep, placeOf, viewOf } from '../../../recipes/lab-objects.ts';
-import { refuseQuorumLoss, serversOn } from '../../../recipes/database-health.ts';
+import { refuseQuorumLoss } from '../../../recipes/database-health.ts';
 import { hasNoLeader, missingRemoval } from '../health.ts';
 import type { LabNow } from '../../../recipes/recipe.ts';
 import type { OvnLab } from '../info.ts';
 import { joinedPacketStep } from '../packet.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
-import { ovnDatabases } from './commands.ts';
+import { kick } from './commands.ts';
 import { workloadStep, joinStep, membersOf, nodeKind, readSettings, readyStep, tokenStep } from './deploy.ts';
 import { explain } from './explain.ts';
 import { joinedStep } from './health.ts';
@@ -99,23 +99,6 @@ function handsOver(view: LabView, node: string): boolean {
   const cluster = view.databases.find(({ id }) => id === 'cluster');
   const isThere = view.members.some(({ name, status }) => name !== node && status === 'ONLINE');
   return isThere && cluster !== undefined && quorumOf(cluster).state === 'quorum';
-}
-
-/**
- * Removes the servers of a node from OVN's databases, including old ones that were replaced but are still listed.
- * @param leaves the current server leaves by itself
- */
-function kick(view: LabView, node: string, leaves: boolean): readonly NodeCommand[] {
-  return ovnDatabases.flatMap(({ id, ctl, name }) => {
-    const database = view.databases.find((one) => one.id === id);
-    if (database === undefined) return [];
-    const { leader, voting } = quorumOf(database);
-    const by = [...(leader === null ? [] : [leader]), ...voting].find((one) => one !== node);
-    if (by === undefined) return [];
-    return serversOn(database, node, leaves ? 'old' : 'all').map((server) =>
-      on(by, 'microovn.ovn-appctl', '-t', ctl, 'cluster/kick', name, server),
-    );
-  });
 }
 
 function removedStep(others: readonly string[], node: string): Step {

@@ -14,6 +14,9 @@ import { databaseWarnings } from './raft/warnings.ts';
 import type { OvnSources } from './sources.ts';
 import { syncWarnings } from './sync/warnings.ts';
 import { SyncWatch } from './sync/watch.ts';
+import { addressOn } from '../../../nodes/addresses.ts';
+import { ServiceLooks } from '../../../recipes/service-looks.ts';
+import { stoppedWarnings } from './stopped-servers.ts';
 
 type Replicated = DatabaseWatch | SyncWatch;
 type Server = Replicated['sources'][number];
@@ -25,6 +28,7 @@ export class OvnDatabases implements Part {
   readonly #rafts: readonly DatabaseWatch[];
   readonly #syncs: readonly SyncWatch[];
   readonly #all: readonly Replicated[];
+  readonly #looks: ServiceLooks;
   readonly #contents: { readonly watch: TablesWatch; readonly of: Replicated }[] = [];
 
   constructor(
@@ -46,6 +50,7 @@ export class OvnDatabases implements Part {
       sync === undefined ? databases.map((one) => new DatabaseWatch(one, { ...options, surroundings })) : [];
     this.#syncs =
       sync === undefined ? [] : databases.map((one) => new SyncWatch(one, { ...options, ...sync, nodeAt, isDiskFull }));
+    this.#looks = lab.add(new ServiceLooks(lab, []));
     this.#all = [...this.#rafts, ...this.#syncs];
   }
 
@@ -74,7 +79,10 @@ export class OvnDatabases implements Part {
     const lab = this.lab.request.name;
     return [
       ...this.#all.flatMap((one) => databaseWarnings({ lab, database: one.view(), server: one.database }, lasts)),
-      ...this.#rafts.flatMap((raft) => raft.warnings()),
+      ...this.#rafts.flatMap((raft) => [
+        ...raft.warnings(),
+        ...stoppedWarnings({ lab, database: raft.view(), server: raft.database, looks: this.#looks, find }, lasts),
+      ]),
       ...syncWarnings({ lab, subjects: this.#syncs }, lasts),
     ].map((warning) => this.#withQuote(warning, find));
   }
@@ -84,7 +92,14 @@ export class OvnDatabases implements Part {
     const { code, node, database: id } = warning;
     const log = this.#all.find(({ database }) => database.id === id)?.database.log;
     if (node === undefined || log === undefined || !aboutConnections.includes(code)) return warning;
-    const quote = find(node, log, connectionLines);
+    // The log has lines about all peers.
+    const hosts = (warning.peers ?? []).flatMap((peer) => addressOn(this.lab.nodes.named(peer), 'mgmt') ?? []);
+    const about = hosts.length === 0 ? '' : `^(?=.*(?:${hosts.join('|').replaceAll('.', '\\.')})\\b).*`;
+    const quote = find(
+      node,
+      log,
+      connectionLines.map(({ source }) => new RegExp(`${about}(?:${source})`)),
+    );
     return quote === null ? warning : { ...warning, quote };
   }
 

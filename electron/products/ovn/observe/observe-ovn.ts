@@ -6,7 +6,7 @@ import { Lasting, type Lasts } from '../../../observe/lasting.ts';
 import type { ObservedLab, Watch } from '../../../observe/observed-lab.ts';
 import type { Observations } from '../../../observe/observer.ts';
 import { observedBy } from '../../../observe/poll-nodes.ts';
-import { ovsdbProbe } from '../client/probe.ts';
+import { clientAddress, ovsdbProbe } from '../client/probe.ts';
 import { ChassisWatch } from './chassis/watch.ts';
 import { LogQuotes, type FindQuote } from './daemons/log-quotes.ts';
 import { OvnDatabases } from './databases.ts';
@@ -15,6 +15,7 @@ import { northboundTables, southboundTables } from './network/tables.ts';
 import { NorthdWatch } from './northd/watch.ts';
 import type { Member, Membership, OvnSources } from './sources.ts';
 import { withUnfinished } from './unfinished.ts';
+import { SchemaCheck } from './schemas.ts';
 
 /** Watches a lab with OVN: its databases, its chassis, and the logical network. */
 export function watchOvn(lab: ObservedLab, sources: OvnSources): Watch {
@@ -25,6 +26,8 @@ class OvnWatch implements Watch {
   readonly #databases: OvnDatabases;
   /** By the id of the database. */
   readonly #probes = new Map<string, (database: DatabaseView) => Probed>();
+  /** The same. */
+  readonly #schemas = new Map<string, SchemaCheck>();
   readonly #northd: NorthdWatch;
   readonly #quotes: LogQuotes;
   /** Null if the nodes are no chassis. */
@@ -49,21 +52,25 @@ class OvnWatch implements Watch {
       isUnjoined: (node) => this.#membership?.unjoined(node) != null,
     });
     this.#databases = lab.add(databases);
-    for (const database of sources.databases)
-      if (sources.clients !== undefined && database.id !== 'cluster')
-        this.#probes.set(database.id, probeClients(lab, ovsdbProbe(lab, database, sources.clients)));
+    const { clients } = sources;
+    const ovnNb = (node: string) => this.#chassis?.switches.of(node)?.settings?.get('ovn-nb');
+    for (const database of sources.databases.filter(({ id }) => id !== 'cluster')) {
+      const remotesOf = database.id === 'nb' && clients?.usesOvnNb === true ? ovnNb : undefined;
+      if (clients !== undefined)
+        this.#probes.set(database.id, probeClients(lab, ovsdbProbe(lab, database, clients, remotesOf)));
+    }
     this.#northd = lab.add(new NorthdWatch(lab, sources));
     this.#quotes = lab.add(new LogQuotes(lab));
     this.#chassis = sources.chassis === null ? null : lab.add(new ChassisWatch(lab, sources.chassis));
-    this.#network = new NetworkReader(
-      databases.contents('nb', northboundTables),
-      databases.contents('sb', southboundTables),
-      {
-        nodeOf: (chassis) => this.#nodeOf(chassis),
-        runs: (node) => nodes.stateOf(node) === 'running',
-        bfdOf: (node) => this.#chassis?.bfdOf(node) ?? null,
-      },
-    );
+    const contents = { nb: databases.contents('nb', northboundTables), sb: databases.contents('sb', southboundTables) };
+    for (const database of sources.databases)
+      if (database.id !== 'cluster')
+        this.#schemas.set(database.id, lab.add(new SchemaCheck(lab, database, contents[database.id].watch)));
+    this.#network = new NetworkReader(contents.nb, contents.sb, {
+      nodeOf: (chassis) => this.#nodeOf(chassis),
+      runs: (node) => nodes.stateOf(node) === 'running',
+      bfdOf: (node) => this.#chassis?.bfdOf(node) ?? null,
+    });
     this.#membership =
       sources.membership?.(lab, {
         contents: (id, tables) => databases.contents(id, tables).watch,
@@ -90,10 +97,10 @@ class OvnWatch implements Watch {
       .views()
       .map((database) => this.#probes.get(database.id)?.(database) ?? { database, warnings: [] });
     const members = this.#membership?.all ?? null;
-    const { logical, network, backlog, lags } = this.#network.read(names);
+    const { logical, network, backlog, lags, northdVersion } = this.#network.read(names);
     const northd = this.#northd.look(
       probed.map(({ database }) => database),
-      backlog,
+      { backlog, revision: network },
       find,
     );
     const { databases } = northd;
@@ -105,6 +112,8 @@ class OvnWatch implements Watch {
         {
           namesOn: (node) => placed.filter((one) => one.node === node).map(({ name }) => name),
           lags,
+          northdVersion,
+          remotes: southbound === undefined ? null : this.#remotesOf(southbound),
           southboundWorks:
             logical.sb.answers &&
             southbound !== undefined &&
@@ -134,10 +143,19 @@ class OvnWatch implements Watch {
       warnings: [
         ...this.#databases.warnings(lasts, find),
         ...probed.flatMap((one) => one.warnings),
+        ...databases.flatMap((one) => this.#schemas.get(one.id)?.warnings(quorumOf(one).leader) ?? []),
         ...northd.warnings,
         ...warnings,
       ],
     };
+  }
+
+  /** What a chassis needs in `ovn-remote`. Null if clients do not use the servers' own addresses. */
+  #remotesOf(southbound: DatabaseView): string | null {
+    const { clients } = this.sources;
+    if (clients === undefined) return null;
+    const remoteOf = (node: string) => clientAddress(this.lab, clients, 'sb', node) ?? [];
+    return quorumOf(southbound).members.flatMap(remoteOf).join(',');
   }
 
   #nodeOf({ hostname, name, encapIp }: ChassisView): string | null {

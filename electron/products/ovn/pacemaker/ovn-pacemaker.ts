@@ -26,6 +26,7 @@ import { workloads } from '../client/workloads.ts';
 import { ovnPorts } from '../traffic/ports.ts';
 import { byProtocol } from '../connections.ts';
 import { pacemakerCopies } from './takeover.ts';
+import { troubles } from './troubles.ts';
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'ovn-pacemaker',
@@ -130,6 +131,7 @@ export const ovnPacemaker = defineRecipe({
   // The time limit for pcs to set up a cluster.
   waitUntilIdle: untilEnded('pcs', 180),
   actions: pacemakerActions,
+  troubles,
   canary,
   copies: ({ request }) => pacemakerCopies(request.name),
   documents: ({ request, subnets, found }) =>

@@ -27,6 +27,7 @@ import { northboundClient } from '../client/test-client.ts';
 import { workloads } from '../client/workloads.ts';
 import { ovnRaftPorts } from '../traffic/ports.ts';
 import { byProtocol } from '../connections.ts';
+import { troubles } from './troubles.ts';
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'ovn-raft',
@@ -82,6 +83,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
 const clientsOf = (request: LabRequest): OvsdbClients => ({
   tlsOf: (node) => (readSettings(request).transport === 'tcp' ? null : certificateOf(node)),
   listens: 'by option',
+  usesOvnNb: true,
   renew: (node) => actionRemedy(renewCertificate.info.id, node),
 });
 
@@ -107,6 +109,7 @@ export const ovnRaft = defineRecipe({
   addMember: addSteps,
   removeMember: removeSteps,
   actions: [addWorkload(''), renewCertificate],
+  troubles,
   canary,
   observe: observeWith((lab) =>
     watchOvn(lab, {

@@ -7,6 +7,7 @@ import type { TimedNode } from '../daemons/delays.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { ChassisSettings } from './settings.ts';
 import type { ChassisDaemon, ChassisFault } from './source.ts';
+import type { Quote } from '../../../../../shared/model/quote.ts';
 
 /** A node that is meant to work as a chassis, and is running and connected to its networks. */
 export interface ChassisFacts extends TimedNode {
@@ -30,10 +31,17 @@ export interface ChassisContext {
   readonly daemons: Readonly<Record<ChassisDaemon, Daemon & { readonly log: string }>>;
   readonly chassis: readonly ChassisFacts[];
   readonly find: FindQuote;
+  /** As the Southbound has it. */
+  readonly northdVersion?: string | null;
+  /** The addresses of the Southbound for `ovn-remote`, if they are those of its servers. */
+  readonly remotes?: string | null;
 }
 
 export type ChassisProblem =
-  ChassisFault | { readonly is: 'unregistered' | 'unconfigured' } | { readonly is: 'behind'; readonly has: number };
+  | ChassisFault
+  | { readonly is: 'unregistered' | 'unconfigured' }
+  | { readonly is: 'other-version'; readonly quote: Quote }
+  | { readonly is: 'behind'; readonly has: number };
 
 const stale = 'Its flows no longer follow changes of the network.';
 const effects = { controller: stale, database: stale, vswitchd: 'The workloads there have no network.' };
@@ -76,6 +84,16 @@ export function explainChassis(
         message: `Changes do not reach the chassis ${node}: its nb_cfg stays at ${problem.has}, behind that of OVN SB.`,
         ...logged([/mismatch with northd version/, ...commitLines]),
       };
+    case 'other-version':
+      return {
+        message: `ovn-controller on ${node} has another version than northd, and waits for the same one. ${stale}`,
+        quote: problem.quote,
+        ...advise(lab, 'Finish the upgrade. A chassis that is newer than northd can also go on without this check', {
+          do: 'type',
+          node,
+          command: 'ovs-vsctl remove open_vswitch . external_ids ovn-match-northd-version',
+        }),
+      };
     case 'no-bridge':
       return {
         message: `Open vSwitch on ${node} does not serve the bridge br-int. ${effects.vswitchd}`,
@@ -115,6 +133,16 @@ export function encapAdvice({ lab, chassis }: ChassisContext, node: string): Adv
     : setting(lab, one, 'ovn-encap-type', 'geneve', 'the tunnels of this lab use geneve');
 }
 
+/** The line by which a chassis with `ovn-match-northd-version` has said that it waits, since its last start and for this northd (ovn-controller(8)). */
+export function versionMismatch(
+  { find, daemons, northdVersion }: ChassisContext,
+  { node, settings }: ChassisFacts,
+): Quote | null {
+  if (settings?.get('ovn-match-northd-version') !== 'true' || northdVersion == null) return null;
+  const last = find(node, daemons.controller.log, [/mismatch with northd version|OVN internal version is/]);
+  return last?.text.endsWith(`mismatch with northd version - ${northdVersion}`) === true ? last : null;
+}
+
 /** The old row keeps the tunnel's address, so a chassis cannot register under a new name. */
 function nameAdvice(lab: string, one: ChassisFacts): Advice | null {
   return one.listedAs === null
@@ -122,11 +150,18 @@ function nameAdvice(lab: string, one: ChassisFacts): Advice | null {
     : setting(lab, one, 'system-id', one.listedAs, `OVN SB lists it as ${one.listedAs}`);
 }
 
-/** Null unless a chassis that works has addresses of the Southbound that this one lacks. */
-function remoteAdvice({ lab, chassis }: ChassisContext, one: ChassisFacts): Advice | null {
-  const right = chassis.find(({ fault, registered }) => fault === null && registered)?.settings?.get('ovn-remote');
+/** Null unless the Southbound has addresses that this chassis lacks. Those of a chassis that works count first. */
+function remoteAdvice({ lab, chassis, remotes }: ChassisContext, one: ChassisFacts): Advice | null {
+  const working = chassis.find(({ fault, registered }) => fault === null && registered)?.settings?.get('ovn-remote');
+  const right = working ?? remotes ?? undefined;
   const own = one.settings?.get('ovn-remote')?.split(',') ?? [];
   if (right === undefined || one.settings === null || right.split(',').every((remote) => own.includes(remote)))
     return null;
-  return setting(lab, one, 'ovn-remote', `"${right}"`, 'the chassis that work have other addresses');
+  return setting(
+    lab,
+    one,
+    'ovn-remote',
+    `"${right}"`,
+    working === undefined ? 'the servers of OVN SB have other addresses' : 'the chassis that work have other addresses',
+  );
 }

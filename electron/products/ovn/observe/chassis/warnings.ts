@@ -2,7 +2,14 @@ import type { TunnelView, Warning } from '../../../../../shared/model/lab.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import { unknownCause } from '../../../../recipes/causes.ts';
 import type { IsDue } from '../daemons/delays.ts';
-import { encapAdvice, explainChassis, type ChassisContext, type ChassisFacts, type ChassisProblem } from './causes.ts';
+import {
+  encapAdvice,
+  explainChassis,
+  versionMismatch,
+  type ChassisContext,
+  type ChassisFacts,
+  type ChassisProblem,
+} from './causes.ts';
 
 export interface ChassisPicture extends ChassisContext {
   readonly tunnels: readonly TunnelView[];
@@ -15,7 +22,7 @@ export function chassisWarnings(picture: ChassisPicture, isDue: IsDue): readonly
   const { chassis, tunnels, southboundWorks } = picture;
   const working = new Map<string, ChassisFacts>();
   const warnings = chassis.flatMap((one): readonly Warning[] => {
-    const problem = problemOf(one);
+    const problem = problemOf(picture, one);
     const needsSouthbound = ['disconnected', 'unregistered', 'behind'].includes(problem?.is ?? '');
     if (problem === null || (needsSouthbound && !southboundWorks)) {
       working.set(one.node, one);
@@ -38,8 +45,11 @@ export function chassisWarnings(picture: ChassisPicture, isDue: IsDue): readonly
   return [...warnings, ...tunnelWarnings(picture, dead)];
 }
 
-function problemOf({ fault, registered, lag, settings }: ChassisFacts): ChassisProblem | null {
+function problemOf(context: ChassisContext, chassis: ChassisFacts): ChassisProblem | null {
+  const { fault, registered, lag, settings } = chassis;
   if (fault !== null) return fault;
+  const quote = versionMismatch(context, chassis);
+  if (quote !== null) return { is: 'other-version', quote };
   if (settings !== null && !(settings.has('ovn-encap-ip') && settings.has('ovn-encap-type')))
     return { is: 'unconfigured' };
   if (!registered) return { is: 'unregistered' };
@@ -47,7 +57,7 @@ function problemOf({ fault, registered, lag, settings }: ChassisFacts): ChassisP
 }
 
 function delayOf({ is }: ChassisProblem): Parameters<IsDue>[1] {
-  if (is === 'paused' || is === 'frozen') return 'certain';
+  if (is === 'paused' || is === 'frozen' || is === 'other-version') return 'certain';
   if (is === 'stopped' || is === 'failing' || is === 'no-bridge' || is === 'unconfigured') return 'absent';
   return is === 'silent' ? 'busy' : 'slow';
 }

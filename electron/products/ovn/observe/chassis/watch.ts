@@ -24,6 +24,8 @@ export interface ChassisRegistry {
   /** By the name of a chassis. */
   readonly lags: ReadonlyMap<string, ChassisFacts['lag']>;
   readonly southboundWorks: boolean;
+  readonly northdVersion: string | null;
+  readonly remotes: string | null;
   /** False if the product says that the node is no chassis. */
   readonly isEnabled: (node: string) => boolean;
 }
@@ -107,10 +109,19 @@ export class ChassisWatch implements Part {
       tunnelView(pair, this.#isCut(pair.from.node, pair.to.node) ? false : this.#crosses(probed[index] ?? null)),
     );
     const chassis = nodes.all.flatMap((found) => this.#factsOf(found, registry) ?? []);
-    const { southboundWorks } = registry;
+    const { southboundWorks, northdVersion, remotes } = registry;
     // The faults of links have warnings of their own.
     const unexplained = tunnels.filter(({ from, to }) => this.lab.links.between(from, to, geneve).loss === 0);
-    const picture = { lab: request.name, daemons: this.daemons, chassis, tunnels: unexplained, southboundWorks, find };
+    const picture = {
+      lab: request.name,
+      daemons: this.daemons,
+      chassis,
+      tunnels: unexplained,
+      southboundWorks,
+      northdVersion,
+      remotes,
+      find,
+    };
     return { tunnels, warnings: this.#delays.round(now(), (isDue) => chassisWarnings(picture, isDue)) };
   }
 

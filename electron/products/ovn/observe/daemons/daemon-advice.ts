@@ -6,7 +6,7 @@ import type { Daemon, Silence } from './daemon-link.ts';
 /** What a daemon does, after its name. */
 export const silenceWords: Readonly<Record<Silence, string>> = {
   stopped: 'is not running',
-  failing: 'does not start',
+  failing: 'keeps crashing',
   frozen: 'is frozen',
   silent: 'does not respond',
 };
@@ -40,6 +40,7 @@ export function silenceAdvice({ lab, node, daemon, quote }: SilentDaemon, silenc
   const { program, service } = daemon;
   if (silence === 'frozen')
     return run('It got SIGSTOP. Let it continue', `pkill -CONT -F ${daemon.run}/${program}.pid`);
-  if (silence === 'stopped' && service !== undefined) return run('Its service is down. Start it', `sv up ${service}`);
+  if (silence === 'stopped' && service !== undefined)
+    return run('Its service is down. Start it', daemon.start ?? `sv up ${service}`);
   return explain(quote(deathLines), []);
 }

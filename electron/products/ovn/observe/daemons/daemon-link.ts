@@ -12,6 +12,8 @@ export interface Daemon {
   readonly run: string;
   /** The runit service that starts it. Missing if there is none. */
   readonly service?: string;
+  /** The product's command that starts that service, if it is not `sv up`. */
+  readonly start?: string;
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { LogicalView } from '../../../../../shared/model/lab.ts';
 import type { LogicalNetwork, NetworkSource } from '../../../../../shared/network/network.ts';
-import { backlogOf, laggingChassis } from '../northd/backlog.ts';
+import { backlogOf, laggingChassis, northdVersionOf } from '../northd/backlog.ts';
 import { NetworkPlaces, type NodeFacts } from './places.ts';
 import { readNetwork } from './network.ts';
 import type { TablesWatch } from './tables-watch.ts';
@@ -17,6 +17,7 @@ interface Reading {
   readonly network: LogicalNetwork;
   readonly backlog: ReturnType<typeof backlogOf>;
   readonly lags: ReturnType<typeof laggingChassis>;
+  readonly northdVersion: string | null;
 }
 
 /**
@@ -51,6 +52,7 @@ export class NetworkReader {
         backlog:
           sources.northbound.answers && sources.southbound.answers ? backlogOf(nb.watch.tables, sb.watch.tables) : null,
         lags: laggingChassis(sb.watch.tables),
+        northdVersion: northdVersionOf(sb.watch.tables),
       };
     }
     const { outline, ...reading } = this.#last;

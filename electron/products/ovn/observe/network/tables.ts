@@ -28,7 +28,7 @@ export const northboundTables: TableRequests = {
 
 /** The followed tables of OVN_Southbound (ovn-sb(5)). */
 export const southboundTables: TableRequests = {
-  SB_Global: table('nb_cfg'),
+  SB_Global: table('nb_cfg options'),
   Chassis: table('name hostname', 'encaps'),
   Chassis_Private: table('name nb_cfg'),
   Datapath_Binding: table('external_ids'),

@@ -51,3 +51,7 @@ export function laggingChassis(southbound: Tables): ReadonlyMap<string, number> 
       .filter(([, confirmed]) => confirmed < last),
   );
 }
+
+/** The version that the active northd has announced to the chassis. Null if there is none. */
+export const northdVersionOf = (southbound: Tables): string | null =>
+  stringMap([...southbound.table('SB_Global').values()][0]?.['options']).get('northd_internal_version') ?? null;

@@ -15,12 +15,15 @@ export interface NorthdSetup {
   readonly log: string;
   /** `runit`: on every node with a server. Otherwise only beside the active Northbound, where the user or the cluster manager starts it. */
   readonly startedBy: 'runit' | 'user' | 'manager';
+  /** See `Daemon.start`. */
+  readonly start?: string;
 }
 
-export const northdDaemon = ({ run, startedBy }: NorthdSetup): Daemon => ({
+export const northdDaemon = ({ run, startedBy, start }: NorthdSetup): Daemon => ({
   program: 'ovn-northd',
   run,
   ...(startedBy === 'runit' ? { service: 'ovn-northd' } : {}),
+  ...(start === undefined ? {} : { start }),
 });
 
 export interface NorthdContext {

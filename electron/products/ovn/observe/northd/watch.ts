@@ -14,6 +14,7 @@ import type { Backlog } from './backlog.ts';
 import { judgeNorthd, type NorthdFacts } from './judge.ts';
 import { NorthdSource } from './source.ts';
 import { northdDaemon, northdWarnings } from './warnings.ts';
+import { FailedCommits } from './failed-commits.ts';
 
 export interface NorthdResult {
   /** The Northbound has its `parts`. */
@@ -38,6 +39,7 @@ const plainPath = (path: string) => path.replace(/^\/var\/run\//, '/run/').repla
 export class NorthdWatch implements Part {
   readonly #sources: NodeSources<NorthdSource>;
   readonly #delays: FaultDelays;
+  readonly #commits = new FailedCommits();
   #hasWorked = false;
   #leaders = '';
 
@@ -61,11 +63,21 @@ export class NorthdWatch implements Part {
     return this.#sources.of(node)?.runs === true;
   }
 
-  look(databases: readonly DatabaseView[], backlog: Backlog | null, find: FindQuote): NorthdResult {
+  /** @param contents `revision` changes with the databases */
+  look(
+    databases: readonly DatabaseView[],
+    contents: { readonly backlog: Backlog | null; readonly revision: unknown },
+    find: FindQuote,
+  ): NorthdResult {
     const [nb, sb] = ['nb', 'sb'].map((id) => databases.find((one) => one.id === id));
     if (nb === undefined || sb === undefined) return { databases, warnings: [] };
     this.#followLeaders(nb, sb);
     const instances = this.#instances(nb);
+    const active = instances.find(({ state }) => typeof state === 'object' && state?.role === 'active')?.node;
+    const logged = (patterns: readonly RegExp[]) =>
+      active === undefined ? null : find(active, this.ovn.northd.log, patterns);
+    const failing = this.#commits.look(this.lab.now(), contents.revision, logged);
+    const backlog = contents.backlog ?? failing;
     const picture = { instances, databases: { nb, sb }, backlog };
     const judged = this.#delays.round(this.lab.now(), (isDue) => judgeNorthd(picture, isDue));
     // Without a server that takes writes it is not known where it should run.

@@ -22,6 +22,8 @@ export interface OvnDatabase extends DatabaseInfo {
   readonly unstarted?: string;
   /** A path on the disk of the database file, if `file` is absent. */
   readonly disk?: string;
+  /** The runit service of a server in a cluster, and the product's command that starts it. */
+  readonly service?: { readonly name: string; readonly start: string };
   /** Path of its log. */
   readonly log?: string;
   /** Name of the `ovn-appctl` command in the node, if it is different. */

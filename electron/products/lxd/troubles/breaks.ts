@@ -1,4 +1,4 @@
-import type { Dialect } from '../../electron/products/lxd/dialect.ts';
+import type { Dialect } from '../dialect.ts';
 
 /** Shell lines that break the member on which they run, as its operators do. */
 export function breaksOf({ client, admin, service, folder, localDatabase }: Dialect) {

@@ -1,0 +1,131 @@
+import { raftWords } from '../../../../shared/model/database.ts';
+import { nodeTroubles, serviceTroubles } from '../../../recipes/troubles/common.ts';
+import type { ClientScripts, RecipeTroubles, Says, Trouble } from '../../../recipes/troubles/trouble.ts';
+import type { Dialect } from '../dialect.ts';
+import { breaksOf } from './breaks.ts';
+
+/** For `quorate recipe test`. */
+export function troublesOf(dialect: Dialect): RecipeTroubles {
+  const { service, daemon } = dialect;
+  return {
+    client: clientOf(dialect),
+    settings: { offlineThreshold: 11 },
+    troubles: [
+      ...nodeTroubles(raftWords),
+      ...serviceTroubles({ name: 'daemon', stop: `sv -w 30 stop ${service}`, freeze: `pkill -STOP -x ${daemon}` }),
+      ...memberTroubles(dialect),
+      ...certificateTroubles(dialect),
+      ...wayTroubles(dialect),
+    ],
+  };
+}
+
+/** Each write is a profile. A member has no way to read its own copy, so `has` shows that it reaches the leader's. */
+const clientOf = ({ client }: Dialect): ClientScripts => ({
+  database: 'dqlite',
+  // After the machine of a leader has vanished, a daemon keeps its connection for up to 40 s.
+  failover: 60,
+  write: `timeout 8 ${client} profile create "q.$drill.$n"`,
+  has: `timeout 8 ${client} profile show "q.$drill.$n"`,
+  list: `timeout 8 ${client} query /1.0/profiles | sed -n 's|.*/q[.]\\(.*\\)[.]\\([0-9]*\\)".*|\\1 \\2|p'`,
+});
+
+/** One command on a follower. @param mend what the advice says in words */
+const onFollower = (name: string, title: string, run: string, says: Says, mend?: string): Trouble => ({
+  name,
+  title,
+  stage: [{ on: 'follower', run }],
+  says: { about: 'follower', ...says },
+  ...(mend === undefined ? {} : { mend: [{ on: 'follower', run: mend }] }),
+});
+
+function memberTroubles(dialect: Dialect): readonly Trouble[] {
+  const breaks = breaksOf(dialect);
+  const full = { code: 'replica/cannot-write', texts: ['its disk is full', 'Free at least'] } as const;
+  return [
+    { ...onFollower('disk-full', 'The disk of a follower is full', breaks.fullDisk, full, breaks.freeDisk), expect: 0 },
+    {
+      ...onFollower('log-damaged', 'The Raft log of a follower is damaged', breaks.damaged, {
+        code: 'replica/damaged',
+      }),
+      expect: 0,
+    },
+    {
+      name: 'force-removed',
+      title: 'A member was removed while it was off, and has started again',
+      stage: [
+        { on: 'follower', act: 'kill' },
+        { on: 'leader', run: `${dialect.client} cluster remove "$follower" --force --yes` },
+        { on: 'follower', act: 'start' },
+      ],
+      says: { about: 'follower', code: 'node/removed' },
+      expect: 'followers',
+    },
+    {
+      name: 'only-voter-lost',
+      title: 'Of two members, the only voter is lost',
+      nodes: 2,
+      stage: [{ on: 'leader', act: 'kill' }],
+      says: { code: 'database/no-quorum', texts: ['Start node-', 'recover-quorum'] },
+      expect: 'no-writes',
+    },
+  ];
+}
+
+function certificateTroubles(dialect: Dialect): readonly Trouble[] {
+  const breaks = breaksOf(dialect);
+  const on = (name: string, title: string, run: string, text: string) =>
+    onFollower(name, title, run, { texts: [text] });
+  return [
+    on('new-certificate', 'A member has a new server certificate', breaks.otherServerCertificate, 'does not trust'),
+    on(
+      'certificate-expired',
+      'The certificate of a member has expired',
+      breaks.expiredServerCertificate,
+      'is only valid from',
+    ),
+    on(
+      'other-cluster-certificate',
+      'A member has another cluster certificate',
+      breaks.otherClusterCertificate,
+      'another cluster certificate',
+    ),
+    {
+      name: 'trust-emptied',
+      title: "The members' certificates were removed from the trust store",
+      stage: [{ on: 'leader', run: breaks.allUntrusted }],
+      says: { about: 'all', texts: ['does not trust the certificates of'] },
+    },
+  ];
+}
+
+function wayTroubles(dialect: Dialect): readonly Trouble[] {
+  const breaks = breaksOf(dialect);
+  const route = (verb: string) => `ip route ${verb} blackhole "$otherAddress"`;
+  return [
+    onFollower('other-address', 'A member has another address', breaks.otherAddress, {
+      texts: ['does not have its cluster address'],
+    }),
+    onFollower('address-setting', 'The address setting of a member was edited', breaks.otherAddressSetting, {
+      texts: ['has the setting cluster.https_address'],
+    }),
+    {
+      ...onFollower(
+        'followers-apart',
+        'The followers cannot reach each other',
+        route('add'),
+        { code: 'member/no-link' },
+        route('del'),
+      ),
+      expect: 'followers',
+      leavesNoTrace: true,
+    },
+    onFollower(
+      'port-blocked',
+      "A member's cluster port is blocked",
+      breaks.clusterPortBlocked,
+      { texts: ['firewall'] },
+      breaks.openPorts,
+    ),
+  ];
+}

@@ -1,0 +1,105 @@
+import type { RecipeTroubles, Trouble } from '../../../recipes/troubles/trouble.ts';
+import { chassisClient } from '../troubles/client.ts';
+import { daemonTroubles } from '../troubles/daemons.ts';
+import { expiredBy, replaceCertificate, type OvnLayout } from '../troubles/layout.ts';
+import { raftTroubles } from '../troubles/raft.ts';
+import { common } from './commands.ts';
+
+const layout: OvnLayout = {
+  run: `${common}/run/ovn`,
+  data: `${common}/data/central/db`,
+  remote: 'db:OVN_Northbound,NB_Global,connections',
+  stop: 'snap stop microovn.ovn-ovsdb-server-nb',
+  start: 'snap start microovn.ovn-ovsdb-server-nb',
+};
+
+const stops = {
+  northd: 'snap stop microovn.ovn-northd',
+  controller: 'systemctl stop snap.microovn.chassis',
+  vswitchd: 'snap stop microovn.switch',
+  switchDatabase: 'sv down switch-database',
+};
+
+const pki = `${common}/data/pki`;
+const local = (id: 'nb' | 'sb') => `ovn-${id}ctl --db=unix:${layout.run}/ovn${id}_db.sock --no-leader-only`;
+
+/** A server only applies the options of a connection when it opens it. */
+const reopen = (options: string) =>
+  `${local('sb')} del-connection && sleep 2 && ${local('sb')} set-connection ${options} pssl:6642`;
+
+const connectionTroubles: readonly Trouble[] = [
+  {
+    name: 'southbound-read-only',
+    title: 'The Southbound is read-only',
+    stage: [{ on: 'leader', run: reopen('read-only') }],
+    says: { code: 'client/refused', texts: ['read_only=false'], quote: 'read only mode' },
+    expect: 'no-writes',
+  },
+  {
+    name: 'no-connection',
+    title: 'The Northbound has no connection',
+    stage: [{ on: 'leader', run: `${local('nb')} del-connection` }],
+    says: { code: 'client/unreachable', texts: ['set-connection'] },
+    expect: 'no-writes',
+    leavesNoTrace: true,
+  },
+  {
+    name: 'northd-as-chassis',
+    title: 'northd has the role of a chassis',
+    stage: [{ on: 'leader', run: `${reopen('role=ovn-controller')} && sleep 1 && ovn-nbctl ls-add stuck` }],
+    says: { code: 'northd/not-working', texts: ['not known'], quote: 'permission error' },
+    expect: 'no-writes',
+    mend: [{ on: 'leader', run: reopen('') }],
+  },
+];
+
+const ownAuthority = `openssl genpkey -algorithm ec -pkeyopt ec_paramgen_curve:prime256v1 -out /tmp/ca-privkey.pem
+${replaceCertificate('/tmp/ca')}
+microovn certificates set-ca --cert /tmp/ca-cert.pem --key /tmp/ca-privkey.pem >&2
+cat /tmp/ca-privkey.pem`;
+
+const expireClient = replaceCertificate(`${pki}/client`, expiredBy(`${pki}/cacert.pem`, '/tmp/authority'));
+
+const certificateTroubles: readonly Trouble[] = [
+  {
+    name: 'foreign-certificate',
+    title: "The leader's certificate is not signed by the cluster",
+    stage: [{ on: 'leader', run: replaceCertificate(`${pki}/ovnnb`) }],
+    says: { about: 'leader', code: 'client/refused', texts: ['reissue ovnnb'] },
+    expect: 'no-writes',
+  },
+  {
+    name: 'client-certificates-expired',
+    title: "The clients' certificates have expired",
+    stage: [
+      { on: 'leader', run: ownAuthority, save: 'key' },
+      { on: 'all', run: `echo "$key" >/tmp/authority && ${expireClient}` },
+    ],
+    says: { code: 'client/refused', texts: ['reissue client'] },
+    expect: 'no-writes',
+  },
+];
+
+const forceRemoved: Trouble = {
+  name: 'force-removed',
+  title: 'A lost member was removed by force',
+  stage: [
+    { on: 'follower', act: 'kill' },
+    { on: 'leader', run: 'until microovn cluster remove "$follower" --force; do sleep 1; done' },
+  ],
+  says: { about: 'follower', code: 'replica/leftover', texts: ['member remove'] },
+  expect: 0,
+};
+
+/** For `quorate recipe test`. */
+export const troubles: RecipeTroubles = {
+  client: chassisClient(layout.run, 30),
+  settings: { electionTimer: 3000 },
+  troubles: [
+    ...raftTroubles(layout),
+    ...daemonTroubles(layout.run, stops),
+    ...connectionTroubles,
+    ...certificateTroubles,
+    forceRemoved,
+  ],
+};

@@ -1,0 +1,60 @@
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Warning } from '../../../../shared/model/lab.ts';
+import { advise } from '../../../../shared/verdict/remedy.ts';
+import type { Lasts } from '../../../observe/lasting.ts';
+import { explain, type KnownCause } from '../../../recipes/causes.ts';
+import type { ServiceLooks } from '../../../recipes/service-looks.ts';
+import { deathLines } from './daemons/daemon-advice.ts';
+import type { FindQuote } from './daemons/log-quotes.ts';
+import type { OvnDatabase } from './ovsdb/database-server.ts';
+
+/** Milliseconds. runit starts a server that was killed again in less. */
+const delay = 2000;
+
+export interface StoppedFacts {
+  /** Name of the lab, for commands. */
+  readonly lab: string;
+  readonly database: DatabaseView;
+  readonly server: OvnDatabase;
+  readonly looks: ServiceLooks;
+  readonly find: FindQuote;
+}
+
+/** The warnings about servers of a cluster whose runit service is down, or keeps ending. */
+export function stoppedWarnings(
+  { lab, database, server, looks, find }: StoppedFacts,
+  lasts: Lasts,
+): readonly Warning[] {
+  const { id, short, replicas } = database;
+  const { service, log } = server;
+  if (service === undefined || log === undefined) return [];
+  return replicas.flatMap(({ node, kind, impaired }): readonly Warning[] => {
+    if (kind !== 'stopped' || impaired !== undefined) return [];
+    const state = looks.want(node)?.services.get(service.name);
+    if (!lasts(`${id} stopped ${node}`, delay) || state === undefined) return [];
+    const about = { node, database: id };
+    if (state.isCrashing) {
+      const advice = explain(find(node, log, deathLines), crashCauses(lab, node));
+      return [{ code: 'replica/crashing', message: `${short} keeps crashing on ${node}.`, ...advice, ...about }];
+    }
+    if (state.isWanted) return [];
+    const start = advise(lab, 'Start it', { do: 'type', node, command: service.start });
+    return [
+      { code: 'replica/stopped', message: `${short} is stopped on ${node}.`, ...start, ...about, unfinished: true },
+    ];
+  });
+}
+
+/** The patterns are messages of ovsdb-server 3.5. */
+const crashCauses = (lab: string, node: string): readonly KnownCause[] => [
+  { pattern: /No space left on device/, advice: () => ({ fix: `Free some space on ${node}.` }) },
+  {
+    pattern: /ovsdb error|syntax error|I\/O error|SHA-1/,
+    advice: () =>
+      advise(lab, 'Its database file is missing or damaged. The others have its writes, so replace the node', {
+        do: 'remove-member',
+        node,
+        force: true,
+      }),
+  },
+];

@@ -1,0 +1,161 @@
+import { nodeTroubles } from '../../../recipes/troubles/common.ts';
+import type { Expected, RecipeTroubles, Says, Trouble } from '../../../recipes/troubles/trouble.ts';
+import { chassisClient } from '../troubles/client.ts';
+import { control, debian, signal } from '../troubles/layout.ts';
+
+const resource = 'ovndb_servers';
+const clone = `${resource}-master`;
+
+/** A cluster that cannot come to rest is a result, too. */
+const settle = '{ crm_resource --wait --timeout=60 || :; }';
+
+/** What an operator types on the promoted node. */
+const typed = (name: string, title: string, run: string, says: Says, expect: Expected | null = null): Trouble => ({
+  name,
+  title,
+  stage: [{ on: 'leader', run: `${run}\n${settle}` }],
+  says,
+  expect,
+});
+
+const blocked = (text: string): Says => ({ about: 'follower', code: 'replica/blocked', texts: [text] });
+
+/** Nothing looks wrong in `pcs status` until a node fails. */
+const failoverTroubles: readonly Trouble[] = [
+  typed(
+    'no-fencing-device',
+    'Fencing is on without a device',
+    'pcs property set stonith-enabled=true',
+    { code: 'failover/blocked' },
+    'followers',
+  ),
+  typed(
+    'address-unmanaged',
+    'The address is unmanaged',
+    'pcs resource unmanage VirtualIP',
+    { code: 'failover/blocked', texts: ['pcs resource manage VirtualIP'] },
+    'followers',
+  ),
+  typed(
+    'address-pinned',
+    'The address avoids both backups',
+    'pcs constraint location VirtualIP avoids "$follower" "$other"',
+    blocked('pcs constraint delete'),
+    'followers',
+  ),
+  typed(
+    'maintenance',
+    'The cluster was left in maintenance',
+    'pcs property set maintenance-mode=true',
+    { code: 'resource/unmanaged', texts: ['maintenance-mode=false'] },
+    'followers',
+  ),
+  typed('standby', 'A backup was left in standby', 'pcs node standby "$follower"', blocked('pcs node unstandby'), 1),
+  typed('ban-forgotten', 'A ban of the address was forgotten', 'pcs resource ban VirtualIP "$follower"', {
+    code: 'resource/moved',
+    texts: ['pcs resource clear VirtualIP'],
+  }),
+  typed(
+    'fail-count',
+    'The backups have reached their fail count',
+    `for one in $follower $other; do crm_attribute -t status -N "$one" -n 'fail-count-${resource}#start_0' -v INFINITY; done`,
+    { about: 'followers', code: 'replica/blocked' },
+    'followers',
+  ),
+];
+
+const outages: readonly Trouble[] = [
+  typed(
+    'address-disabled',
+    'The address is disabled',
+    'pcs resource disable VirtualIP',
+    { code: 'resource/disabled', texts: ['pcs resource enable VirtualIP'] },
+    'no-writes',
+  ),
+  typed(
+    'none-promotable',
+    'No server may be promoted',
+    `pcs resource meta ${clone} promoted-max=0`,
+    { code: 'failover/stuck', texts: ['promoted-max=0'] },
+    'no-writes',
+  ),
+  {
+    name: 'address-removed',
+    title: 'The address was removed from its interface',
+    // The first monitor runs after the start, and would repair it.
+    stage: [
+      {
+        on: 'leader',
+        run: `${settle}\nip address del $(ip -4 -o address show | awk '$4 ~ /[.]100[/]/ { print $4, "dev", $2 }')`,
+      },
+    ],
+    says: { about: 'leader', code: 'address/nowhere', texts: ['pcs resource refresh VirtualIP'] },
+    expect: 'no-writes',
+    leavesNoTrace: true,
+  },
+];
+
+const backupTroubles: readonly Trouble[] = [
+  {
+    name: 'pacemaker-stopped',
+    title: 'Only Pacemaker is stopped on a backup',
+    stage: [{ on: 'follower', run: 'systemctl stop pacemaker' }],
+    says: { about: 'follower', code: 'replica/offline', texts: ['still votes'] },
+    expect: 1,
+    leavesNoTrace: true,
+  },
+  {
+    name: 'corosync-hangs',
+    title: 'Corosync hangs on a backup',
+    stage: [{ on: 'follower', run: 'pkill -STOP -x corosync' }],
+    says: { about: 'follower' },
+    expect: 0,
+  },
+  {
+    name: 'backup-killed',
+    title: 'The server of a backup was killed',
+    stage: [{ on: 'follower', run: signal(debian, 'KILL') }],
+    says: { about: 'follower', code: 'resource/failed', quote: 'not running' },
+    leavesNoTrace: true,
+  },
+  {
+    name: 'two-active',
+    title: 'A backup was made active by hand',
+    stage: [{ on: 'follower', run: `${settle}\n${control(debian)} ovsdb-server/disconnect-active-ovsdb-server` }],
+    says: { about: 'follower', code: 'resource/role-differs', texts: ['pcs resource restart'] },
+  },
+];
+
+const onBalancer = (name: string, title: string, run: string, says: Says): Trouble => ({
+  name,
+  title,
+  settings: { address: 'haproxy' },
+  stage: [{ on: 'entry', run }],
+  says,
+  expect: 'no-writes',
+  leavesNoTrace: true,
+});
+
+const balancerTroubles: readonly Trouble[] = [
+  onBalancer('haproxy-stopped', 'HAProxy is stopped', 'sv down haproxy', { about: 'entry', code: 'balancer/away' }),
+  onBalancer(
+    'haproxy-server-disabled',
+    'HAProxy does not use the active server',
+    'echo "disable server nb/$leader" | socat - /var/lib/haproxy/stats.sock',
+    { code: 'balancer/no-server' },
+  ),
+];
+
+/** For `quorate recipe test`. */
+export const troubles: RecipeTroubles = {
+  client: chassisClient(debian.run, 60),
+  // The monitor of the address is so rare that Pacemaker does not repair what is to be looked at.
+  settings: { token: 3000, monitorAddress: 600 },
+  troubles: [
+    ...nodeTroubles({ leader: 'promoted server' }),
+    ...failoverTroubles,
+    ...outages,
+    ...backupTroubles,
+    ...balancerTroubles,
+  ],
+};

@@ -1,0 +1,77 @@
+import type { Move, RecipeTroubles, Trouble, Who } from '../../../recipes/troubles/trouble.ts';
+import { chassisClient } from '../troubles/client.ts';
+import { daemonTroubles } from '../troubles/daemons.ts';
+import { debian, expiredBy, replaceCertificate, signal, type OvnLayout } from '../troubles/layout.ts';
+import { raftTroubles } from '../troubles/raft.ts';
+
+const layout: OvnLayout = {
+  ...debian,
+  remote: 'ptcp:6641:0.0.0.0',
+  stop: 'sv -w 10 stop ovn-nb',
+  start: 'sv -w 10 start ovn-nb',
+};
+
+const stops = {
+  northd: 'sv -w 10 stop ovn-northd',
+  controller: 'sv down ovn-controller',
+  vswitchd: 'sv down ovs-vswitchd',
+  switchDatabase: 'sv down ovs-db',
+};
+
+/** Only node-1 has the key of the authority. */
+const expired = (on: Who): Trouble => ({
+  name: `${on}-certificate-expired`,
+  title: `The certificate of the ${on} has expired`,
+  settings: { transport: 'ssl' },
+  stage: [
+    { on: 'node-1', run: 'cat /etc/ovn/pki/switchca/private/cakey.pem', save: 'key' },
+    {
+      on,
+      run: `echo "$key" >/tmp/authority && ${replaceCertificate('/etc/ovn/$node', expiredBy('/etc/ovn/cacert.pem', '/tmp/authority'))}`,
+    },
+  ],
+  says: { about: on, code: 'client/refused', texts: ['renew-certificate'], quote: 'CERT_HAS_EXPIRED' },
+  ...(on === 'leader' ? { expect: 'no-writes' } : {}),
+});
+
+const raftPorts = (on: Who, keys: string): Move => ({
+  on,
+  run: `for key in ${keys}; do ovs-vsctl set open . external_ids:$key="$(ovs-vsctl get open . external_ids:$key | sed 's/:6641/:6643/g; s/:6642/:6644/g')"; done`,
+});
+
+const own: readonly Trouble[] = [
+  expired('leader'),
+  expired('follower'),
+  {
+    name: 'raft-ports',
+    title: 'All clients were given the ports of Raft',
+    stage: [raftPorts('all', 'ovn-nb ovn-remote')],
+    says: { texts: ['ovn-nb', '6643'] },
+    expect: 'no-writes',
+    leavesNoTrace: true,
+  },
+  {
+    name: 'wrong-address',
+    title: 'One client was given the ports of Raft',
+    stage: [raftPorts('follower', 'ovn-nb')],
+    says: { about: 'follower', texts: ['ovn-nb', '6643'] },
+    leavesNoTrace: true,
+  },
+  {
+    name: 'hangs-beside-delay',
+    title: 'A server hangs while two links are slow',
+    nodes: 5,
+    stage: [
+      { on: 'leader', linkTo: 'other', fault: { delayMs: 200, loss: 0 } },
+      { on: 'follower', run: signal(layout, 'STOP') },
+    ],
+    says: { about: 'follower', texts: ['not respond'] },
+  },
+];
+
+/** For `quorate recipe test`. */
+export const troubles: RecipeTroubles = {
+  client: chassisClient(layout.run, 30),
+  settings: { electionTimer: 3000 },
+  troubles: [...raftTroubles(layout), ...daemonTroubles(layout.run, stops), ...own],
+};

@@ -1,0 +1,33 @@
+import type { ClientScripts } from '../../../recipes/troubles/trouble.ts';
+
+const row = 'Address_Set name="q.$drill.$n"';
+
+const names = "--bare --columns=name list Address_Set | sed -n 's/^q[.]\\(.*\\)[.]\\([0-9]*\\)$/\\1 \\2/p'";
+
+/** `--wait` alone is content with a northd whose commits fail. */
+const write = (timeout: number) =>
+  `ovn-nbctl --timeout=${timeout} --wait=sb create ${row} && [ -n "$(ovn-sbctl --timeout=${timeout} find ${row})" ]`;
+
+/** `ovn-nbctl` as it is set up on a chassis. Its workload has to reach the others. @param run the folder with the sockets */
+export const chassisClient = (run: string, failover: number): ClientScripts => ({
+  database: 'nb',
+  failover,
+  write: write(4),
+  has: `[ -n "$(ovn-nbctl --db=unix:${run}/ovnnb_db.sock --no-leader-only --timeout=4 find ${row})" ]`,
+  list: `ovn-nbctl --timeout=4 ${names}`,
+  works: `ovn-nbctl --timeout=6 --wait=hv sync
+for other in $addresses; do [ "$other" = "$address" ] || ping -c 1 -W 2 -I "vm\${node#node-}" "10.0.0.$((\${other##*.} - 10))"; done`,
+});
+
+/** Where nothing leads clients to the active server, they try each one, their own first. */
+export function activeBackupClient(run: string): ClientScripts {
+  const onActive = (script: string) => `for server in $address \${addresses/$address/}; do
+  export OVN_NB_DB=tcp:$server:6641 OVN_SB_DB=tcp:$server:6642
+  ovsdb-client --timeout=1 transact "$OVN_NB_DB" '["OVN_Northbound",{"op":"insert","table":"DNS","row":{}},{"op":"abort"}]' | grep -q aborted || continue
+  ${script}
+  exit
+done
+echo 'No server is active.' >&2 && exit 1`;
+  const { database, has } = chassisClient(run, 0);
+  return { database, failover: 15, write: onActive(write(3)), has, list: onActive(`ovn-nbctl --timeout=4 ${names}`) };
+}

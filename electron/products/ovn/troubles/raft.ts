@@ -1,0 +1,102 @@
+import { raftWords } from '../../../../shared/model/database.ts';
+import { blockPort, freeSmallDisk, nodeTroubles, serviceTroubles } from '../../../recipes/troubles/common.ts';
+import type { Trouble } from '../../../recipes/troubles/trouble.ts';
+import { control, fillDisk, removeRemote, signal, writeMuch, type OvnLayout } from './layout.ts';
+
+/** The troubles of servers that are Raft clusters. */
+export const raftTroubles = (layout: OvnLayout): readonly Trouble[] => [
+  ...nodeTroubles(raftWords),
+  ...serviceTroubles({ name: 'northbound', stop: layout.stop, freeze: signal(layout, 'STOP') }),
+  ...fileTroubles(layout),
+  ...wayTroubles(layout),
+];
+
+function fileTroubles(layout: OvnLayout): readonly Trouble[] {
+  const { data, stop, start } = layout;
+  const file = `${data}/ovnnb_db.db`;
+  const full = { about: 'follower', code: 'replica/cannot-write', texts: ['disk full', 'Free'] } as const;
+  return [
+    {
+      name: 'disk-full',
+      title: 'The disk of a follower is full',
+      stage: [
+        { on: 'follower', run: fillDisk(layout) },
+        { on: 'leader', run: writeMuch },
+      ],
+      says: full,
+      expect: 0,
+      mend: [{ on: 'follower', run: freeSmallDisk }],
+    },
+    {
+      name: 'file-damaged',
+      title: 'The database file of a follower is damaged',
+      stage: [{ on: 'follower', run: `${stop}\nprintf damaged | dd of=${file} conv=notrunc\n${start} || :` }],
+      says: { about: 'follower', texts: ['member remove'], quote: 'ovnnb_db.db' },
+      expect: 0,
+    },
+    {
+      name: 'joined-again',
+      title: 'A server has lost its file, and has joined again',
+      stage: [
+        { on: 'leader', run: `ovsdb-tool db-local-address ${file}`, save: 'remote' },
+        {
+          on: 'follower',
+          run: `own=$(ovsdb-tool db-local-address ${file})\n${stop}\nrm ${file}
+ovsdb-tool join-cluster ${file} OVN_Northbound "$own" "$remote"\n${start}`,
+        },
+      ],
+      says: { about: 'follower', code: 'replica/leftover', texts: ['cluster/kick'] },
+      expect: 0,
+    },
+    {
+      name: 'kicked',
+      title: 'A server was kicked by hand',
+      stage: [
+        { on: 'follower', run: `ovsdb-tool db-local-address ${file}`, save: 'server' },
+        { on: 'leader', run: `${control(layout)} cluster/kick OVN_Northbound "$server"` },
+      ],
+      says: { about: 'follower', texts: ['member remove'] },
+    },
+  ];
+}
+
+function wayTroubles(layout: OvnLayout): readonly Trouble[] {
+  const routes = (verb: string) =>
+    `for peer in $leaderAddress $otherAddress; do ip route ${verb} blackhole "$peer"; done`;
+  return [
+    {
+      name: 'peers-unreachable',
+      title: 'A follower has no route to the others',
+      stage: [{ on: 'follower', run: routes('add') }],
+      says: { about: 'follower', code: 'replica/unreachable' },
+      expect: 0,
+      mend: [{ on: 'follower', run: routes('del') }],
+      leavesNoTrace: true,
+    },
+    {
+      name: 'leader-without-remote',
+      title: 'The leader does not listen for clients',
+      stage: [{ on: 'leader', run: removeRemote(layout) }],
+      says: { about: 'leader', code: 'client/unreachable', texts: ['add-remote'], quote: 'Connection refused' },
+      expect: 'no-writes',
+      leavesNoTrace: true,
+    },
+    {
+      name: 'successors-without-remote',
+      title: 'The followers do not listen for clients',
+      stage: [{ on: 'followers', run: removeRemote(layout) }],
+      says: { about: 'followers', code: 'client/unreachable', texts: ['add-remote'] },
+      expect: 'followers',
+      leavesNoTrace: true,
+    },
+    {
+      name: 'port-blocked',
+      title: "The leader's port for clients is blocked",
+      stage: [{ on: 'leader', run: blockPort(6641) }],
+      says: { about: 'leader', code: 'client/unreachable', texts: ['not known'], quote: 'no answer' },
+      expect: 'no-writes',
+      mend: [{ on: 'leader', run: blockPort(6641, 'del') }],
+      leavesNoTrace: true,
+    },
+  ];
+}
