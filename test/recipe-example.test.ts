@@ -9,6 +9,7 @@ const read = (path: string) => readFileSync(join(packageRoot, path), 'utf8');
 const page = read('docs/own-recipes.md');
 const blocks = (language: string) =>
   [...page.matchAll(new RegExp(`^\`\`\`${language}\\n([^]*?)^\`\`\``, 'gm'))].map(([, text = '']) => text);
+// A block that is not part of the example is marked `yml`.
 const [start = '', standIns = '', ...rest] = blocks('yaml');
 
 it('the blocks of docs/own-recipes.md add up to the example', () => {

@@ -49,6 +49,11 @@ const ovn = ({ action, warning }: Names): readonly string[] => [
   table(
     ['fault', 'the client gets', 'repair'],
     [
+      [
+        '`external_ids:ovn-nb` of a node in `ovn-raft` has another port or protocol, e.g. the port of Raft',
+        'no answer',
+        'set it',
+      ],
       ['the remote was removed', '`Connection refused`', '`ovsdb-server/add-remote`'],
       ["MicroOVN's row in `Connection` was deleted", '`Connection refused`', '`set-connection`, on the local socket'],
       [
@@ -74,19 +79,19 @@ const ovn = ({ action, warning }: Names): readonly string[] => [
       [
         'is stopped, or was killed where nothing restarts it',
         '2 s',
-        `\`sv up\`, or ${action('ovn-active-backup', 'start-northd')} in \`ovn-active-backup\``,
+        `\`sv up\`, \`snap start\` in \`microovn\`, or ${action('ovn-active-backup', 'start-northd')} in \`ovn-active-backup\``,
       ],
       [
         'was started with the address of a backup, of another database, or only of followers',
         '2 s',
         'correct the option, or `start-northd`',
       ],
-      ['keeps ending, e.g. for lack of memory', '15 s', 'not known'],
+      ['keeps crashing, e.g. for lack of memory', '15 s', 'not known'],
       ['is not connected, or does not respond', '25 s', 'not known'],
       [
-        'is active, but `sb_cfg` is behind `nb_cfg`, or the Southbound lacks a switch or port, or keeps a deleted switch',
+        'is active, but `sb_cfg` is behind `nb_cfg`, or the Southbound lacks a switch or port, or keeps a deleted switch, or its commits keep failing',
         '15 s',
-        'not known',
+        '`ovsdb-client convert`, if a schema is older than that of the programs',
       ],
       ['is a standby, and so are all others', '15 s', 'not known'],
     ],
@@ -101,12 +106,17 @@ const ovn = ({ action, warning }: Names): readonly string[] => [
         'the next check, or one missed answer',
         '`debug/resume`, SIGCONT',
       ],
-      ['`ovn-controller`, `ovs-vswitchd` or its database is stopped', '15 s', '`sv up`'],
+      ['`ovn-controller`, `ovs-vswitchd` or its database is stopped', '15 s', '`sv up`, or `snap start` in `microovn`'],
+      [
+        '`ovn-match-northd-version` is set, and `ovn-controller` has another version than northd',
+        '5 s',
+        'finish the upgrade, or remove the setting',
+      ],
       ['`ovn-encap-ip` or `ovn-encap-type` is missing', '15 s', 'set it'],
       [
         'the chassis is not connected to the Southbound',
         '25 s',
-        'set `ovn-remote`, if it lacks addresses that a working chassis has',
+        'set `ovn-remote`, if it lacks addresses of the Southbound',
       ],
       ['it is not registered under its `system-id`', '25 s', 'set the name that the Southbound has for this node'],
       ['its `nb_cfg` stays behind that of the Southbound', '25 s', 'not known'],

@@ -35,7 +35,15 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       "For OVSDB, a candidate is taken to wait its election timer and 500 ms. dqlite does not report its timer. Quorate's test write is small, so at a few kbit/s it succeeds while `ovn-nbctl`, which first loads the database, times out.",
     quotes:
       'While a server repeats an error, its warning keeps the same line for 10 minutes, or for 30 s if the wording changes.',
-    Valkey: 'An ACL that keeps Sentinel from promoting a replica is not seen.',
+    'failed repairs':
+      'An action, a change of members or `finish` that has failed is not offered for 3 minutes, or until another change has worked. A command that you type in a node is not followed.',
+    snapshots:
+      'The headline keeps its last value for at most 15 s after the nodes resume. The snapshot of a process on another machine looks like paused nodes.',
+    'recipe folders':
+      'While a node has a problem, the last 24 KiB of each of its logs are read every 2 s. A line explains the problem if it is from the last 2 minutes, and from after the last start of the service. A service keeps crashing if it has ended twice within 30 s, each time after less than 8 s.',
+    etcd: 'A slow disk is only seen after two writes, by the log, and for at most 3 minutes after the last one. With `auth enable`, Quorate only tries a read.',
+    Valkey:
+      'An ACL that keeps Sentinel from promoting a replica is not seen. The scripts use the `requirepass` in `valkey.conf` of their own node, and no other user.',
   },
   'The guard': {
     'OVSDB without Raft':
@@ -72,7 +80,7 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'LXD and Incus':
       'On a machine where the daemon cannot commit five writes a second, a drill does not start, or ends at its limit. The time of a new leader can be a quarter of a second late.',
     'recipe tests':
-      'They try no partitions, and run actions with their default settings. On an Incus cluster, no link can be delayed, so the group `data` only gives warnings.',
+      'They try no partitions apart from a blocked port, and run actions with their default settings. On an Incus cluster, no link can be delayed, so the group `data` only gives warnings.',
   },
   'Faults of links': {
     'cuts and loss': 'They need Linux 5.13 with nftables.',
@@ -124,7 +132,7 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   OVN: {
     northd:
-      'Only switches and their ordinary ports are compared, so a failure to write an ACL only shows in its log. A northd that may not write is reported after the next change. A proof only writes to the Northbound, so it calls a warning about northd too careful.',
+      'Only switches and their ordinary ports are compared, and its log is read for failed commits for 12 s after a change. A northd that may not write is reported after the next change. A proof only writes to the Northbound, so it calls a warning about northd too careful.',
     'a bridge or ring':
       'The active northd may reach the leader of only one database, and keeps its lock. Changes then stop taking effect, also after a loss that the headline allowed.',
     TLS: "Handshakes are expensive, so the Northbound's leader is checked every 10 s, the Southbound's every 20, and a follower every 60. An expired client certificate on a single node is not reported.",

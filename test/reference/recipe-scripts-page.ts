@@ -8,6 +8,7 @@ import { code, page, size, table } from './markdown.ts';
 const scripts: Readonly<Record<ScriptKind, string>> = {
   node: "services, `status`, `kill`, `unreplicated`, `empty`, the canary's `digest`",
   step: 'steps, `run` of a test',
+  move: 'the moves of a trouble',
   client: "the canary's `prepare` and `list`",
   series: "the canary's `remove`",
   write: "the canary's `write` and `has`",
@@ -24,6 +25,10 @@ const variables: Readonly<Record<(typeof variablesOf)[ScriptKind][number], strin
   leader:
     "the leader of the canary's database, or of the first. Until the cluster is formed: the first node. Empty while there is none",
   leaderAddress: 'its address',
+  follower: 'the first follower before the first move. `leader` is also the one of that moment',
+  followerAddress: 'its address',
+  other: 'the second follower',
+  otherAddress: 'its address',
   drill: 'the name of a series of writes: lower-case letters, digits and dots',
   n: 'a number from 1 to below 2³¹. No pair of `drill` and `n` is written twice',
   server: 'the address of a server',
@@ -36,20 +41,23 @@ const statusFields: Readonly<Record<keyof Status, string>> = {
   cluster: 'The id of its cluster, as a string. A voter of another cluster is not counted.',
   term: 'A number. Of two leaders of a `majority`, the higher term counts.',
   index:
-    "How far this copy is, in a number that all copies share. A follower of a `primary` is behind if it does not reach the primary's index within 5 s. Without it, Quorate sees no lag.",
+    "How far this copy is, in a number that all copies share. A follower is behind, and does not count, if it does not reach its leader's index within 5 s. Without it, Quorate sees no lag.",
   leader: 'Whom it follows: an id, an address, or the name of a node.',
   members:
-    'For `majority`: a list of `{ address, id, votes, reachable }`. Each needs `address` or `id`. The address can also be a URL, or begin with the name of a node.',
+    'For `majority`: a list of `{ address, id, votes, reachable }`. Each needs `address` or `id`. The address can also be a URL, or begin with the name of a node. A group that drops an absent member lists those that it has now.',
   needed: 'For `majority`: the votes that are needed, if that is not a majority of the members.',
   connected: 'For a follower of a `primary`, which requires it: whether it replicates.',
-  passedOver: 'Why this follower would not be promoted. It is not a warning.',
+  passedOver: 'Why this follower would not be promoted or elected. A voter keeps its vote. It is not a warning.',
   needsFollowers: 'For a `primary`: the followers without which it refuses writes.',
+  needsCandidates:
+    'For a `primary` with `promotedBy`: the followers that must be left for one of them to be promoted, if that is more than 1.',
   failsafe:
     'For a `primary`: true while it goes on without the quorum of `promotedBy.needs`, because all other nodes respond. The lab can then lose no node.',
-  outage: 'Why clients cannot write, although there is a leader.',
+  outage:
+    'Why clients cannot write, although there is a leader. In a database that `promotedBy.needs` names, it means that nothing can be promoted.',
   warning: 'Any other problem.',
   repair:
-    'The id of the action that is offered for `outage` or `warning`. In a split, if it names the action with `repairs: old primary`, that is offered for this node only.',
+    'The id of the action that is offered for `outage` or `warning`, or `remove-member`. In a split, if it names the action with `repairs: old primary`, that is offered for this node only.',
   facts: 'Labels with values, for the side panel.',
 };
 
@@ -136,6 +144,7 @@ const cases = [
         '`verdict`',
         'The headline is true in each of these states: healthy, also with the other value of each boolean setting and with five nodes; a majority killed, and a restart of the rest; a follower and the leader killed, paused, disconnected, and with each service stopped; each entry of `tests`, whose `expect` has to show within `canary.failover` and 10 s.',
       ],
+      ['`troubles`', 'Each [trouble](troubles.md) is staged, and judged by [the laws](../headline.md#the-laws).'],
       [
         '`data`',
         'One follower is stalled by a delay while the others write. Each action runs, and the leader and that follower are removed. Each may be refused, but no acknowledged write may be lost. A refused action runs again in a healthy lab. With `choosesNewest`, the primary is also killed.',
@@ -146,7 +155,7 @@ const cases = [
       ],
       [
         '`lab`',
-        'Writes work after all nodes were stopped and started, and after a snapshot was restored. A destroy leaves nothing.',
+        'Writes work after all nodes were stopped and started, and after a snapshot was restored. An action with `repairs: quorum` runs first, if it is offered. An alarm during the snapshot gets a warning. A destroy leaves nothing.',
       ],
     ],
   ),
@@ -182,7 +191,7 @@ export const recipeScriptsPage = (): string =>
     ),
     "All scripts also get the recipe's settings, and steps those of their action. A `save` reaches the later steps of its list, and also goes from `prepare` to `bootstrap` and `join`, and from `leave` to `forget`. Apart from `lab`, `node`, `address` and the recipe's settings, a step only gets the variables that its text names, so pass them to your programs as arguments.",
     '## The status line',
-    `One JSON object of at most ${size(longestStatus)}. Null and an empty string count as missing. An exit code other than 0, invalid JSON, or no line within 3 s make the node unknown.`,
+    `One JSON object of at most ${size(longestStatus)}. Null and an empty string count as missing. An exit code other than 0, invalid JSON, or no line within 3 s make the node unknown. A field that the kind of the database has no use for gets the warning \`status/ignored\`.`,
     table(
       ['field', 'meaning'],
       Object.entries(statusFields).map(([name, meaning]) => [code(name), meaning]),

@@ -17,6 +17,7 @@ import { recipeScriptsPage } from './recipe-scripts-page.ts';
 import { recipesPage } from './recipes-page.ts';
 import { refusalsPage } from './refusals-page.ts';
 import { experimentSchema, labFileSchema, recipeSchema } from './schemas.ts';
+import { troublesPage } from './troubles-page.ts';
 import { warningsPage } from './warnings-page.ts';
 
 const types = readPublicTypes('Outputs', 'Inspection', 'Failure', 'Quorum');
@@ -33,6 +34,7 @@ const pages: Readonly<Record<string, () => string>> = {
   json: () => jsonPage(types.Outputs, types.Inspection),
   warnings: () => warningsPage(infos),
   causes: () => causesPage(infos),
+  troubles: () => troublesPage(quorateRecipes.values()),
   refusals: () => refusalsPage(infos),
   limits: limitsPage,
   conditions: () => conditionsPage(types.Quorum),
