@@ -66,7 +66,7 @@ databases:
         exit 1
       fi
       # A replica ignores maxmemory until it is promoted.
-      [[ $server != *role:slave* || $server == *$'maxmemory\r\n$1\r\n0'* ]] || server+=$(ask-valkey 6379 'INFO memory')
+      [[ $server != *role:slave* || $server == *$'maxmemory\r\n$1\r\n0'* ]] || server+=$'\n'$(ask-valkey 6379 'INFO memory')
       known=true
       # A Sentinel only promotes a replica that it knows, and it looks for new ones every 10 s.
       if [[ $server == *role:slave* ]] && replicas=$(ask-valkey 26379 'SENTINEL REPLICAS lab' 2>/dev/null) && [[ $replicas != *"$address:6379"* ]]; then known=false; fi
