@@ -55,7 +55,7 @@ it('mounts volumes by name and lists them in a label', () => {
 it.each([
   'OCI runtime pause failed: unable to freeze: unknown',
   'OCI runtime pause failed: timeout of 10s reached waiting for the cgroup to freeze: unknown',
-])('tries to pause three times if runc says "%s", and once for any other error', async (busy) => {
+])('tries to pause ten times if runc says "%s", and once for any other error', async (busy) => {
   const refusals = (words: string, count: number) => {
     let asked = 0;
     const json = async ({ method }: { readonly method: string }) => {
@@ -69,9 +69,9 @@ it.each([
   const twice = refusals(busy, 2);
   await pause(twice.api, 'x');
   expect(twice.asked()).toBe(3);
-  const always = refusals(busy, 9);
+  const always = refusals(busy, 99);
   await expect(pause(always.api, 'x')).rejects.toMatchObject({ detail: busy });
-  expect(always.asked()).toBe(3);
+  expect(always.asked()).toBe(10);
   const other = refusals('no space left', 1);
   await expect(pause(other.api, 'x')).rejects.toMatchObject({ detail: 'no space left' });
   expect(other.asked()).toBe(1);

@@ -117,7 +117,7 @@ const cannotFreeze = /unable to freeze|waiting for the cgroup to freeze/i;
 
 /**
  * Succeeds if the node is already paused. If a node starts processes faster than runc can freeze them, runc gives up and expects its caller
- * to retry (opencontainers/runc#4388), so this tries three times.
+ * to retry (opencontainers/runc#4388), so this tries ten times. A busy machine can need more than three.
  * @throws LabError 'node/not-running'
  */
 export async function pause(api: DockerApi, id: string): Promise<void> {
@@ -131,7 +131,7 @@ export async function pause(api: DockerApi, id: string): Promise<void> {
       return again(left - 1);
     }
   };
-  await toState(api, id, 'paused', () => again(2));
+  await toState(api, id, 'paused', () => again(9));
 }
 
 /** Succeeds if the node is already running. @throws LabError 'node/not-running' */
