@@ -112,6 +112,11 @@ test('starts a stopped server with the action of the recipe, or else restarts it
   expect(offered(lab(all, activeBackup(['stopped', 'active', 'backup'], 2)), actions)).toEqual(['do a rejoin node-1']);
 });
 
+test('restarts the node of a backup that hangs', () => {
+  const hung = lab(['running', 'running', 'running'], activeBackup(['active', 'silent', 'backup'], 1));
+  expect(offered(hung, [{ id: 'start-server', repairs: 'server' }])).toEqual(['restart a node-2']);
+});
+
 const byHand = [
   { id: 'promote', promotes: { ends: [] } },
   { id: 'rejoin', repairs: 'old primary' },

@@ -88,7 +88,8 @@ function serverRepairs({ nodes, databases, warnings }: Judged, actions: Actions)
     .flatMap((database) =>
       database.replicas.flatMap(({ node, kind, answers, asking, leads, impaired, cutFrom }): readonly Remedy[] => {
         // A voter beyond a cut can hang until it reaches the others again.
-        const isDown = kind === 'stopped' || (kind === 'unknown' && hasVotes(database) && cutFrom === undefined);
+        const hangs = kind === 'unknown' && cutFrom === undefined;
+        const isDown = kind === 'stopped' || hangs;
         if (!isDown || answers || asking === true || impaired !== undefined) return [];
         if (!usable.some(({ name }) => name === node)) return [];
         // A warning only comes when the state has lasted. A start does not help a server that crashes or refuses.
@@ -96,7 +97,9 @@ function serverRepairs({ nodes, databases, warnings }: Judged, actions: Actions)
         if (own?.length === 0 || own?.some(({ code }) => code.startsWith('status/') || code === 'replica/crashing'))
           return [];
         const action = (leads === true ? actionFor('old primary') : undefined) ?? actionFor('server');
-        return [action === undefined ? { do: 'restart', nodes: [node] } : { do: 'action', action, node }];
+        // The start of a copy without a vote leaves a server that hangs as it is.
+        const needsRestart = action === undefined || (hangs && !hasVotes(database));
+        return [needsRestart ? { do: 'restart', nodes: [node] } : { do: 'action', action, node }];
       }),
     );
 }
