@@ -149,7 +149,9 @@ export class DatabaseWatch {
     for (const source of this.sources) {
       // Its answer shows whether it hangs or only cannot reach the leader.
       if (this.#isMissing(source)) void source.ask();
-      if (source.status?.status === 'failed' || this.#problemOf(source) !== null) source.files.look();
+      // Only the log shows that a file has been rewritten after a failed write.
+      const isInDoubt = source.status?.status === 'failed' || source.files.error?.of === 'write';
+      if (isInDoubt || this.#problemOf(source) !== null) source.files.look();
     }
   }
 
