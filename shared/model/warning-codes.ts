@@ -41,6 +41,7 @@ export const genericWarnings: WarningCodes = {
   'replica/low-on-disk': 'The disk of a server is full, or will be with one of the next writes.',
   'replica/not-in-sync': 'A backup or standby does not replicate.',
   'replica/offline': 'The product counts a server as offline.',
+  'replica/paused': 'A copy receives the writes, but was told not to apply them.',
   'replica/stopped': 'A node runs, but its server is stopped, does not start, or accepts no sessions.',
   'replica/unreachable': 'A server responds, but the leader gets no messages from it.',
 };

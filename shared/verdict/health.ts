@@ -12,6 +12,7 @@ const hints: readonly WarningCode[] = [
   'node/away',
   'node/not-a-member',
   'node/removed',
+  'replica/paused',
   'status/ignored',
 ];
 

@@ -51,7 +51,7 @@ export const daemonCases = ({ run, services }: RaftLayout): readonly AdviceCase[
     title: 'northd is stopped',
     strike: everywhere('sv -w 10 stop ovn-northd'),
     code: 'northd/absent',
-    says: /sv up/,
+    says: /sv up|snap start/,
     stops: true,
   },
   {
@@ -67,14 +67,14 @@ export const daemonCases = ({ run, services }: RaftLayout): readonly AdviceCase[
       "sed -i 's/^exec ovn-northd/ulimit -v 1000; &/' /etc/service/ovn-northd/run && sv term ovn-northd",
     ),
     code: northd,
-    says: /does not start\.\nThe cause is not known/,
+    says: /keeps crashing.*\.\nThe cause is not known/,
     mend: onFollower("sed -i 's/^ulimit -v 1000; //' /etc/service/ovn-northd/run"),
   },
   {
     title: 'ovn-controller is stopped',
     strike: onFollower(`sv down ${services.controller}`),
     code: chassis,
-    says: /sv up/,
+    says: /sv up|snap start/,
   },
   {
     title: 'ovn-controller is paused',

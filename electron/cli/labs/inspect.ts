@@ -142,7 +142,7 @@ const unanswered: Partial<Record<ReplicaKind, string>> = {
 
 function roleWords(replica: Replica): string {
   if (replica.answers) return replica.role ?? replica.kind;
-  return unanswered[replica.kind] ?? 'no response';
+  return unanswered[replica.kind] ?? (replica.refusesStatus === true ? 'unknown' : 'no response');
 }
 
 /** If a replica does not respond, its term and index are old, so the time of its last response is shown. */

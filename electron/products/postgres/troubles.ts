@@ -84,8 +84,8 @@ export const primaryTroubles = (role: string): readonly Trouble[] => [
     ...onPrimary(
       'config-typo',
       'The configuration of the primary has a typo',
-      `echo 'max_connections = many' >${settingsFolder}/conf.d/typo.conf && ! ${restart}`,
-      { texts: ['Correct'], quote: 'max_connections' },
+      `systemctl stop postgresql && echo 'wal_level = high' >${settingsFolder}/conf.d/typo.conf && ! systemctl start postgresql`,
+      { texts: ['Correct'], quote: 'wal_level' },
     ),
     mend: [{ on: 'leader', run: `rm ${settingsFolder}/conf.d/typo.conf && systemctl start postgresql` }],
   },
@@ -103,16 +103,19 @@ const standbyTroubles: readonly Trouble[] = [
     freeze: asPostgres('pkill -STOP -x postgres'),
   }),
   {
-    ...onStandby('disk-full', 'The disk of a standby is full', fillLogDisk, { code: 'replica/cannot-write' }),
+    ...onStandby('disk-full', 'The disk of a standby is full', fillLogDisk, { texts: ['Make room'] }),
     stage: [
       { on: 'follower', run: fillLogDisk },
       { on: 'leader', run: sql('SELECT txid_current()', 'SELECT pg_switch_wal()') },
     ],
     mend: [{ on: 'follower', run: freeSmallDisk }],
   },
-  onStandby('receiver-hangs', 'The receiver of a standby hangs', asPostgres('pkill -STOP -f "walreceive[r]"'), {
-    code: 'replica/behind',
-  }),
+  {
+    ...onStandby('receiver-hangs', 'The receiver of a standby hangs', asPostgres('pkill -STOP -f "walreceive[r]"'), {
+      code: 'replica/behind',
+    }),
+    mend: [{ on: 'follower', run: asPostgres('pkill -CONT -f "walreceive[r]"') }],
+  },
   onStandby('no-source', 'A standby follows nobody', set("primary_conninfo = ''"), {
     code: 'replica/not-in-sync',
     texts: ['rejoin'],

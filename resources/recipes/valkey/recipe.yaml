@@ -370,7 +370,7 @@ troubles:
       [{ run: rm -f /var/lib/valkey/dump.rdb && mkdir /var/lib/valkey/dump.rdb && valkey-cli -e CONFIG SET save '1 1' }]
     about: leader
     quotes: MISCONF
-    expect: no-writes
+    loses: true
     mend: [{ run: rmdir /var/lib/valkey/dump.rdb }]
   log-damaged:
     title: The append-only file of a replica is damaged

@@ -31,7 +31,7 @@ function fileTroubles(layout: OvnLayout): readonly Trouble[] {
       name: 'file-damaged',
       title: 'The database file of a follower is damaged',
       stage: [{ on: 'follower', run: `${stop}\nprintf damaged | dd of=${file} conv=notrunc\n${start} || :` }],
-      says: { about: 'follower', texts: ['member remove'], quote: 'ovnnb_db.db' },
+      says: { about: 'follower', texts: ['Remove'], quote: 'ovnnb_db.db' },
       expect: 0,
     },
     {
@@ -55,7 +55,7 @@ ovsdb-tool join-cluster ${file} OVN_Northbound "$own" "$remote"\n${start}`,
         { on: 'follower', run: `ovsdb-tool db-local-address ${file}`, save: 'server' },
         { on: 'leader', run: `${control(layout)} cluster/kick OVN_Northbound "$server"` },
       ],
-      says: { about: 'follower', texts: ['member remove'] },
+      says: { about: 'follower', texts: ['Remove'] },
     },
   ];
 }

@@ -13,6 +13,7 @@ import { replicaOn } from '../../../recipes/promote-by-hand.ts';
 import { failoverAdvice } from './advice.ts';
 import { serverWarnings, type WarningFacts } from './server-warnings.ts';
 import { standbyAdvice } from './standby-causes.ts';
+import { psqlLine, typed } from './typed.ts';
 
 /** Milliseconds that a problem must last. Servers report a promotion one by one, and a standby needs up to 5 s to connect again. */
 const delays = { role: 500, connection: 6000 };
@@ -112,6 +113,11 @@ function noPrimary(
 function notReplicating(replica: Replica, { lab, database, servers }: WarningFacts, lasts: Lasts): readonly Warning[] {
   const following = followingOf(replica, database);
   const { node, impaired } = replica;
+  if (replica.answers && replica.sync?.paused === true && impaired === undefined && following?.state !== 'outOfSync') {
+    const message = `The standby on ${node} receives the writes, but its replay is paused.`;
+    const advice = typed('Resume it', node, psqlLine('SELECT pg_wal_replay_resume()'));
+    return [{ code: 'replica/paused', message, ...advice, node, database: database.id }];
+  }
   if (impaired?.cause === 'blocked' || following?.state !== 'outOfSync')
     return impairments({ ...database, replicas: [replica] });
   // A source that only refuses new sessions goes on sending, and has a warning of its own.

@@ -10,7 +10,10 @@ import type { Tested } from '../tested.ts';
 /** The nodes whose server of a database the verdict counts on. */
 export function workingIn(database: DatabaseView): readonly string[] {
   const { voting, leaders } = tallyOf(database);
-  return hasVotes(database) ? voting : [...leaders, ...inSync(database).map(({ node }) => node)];
+  const copying = inSync(database).filter(
+    ({ impaired, sync }) => sync?.paused !== true && impaired?.cause !== 'behind' && impaired?.cause !== 'blocked',
+  );
+  return hasVotes(database) ? voting : [...leaders, ...copying.map(({ node }) => node)];
 }
 
 /** Who does what in a lab at one moment, according to its status lines. */

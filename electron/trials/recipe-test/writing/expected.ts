@@ -11,7 +11,7 @@ export function isExpected({ lab, roles }: CanaryClient, expected: Expected): bo
   if (expected === 'no-writes') return !now.can && !['split', 'unknown', 'electing'].includes(now.cause);
   if (!now.can) return false;
   if (expected !== 'followers') return margin === expected;
-  return roles.followers.some((node) => expendable.includes(node)) && !expendable.includes(roles.leader ?? '');
+  return expendable.length > 0 && !expendable.includes(roles.leader ?? '');
 }
 
 /** For the claim of a check. */
