@@ -77,8 +77,14 @@ export class TablesWatch {
     this.#monitors = monitors;
     this.#loaded = false;
     const wanted = () => this.#monitors === monitors;
+    const changed = () => wanted() && this.onChange();
+    const ended = () => {
+      if (!wanted()) return;
+      this.#monitors = null;
+      this.onChange();
+    };
     try {
-      const tables = await monitors.follow(this.name, this.requests, () => wanted() && this.onChange(), timeout);
+      const tables = await monitors.follow(this.name, this.requests, changed, timeout, ended);
       if (!wanted()) return;
       this.#tables = tables;
       this.#loaded = true;

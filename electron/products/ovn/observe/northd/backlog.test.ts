@@ -36,6 +36,7 @@ test.each<[Contents, Contents, string | undefined]>([
   [{}, {}, undefined],
   [{ NB_Global: { g: { nb_cfg: 1 } } }, {}, 'sb_cfg stays at 0, behind nb_cfg'],
   [{}, { Datapath_Binding: {} }, 'the switch ls0 is missing there'],
+  [{ NB_Global: { g: { nb_cfg: 1 } } }, { Datapath_Binding: {} }, 'the switch ls0 is missing there'],
   [{ Logical_Switch: {} }, {}, 'the deleted switch ls0 is still there'],
   [{}, { Port_Binding: {} }, 'the port vm1 is missing there'],
   [{ Logical_Switch_Port: { p: { name: 'up', type: 'router' } } }, {}, undefined],

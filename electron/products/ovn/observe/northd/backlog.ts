@@ -15,7 +15,12 @@ const globalOf = (tables: Tables, table: string, column: string) =>
 export function backlogOf(northbound: Tables, southbound: Tables): Backlog | null {
   const asked = globalOf(northbound, 'NB_Global', 'nb_cfg');
   const done = globalOf(northbound, 'NB_Global', 'sb_cfg');
-  if (done < asked) return { key: `sb_cfg ${done}`, words: `sb_cfg stays at ${done}, behind nb_cfg` };
+  // The counter comes last: northd also raises it when its commit has failed, which would look like progress.
+  const behind = done < asked ? { key: `sb_cfg ${done}`, words: `sb_cfg stays at ${done}, behind nb_cfg` } : null;
+  return missingRow(northbound, southbound) ?? behind;
+}
+
+function missingRow(northbound: Tables, southbound: Tables): Backlog | null {
   const switches = northbound.table('Logical_Switch');
   const datapaths = new Map(
     [...southbound.table('Datapath_Binding').values()].flatMap((row) => {

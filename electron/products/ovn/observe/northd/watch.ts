@@ -77,7 +77,8 @@ export class NorthdWatch implements Part {
     const logged = (patterns: readonly RegExp[]) =>
       active === undefined ? null : find(active, this.ovn.northd.log, patterns);
     const failing = this.#commits.look(this.lab.now(), contents.revision, logged);
-    const backlog = contents.backlog ?? failing;
+    // While commits fail, what is missing changes with every write, and none of that is progress.
+    const backlog = failing === null ? contents.backlog : { ...(contents.backlog ?? failing), key: failing.key };
     const picture = { instances, databases: { nb, sb }, backlog };
     const judged = this.#delays.round(this.lab.now(), (isDue) => judgeNorthd(picture, isDue));
     // Without a server that takes writes it is not known where it should run.

@@ -15,13 +15,17 @@ export type TableRequests = Readonly<Record<string, TableRequest>>;
 
 /** The monitors of one session, one per database. Only one instance may exist per session, because it takes all notifications. */
 export class Monitors {
-  readonly #listeners = new Map<string, (updates: Json) => void>();
+  readonly #listeners = new Map<string, { readonly update: (updates: Json) => void; readonly end: () => void }>();
 
   constructor(private readonly session: JsonRpcSession) {
     session.onNotify((method, params) => {
-      if (method !== 'update2' || !Array.isArray(params)) return;
+      if (!Array.isArray(params)) return;
       const [id, updates] = params as readonly Json[];
-      this.#listeners.get(JSON.stringify(id))?.(updates ?? {});
+      const listener = this.#listeners.get(JSON.stringify(id));
+      if (method === 'update2') listener?.update(updates ?? {});
+      if (method !== 'monitor_canceled') return;
+      this.#listeners.delete(JSON.stringify(id));
+      listener?.end();
     });
   }
 
@@ -29,6 +33,7 @@ export class Monitors {
    * Follows tables until the session ends, or until `cancel`. Resolves to their contents, which are kept up to date. `onChange` is called after each
    * update, possibly before the code that awaits this promise continues.
    * @param timeout milliseconds
+   * @param onEnd the server has ended the monitor, because the database was converted or removed (ovsdb-server(7), 4.1.7)
    * @throws LabError 'source/silent' | 'source/unreadable'
    */
   async follow(
@@ -36,6 +41,7 @@ export class Monitors {
     requests: TableRequests,
     onChange: (tables: Tables) => void,
     timeout: number,
+    onEnd: () => void = () => {},
   ): Promise<Tables> {
     const id = ['quorate', database];
     const sets = Object.fromEntries(Object.entries(requests).map(([name, { sets }]) => [name, sets ?? []]));
@@ -49,14 +55,15 @@ export class Monitors {
     // An update may arrive together with the contents that it changes.
     const early: Json[] = [];
     let loaded = false;
-    this.#listeners.set(JSON.stringify(id), (updates) => {
+    const update = (updates: Json) => {
       if (!loaded) {
         early.push(updates);
         return;
       }
       tables.apply(updates);
       onChange(tables);
-    });
+    };
+    this.#listeners.set(JSON.stringify(id), { update, end: onEnd });
     tables.apply(await this.session.call('monitor_cond', [database, id, wire], timeout));
     for (const updates of early) tables.apply(updates);
     loaded = true;
