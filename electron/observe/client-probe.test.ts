@@ -4,7 +4,7 @@ import { KnownLinks, noLinks } from '../../shared/verdict/known-links.ts';
 import { LabError } from '../../shared/errors.ts';
 import { raftWords, replicaWith } from '../../shared/model/database.ts';
 import { canWriteTo } from '../../shared/verdict/can-write.ts';
-import { probeClients, type Attempt } from './client-probe.ts';
+import { probeClients, type Attempt, type ClientProbe } from './client-probe.ts';
 import type { Part } from './observed-lab.ts';
 
 beforeEach(() => void vi.useFakeTimers());
@@ -31,6 +31,7 @@ function probing(
   traits = {},
   links = noLinks,
   canRunOn: (node: string) => boolean = () => true,
+  more: Partial<ClientProbe> = {},
 ) {
   let part!: Required<Part>;
   const tried: string[] = [];
@@ -50,6 +51,7 @@ function probing(
     },
     explain: () => ({ fix: 'Mend it.' }),
     canRunOn,
+    ...more,
   });
   part.follow(names.map((name) => ({ name, id: name, state: 'running', since: 0, detached: [] })));
   const after = async (ms: number, leader = 'node-1') => {
@@ -135,4 +137,21 @@ test('forgets a write from the node of the server as soon as another node can tr
   able = names;
   expect([(await after(1)).database.clientCheck, part.waiting]).toEqual([undefined, true]);
   expect((await after(4000)).database.clientCheck).toMatchObject({ from: 'node-2', works: false });
+});
+
+test('where each client has its own login, one that is refused is named, and is no outage', async () => {
+  const attempt = ({ from }: Attempt) => (from === 'node-3' ? Promise.reject(refused) : null);
+  const { after } = probing(attempt, {}, noLinks, undefined, { hasOwnLogin: true });
+  const { database, warnings } = await after(5000);
+  expect([database.outage, warnings.map(({ quote }) => quote?.node)]).toEqual([undefined, ['node-3']]);
+});
+
+test('a wrong address stays wrong for the other clients when one is repaired', async () => {
+  let wrong = names;
+  const attempt = ({ address }: Attempt) => (address === 'tcp:wrong' ? Promise.reject(silent) : null);
+  const configured = (from: string) => (wrong.includes(from) ? 'tcp:wrong' : undefined);
+  const { after } = probing(attempt, {}, noLinks, undefined, { configured });
+  expect((await after(5000)).warnings).toHaveLength(1);
+  wrong = names.slice(1);
+  expect((await after(0)).warnings).toHaveLength(1);
 });

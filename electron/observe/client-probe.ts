@@ -22,6 +22,8 @@ export interface Target {
   readonly writes: boolean;
   /** The clients that are configured with this address instead of the usual one. */
   readonly only?: readonly string[];
+  /** The node whose client is tried by itself, see {@link ClientProbe.hasOwnLogin}. */
+  readonly own?: string;
 }
 
 export interface Attempt extends Target {
@@ -48,6 +50,8 @@ export interface ClientProbe {
    * the others, but only with the server that takes the writes.
    */
   configured?(from: string, target: Target): string | undefined;
+  /** The client on each node has a login or certificate that no server shares, so one that works says nothing about the others. */
+  readonly hasOwnLogin?: boolean;
   /**
    * Opens a new connection, since an old one outlives a changed password, rule or certificate. If the server takes the
    * writes, tries one that is not committed. If this works, it must leave nothing in data, indexes or logs.
@@ -75,8 +79,14 @@ export function probeClients(lab: ObservedLab, probe: ClientProbe): (database: D
   return (database) => paths.judge(markLinks(database, lab.links));
 }
 
+interface Followed {
+  readonly target: Target;
+  readonly path: ClientPath;
+}
+
 class ClientPaths implements Part {
   #paths: ReadonlyMap<string, ClientPath> = new Map();
+  #targets: ReadonlyMap<string, Target> = new Map();
   #nodes: readonly WatchedNode[] = [];
   #withCopy: readonly string[] = [];
   #replicas: readonly Replica[] = [];
@@ -104,11 +114,12 @@ class ClientPaths implements Part {
   judge(database: DatabaseView): Probed {
     this.#replicas = database.replicas;
     this.#withCopy = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
-    const seen = this.#follow(this.#closed ? [] : this.#targetsOf(database));
-    const failures = seen.flatMap(({ target, path: { result } }): readonly Failure[] =>
-      result === null || result.error === null
-        ? []
-        : [{ ...target, error: result.error, quote: { node: result.from, text: result.error.message } }],
+    const all = this.#follow(this.#closed ? [] : this.#targetsOf(database));
+    const seen = all.filter(({ target }) => target.own === undefined);
+    const failures = failuresOf(seen);
+    // A single client is only to blame if the others get through.
+    const single = failuresOf(all.filter(({ target }) => target.own !== undefined)).filter(({ address }) =>
+      seen.some(({ target, path }) => target.address === address && path.result?.error === null),
     );
     const forwards = database.traits.forwardsWrites === true;
     const writers = seen
@@ -138,7 +149,7 @@ class ClientPaths implements Part {
           ? {}
           : { outage: { why: sentenceOf(stopped), ...(this.#hasWorked ? {} : { initial: true }) } }),
       },
-      warnings: failures.map((failure) => this.#warningOf(database, failure)),
+      warnings: [...failures, ...single].map((failure) => this.#warningOf(database, failure)),
     };
   }
 
@@ -163,7 +174,8 @@ class ClientPaths implements Part {
       address,
       only: able.filter((from) => this.#configured(from, usual) === address),
     }));
-    return [...(this.#clientsFor(usual).length > 0 ? [usual] : []), ...others];
+    const singles = usual.writes && this.probe.hasOwnLogin === true ? able.map((own) => ({ ...usual, own })) : [];
+    return [...(this.#clientsFor(usual).length > 0 ? [usual] : []), ...others, ...singles];
   }
 
   #configured(from: string, target: Target): string | undefined {
@@ -171,6 +183,7 @@ class ClientPaths implements Part {
   }
 
   #clientsFor(target: Target): readonly string[] {
+    if (target.own !== undefined) return [target.own];
     if (target.only !== undefined) return target.only;
     const isUsual = (from: string) => this.#configured(from, target) === undefined;
     const usual = this.#clientsOf(target.node).filter(isUsual);
@@ -178,25 +191,28 @@ class ClientPaths implements Part {
   }
 
   /** A result only holds for one start of a node in one role, and for the same cut links. */
-  #follow(targets: readonly Target[]): readonly { readonly target: Target; readonly path: ClientPath }[] {
+  #follow(targets: readonly Target[]): readonly Followed[] {
     const seen = targets.map((target) => {
       const { id, since } = this.#nodes.find(({ name }) => name === target.node) ?? {};
       // At first, the server's own node may be the only one that has responded.
       const isLocal = this.#clientsOf(target.node).includes(target.node);
-      const key = JSON.stringify([target, id, since, this.#reachedBy(target.node), isLocal]);
-      return { key, target, path: this.#paths.get(key) ?? this.#open(target) };
+      // The repair of one client does not make a wrong address right for the others.
+      const way = { ...target, only: target.only !== undefined };
+      const key = JSON.stringify([way, id, since, this.#reachedBy(target.node), isLocal]);
+      return { key, target, path: this.#paths.get(key) ?? this.#open(key, target) };
     });
+    this.#targets = new Map(seen.map(({ key, target }) => [key, target]));
     const next = new Map(seen.map(({ key, path }) => [key, path]));
     for (const [key, path] of this.#paths) if (!next.has(key)) path.close();
     this.#paths = next;
     return seen;
   }
 
-  #open(target: Target): ClientPath {
+  #open(key: string, target: Target): ClientPath {
     const { lab, probe } = this;
     return new ClientPath({
-      writes: target.writes,
-      clients: () => this.#clientsFor(target),
+      writes: target.writes && target.own === undefined,
+      clients: () => this.#clientsFor(this.#targets.get(key) ?? target),
       attempt: (from) => {
         const sockets = lab.sockets(lab.nodes.named(from)?.id ?? '');
         return probe.attempt({ ...target, from, sockets, timeout: attemptLimit * sockets.timeoutFactor });
@@ -242,6 +258,13 @@ class ClientPaths implements Part {
     };
   }
 }
+
+const failuresOf = (followed: readonly Followed[]): readonly Failure[] =>
+  followed.flatMap(({ target, path: { result } }) =>
+    result === null || result.error === null
+      ? []
+      : [{ ...target, error: result.error, quote: { node: result.from, text: result.error.message } }],
+  );
 
 const sentenceOf = ({ node, error }: Failure): string =>
   error.code === 'source/unreadable' ? `${node} refuses clients: ${error.message}` : `clients cannot reach ${node}`;

@@ -1,5 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { hasVotes } from '../../../../shared/model/database.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
 import { shellLine } from '../../../../shared/text/shell-line.ts';
 import { advise, type Advice } from '../../../../shared/verdict/remedy.ts';
 import type { Json } from '../../../../shared/ovsdb/session.ts';
@@ -18,8 +19,11 @@ import { resultsOf } from './rows.ts';
 import type { Tls } from './test-client.ts';
 
 const ports = { nb: 6641, sb: 6642 } as const;
-/** Milliseconds for which a success over TLS holds: with the leader of each database, and with the others. */
-const rests = { nb: 9000, sb: 19_000, follower: 59_000 } as const;
+/** Milliseconds for which a success over TLS holds: with the leader of each database, with the others, and for one client's certificate. */
+const rests = { nb: 9000, sb: 19_000, follower: 59_000, client: 600_000 } as const;
+
+/** The keys in `external_ids` of Open vSwitch that have the addresses of each database. */
+export const remoteKeys = { nb: 'ovn-nb', sb: 'ovn-remote' } as const;
 
 /** A row that clients may insert. Every chassis may add to `MAC_Binding`, also with role-based access control. */
 const probed = {
@@ -71,7 +75,7 @@ export function clientAddress(
 /**
  * Asks the servers of the Northbound or the Southbound as their clients do, for `probeClients`. It uses OVN's usual port on the management
  * network; replace `addressOf` if clients use another address.
- * @param remotesOf the setting `ovn-nb` of a node, if its clients go by that
+ * @param remotesOf the setting of a node that {@link remoteKeys} names, if its clients go by that
  */
 export function ovsdbProbe(
   lab: ObservedLab,
@@ -98,13 +102,17 @@ export function ovsdbProbe(
   return {
     addressOf: ({ node }) => addressOf(node),
     configured: (from, { address }) => otherRemote(remotesOf(from), address),
+    hasOwnLogin: id === 'nb' && clients.serverCertificate !== undefined,
     attempt: async (attempt) => {
-      const { node, address, from, writes } = attempt;
+      const { node, address, from, writes, own, sockets } = attempt;
       try {
         const isBackup = !writes && !hasVotes(database);
         const run = () => attemptOvsdb(attempt, { database: id, tls: clients.tlsOf(from), isBackup });
         if (!address.startsWith('ssl:') || attempt.only !== undefined) await run();
-        else await handshakes.run(node, await stateOf(attempt), writes ? rests[id] : rests.follower, run);
+        else if (own !== undefined) {
+          const certificate = await readCertificate(sockets, clients.tlsOf(own)?.certificate ?? '');
+          await handshakes.run(`${own} to ${node}`, certificate ?? '', rests.client, run);
+        } else await handshakes.run(node, await stateOf(attempt), writes ? rests[id] : rests.follower, run);
       } catch (error) {
         // eslint-disable-next-line words/own -- the words of the C library and of ovsdb-server
         if (!(error instanceof LabError) || !/Connection refused|read only mode/.test(error.message)) throw error;
@@ -122,14 +130,15 @@ export function ovsdbProbe(
           found.get(error) ??
           explain(quote, certificateCauses({ lab: name, node, address, database, clients }, quote.node))
         );
-      const own = remotesOf(quote.node) ?? '';
-      const right = own.replaceAll(
+      const client = only.includes(quote.node) ? quote.node : (only[0] ?? quote.node);
+      const right = (remotesOf(client) ?? '').replaceAll(
         /(?:tcp|ssl):([\d.]+):\d+/g,
         (remote, host: string) => addressOf(lab.nodes.at(host) ?? '') ?? remote,
       );
-      const command = shellLine(['ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:ovn-nb="${right}"`]);
-      const lead = `Its ovn-nb has ${address}, but the server listens for clients on ${addressOf(node)}. Set it`;
-      return advise(name, lead, { do: 'type', node: quote.node, command });
+      const key = remoteKeys[id];
+      const command = shellLine(['ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${key}="${right}"`]);
+      const cause = `${key} on ${listed(only)} has ${address}, but the server listens for clients on ${addressOf(node)}.`;
+      return advise(name, `${cause} Set it${only.length > 1 ? ' on each' : ''}`, { do: 'type', node: client, command });
     },
   };
 }

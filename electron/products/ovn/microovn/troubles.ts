@@ -78,6 +78,16 @@ const certificateTroubles: readonly Trouble[] = [
     says: { code: 'client/refused', texts: ['reissue client'] },
     expect: 'no-writes',
   },
+  {
+    name: 'client-certificate-expired',
+    title: "One client's certificate has expired",
+    stage: [
+      { on: 'leader', run: ownAuthority, save: 'key' },
+      { on: 'other', run: `echo "$key" >/tmp/authority && ${expireClient}` },
+    ],
+    says: { about: 'other', code: 'client/refused', texts: ['reissue client'] },
+    expect: 1,
+  },
 ];
 
 const forceRemoved: Trouble = {

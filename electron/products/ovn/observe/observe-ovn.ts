@@ -6,7 +6,7 @@ import { Lasting, type Lasts } from '../../../observe/lasting.ts';
 import type { ObservedLab, Watch } from '../../../observe/observed-lab.ts';
 import type { Observations } from '../../../observe/observer.ts';
 import { observedBy } from '../../../observe/poll-nodes.ts';
-import { clientAddress, ovsdbProbe } from '../client/probe.ts';
+import { clientAddress, ovsdbProbe, remoteKeys } from '../client/probe.ts';
 import { ChassisWatch } from './chassis/watch.ts';
 import { LogQuotes, type FindQuote } from './daemons/log-quotes.ts';
 import { OvnDatabases } from './databases.ts';
@@ -53,9 +53,11 @@ class OvnWatch implements Watch {
     });
     this.#databases = lab.add(databases);
     const { clients } = sources;
-    const ovnNb = (node: string) => this.#chassis?.switches.of(node)?.settings?.get('ovn-nb');
-    for (const database of sources.databases.filter(({ id }) => id !== 'cluster')) {
-      const remotesOf = database.id === 'nb' && clients?.usesOvnNb === true ? ovnNb : undefined;
+    for (const database of sources.databases) {
+      if (database.id === 'cluster') continue;
+      const key = database.id === 'sb' || clients?.usesOvnNb === true ? remoteKeys[database.id] : null;
+      const remotesOf = (node: string) =>
+        key === null ? undefined : this.#chassis?.switches.of(node)?.settings?.get(key);
       if (clients !== undefined)
         this.#probes.set(database.id, probeClients(lab, ovsdbProbe(lab, database, clients, remotesOf)));
     }

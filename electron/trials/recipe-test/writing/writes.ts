@@ -35,6 +35,14 @@ export async function writeDuring(
   return writes.history.acknowledged().map(({ n }) => n);
 }
 
+/** A client beside the server does not use the network, so it cannot refute that the others do not get through. */
+function writingNodes({ lab: { members }, roles }: CanaryClient): readonly string[] {
+  const { refusesClients, reachedBy } = roles.database.replicas.find(({ node }) => node === roles.leader) ?? {};
+  const others = members.filter((node) => node !== roles.leader);
+  const isUnreached = refusesClients !== undefined || others.every((node) => reachedBy?.includes(node) === false);
+  return isUnreached && others.length > 0 ? others : members;
+}
+
 /** Writes that do not wait for each other, since one to a lost server can hang until its limit. */
 export class Writes {
   readonly history = new History();
@@ -54,7 +62,7 @@ export class Writes {
   /** Starts the next write if it is due. @throws the error of an earlier one that says nothing about the lab, e.g. of the engine */
   keepUp(pace: number): void {
     if (this.#errors.length > 0) throw this.#errors[0];
-    const usable = this.client.lab.members.filter((node) => node !== this.apart);
+    const usable = writingNodes(this.client).filter((node) => node !== this.apart);
     const { history } = this;
     const node = usable[history.writes.length % usable.length];
     history.pace = pace;

@@ -83,6 +83,7 @@ export function explainChassis(
       return {
         message: `Changes do not reach the chassis ${node}: its nb_cfg stays at ${problem.has}, behind that of OVN SB.`,
         ...logged([/mismatch with northd version/, ...commitLines]),
+        ...remoteAdvice(context, chassis),
       };
     case 'other-version':
       return {
@@ -152,7 +153,8 @@ function nameAdvice(lab: string, one: ChassisFacts): Advice | null {
 
 /** Null unless the Southbound has addresses that this chassis lacks. Those of a chassis that works count first. */
 function remoteAdvice({ lab, chassis, remotes }: ChassisContext, one: ChassisFacts): Advice | null {
-  const working = chassis.find(({ fault, registered }) => fault === null && registered)?.settings?.get('ovn-remote');
+  const works = ({ fault, registered, lag }: ChassisFacts) => fault === null && registered && lag === null;
+  const working = chassis.find(works)?.settings?.get('ovn-remote');
   const right = working ?? remotes ?? undefined;
   const own = one.settings?.get('ovn-remote')?.split(',') ?? [];
   if (right === undefined || one.settings === null || right.split(',').every((remote) => own.includes(remote)))
