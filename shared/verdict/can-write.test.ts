@@ -213,3 +213,16 @@ it('has the margin of 50 voters, for which no search through all sets would end'
   const managed = activeBackup(copies(50), 1, { id: 'sb', promotedBy: 'Pacemaker', predictions });
   expect(verdictOf(labOf([cluster(up(50)), managed]), 0).text).toBe('Can lose any 24 nodes');
 });
+
+it.each([
+  [{ kind: 'gone', answers: false }, 'not running'],
+  [{ kind: 'frozen', answers: false }, 'paused'],
+  [{ cut: true }, 'disconnected'],
+] as const)('the outage is certain if the only copy has %j and a client still runs', (facts, how) => {
+  const client = { kind: 'none', leads: null, role: null } as const;
+  const database = withCopies(activeBackup(copies(2)), { 'node-1': facts, 'node-2': client });
+  expect(verdictOf(labOf([database]), 0)).toMatchObject({
+    mark: 'danger',
+    detail: `node-1 has the only copy, and is ${how}`,
+  });
+});

@@ -65,8 +65,19 @@ function stateNeeds({ database, tally }: Counted): readonly Need[] {
   if (state === 'split')
     return now('split', `${short} is split: ${waitingWords(tally) ?? `${listed(leaders)} take writes`}`);
   if (state === 'no-leader' && !votes) return now('no-active', `${short} has no ${copyWords(database).missing}`);
+  const away = awayFromClients(database);
+  if (away !== null) return now('outage', away);
   if (state === 'unknown' || asking) return now('unknown', `The state of ${short} is not known`);
   return state === 'no-leader' ? now('electing', `${short} has no leader`) : [];
+}
+
+/** The outage is certain without any server's word if the engine has taken the only copy from clients that still run. */
+function awayFromClients({ replicas }: DatabaseView): string | null {
+  const [copy, other] = replicas.filter(({ kind }) => kind !== 'none');
+  if (copy === undefined || other !== undefined || !replicas.some(({ kind, answers }) => kind === 'none' && answers))
+    return null;
+  const how = copy.kind === 'gone' ? 'not running' : copy.kind === 'frozen' ? 'paused' : copy.cut && 'disconnected';
+  return how === undefined ? null : `${copy.node} has the only copy, and is ${how}`;
 }
 
 const managersOf = ({ promotionNeeds }: DatabaseView, all: readonly Counted[]): readonly Counted[] =>

@@ -112,6 +112,13 @@ test('starts a stopped server with the action of the recipe, or else restarts it
   expect(offered(lab(all, activeBackup(['stopped', 'active', 'backup'], 2)), actions)).toEqual(['do a rejoin node-1']);
 });
 
+test('does not start a server that a warning says must be replaced', () => {
+  const remedies = [{ do: 'remove-member', node: 'node-3' }] as const;
+  const warnings = [{ code: 'node/removed', message: '', node: 'node-3', remedies }] as const;
+  const removed = lab(['running', 'running', 'running'], dqlite(['up', 'up', 'silent']), { warnings });
+  expect(offered(removed, [{ id: 'start-server', repairs: 'server' }])).toEqual(['member remove a node-3']);
+});
+
 test('restarts the node of a backup that hangs', () => {
   const hung = lab(['running', 'running', 'running'], activeBackup(['active', 'silent', 'backup'], 1));
   expect(offered(hung, [{ id: 'start-server', repairs: 'server' }])).toEqual(['restart a node-2']);

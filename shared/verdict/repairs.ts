@@ -32,7 +32,14 @@ export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
     ...(lab.state === 'incomplete' && verdictOf(lab, 0).mark !== 'ok' ? [{ do: 'finish' } as const] : []),
   ];
   const distinct = [...new Map(all.map((remedy) => [commandOf('', remedy), remedy])).values()];
+  // A server that can only come back as a new member would fail to start.
+  const toRemove = distinct.flatMap((remedy) => (remedy.do === 'remove-member' ? [remedy.node] : []));
+  const isInVain = (remedy: Remedy) =>
+    remedy.do === 'action' &&
+    toRemove.includes(remedy.node ?? '') &&
+    actions.some(({ id, repairs }) => id === remedy.action && repairs === 'server');
   return distinct
+    .filter((remedy) => !isInVain(remedy))
     .filter((remedy) => lab.failedRepairs?.includes(repairKey(remedy)) !== true)
     .map((remedy) => described(lab, remedy, actions))
     .toSorted((a, b) => Number('caution' in a) - Number('caution' in b));

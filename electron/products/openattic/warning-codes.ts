@@ -3,5 +3,6 @@ import type { WarningCodes } from '../../../shared/model/warning-codes.ts';
 /** The warnings of openATTIC. */
 export const openatticWarnings: WarningCodes = {
   'host/no-database': 'A host cannot reach the shared database.',
+  'host/silent': 'The agent of a host does not respond.',
   'mirror/alone': 'A mirror is not connected to its other host, so writes are not copied.',
 };

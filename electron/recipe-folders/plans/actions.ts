@@ -164,7 +164,7 @@ function startServices(file: RecipeFile): RecipeAction {
         on(node, 'systemctl', 'default'),
       ];
       const ids = [...stopped, ...silent].map(({ id }) => id);
-      const refuseCrashing = crashWatch([node]);
+      const refuseCrashing = crashWatch([node], ['node/removed', 'replica/lost']);
       const unmet = (now: LabView) => {
         refuseCrashing(now);
         const down = now.databases.find((one) => ids.includes(one.id) && replicaOn(one, node)?.answers !== true);

@@ -2,6 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView, Millis } from '../../../shared/model/lab.ts';
 import { listed } from '../../../shared/text/sentences.ts';
+import type { WarningCode } from '../../../shared/model/warning-codes.ts';
 import { followingOf } from '../../../shared/verdict/activity.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { on } from '../../recipes/commands.ts';
@@ -100,11 +101,15 @@ function failsAfter(
   };
 }
 
-/** For each view of a wait: ends it with the cause if the server on one of these nodes keeps crashing. */
-export function crashWatch(nodes: readonly string[]): (view: LabView) => void {
+/**
+ * For each view of a wait: ends it with the cause if the server on one of these nodes keeps crashing.
+ * @param alike other warnings that waiting does not end
+ */
+export function crashWatch(nodes: readonly string[], alike: readonly WarningCode[] = []): (view: LabView) => void {
+  const codes = ['replica/crashing', ...alike];
   const refuse = failsAfter(crashTimeout);
   return ({ at, warnings }) => {
-    const found = warnings.find(({ code, node = '' }) => code === 'replica/crashing' && nodes.includes(node));
+    const found = warnings.find(({ code, node = '' }) => codes.includes(code) && nodes.includes(node));
     const logged = found?.quote === undefined ? '' : ` Its log: ${found.quote.text}`;
     refuse(at, found === undefined ? null : { ...found, message: `${found.message}${logged}` });
   };

@@ -51,6 +51,14 @@ export function knownCauses({ lab, evidence, leader }: CauseFacts, node: string)
     ...(other === undefined ? [] : [{ reason: 'other-certificate' as const, advice: copyCertificate }]),
     { pattern: /version is behind/, advice: () => advise(lab, '', actionRemedy('upgrade', node)) },
     { pattern: /no space left on device|disk is full/i, advice: () => ({ fix: `Free space on the disk of ${node}.` }) },
+    // Without another member that leads, this copy may be the last one.
+    ...when(leader !== null && leader !== node, /raft_start\(\): .*(?:load|corrupt)/, () =>
+      advise(lab, `Its Raft log is damaged. Save its instances, remove ${node}, and add a new node`, {
+        do: 'remove-member',
+        node,
+        force: true,
+      }),
+    ),
     {
       pattern: /connect: connection refused|^Connection refused$/,
       advice: () => ({ fix: `Nothing listens at that address of ${node}, or a firewall rule rejects the connection.` }),

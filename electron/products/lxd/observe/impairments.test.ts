@@ -182,7 +182,7 @@ describe('a cause', () => {
     expect(after(line).impairments.size).toBe(0);
     expect(after(line, line).impairments.get('node-3')).toMatchObject({
       cause: 'damaged',
-      fix: 'The cause is not known.',
+      remedies: [{ do: 'remove-member', node: 'node-3', force: true }],
       quote: { node: 'node-3', text: line.text, log: { file: 'lxd', at: line.at } },
     });
   });

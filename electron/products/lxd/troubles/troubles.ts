@@ -20,14 +20,14 @@ export function troublesOf(dialect: Dialect): RecipeTroubles {
   };
 }
 
-/** Each write is a profile. A member has no way to read its own copy, so `has` shows that it reaches the leader's. */
-const clientOf = ({ client }: Dialect): ClientScripts => ({
+/** Each write is a profile. No command reads a member's own copy, but its Raft log has the name as it is. */
+const clientOf = ({ client, folder }: Dialect): ClientScripts => ({
   database: 'dqlite',
   // After the machine of a leader has vanished, a daemon keeps its connection for up to 40 s.
   failover: 60,
-  write: `timeout 8 ${client} profile create "q.$drill.$n"`,
-  has: `timeout 8 ${client} profile show "q.$drill.$n"`,
-  list: `timeout 8 ${client} query /1.0/profiles | sed -n 's|.*/q[.]\\(.*\\)[.]\\([0-9]*\\)".*|\\1 \\2|p'`,
+  write: `timeout 8 ${client} profile create "q.$drill.$n.row"`,
+  has: `grep -RqaF "q.$drill.$n.row" ${folder}/database/global/`,
+  list: `timeout 8 ${client} query /1.0/profiles | sed -n 's|.*/q[.]\\(.*\\)[.]\\([0-9]*\\)[.]row".*|\\1 \\2|p'`,
 });
 
 /** One command on a follower. @param mend what the advice says in words */
@@ -47,6 +47,8 @@ function memberTroubles(dialect: Dialect): readonly Trouble[] {
     {
       ...onFollower('log-damaged', 'The Raft log of a follower is damaged', breaks.damaged, {
         code: 'replica/damaged',
+        texts: ['Raft log is damaged'],
+        quote: 'raft_start',
       }),
       expect: 0,
     },

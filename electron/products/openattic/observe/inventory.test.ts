@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { blindWarnings, readEntities, readMembers, type AgentFacts } from './inventory.ts';
+import { hostWarnings } from './host-warnings.ts';
+import { readEntities, readMembers, type AgentFacts } from './inventory.ts';
 
 const hosts = [1, 2].map((n) => ({ name: `openattic0${n}`, address: `172.28.0.1${n}`, version: '2.0.20' }));
 const volume = { name: 'data', host: 'openattic02', megs: 100, type: 'sparse file', pool: 'pool2' };
@@ -20,7 +21,17 @@ it('shows each object on the host that owns it, and hosts that lost the database
     'node-2 no database',
   ]);
   expect(readEntities(all, nodeAt).entities.map(({ name, on }) => [name, on[0]?.node])).toEqual([['data', 'node-2']]);
-  expect(blindWarnings(all).map(({ node }) => node)).toEqual(['node-2']);
+});
+
+it('warns of a host without the database or an agent, and points it at the primary if it names another node', () => {
+  const warned = (hosts: AgentFacts[], meant: string) =>
+    hostWarnings({ lab: 'oa', hosts, primary: 'node-1', nodeOf: () => meant }, () => true).map(
+      ({ code, node, remedies }) => [code, node, remedies?.[0]?.do],
+    );
+  const blind = [agent(1, null), agent(2, 'Connection refused')];
+  expect(warned(blind, 'node-1')).toEqual([['host/no-database', 'node-2', undefined]]);
+  expect(warned(blind, 'node-2')).toEqual([['host/no-database', 'node-2', 'action']]);
+  expect(warned([{ ...agent(2, null), answers: false }], 'node-1')).toEqual([['host/silent', 'node-2', 'restart']]);
 });
 
 it('still knows its hosts without any database, but none of their objects', () => {

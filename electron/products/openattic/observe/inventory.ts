@@ -1,4 +1,4 @@
-import type { EntitiesView, EntityView, Fact, MemberView, Millis, Warning } from '../../../../shared/model/lab.ts';
+import type { EntitiesView, EntityView, Fact, MemberView, Millis } from '../../../../shared/model/lab.ts';
 import type { AgentStatus } from './agent-source.ts';
 
 /** What one host's agent says. */
@@ -79,17 +79,4 @@ export function readEntities(all: readonly AgentFacts[], nodeOf: (host: string) 
       ...(inventory?.volumes ?? []).map((volume) => entity('volume', volume, [{ label: 'Pool', value: volume.pool }])),
     ],
   };
-}
-
-/** Hosts that were set up, but cannot reach the database now. They cannot manage anything, not even their own objects. */
-export function blindWarnings(all: readonly AgentFacts[]): readonly Warning[] {
-  return all
-    .filter(({ answers, status }) => answers && status?.error != null)
-    .map(({ node, status }) => ({
-      code: 'host/no-database',
-      message: `${node} cannot reach the shared database, so it knows no hosts and no storage: ${status?.error ?? ''}`,
-      ...(status?.hint == null ? {} : { fix: status.hint }),
-      node,
-      peers: [],
-    }));
 }

@@ -1,9 +1,11 @@
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { ObservedLab, Watch } from '../../../observe/observed-lab.ts';
 import { pollNodes } from '../../../observe/poll-nodes.ts';
 import { watchPostgres, type PostgresSubject } from '../../postgres/observe/observe-postgres.ts';
 import { client, databaseIni } from '../commands.ts';
 import { agentPoll } from './agent-source.ts';
-import { blindWarnings, readEntities, readMembers, type AgentFacts } from './inventory.ts';
+import { hostWarnings } from './host-warnings.ts';
+import { readEntities, readMembers, type AgentFacts } from './inventory.ts';
 import { mirrorEntities, mirrorWarnings } from './mirrors.ts';
 
 /** Watches the agents of all hosts, and their shared database. */
@@ -20,7 +22,7 @@ export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Watc
     }),
   );
   return {
-    current: () => {
+    current: (lasts) => {
       const database = postgres();
       const facts = agents().map(({ name, answers, report, lastAnswerAt }): AgentFacts => ({
         node: name,
@@ -31,7 +33,11 @@ export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Watc
       const members = readMembers(facts, (address) => lab.nodes.at(address));
       const nodeOf = (host: string) => members.find(({ address }) => address === host)?.name ?? null;
       const objects = readEntities(facts, nodeOf);
-      const isMember = ({ node }: AgentFacts) => members.some(({ name }) => name === node);
+      const isAsked = (node: string) =>
+        agents().some((one) => one.name === node && one.state === 'running' && !one.asking);
+      const hosts = facts.filter(({ node }) => isAsked(node) && members.some(({ name }) => name === node));
+      const [primary = null] = database.databases.map((one) => quorumOf(one).leader);
+      const ofHosts = hostWarnings({ lab: lab.request.name, hosts, primary, nodeOf }, lasts);
       const servicesOf = ({ node, answers, status }: AgentFacts) => [
         ...(answers ? ['openattic'] : []),
         ...(answers && status?.mirrors != null ? ['drbd'] : []),
@@ -43,7 +49,7 @@ export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Watc
         clients: members.map(({ name }) => name),
         entities: { ...objects, entities: [...objects.entities, ...mirrorEntities(facts)] },
         services: new Map(facts.map((agent) => [agent.node, servicesOf(agent)])),
-        warnings: [...blindWarnings(facts.filter(isMember)), ...database.warnings, ...mirrorWarnings(facts)],
+        warnings: [...ofHosts, ...database.warnings, ...mirrorWarnings(facts)],
       };
     },
   };

@@ -1,5 +1,6 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/lab.ts';
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { Lasts } from '../../../observe/lasting.ts';
 import type { WatchedNode } from '../../../observe/node-sources.ts';
 import type { ObservedLab, Part } from '../../../observe/observed-lab.ts';
@@ -77,8 +78,11 @@ export class OvnDatabases implements Part {
 
   warnings(lasts: Lasts, find: FindQuote): readonly Warning[] {
     const lab = this.lab.request.name;
+    const isMember = (node: string) => this.#rafts.some((raft) => quorumOf(raft.view()).voting.includes(node));
     return [
-      ...this.#all.flatMap((one) => databaseWarnings({ lab, database: one.view(), server: one.database }, lasts)),
+      ...this.#all.flatMap((one) =>
+        databaseWarnings({ lab, database: one.view(), server: one.database, isMember }, lasts),
+      ),
       ...this.#rafts.flatMap((raft) => [
         ...raft.warnings(),
         ...stoppedWarnings({ lab, database: raft.view(), server: raft.database, looks: this.#looks, find }, lasts),

@@ -50,6 +50,24 @@ const failoverTroubles: readonly Trouble[] = [
     { code: 'resource/unmanaged', texts: ['maintenance-mode=false'] },
     'followers',
   ),
+  typed(
+    'unmanaged-by-default',
+    'No resource is managed by default',
+    'pcs resource defaults update is-managed=false',
+    { code: 'resource/unmanaged', texts: ['pcs resource defaults set update'] },
+    'followers',
+  ),
+  typed(
+    'unhealthy',
+    'A backup is marked as unhealthy',
+    `pcs property set node-health-strategy=migrate-on-red && attrd_updater -N "$follower" -n '#health-disk' -U red`,
+    blocked('health'),
+    1,
+  ),
+  typed('too-few-clones', 'Only two servers may run', `pcs resource meta ${clone} clone-max=2`, {
+    code: 'replica/blocked',
+    texts: ['clone-max='],
+  }),
   typed('standby', 'A backup was left in standby', 'pcs node standby "$follower"', blocked('pcs node unstandby'), 1),
   typed('ban-forgotten', 'A ban of the address was forgotten', 'pcs resource ban VirtualIP "$follower"', {
     code: 'resource/moved',
@@ -79,6 +97,16 @@ const outages: readonly Trouble[] = [
     { code: 'failover/stuck', texts: ['promoted-max=0'] },
     'no-writes',
   ),
+  {
+    ...typed(
+      'northd-paused',
+      'The northd that Pacemaker manages is paused',
+      'ovn-appctl -t ovn-northd pause',
+      { about: 'leader', code: 'northd/not-working', texts: ['is paused'] },
+      'no-writes',
+    ),
+    settings: { manage_northd: true },
+  },
   {
     name: 'address-removed',
     title: 'The address was removed from its interface',
@@ -122,7 +150,8 @@ const backupTroubles: readonly Trouble[] = [
     name: 'two-active',
     title: 'A backup was made active by hand',
     stage: [{ on: 'follower', run: `${settle}\n${control(debian)} ovsdb-server/disconnect-active-ovsdb-server` }],
-    says: { about: 'follower', code: 'resource/role-differs', texts: ['pcs resource restart'] },
+    // The next monitor finds it, or Quorate does before.
+    says: { about: 'follower', texts: ['pcs resource'] },
   },
 ];
 
@@ -142,7 +171,7 @@ const balancerTroubles: readonly Trouble[] = [
     'haproxy-server-disabled',
     'HAProxy does not use the active server',
     'echo "disable server nb/$leader" | socat - /var/lib/haproxy/stats.sock',
-    { code: 'balancer/no-server' },
+    { about: 'leader', code: 'balancer/no-server', texts: ['enable server'] },
   ),
 ];
 

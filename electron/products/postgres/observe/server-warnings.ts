@@ -97,10 +97,17 @@ function unconfirmed(
   if (!answers || report?.recovery !== false || !waitsForStandbys(report)) return null;
   const direct = report.standbys.filter(({ state }) => state === 'streaming');
   const named = direct.filter(({ sync }) => sync !== 'async');
-  const isWhole =
-    direct.length > 0 && followers(database).length === replicas.filter(({ kind }) => kind !== 'none').length - 1;
+  const copies = replicas.filter(({ kind }) => kind !== 'none').length;
+  const isWhole = (direct.length > 0 || copies === 1) && followers(database).length === copies - 1;
   if (!isWhole || named.length >= commitsWaitFor(report.synchronous) || !lasts('unconfirmed', delays.confirmation))
     return null;
+  if (direct.length === 0)
+    return {
+      code: 'database/commits-wait',
+      message: `Commits on ${name} wait for a standby, but the lab has none: synchronous_standby_names is '${report.synchronous}'.`,
+      ...typed('Let them go on without one', name, setLine('synchronous_standby_names', "''")),
+      unfinished: true,
+    };
   return {
     code: 'database/commits-wait',
     message: `Commits wait although every standby replicates: synchronous_standby_names is '${report.synchronous}', and the standbys of ${name} are called ${direct.map((one) => one.name).join(', ')}.`,

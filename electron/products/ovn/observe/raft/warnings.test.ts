@@ -155,6 +155,14 @@ test('a server that was removed from the database but still runs', () => {
   expect(codes(warnings, view, 3000)).toEqual(['replica/kicked node-4']);
 });
 
+test('a server that has left one database is named, unless its node has left them all', () => {
+  const left = replica(4, { kind: 'none', votes: null, connected: null, status: 'not in the cluster' });
+  const database = { ...cluster([]), replicas: [...cluster(['up', 'up', 'up']).replicas, left] };
+  const warned = (isMember: boolean) =>
+    databaseWarnings({ lab: 'a', database, server, isMember: () => isMember }, () => true).map(({ code }) => code);
+  expect([warned(true), warned(false)]).toEqual([['replica/kicked'], []]);
+});
+
 test('broken connections and disagreements only count if they last', () => {
   const warnings = make();
   const healthy = cluster(['up', 'up', 'up']);

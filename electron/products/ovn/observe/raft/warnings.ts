@@ -23,6 +23,8 @@ export interface DatabaseFacts {
   readonly database: DatabaseView;
   /** Where its servers are in a node. */
   readonly server: OvnDatabase;
+  /** Whether a node has a vote in any database. */
+  readonly isMember?: (node: string) => boolean;
 }
 
 /** Warnings about a database that follow from its replicas. */
@@ -54,26 +56,32 @@ function leftovers({ database, server }: DatabaseFacts, { leader }: Quorum, last
     }));
 }
 
-/** Servers that are not in the list of the leader any more, but still run with their old database. */
-function kicked({ lab, database }: DatabaseFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
+/** Servers that are not in the list of the leader any more, but still run: with their old database, or after they have closed it. */
+function kicked({ lab, database, isMember }: DatabaseFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
   const { id, short, replicas } = database;
   const servers = replicas.find(({ node }) => node === quorum.leader)?.servers ?? [];
   if (servers.length === 0) return [];
   // The majority has every acknowledged write.
   const remove = (node: string): Remedy => ({ do: 'remove-member', node, force: true });
-  return replicas
+  const warning = (node: string, rest: string): Warning => ({
+    code: 'replica/kicked',
+    message: `${node} was removed from ${short}, but ${rest}.`,
+    fix: `Replace ${node}: ${quoted(lab, remove(node))}, then ${quoted(lab, { do: 'add-member' })}`,
+    remedies: [remove(node)],
+    node,
+    database: id,
+  });
+  const unaware = replicas
     .filter((replica) => replica.answers && replica.votes === true && replica.kind !== 'joining')
     .filter(({ connected, serverId }) => connected === false && serverId !== null)
     .filter(({ serverId }) => !servers.some((server) => server.id === serverId))
     .filter(({ node }) => lasts(`${id} kicked ${node}`, id === 'cluster' ? delays.kicked : delays.unlisted))
-    .map(({ node }) => ({
-      code: 'replica/kicked',
-      message: `${node} was removed from ${short}, but its server still runs with the old database and keeps asking for votes.`,
-      fix: `Replace ${node}: ${quoted(lab, remove(node))}, then ${quoted(lab, { do: 'add-member' })}`,
-      remedies: [remove(node)],
-      node,
-      database: id,
-    }));
+    .map(({ node }) => warning(node, 'its server still runs with the old database and keeps asking for votes'));
+  const halfGone = replicas
+    .filter(({ node, kind, answers, status }) => kind === 'none' && answers && status !== null && isMember?.(node))
+    // A removal takes a node out of one database after the other.
+    .map(({ node }) => ({ ...warning(node, 'not from the other databases'), unfinished: true as const }));
+  return [...unaware, ...halfGone];
 }
 
 function halfConnected({ database }: DatabaseFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {

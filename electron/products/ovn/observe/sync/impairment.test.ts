@@ -11,16 +11,12 @@ it('copies that keep up and can write are not impaired', () => {
 });
 
 it('names an active server that cannot write, and a backup that does not catch up', () => {
-  expect(
-    active &&
-      syncImpairment(active, {
-        ...healthy,
-        failedWrite: { node: 'node-1', text: 'write failed (No space left on device)' },
-      }),
-  ).toMatchObject({
+  const failed = { ...healthy, failedWrite: { node: 'node-1', text: 'write failed (No space left on device)' } };
+  expect(active && syncImpairment(active, { ...failed, isDiskFull: true })).toMatchObject({
     cause: 'cannot-write',
     message: 'node-1 cannot write to OVN NB: disk full',
   });
+  expect(active && syncImpairment(active, failed), 'once there is room').toBeNull();
   expect(backup && syncImpairment(backup, { ...healthy, lagging: 12 })).toMatchObject({
     cause: 'behind',
     message: 'OVN NB on node-2 is 12 rows behind node-1 and does not catch up',

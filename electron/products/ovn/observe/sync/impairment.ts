@@ -22,8 +22,9 @@ export interface CopyFacts {
 /** Why a copy that responds cannot be used, though its server reports no problem. Null if there is no known reason. */
 export function syncImpairment({ node, leads, sync, cut }: Replica, facts: CopyFacts): Impairment | null {
   const { short, lagging, failedWrite } = facts;
-  const failed = leads === true ? failedWrite : null;
-  const isFull = (leads !== null && facts.isDiskFull) || failed?.text.includes(noSpace) === true;
+  const isFull = leads !== null && facts.isDiskFull;
+  // The failure stays the last line of the log until a client writes again, also when there is room by now.
+  const failed = leads === true && (isFull || failedWrite?.text.includes(noSpace) === false) ? failedWrite : null;
   if (failed !== null || isFull) {
     // A backup that cannot write stops replicating and calls itself active.
     const role = failed === null ? '' : ' If it was a backup before, make it a backup again.';

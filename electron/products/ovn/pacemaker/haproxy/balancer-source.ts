@@ -9,7 +9,7 @@ import { readShowStat, type BackendStat, type ServerStat } from './show-stat.ts'
 const intervals = { usual: 1000, withoutServer: 250, timeout: 2000 };
 
 /** Where HAProxy's configuration has its `stats socket`. */
-const statsSocket = '/var/lib/haproxy/stats.sock';
+export const statsSocket = '/var/lib/haproxy/stats.sock';
 
 /**
  * A server, and since when it is UP or DOWN. HAProxy reports its age in whole seconds, so the time would be slightly

@@ -2,7 +2,7 @@ import type { Warning } from '../../../../../shared/model/lab.ts';
 import { actionRemedy, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import type { Lasts } from '../../../../observe/lasting.ts';
-import type { WatchedServer } from './balancer-source.ts';
+import { statsSocket, type WatchedServer } from './balancer-source.ts';
 import { balancerProblemOf, type Backend, type BalancerFacts } from './facts.ts';
 
 /**
@@ -35,18 +35,22 @@ function opinions({ balancer, backends, promoted }: WarningFacts, lasts: Lasts):
     const names = up.map((server) => server.name);
     if (names.length === 0) {
       if (!lasts(`${name} none`, delays.noServer)) return [];
-      const checks = servers.map((server) => `${server.name} ${server.check ?? server.status}`).join(', ');
+      const checks = servers
+        .map(
+          (server) => `${server.name} ${server.status === 'MAINT' ? server.status : (server.check ?? server.status)}`,
+        )
+        .join(', ');
       const message = `${node} has no server for ${short} (${checks}), so clients cannot connect.`;
-      return [
-        {
-          code: 'balancer/no-server',
-          message,
-          fix: 'Check in `pcs status` why no server is promoted.',
-          node,
-          peers: [],
-          database,
-        },
-      ];
+      const disabled = servers.find((server) => server.status === 'MAINT' && promoted?.includes(server.name) === true);
+      const advice =
+        disabled === undefined
+          ? { fix: 'Check in `pcs status` why no server is promoted.' }
+          : typedOn(
+              node,
+              `${disabled.name} is promoted, but disabled in HAProxy. Enable it`,
+              ask(`enable server ${name}/${disabled.name}`),
+            );
+      return [{ code: 'balancer/no-server', message, ...advice, node, peers: [], database }];
     }
     if (up.length > 1) {
       const why = whySeveral({ name, up }, promoted, lasts);
@@ -103,19 +107,26 @@ function whySeveral(
 
 const words = (status: string, check: string | null): string => (check === null ? status : `${status} ${check}`);
 
-function unreachable({ node, state, cut }: BalancerFacts, condition: string): Warning {
-  const fixes: Partial<Record<string, string>> = { paused: `Resume ${node}`, stopped: `Start ${node}` };
-  const fix =
-    state === null || state === 'gone'
-      ? 'Finish the lab, which creates the node again.'
-      : cut
-        ? `Reconnect ${node}`
-        : null;
-  return {
-    code: 'balancer/away',
-    message: `${node} ${condition}, so clients cannot reach the databases, and standbys do not replicate.`,
-    fix: fix ?? fixes[state ?? ''] ?? `See the log of ${node}.`,
-    ...(state === null || state === 'gone' ? { remedies: [{ do: 'finish' }] } : {}),
-    node,
-  };
+const ask = (request: string): string => `echo '${request}' | socat - ${statsSocket}`;
+
+const typedOn = (node: string, lead: string, command: string): Advice => ({
+  fix: `${lead}, on ${node}: \`${command}\``,
+  remedies: [{ do: 'type', node, command }],
+});
+
+const unreachable = (balancer: BalancerFacts, condition: string): Warning => ({
+  code: 'balancer/away',
+  message: `${balancer.node} ${condition}, so clients cannot reach the databases, and standbys do not replicate.`,
+  ...awayAdvice(balancer),
+  node: balancer.node,
+});
+
+function awayAdvice({ node, state, cut, absent }: BalancerFacts): Advice {
+  if (state === null || state === 'gone')
+    return { fix: 'Finish the lab, which creates the node again.', remedies: [{ do: 'finish' }] };
+  if (cut) return { fix: `Reconnect ${node}` };
+  if (state !== 'running') return { fix: `${state === 'paused' ? 'Resume' : 'Start'} ${node}` };
+  return absent
+    ? typedOn(node, 'If it does not start, its log says why. Start it', 'sv start haproxy')
+    : { fix: `Restart ${node}.`, remedies: [{ do: 'restart', nodes: [node] }] };
 }

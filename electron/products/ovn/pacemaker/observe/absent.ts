@@ -30,6 +30,13 @@ function whyAbsent({ node, opinion }: NodeReport, status: string, votes: boolean
   }
   if (status === 'pending') return { cause, message: `${node} is still joining the cluster` };
   const message = `${node} responds, but its status in Pacemaker is ${status}`;
-  if (votes || opinion?.corosync == null) return { cause, message, ...unknownCause() };
+  if (votes) return { cause, message, ...unknownCause() };
+  if (opinion?.corosync == null)
+    return {
+      cause,
+      message,
+      fix: `Its Corosync does not respond. Restart ${node}.`,
+      remedies: [{ do: 'restart', nodes: [node] }],
+    };
   return { cause, message, fix: `Its Corosync does not reach the others. See its links: \`corosync-cfgtool -s\`` };
 }

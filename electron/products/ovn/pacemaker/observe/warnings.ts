@@ -74,7 +74,7 @@ function nowhere({ addresses, reports, databases }: WarningFacts, lasts: Lasts):
     .filter(({ name }) => lasts(`address ${name}`, delays.address))
     .map(({ name, on }) => ({
       code: 'address/nowhere',
-      message: `No node has the address of ${name}, so clients cannot reach the databases.`,
+      message: `No node has the address of ${name}, so clients cannot reach the databases.${on.length === 0 ? '' : ` Pacemaker believes that it is on ${listed(on.map(({ node }) => node))}.`}`,
       ...(on.length === 0 ? {} : adviseCommand(`pcs resource refresh ${name}`)),
     }));
 }
