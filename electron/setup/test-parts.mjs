@@ -41,7 +41,7 @@ export const parts = [
     name: 'ovn',
     files: `engine/recipe-ovn-raft-* engine/recipe-microovn-* engine/recipe-ovn-active-backup-*
       engine/ovn-* engine/microovn-* engine/observe engine/drill endurance/microovn-*`,
-    images: 'ovn microovn ovn-active-backup',
+    images: 'ovn microovn ovn-active-backup pacemaker',
   },
   { name: 'pacemaker', files: 'engine/recipe-ovn-pacemaker-* engine/recipe-ovn-balancer', images: 'pacemaker haproxy' },
   {
@@ -71,18 +71,11 @@ export const parts = [
     images: 'ovn microovn ovn-active-backup',
   },
   {
-    name: 'advice-ovn',
-    files: 'endurance/advice-ovn-raft endurance/advice-microovn endurance/advice-ovn-active-backup',
-    images: 'ovn microovn ovn-active-backup',
-  },
-  { name: 'advice-pacemaker', files: 'endurance/advice-ovn-pacemaker', images: 'pacemaker' },
-  {
     name: 'faults-pacemaker',
     files: 'endurance/faults-ovn-pacemaker* endurance/faults-ovn-balancer',
     images: 'pacemaker haproxy',
   },
-  { name: 'advice-lxd', files: 'endurance/advice-lxd endurance/advice-incus', images: 'lxd incus' },
-  { name: 'faults-lxd', files: 'endurance/faults-lxd endurance/faults-incus', images: 'lxd incus' },
+  { name: 'faults-lxd', files: 'endurance/faults-lxd endurance/faults-incus endurance/advice-*', images: 'lxd incus' },
   {
     name: 'faults-links',
     files: 'endurance/faults-links-*',

@@ -1,6 +1,5 @@
 import { faultSuite } from './fault-suite.ts';
 import { raftFaults } from './ovn-faults.ts';
-import { microovn } from './ovn-layouts.ts';
 
 const common = '/var/snap/microovn/common';
 
@@ -10,7 +9,6 @@ faultSuite({
   database: 'nb',
   faults: raftFaults({
     nbctl: 'microovn.ovn-nbctl',
-    layout: microovn,
     service: 'ovn-ovsdb-server-nb',
     pidFile: `${common}/run/ovn/ovnnb_db.pid`,
     file: `${common}/data/central/db/ovnnb_db.db`,

@@ -1,17 +1,6 @@
 import { faultSuite, type Fault } from './fault-suite.ts';
 import { refusal } from './pacemaker-faults.ts';
 
-/** A fault that is one command on the balancer. */
-const onBalancer = (title: string, line: string, warning: string): Fault => ({
-  title,
-  warning,
-  canLose: 'broken',
-  strike: async ({ sh }) => {
-    await sh('balancer', line);
-    return [];
-  },
-});
-
 const faults: readonly Fault[] = [
   { title: 'nothing is broken', strike: async () => [], canLose: 1 },
   {
@@ -31,7 +20,6 @@ const faults: readonly Fault[] = [
     canLose: 'broken',
     warning: 'balancer/away',
   })),
-  onBalancer('HAProxy was stopped, its node runs', 'sv down haproxy', 'balancer/away'),
   {
     title: 'HAProxy also sends clients to backups, because its check only connects',
     strike: async ({ sh, followers }) => {
@@ -43,15 +31,6 @@ const faults: readonly Fault[] = [
     },
     canLose: 'broken',
     warning: 'balancer/several-servers',
-  },
-  {
-    title: 'HAProxy does not use the active server',
-    strike: async ({ sh, leader }) => {
-      await sh('balancer', `echo 'disable server nb/${leader}' | socat - /var/lib/haproxy/stats.sock`);
-      return [];
-    },
-    canLose: 'broken',
-    warning: 'balancer/no-server',
   },
 ];
 

@@ -1,6 +1,5 @@
 import { faultSuite } from './fault-suite.ts';
 import { raftFaults } from './ovn-faults.ts';
-import { ovnRaft } from './ovn-layouts.ts';
 
 faultSuite({
   recipe: 'ovn-raft',
@@ -11,6 +10,5 @@ faultSuite({
     pidFile: '/var/run/ovn/ovnnb_db.pid',
     file: '/var/lib/ovn/ovnnb_db.db',
     nbctl: 'ovn-nbctl',
-    layout: ovnRaft('tcp'),
   }),
 });

@@ -1,6 +1,5 @@
 import { pidFile, settingsFolder } from '../../electron/products/postgres/commands.ts';
 import { faultSuite, type Fault, type FaultLab } from './fault-suite.ts';
-import { fillLogDisk } from '../../electron/products/postgres/troubles.ts';
 
 /** Root in these nodes cannot send signals to other users. */
 const pkill = 'runuser -u postgres -- pkill';
@@ -37,17 +36,7 @@ const onPrimary = (title: string, line: string, more: Partial<Fault> = {}): Faul
 });
 
 const faults: readonly Fault[] = [
-  { title: 'nothing is broken', strike: async () => [], canLose: 'backups', inSync: 2 },
   ...(['kill', 'pause', 'cut'] as const).flatMap((action): readonly Fault[] => [
-    {
-      title: `the primary after ${action}`,
-      strike: async ({ act, leader }) => {
-        await act(leader, action);
-        return [leader];
-      },
-      canLose: 'broken',
-      warning: 'database/no-active',
-    },
     {
       title: `a standby after ${action}`,
       strike: async ({ act, followers: [node] }) => {
@@ -59,35 +48,12 @@ const faults: readonly Fault[] = [
       ...(action === 'cut' ? { warning: 'replica/not-in-sync' } : {}),
     },
   ]),
-  onPrimary('the server of the primary was killed', `${pkill} -KILL -F ${pidFile}`, { warning: 'database/no-active' }),
   onPrimary('the server of the primary hangs', `${pkill} -STOP -x postgres`, { warning: 'database/no-active' }),
   onStandby('the server of a standby was killed', `${pkill} -KILL -F ${pidFile}`, { warning: 'replica/stopped' }),
-  onPrimary('the role of clients is read-only', "psql -c 'ALTER ROLE app SET default_transaction_read_only = on'", {
-    warning: 'client/refused',
-  }),
-  onPrimary(
-    'the primary only listens on localhost',
-    `psql -c "ALTER SYSTEM SET listen_addresses = 'localhost'" && systemctl restart postgresql`,
-    { warning: 'client/unreachable' },
-  ),
   onPrimary(
     'the primary requires TLS',
     `sed -i 's/^host app/hostssl app/' ${settingsFolder}/pg_hba.conf && systemctl reload postgresql`,
     { canLose: 'backups', inSync: 2 },
-  ),
-  onPrimary(
-    'the synchronous standby does not exist',
-    `psql -c "ALTER SYSTEM SET synchronous_standby_names = 'typo'" -c 'SELECT pg_reload_conf()'`,
-    { warning: 'database/commits-wait' },
-  ),
-  onStandby('the disk with the log of a standby is full', fillLogDisk, { warning: 'replica/cannot-write' }),
-  onStandby('a standby responds, but its receiver hangs', `${pkill} -STOP -u postgres -f walreceiver`, {
-    warning: 'replica/behind',
-  }),
-  onStandby(
-    'a standby follows nobody',
-    `psql -c "ALTER SYSTEM SET primary_conninfo = ''" -c 'SELECT pg_reload_conf()'`,
-    { warning: 'replica/not-in-sync' },
   ),
   onStandby('a standby was promoted beside the primary', "psql -c 'SELECT pg_promote()'", {
     canLose: 'split',

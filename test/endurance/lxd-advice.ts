@@ -1,20 +1,18 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { actOnNode } from '../../electron/engines/node-actions.ts';
 import type { Dialect } from '../../electron/products/lxd/dialect.ts';
 import type { LabView, Warning } from '../../shared/model/lab.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
-import { LxdActionLab, quorumIn } from '../engine/lxd-action-lab.ts';
+import { LxdActionLab } from '../engine/lxd-action-lab.ts';
 import { breaksOf } from '../../electron/products/lxd/troubles/breaks.ts';
 
-/** Breaks one lab in one way after the other, and does what its warning says. The lab must then be healthy again. */
+/** Breaks one lab in the ways that no trouble covers, and does what its warning says. The lab must then be healthy again. */
 export function lxdAdvice(dialect: Dialect): void {
-  const { kind, client, daemon } = dialect;
+  const { kind, client } = dialect;
   const breaks = breaksOf(dialect);
   const lab = new LxdActionLab(dialect);
   let writes = 0;
 
   const sh = async (node: string, line: string) => expect(await lab.ask(node, 'sh', '-c', line)).not.toMatch(/^exit/);
-  const act = (node: string, action: 'restart' | 'start') => actOnNode(lab.open, lab.name, node, action);
   const write = (node: string, name = `advice-${writes++}`) =>
     lab.settles(
       node,
@@ -27,10 +25,10 @@ export function lxdAdvice(dialect: Dialect): void {
     return leader === 'node-3' ? 'node-2' : 'node-3';
   };
 
-  async function warning(message: string, isQuoted = false): Promise<Warning> {
+  async function warning(message: string): Promise<Warning> {
     let found: Warning | undefined;
     await lab.seen((view) => {
-      found = view.warnings.find((one) => one.message.includes(message) && (!isQuoted || one.quote !== undefined));
+      found = view.warnings.find((one) => one.message.includes(message));
       return found === undefined ? shown(view) : null;
     });
     return found ?? expect.fail('no warning');
@@ -39,7 +37,6 @@ export function lxdAdvice(dialect: Dialect): void {
   async function follow({ remedies = [] }: Warning): Promise<void> {
     const [remedy] = remedies;
     if (remedy?.do === 'action') await lab.do(remedy.action, remedy.node, remedy.settings);
-    else if (remedy?.do === 'restart') for (const node of remedy.nodes) await act(node, 'restart');
     else expect.fail(`cannot follow ${JSON.stringify(remedy)}`);
   }
 
@@ -57,15 +54,6 @@ export function lxdAdvice(dialect: Dialect): void {
       await isHealthy();
     }, 300_000);
 
-    test('trusts the members again while their connections still work', async () => {
-      await sh('node-1', breaks.allUntrusted);
-      const found = await warning('does not trust the certificates of node-1, node-2 and node-3', true);
-      expect(found.quote?.text).toMatch(/Invalid client certificate|403 Forbidden/);
-      expect(JSON.stringify((await lab.view()).warnings)).not.toContain('quorate restart');
-      await follow(found);
-      await isHealthy();
-    });
-
     test('trusts the members again after restarts have ended the cluster', async () => {
       await sh('node-1', breaks.allUntrusted);
       for (const node of await lab.open.nodes()) await sh(node, breaks.crash);
@@ -74,30 +62,8 @@ export function lxdAdvice(dialect: Dialect): void {
     });
 
     test.each([
-      ['a new server certificate', breaks.otherServerCertificate, 'does not trust the certificate of'],
-      ['an expired server certificate', breaks.expiredServerCertificate, 'is only valid from'],
-      ['another cluster certificate', breaks.otherClusterCertificate, 'has another cluster certificate'],
-      ['another address', breaks.otherAddress, 'does not have its cluster address'],
-      ['an edited address setting', breaks.otherAddressSetting, 'has the setting cluster.https_address'],
-    ])('repairs a member with %s', async (_what, line, message) => {
-      await sh(await follower(), line);
-      await follow(await warning(message));
-      await isHealthy();
-    });
-
-    test('lets a daemon continue that got SIGSTOP', async () => {
-      const node = await follower();
-      await sh(node, `pkill -STOP -x ${daemon}`);
-      await lab.seen((view) => (quorumIn(view).answering === 2 ? null : shown(view)));
-      await lab.do('start-daemon', node);
-      await isHealthy();
-    });
-
-    test.each([
-      ['a blocked cluster port', breaks.clusterPortBlocked, 'the leader', 'firewall', breaks.openPorts],
       ['a blocked port for clients', breaks.clientPortBlocked, 'cannot reach', 'firewall', breaks.openPorts],
       ['a read-only folder', breaks.readOnly, 'Read-only file system', 'Allow writes', breaks.writable],
-      ['a full disk', breaks.fullDisk, 'cannot write: its disk is full', 'Free at least', breaks.freeDisk],
     ])('says what to do about %s', async (_what, line, message, fix, repair) => {
       const node = await follower();
       await sh(node, line);

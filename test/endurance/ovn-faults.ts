@@ -1,6 +1,6 @@
+import { blockPort } from '../../electron/recipes/troubles/common.ts';
 import { until } from '../engine/until.ts';
 import type { Fault, FaultLab } from './fault-suite.ts';
-import { blockPort, removeRemote, type OvnLayout } from './ovn-layouts.ts';
 
 /** Where a node has the server of its Northbound. */
 export interface NorthboundServer {
@@ -10,78 +10,30 @@ export interface NorthboundServer {
   readonly file: string;
   /** The product's `ovn-nbctl`. */
   readonly nbctl: string;
-  readonly layout: OvnLayout;
 }
 
-/** Faults of a server, its node or its network that are possible in every recipe with OVN on Raft. */
+/** Faults of a server, its node or its network in every recipe with OVN on Raft, which no trouble covers. */
 export function raftFaults(server: NorthboundServer): readonly Fault[] {
-  const { service, pidFile, file } = server;
   return [
-    { title: 'nothing is broken', strike: async () => [], canLose: 1 },
     {
-      title: 'a follower that the others cannot reach, while its node answers',
-      strike: async ({ sh, leader, followers: [node, other] }) => {
-        for (const peer of [leader, other]) {
-          const [, host] = (await sh(peer, `ovsdb-tool db-local-address ${file}`)).split(':');
-          await sh(node, `ip route add blackhole ${host}`);
-        }
-        return [node];
-      },
-      canLose: 0,
-      warning: 'replica/unreachable',
-    },
-    {
-      title: 'a database server that was killed and stays down',
-      strike: async ({ sh, followers: [node] }) => {
-        await sh(node, `sv once ${service} && pkill -KILL -F ${pidFile}`);
-        return [node];
-      },
-      canLose: 0,
-    },
-    {
-      title: 'a database server that hangs',
-      strike: async ({ sh, followers: [node] }) => {
-        await sh(node, `kill -STOP "$(cat ${pidFile})"`);
-        return [node];
-      },
-      canLose: 0,
-    },
-    ...(['kill', 'stop', 'pause', 'cut'] as const).map((action): Fault => ({
-      title: `the leader after ${action}`,
+      title: 'the leader after stop',
       strike: async ({ act, leader }) => {
-        await act(leader, action);
+        await act(leader, 'stop');
         return [leader];
       },
       canLose: 0,
-    })),
-    ...fileFaults(server),
-    ...clientFaults(server.layout),
-  ];
-}
-
-/** Servers that are healthy members, but closed to clients. `ovn-advice.ts` follows the advice for these, and for northd. */
-function clientFaults(layout: OvnLayout): readonly Fault[] {
-  const ways = { 'without a remote': removeRemote(layout, 'nb'), 'with a blocked port': blockPort(6641) };
-  return Object.entries(ways).flatMap(([how, line]): readonly Fault[] => [
-    {
-      title: `the leader ${how}`,
-      strike: async ({ sh, leader }) => {
-        await sh(leader, line);
-        return [leader];
-      },
-      canLose: 'broken',
-      warning: 'client/unreachable',
     },
     {
-      title: `both followers ${how}`,
+      title: 'both followers with a blocked port',
       strike: async ({ sh, followers }) => {
-        for (const node of followers) await sh(node, line);
+        for (const node of followers) await sh(node, blockPort(6641));
         return [];
       },
       canLose: 'backups',
       warning: 'client/unreachable',
     },
-  ]);
+    ...fileFaults(server),
+  ];
 }
 
 /** Faults of a server's database file. */
@@ -103,16 +55,6 @@ function fileFaults({ service, pidFile, file, nbctl }: NorthboundServer): readon
 
   return [
     {
-      title: 'a follower with a full disk',
-      strike: async (lab) => {
-        await fillDisk(lab, lab.followers[0]);
-        await writeMuch(lab, lab.leader);
-        return [lab.followers[0]];
-      },
-      canLose: 0,
-      warning: 'replica/cannot-write',
-    },
-    {
       title: 'a leader whose disk became full',
       strike: async (lab) => {
         const { sh, followers, leader } = lab;
@@ -132,18 +74,6 @@ function fileFaults({ service, pidFile, file, nbctl }: NorthboundServer): readon
       },
       canLose: 0,
       warning: 'replica/cannot-write',
-    },
-    {
-      title: 'a database server that lost its file and joined again',
-      strike: async ({ sh, leader, followers: [node] }) => {
-        const own = (await sh(node, `ovsdb-tool db-local-address ${file}`)).trim();
-        const remote = (await sh(leader, `ovsdb-tool db-local-address ${file}`)).trim();
-        await sh(node, `sv -w 10 stop ${service} && rm ${file}`);
-        await sh(node, `ovsdb-tool join-cluster ${file} OVN_Northbound ${own} ${remote} && sv -w 20 start ${service}`);
-        return [];
-      },
-      canLose: 0,
-      warning: 'replica/leftover',
     },
   ];
 }

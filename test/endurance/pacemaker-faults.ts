@@ -4,12 +4,9 @@ import { pacemakerChange } from './hunt/changes-pacemaker.ts';
 
 const file = '/var/lib/ovn/ovnnb_db.db';
 const pidFile = '/var/run/ovn/ovnnb_db.pid';
-export const control = 'ovn-appctl -t /var/run/ovn/ovnnb_db.ctl';
+const control = 'ovn-appctl -t /var/run/ovn/ovnnb_db.ctl';
 const resource = 'ovndb_servers';
 const clone = 'ovndb_servers-master';
-
-/** Shell words: the virtual IP address with its prefix, and its interface. */
-export const virtualIp = "$(ip -4 -o address show | awk '$4 ~ /[.]100[/]/ { print $4, $2 }')";
 
 /** A failover of a cluster on a busy machine takes this long, in milliseconds. */
 export const refusal = 30_000;
@@ -42,15 +39,6 @@ async function fillDisk({ sh }: FaultLab, node: string): Promise<void> {
 }
 
 export const nodeFaults: readonly Fault[] = [
-  { title: 'nothing is broken', strike: async () => [], canLose: 1 },
-  ...(['kill', 'pause', 'cut'] as const).map((action): Fault => ({
-    title: `the promoted node after ${action}`,
-    strike: async ({ act, leader }) => {
-      await act(leader, action);
-      return [leader];
-    },
-    canLose: 0,
-  })),
   {
     title: 'a backup after kill',
     strike: async ({ act, followers: [node] }) => {
@@ -68,14 +56,6 @@ export const nodeFaults: readonly Fault[] = [
     },
     canLose: 0,
     warning: 'replica/offline',
-  },
-  {
-    title: 'Corosync hangs on a backup',
-    strike: async ({ sh, followers: [node] }) => {
-      await sh(node, 'pkill -STOP -x corosync');
-      return [node];
-    },
-    canLose: 0,
   },
   {
     title: 'the majority of the cluster was killed',
@@ -107,17 +87,9 @@ export const nodeFaults: readonly Fault[] = [
     canLose: 0,
     warning: 'database/no-quorum',
   })),
-  typed('one node in standby', ({ followers: [node] }) => `pcs node standby ${node}`, {
-    canLose: 1,
-    warning: 'replica/blocked',
-  }),
   typed('both backups in standby', ({ followers }) => `pcs node standby ${followers.join(' ')}`, {
     canLose: 'backups',
     warning: 'replica/blocked',
-  }),
-  typed('maintenance of the whole cluster', () => 'pcs property set maintenance-mode=true', {
-    canLose: 'backups',
-    warning: 'resource/unmanaged',
   }),
 ];
 
@@ -204,32 +176,17 @@ function changed(title: string, more: Omit<Fault, 'title' | 'strike'>): Fault {
 
 /** Nothing looks wrong in `pcs status` until a node fails. */
 export const failoverFaults: readonly Fault[] = [
-  ...[
-    'fencing is on without a device',
-    'fencing is on with a device that lacks the promoted node',
-    'the address is unmanaged',
-    'only the promoted node has capacity',
-  ].map((title) => changed(title, { canLose: 'backups', warning: 'failover/blocked' })),
-  changed('the address avoids both backups', { canLose: 'backups', warning: 'replica/blocked' }),
+  ...['fencing is on with a device that lacks the promoted node', 'only the promoted node has capacity'].map((title) =>
+    changed(title, { canLose: 'backups', warning: 'failover/blocked' }),
+  ),
   changed('the cluster is opt-in, and one backup was forgotten', { canLose: 1, warning: 'replica/blocked' }),
   changed('fencing is on with a device that works', { canLose: 1 }),
-  changed('only Pacemaker is stopped on a backup', { canLose: 1, warning: 'replica/offline' }),
 ];
 
 export const addressFaults: readonly Fault[] = [
-  typed(
-    'the address was removed from its interface',
-    // The first monitor runs after the start. It would repair this.
-    () => `crm_resource --wait --timeout=50; set -- ${virtualIp}; ip address del "$1" dev "$2"`,
-    { canLose: 'broken', warning: 'address/nowhere' },
-  ),
   typed(
     'the port of the Northbound is closed',
     () => `${control} ovsdb-server/list-remotes | grep -v ^punix | xargs -n 1 ${control} ovsdb-server/remove-remote`,
     { canLose: 'broken', warning: 'client/unreachable' },
   ),
-  typed('the address was disabled', () => 'pcs resource disable VirtualIP', {
-    canLose: 'broken',
-    warning: 'resource/disabled',
-  }),
 ];

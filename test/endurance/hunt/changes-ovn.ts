@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import * as ovn from '../ovn-layouts.ts';
-import { blockPort, control, everywhere, fillDisk, onFollower, onLeader, removeRemote } from '../ovn-layouts.ts';
+import * as ovn from './ovn-layouts.ts';
+import { blockPort, control, everywhere, fillDisk, onFollower, onLeader, removeRemote } from './ovn-layouts.ts';
 import type { Change, ChangeList } from './change.ts';
 import { linkChanges } from './link-changes.ts';
 

@@ -1,4 +1,4 @@
-import type { ChangedLab } from './hunt/change.ts';
+import type { ChangedLab } from './change.ts';
 
 type Id = 'nb' | 'sb';
 
