@@ -135,7 +135,7 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'Only switches and their ordinary ports are compared, and its log is read for failed commits for 12 s after a change. A northd that may not write is reported after the next change. A proof only writes to the Northbound, so it calls a warning about northd too careful.',
     'a bridge or ring':
       'The active northd may reach the leader of only one database, and keeps its lock. Changes then stop taking effect, also after a loss that the headline allowed.',
-    TLS: "Handshakes are expensive, so the Northbound's leader is checked every 10 s, the Southbound's every 20, and a follower every 60. An expired client certificate on a single node is not reported.",
+    TLS: "Handshakes are expensive, so the Northbound's leader is checked every 10 s, the Southbound's every 20, and a follower every 60. In MicroOVN, a node's client certificate is tried within 20 s of a change, and otherwise every 10 minutes.",
     '`renew-certificate`':
       'It issues an RSA key. A server that has loaded another kind of key offers that one until it is restarted.',
     Pacemaker:

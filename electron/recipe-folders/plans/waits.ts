@@ -111,7 +111,8 @@ export function crashWatch(nodes: readonly string[], alike: readonly WarningCode
   return ({ at, warnings }) => {
     const found = warnings.find(({ code, node = '' }) => codes.includes(code) && nodes.includes(node));
     const logged = found?.quote === undefined ? '' : ` Its log: ${found.quote.text}`;
-    refuse(at, found === undefined ? null : { ...found, message: `${found.message}${logged}` });
+    const advice = found?.fix === undefined || found.isCauseUnknown === true ? {} : { fix: found.fix };
+    refuse(at, found === undefined ? null : { message: `${found.message}${logged}`, ...advice });
   };
 }
 

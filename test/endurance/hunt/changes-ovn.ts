@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { replaceCertificate } from '../../../electron/products/ovn/troubles/layout.ts';
+import { blockPort } from '../../../electron/recipes/troubles/common.ts';
 import * as ovn from './ovn-layouts.ts';
-import { blockPort, control, everywhere, fillDisk, onFollower, onLeader, removeRemote } from './ovn-layouts.ts';
+import { control, everywhere, fillDisk, onFollower, onLeader, removeRemote } from './ovn-layouts.ts';
 import type { Change, ChangeList } from './change.ts';
 import { linkChanges } from './link-changes.ts';
 
@@ -80,7 +82,7 @@ export const microovnChanges: readonly Change[] = [
   ...raftChanges(ovn.microovn),
   {
     title: "a follower's certificate is self-signed",
-    apply: seenWithin(20, onFollower(ovn.replaceCertificate(`${ovn.microovnPki}/ovnnb`))),
+    apply: seenWithin(20, onFollower(replaceCertificate(`${ovn.microovnPki}/ovnnb`))),
   },
   { title: 'the Southbound is read-only', apply: onLeader('ovn-sbctl set-connection read-only pssl:6642 || true') },
   { title: 'the Northbound has no connection', apply: seenWithin(10, onLeader('ovn-nbctl del-connection || true')) },

@@ -1,3 +1,4 @@
+import { expiredBy, replaceCertificate } from '../../../electron/products/ovn/troubles/layout.ts';
 import type { ChangedLab } from './change.ts';
 
 type Id = 'nb' | 'sb';
@@ -19,7 +20,7 @@ export interface RaftLayout extends OvnLayout {
   readonly services: { readonly controller: string; readonly vswitchd: string; readonly switchDatabase: string };
 }
 
-export const ports = { nb: 6641, sb: 6642 } as const;
+const ports = { nb: 6641, sb: 6642 } as const;
 const common = '/var/snap/microovn/common';
 const debian = { run: '/var/run/ovn', data: '/var/lib/ovn' };
 
@@ -54,9 +55,6 @@ export const control = ({ run }: OvnLayout, id: Id) => `ovs-appctl -t ${run}/ovn
 export const removeRemote = (layout: OvnLayout, id: Id) =>
   `${control(layout, id)} ovsdb-server/remove-remote ${layout.remote(id)}`;
 
-/** Nodes have no iptables. A routing rule drops the answers from a port just as well. */
-export const blockPort = (port: number) => `ip rule add ipproto tcp sport ${port} blackhole`;
-
 /** Moves a database to a small file system, and fills that up. */
 export const fillDisk = (layout: OvnLayout, id: Id) =>
   [
@@ -69,14 +67,6 @@ export const fillDisk = (layout: OvnLayout, id: Id) =>
     `timeout 30 sh -c 'while ${control(layout, id)} cluster/status OVN_${id === 'nb' ? 'North' : 'South'}bound 2>&1 | grep -q "Leader: unknown"; do sleep 0.1; done'`,
     '{ head -c 70M /dev/zero >/dev/shm/fill; df --output=avail /dev/shm | grep -qx " *0"; }',
   ].join(' && ');
-
-/** Replaces the certificate for the key with this name, e.g. `/etc/ovn/node-1`. @param signing options of `openssl req`; none: self-signed */
-export const replaceCertificate = (name: string, signing = '') =>
-  `openssl req -x509 -key ${name}-privkey.pem -subj /CN=replaced ${signing} -out ${name}-cert.pem && touch ${name}-cert.pem ${name}-privkey.pem`;
-
-/** Options of `openssl req` for a certificate that the authority has signed, and that has expired. */
-export const expiredBy = (certificate: string, key: string) =>
-  `-CA ${certificate} -CAkey ${key} -not_before 20200101000000Z -not_after 20210101000000Z`;
 
 /** Gives a node of ovn-raft a certificate that has expired. Only node-1 has the key of the authority. */
 export async function expireCertificate({ sh }: Pick<ChangedLab, 'sh'>, node: string): Promise<void> {
