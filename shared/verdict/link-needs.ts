@@ -88,9 +88,11 @@ export function reachNeeds(database: DatabaseView, tally: Tally): readonly Need[
   if (own === undefined) return [];
   const heirs = votes ? voting : database.promotedBy === undefined ? [] : followers(database);
   const up = replicas.filter(({ answers, cut }) => answers && cut !== true);
-  // A server is chosen by nodes that it can talk to, so only a cut of the clients' port alone can hide it from them.
+  // A voter is elected by nodes that it can talk to, so only a cut of the clients' port alone can hide it from them. A manager has ports of its own.
   const isHidden = (one: Replica) =>
-    up.some(({ node }) => node !== one.node && one.reachedBy?.includes(node) === false && !isCutFrom(one, node));
+    up.some(
+      ({ node }) => node !== one.node && one.reachedBy?.includes(node) === false && !(votes && isCutFrom(one, node)),
+    );
   const hidden = replicas.filter((one) => one !== own && heirs.includes(one.node) && isHidden(one));
   const badSuccessor = ({ node, reachedBy = [] }: Replica): Obstacle => ({
     cause: 'bad-successor',

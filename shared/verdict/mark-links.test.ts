@@ -147,6 +147,7 @@ describe('a cluster manager', () => {
       );
     expect(lines(cutOff('node-1'))[0]).toBe('Clients cannot write to OVN NB');
     expect(lines(cutOff('node-2', 'node-3'))[0]).toBe('Clients cannot write to OVN NB');
-    expect(verdictOf(cutOff('node-3'), 0).expendable).toEqual(['node-1', 'node-3']);
+    // After the loss of node-1, no other node would reach node-2.
+    expect(verdictOf(cutOff('node-3'), 0).expendable).toEqual(['node-3']);
   });
 });
