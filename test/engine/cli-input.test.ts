@@ -103,7 +103,7 @@ describe('deploy refuses bad input before it needs an engine', () => {
     ['an unknown recipe', ['kubernetes'], 'Available recipes: microovn, ovn-raft'],
     ['a recipe named like a property of every object', ['__proto__'], 'There is no recipe'],
     ['a lab file that does not exist', ['./none.quorate.yaml'], 'Cannot read the lab file'],
-    ['a folder instead of a lab file', [tmpdir()], 'Cannot read the lab file'],
+    ['a folder without a recipe', [tmpdir()], 'it has no recipe.yaml'],
   ] as const)('%s', async (_what, words, message) => {
     expectRefused(await withoutEngine('deploy', ...words), message);
   });
@@ -208,7 +208,7 @@ describe('without an engine', () => {
     const cards = JSON.parse(stdout) as { kind: string; image: string }[];
     expect({ exitCode, cards: cards.map(({ kind, image }) => [kind, image]) }).toEqual({
       exitCode: 0,
-      cards: [...recipes.keys()].map((kind) => [kind, 'unknown']),
+      cards: [...recipes.keys(), 'etcd', 'patroni', 'valkey'].map((kind) => [kind, 'unknown']),
     });
   });
 });

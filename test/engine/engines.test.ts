@@ -118,7 +118,9 @@ eachSubject(engines, ({ name }) => {
       if (deployed.exitCode !== 0) throw new Error(deployed.stderr);
       expect(deployed.stdout).toBe(`${lab}\n`);
       const view = await inspected(lab);
-      expect({ state: view.state, warnings: view.warnings }).toEqual({ state: 'complete', warnings: [] });
+      // Two members of LXD cannot lose their only voter.
+      const warnings = view.warnings.filter(({ code }) => code !== 'lab/at-risk');
+      expect({ state: view.state, warnings }).toEqual({ state: 'complete', warnings: [] });
       expect(view.nodes.map(({ name: node, state }) => `${node} ${state}`)).toEqual(
         nodes.map((node) => `${node} running`),
       );
