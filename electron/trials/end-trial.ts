@@ -20,6 +20,8 @@ import { removeStep } from '../runs/snapshots/restore.ts';
 export async function planEnd(deps: RunsDeps, plans: Plans, open: OpenTrials, name: string): Promise<RunPlan | null> {
   const found = await open.of(name, () => deps.labs.find(name));
   if (found === null) return null;
+  // A recipe test follows the advice of its own lab, which can be to finish it.
+  if (found.runs && found.record.kind === 'recipe-test' && found.record.process?.pid === process.pid) return null;
   if (found.runs) throw busyError(name, found);
   const { record } = found;
   const snapshots = await deps.engine.snapshots.list(name);

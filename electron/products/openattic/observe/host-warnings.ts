@@ -34,7 +34,8 @@ export function hostWarnings(facts: HostFacts, lasts: Lasts): readonly Warning[]
 }
 
 function blindAdvice({ lab, primary, nodeOf }: HostFacts, { node, status }: AgentFacts): Advice {
-  const named = status?.database ?? '';
+  // An agent without its database only names the host in its error, which has the words of libpq.
+  const named = /server at "([^"]+)"/.exec(status?.error ?? '')?.[1] ?? '';
   const meant = named === 'localhost' ? node : nodeOf(named);
   if (primary !== null && meant !== null && meant !== primary)
     return advise(

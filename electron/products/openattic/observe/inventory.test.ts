@@ -28,7 +28,7 @@ it('warns of a host without the database or an agent, and points it at the prima
     hostWarnings({ lab: 'oa', hosts, primary: 'node-1', nodeOf: () => meant }, () => true).map(
       ({ code, node, remedies }) => [code, node, remedies?.[0]?.do],
     );
-  const blind = [agent(1, null), agent(2, 'Connection refused')];
+  const blind = [agent(1, null), agent(2, 'connection to server at "a", port 5432 failed')];
   expect(warned(blind, 'node-1')).toEqual([['host/no-database', 'node-2', undefined]]);
   expect(warned(blind, 'node-2')).toEqual([['host/no-database', 'node-2', 'action']]);
   expect(warned([{ ...agent(2, null), answers: false }], 'node-1')).toEqual([['host/silent', 'node-2', 'restart']]);

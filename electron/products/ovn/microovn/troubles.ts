@@ -47,7 +47,7 @@ const connectionTroubles: readonly Trouble[] = [
     name: 'northd-as-chassis',
     title: 'northd has the role of a chassis',
     stage: [{ on: 'leader', run: `${reopen('role=ovn-controller')} && sleep 1 && ovn-nbctl ls-add stuck` }],
-    says: { code: 'northd/not-working', texts: ['not known'], quote: 'permission error' },
+    says: { code: 'northd/not-working', texts: ['not known', 'transaction error'] },
     expect: 'no-writes',
     mend: [{ on: 'leader', run: reopen('') }],
   },

@@ -1,4 +1,5 @@
 import type { Warning } from '../../../../../shared/model/lab.ts';
+import type { Quote } from '../../../../../shared/model/quote.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import { actionRemedy, advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { explain, unknownCause } from '../../../../recipes/causes.ts';
@@ -71,7 +72,7 @@ function adviceOf({ node, fault }: FaultyNorthd, { lab, setup, find }: NorthdCon
     case 'disconnected':
       return explain(quote(connectionLines), []);
     case 'stuck':
-      return explain(quote(commitLines), []);
+      return stuckAdvice(quote([...commitLines, /commit failed/]), setup.log);
     case 'stopped':
     case 'failing':
     case 'frozen':
@@ -79,4 +80,10 @@ function adviceOf({ node, fault }: FaultyNorthd, { lab, setup, find }: NorthdCon
       if (fault.is === 'stopped' && isByUser) return advise(lab, '', actionRemedy('start-northd'));
       return silenceAdvice({ lab, node, daemon: northdDaemon(setup), quote }, fault.is);
   }
+}
+
+/** northd logs each of hundreds of failed commits per second, but their reason only five times a minute, so that is often out of sight. */
+function stuckAdvice(quote: Quote | null, log: string): Advice {
+  const more = `To find the error in its log: \`grep 'transaction error' ${log}\``;
+  return { ...unknownCause(more), ...(quote === null ? {} : { quote }) };
 }
