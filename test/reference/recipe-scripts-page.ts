@@ -54,7 +54,7 @@ const statusFields: Readonly<Record<keyof Status, string>> = {
   failsafe:
     'For a `primary`: true while it goes on without the quorum of `promotedBy.needs`, because all other nodes respond. The lab can then lose no node.',
   outage:
-    'Why clients cannot write, although there is a leader. In a database that `promotedBy.needs` names, it means that nothing can be promoted.',
+    'Why clients cannot write, although there is a leader. For a follower of a `primary`, why they could not if it were promoted. In a database that `promotedBy.needs` names, it means that nothing can be promoted.',
   warning: 'Any other problem.',
   repair:
     'The id of the action that is offered for `outage` or `warning`, or `remove-member`. In a split, if it names the action with `repairs: old primary`, that is offered for this node only.',

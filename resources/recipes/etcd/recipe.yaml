@@ -62,7 +62,10 @@ databases:
         since=$(date -u +%FT%T -d "@$((since > EPOCHSECONDS - 180 ? since : EPOCHSECONDS - 180))")
         slow=$(awk -v since="$since" '$1 >= since && /slow fdatasync/ && ++count == 2 { print "yes" }' $log)
       fi
-      exec jq -sc --arg slow "$slow" '. as [$members, $s] | if $s.error then error($s.error) end
+      # Each member checks the writes that it gets against its own quota.
+      limit=0
+      ! [[ $(</etc/etcd.yaml) =~ $'\n'quota-backend-bytes:\ *([0-9]+) ]] || limit=${BASH_REMATCH[1]}
+      exec jq -sc --arg slow "$slow" --arg limit "$limit" '. as [$members, $s] | if $s.error then error($s.error) end
         | ([$s.errors[]? | capture("alarm:(?<name>\\w+)").name] | unique | join(" and ")) as $alarms | {
         role: (if $s.isLearner then "learner" elif $s.leader == null then "candidate"
                elif $s.leader == $s.header.member_id then "leader" else "follower" end),
@@ -70,7 +73,9 @@ databases:
         term: ($s.raftTerm | tonumber? // null), index: ($s.raftAppliedIndex | tonumber? // null),
         members: [$members[] | {id: (.id | tostring), address: .peerURLs[0], votes: (.isLearner | not)}],
         outage: (if $alarms == "" then null else "etcd has raised the alarm \($alarms)" end),
-        warning: (if $slow == "" then null else "etcd has logged a slow fdatasync for its last writes" end),
+        warning: (if $slow != "" then "etcd has logged a slow fdatasync for its last writes"
+          elif $alarms == "" and ($limit | tonumber | 0 < . and . < ($s.dbSizeInUse // 0 | tonumber))
+          then "the data is larger than the quota of this member, \($limit) bytes, so its next write stops all writes" else null end),
         facts: {Revision: $s.header.revision, Size: ($s.dbSize | if . then "\(tonumber / 1024) KiB" end)}}' <<<"$json"
 
 prepare:
@@ -202,6 +207,8 @@ causes:
   - pattern: [alarm NOSPACE, database space exceeded]
     sentence: The database has reached its quota, and keeps every old revision until it is compacted.
     repair: free-space
+  - pattern: larger than the quota of this member
+    sentence: Raise quota-backend-bytes in /etc/etcd.yaml and restart etcd, or delete keys.
   - pattern: slow fdatasync
     sentence: The disk needs more than a second for a sync, so writes and heartbeats time out. Give etcd a faster disk, or one of its own.
   - pattern: no space left on device
@@ -227,6 +234,12 @@ troubles:
     stage: [{ do: fill }]
     says: [NOSPACE, free-space]
     expect: no-writes
+  quota-typo:
+    title: The quota of one member is 16 bytes instead of 16 MiB
+    stage: [{ on: follower, run: "sed -i '/^quota/s/[0-9]*$/16/' /etc/etcd.yaml && systemctl restart etcd" }]
+    says: [NOSPACE]
+    expect: no-writes
+    mend: [{ on: follower, run: "sed -i '/^quota/s/16$/16777216/' /etc/etcd.yaml && systemctl restart etcd" }]
   corrupt-alarm:
     title: The alarm CORRUPT is raised
     stage:

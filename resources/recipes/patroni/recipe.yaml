@@ -78,8 +78,13 @@ databases:
         [[ $patroni == *'"pause": true'* ]] || exec echo '{"role":"stopped"}'
         exec echo '{"role":"stopped","warning":"Patroni is paused, and does not start PostgreSQL","repair":"resume"}'
       fi
-      source= config={}
-      [[ $server != *'"replica"'* ]] || ! [[ $(<$data/postgresql.conf) =~ primary_conninfo[^$'\n']*host=([0-9.]+) ]] || source=${BASH_REMATCH[1]}
+      source= config={} readOnly=off
+      if [[ $server == *'"replica"'* ]]; then
+        settings=$(<$data/postgresql.conf)$'\n'$(<$data/postgresql.auto.conf)
+        ! [[ $settings =~ primary_conninfo[^$'\n']*host=([0-9.]+) ]] || source=${BASH_REMATCH[1]}
+        # Every session of a standby is read-only, so only its files show what it would do as the primary. The last line counts.
+        ! [[ $settings =~ .*$'\n'default_transaction_read_only[\ =\']+([a-zA-Z01]+) ]] || readOnly=${BASH_REMATCH[1]}
+      fi
       [ ! -s $data/patroni.dynamic.json ] || config=$(<$data/patroni.dynamic.json)
       # A working Patroni demotes a primary without the leader lock by itself. The key is /service/lab/leader.
       lock=null
@@ -91,7 +96,7 @@ databases:
       if [[ $server != *'"replica"'* && ${config,,} == *'"quorum"'* ]]; then
         voters=$(ask-http 2379 /v3/kv/range '{"key":"L3NlcnZpY2UvbGFiL3N5bmM=","serializable":true}' 2>/dev/null | jq '.kvs[0].value // "e30=" | @base64d | fromjson.quorum') || voters=null
       fi
-      exec jq -nc --argjson lock "${lock:-null}" --argjson voters "${voters:-null}" --arg node "$node" --argjson patroni "$patroni" --argjson server "$server" --argjson config "$config" --arg source "$source" '
+      exec jq -nc --argjson lock "${lock:-null}" --argjson voters "${voters:-null}" --arg node "$node" --argjson patroni "$patroni" --argjson server "$server" --argjson config "$config" --arg source "$source" --arg readOnly "$readOnly" '
         def on: tostring | ascii_downcase | IN("on", "true", "yes", "1", "quorum");
         ($config.synchronous_mode | on) as $synchronous
         | ($patroni.sync_standby or $patroni.quorum_standby) as $confirms
@@ -111,6 +116,7 @@ databases:
           else {
             role: "follower", word: (if $confirms then "sync standby" else null end),
             leader: $source, connected: ($server.replication_state == "streaming"),
+            outage: (if $readOnly | on then "it has default_transaction_read_only = on" else null end),
             passedOver: (if $patroni == null then "its Patroni does not respond"
               elif $patroni.pause then "Patroni is paused"
               elif $withoutEtcd then "its Patroni does not reach etcd"
@@ -508,6 +514,8 @@ causes:
     sentence: The password of postgres is not the one in /root/.pgpass of the client. Change one of them.
   - pattern: session is read-only
     sentence: The primary makes every transaction read-only. Turn off default_transaction_read_only.
+  - pattern: has default_transaction_read_only
+    sentence: Turn it off where it is set, with ALTER SYSTEM on that node or with patronictl edit-config.
   - pattern: requires a watchdog
     sentence: Give the node the device, or change watchdog.mode in /etc/patroni/config.yml and restart Patroni.
   - pattern: system ID mismatch
@@ -590,6 +598,17 @@ troubles:
     says: default_transaction_read_only
     expect: no-writes
     mend: [{ run: patronictl edit-config --force -p default_transaction_read_only=off }]
+  successors-read-only:
+    title: The standbys would be read-only as the primary
+    stage:
+      - on: followers
+        run: psql -X -c 'ALTER SYSTEM SET default_transaction_read_only = on' -c 'SELECT pg_reload_conf()'
+    about: followers
+    says: default_transaction_read_only
+    expect: followers
+    mend:
+      - on: followers
+        run: psql -X -c 'ALTER SYSTEM RESET default_transaction_read_only' -c 'SELECT pg_reload_conf()'
   config-typo:
     title: The configuration of a standby has a typo
     stage: [{ on: follower, run: "echo 'tags: {' >>/etc/patroni/config.yml && systemctl restart patroni" }]

@@ -60,23 +60,29 @@ databases:
     unreplicated: |
       [[ $(ask-valkey 6379 'INFO replication') != *slave_read_only:0* ]] || echo 'what clients have written to this writable replica'
     status: |
-      if ! server=$(ask-valkey 6379 'INFO replication' 'CONFIG GET min-replicas-to-write min-replicas-max-lag maxmemory'); then
+      if ! server=$(ask-valkey 6379 'INFO replication' 'CONFIG GET min-replicas-to-write min-replicas-max-lag maxmemory' \
+        'ACL DRYRUN default SET key value' 'ACL DRYRUN default SLAVEOF NO ONE'); then
         systemctl -q is-enabled valkey || exec echo '{"role":"none"}'
         systemctl -q is-active valkey || exec echo '{"role":"stopped"}'
         exit 1
       fi
       # A replica ignores maxmemory until it is promoted.
       [[ $server != *role:slave* || $server == *$'maxmemory\r\n$1\r\n0'* ]] || server+=$'\n'$(ask-valkey 6379 'INFO memory')
+      # Sentinel promotes with SLAVEOF, as the user default unless it has one of its own.
+      denied=
+      [[ $server != *"run the 'set' command"* ]] || denied=SET
+      [[ $server != *"run the 'slaveof' command"* || $(</etc/valkey/sentinel.conf) == *auth-user* ]] || denied=SLAVEOF
       known=true
       # A Sentinel only promotes a replica that it knows, and it looks for new ones every 10 s.
       if [[ $server == *role:slave* ]] && replicas=$(ask-valkey 26379 'SENTINEL REPLICAS lab' 2>/dev/null) && [[ $replicas != *"$address:6379"* ]]; then known=false; fi
-      exec jq -Rsc --argjson known $known 'split("\r\n") | ([.[] | split(":") | select(length == 2) | {(.[0]): .[1]}] | add) as $info |
+      exec jq -Rsc --argjson known $known --arg denied "$denied" 'split("\r\n") | ([.[] | split(":") | select(length == 2) | {(.[0]): .[1]}] | add) as $info |
         if $info.role == null then error(.[0]) end |
         def setting($name): .[index($name) + 2] | tonumber;
         {needsFollowers: (if setting("min-replicas-max-lag") == 0 then 0 else setting("min-replicas-to-write") end), index: ($info.master_repl_offset | tonumber)} +
         if $info.role == "master" then {role: "leader"}
         else {role: "follower", leader: $info.master_host, connected: ($info.master_link_status == "up"), facts: {Priority: $info.slave_priority},
-          outage: (if $info.maxmemory_policy == "noeviction" and ($info.used_memory | tonumber) > setting("maxmemory") then "it has more data than its maxmemory" else null end),
+          outage: (if $info.maxmemory_policy == "noeviction" and ($info.used_memory | tonumber) > setting("maxmemory") then "it has more data than its maxmemory"
+            elif $denied != "" then "its ACL denies \($denied) to the user default" else null end),
           passedOver: (if $info.slave_priority == "0" then "its replica-priority is 0" elif $known then null else "Sentinel has not found it yet" end)} end' <<<"$server"
   sentinel:
     title: Sentinel
@@ -96,13 +102,15 @@ databases:
       # The primary and each other Sentinel are a list of keys and values, each after a line with its length.
       # After a pause of 2 s, a Sentinel distrusts its clock for 30 s (TILT), and reports no primary as down.
       exec jq -Rsc --arg address "$address" 'contains("sentinel_tilt:1") as $tilt | split("\r\n*") | map(split("\r\n")) | .[0][1] as $id |
-        [.[1:][] | [range(2; length - 2; 4) as $at | {(.[$at]): .[$at + 2]}] | add | values] | .[0] as $primary | .[1:] as $others | {
-        role: (if $tilt then "candidate" else "follower" end), word: (if $tilt then "tilt" else null end),
+        [.[1:][] | [range(2; length - 2; 4) as $at | {(.[$at]): .[$at + 2]}] | add | values] | .[0] as $primary | .[1:] as $others |
+        ($primary["down-after-milliseconds"] | tonumber / 1000) as $wait | {
+        role: (if $tilt or $wait > 60 then "candidate" else "follower" end), word: (if $tilt then "tilt" elif $wait > 60 then "too slow" else null end),
         id: $id, term: ($primary["config-epoch"] | tonumber),
         members: ([{id: $id, address: $address}] +
           [$others[] | {id: .runid, address: .ip, reachable: (.flags | contains("s_down") or contains("disconnected") | not)}]),
         needed: ([($primary.quorum | tonumber), (($others | length) + 1) / 2 + 1 | floor] | max),
-        warning: (if $tilt then "Sentinel was paused, and is in TILT mode for 30 s" else null end),
+        warning: (if $tilt then "Sentinel was paused, and is in TILT mode for 30 s"
+          elif $wait > 60 then "Sentinel waits \($wait) s before it calls a primary down" else null end),
         facts: {Primary: $primary.ip, Quorum: $primary.quorum}}' <<<"$reply"
 
 prepare:
@@ -307,6 +315,10 @@ causes:
     sentence: The primary does not accept the password of this replica. Set its primaryauth to the requirepass of the primary.
   - pattern: [NOAUTH, WRONGPASS]
     sentence: The server asks for a password, and Quorate only knows the requirepass in /etc/valkey/valkey.conf. CONFIG REWRITE saves it there.
+  - pattern: [its ACL denies, NOPERM]
+    sentence: Clients and Sentinel log in as the user default. Allow the command with ACL SETUSER, or give Sentinel an auth-user that may run it.
+  - pattern: before it calls a primary down
+    sentence: Lower it with SENTINEL SET lab down-after-milliseconds on port 26379.
   - pattern: [No space left on device]
     sentence: The disk is full. Free some space.
   - pattern: MISCONF
@@ -364,6 +376,20 @@ troubles:
     says: 2 replicas
     expect: followers
     mend: [{ do: min-replicas, with: { count: 0 } }]
+  successors-denied:
+    title: Sentinel may not promote the replicas
+    stage: [{ on: followers, run: valkey-cli -e ACL SETUSER default -slaveof -replicaof }]
+    about: followers
+    says: [SLAVEOF, ACL SETUSER]
+    expect: followers
+    mend: [{ on: followers, run: valkey-cli -e ACL SETUSER default +@all }]
+  sentinels-slow:
+    title: Two Sentinels would notice a lost primary after 50 minutes
+    stage: [{ on: followers, run: valkey-cli -e -p 26379 SENTINEL SET lab down-after-milliseconds 3000000 }]
+    about: followers
+    says: down-after-milliseconds
+    expect: followers
+    mend: [{ on: followers, run: valkey-cli -e -p 26379 SENTINEL SET lab down-after-milliseconds 3000 }]
   save-fails:
     title: The primary cannot save its snapshot
     stage:
