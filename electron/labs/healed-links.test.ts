@@ -13,7 +13,8 @@ it('knows the cause of what a healed link leaves behind, but not forever', () =>
   const healed = new HealedLinks();
   const fixesAt = (at: number) =>
     healed.explain({ ...linkedLab(databases, [], { warnings }), at }).warnings.map(({ fix }) => fix);
-  healed.explain({ ...linkedLab(databases, between(1, 2)), at: 1000 });
+  const cut = healed.explain({ ...linkedLab(databases, between(1, 2)), warnings, at: 1000 });
+  expect(cut.warnings[0]?.fix, 'while the link is still cut').toBe(unknownCause().fix);
   expect(fixesAt(2000)).toEqual([expect.stringContaining('A link of node-2 was bad'), unknownCause().fix]);
   expect(fixesAt(40_000)).toEqual([unknownCause().fix, unknownCause().fix]);
 });

@@ -10,14 +10,14 @@ export class HealedLinks {
 
   /** The view, in which such warnings no longer say that their cause is unknown. */
   explain(view: LabView): LabView {
-    for (const { links = [] } of view.networks)
-      for (const { from, to } of links) this.#lastFault.set(from, view.at).set(to, view.at);
+    const bad = view.networks.flatMap(({ links = [] }) => links.flatMap(({ from, to }) => [from, to]));
+    for (const node of bad) this.#lastFault.set(node, view.at);
     for (const [node, at] of this.#lastFault) if (view.at - at > recovery) this.#lastFault.delete(node);
     if (this.#lastFault.size === 0) return view;
     const warnings = view.warnings.map((warning) => {
       const { isCauseUnknown, ...rest } = warning;
       const { node = '' } = warning;
-      if (!isSymptom(warning) || !this.#lastFault.has(node) || !isCauseUnknown) return warning;
+      if (!isSymptom(warning) || !this.#lastFault.has(node) || bad.includes(node) || !isCauseUnknown) return warning;
       return { ...rest, fix: `A link of ${node} was bad until a moment ago. Wait until it has connected again.` };
     });
     return { ...view, warnings };

@@ -22,7 +22,15 @@ export function withMissingWarnings(view: LabView, actions: readonly ActionInfo[
   if (mark !== 'warn' && mark !== 'danger') return named;
   const hasAdvice = named.warnings.some(({ fix }) => fix !== undefined) || repairsOf(named, actions).length > 0;
   const isTooSmall = healthy && cells.every(({ quorum }) => quorum.members.length < 3) && detail === '';
-  const advice = hasAdvice ? {} : { fix: isTooSmall ? 'More nodes would let it lose one.' : 'No repair is known.' };
+  const advice = hasAdvice
+    ? {}
+    : {
+        fix: isTooSmall
+          ? 'More nodes would let it lose one.'
+          : healthy
+            ? 'Another node may let it lose one.'
+            : 'No repair is known.',
+      };
   const [first, ...others] = named.warnings;
   if (first !== undefined) return { ...named, warnings: [{ ...first, ...advice }, ...others] };
   if (!healthy && !lasts('headline', delay)) return named;

@@ -119,6 +119,14 @@ test('does not start a server that a warning says must be replaced', () => {
   expect(offered(removed, [{ id: 'start-server', repairs: 'server' }])).toEqual(['member remove a node-3']);
 });
 
+test('repairs the cluster before it lets a node join', () => {
+  const warnings = [
+    { code: 'node/not-a-member', message: '', remedies: [{ do: 'finish' }] },
+    { code: 'client/unreachable', message: '', remedies: [{ do: 'type', command: 'mend' }] },
+  ] as const;
+  expect(offered(lab(['running'], cluster(['up']), { warnings }))).toEqual(['mend', 'finish a']);
+});
+
 test('restarts the node of a backup that hangs', () => {
   const hung = lab(['running', 'running', 'running'], activeBackup(['active', 'silent', 'backup'], 1));
   expect(offered(hung, [{ id: 'start-server', repairs: 'server' }])).toEqual(['restart a node-2']);

@@ -27,7 +27,10 @@ export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
       outside === true || state === 'gone' || state === 'created' ? [] : (bringBack(lab, name, actions) ?? []),
     ),
     ...nodeRepairs(lab),
-    ...(lab.warnings ?? []).flatMap(({ remedies = [] }) => remedies),
+    // A node can only join a cluster that works.
+    ...(lab.warnings ?? [])
+      .toSorted((a, b) => Number(a.remedies?.[0]?.do === 'finish') - Number(b.remedies?.[0]?.do === 'finish'))
+      .flatMap(({ remedies = [] }) => remedies),
     ...serverRepairs(lab, actions),
     ...(lab.state === 'incomplete' && verdictOf(lab, 0).mark !== 'ok' ? [{ do: 'finish' } as const] : []),
   ];

@@ -73,7 +73,7 @@ const afterCancel = ({ kind, drill }: RunView): string =>
 /** What is left after a cancel, for each kind of run. Only what the run itself created is removed. */
 const cancelled: Readonly<Record<RunKind, string>> = {
   deploy: 'Cancelled; nothing is left.',
-  finish: 'Cancelled; everything that `finish` created was removed.',
+  finish: 'Cancelled; nodes that `finish` created were removed. What it did on the others stays.',
   'add-node': 'Cancelled; the node was removed.',
   'remove-node': 'Cancelled; the node may be partly removed.',
   action: 'Cancelled; the steps that can be undone were undone.',

@@ -28,9 +28,9 @@ export const writeDatabaseIni = (node: string, host: string): NodeCommand => ({
   ],
 });
 
-/** Lets a host use the database on another node. */
+/** Lets a host use the database on a node. `pg_hba.conf` may only list the other hosts. */
 export const useDatabaseOn = (node: string, primary: string): NodeCommand =>
-  on(node, 'sed', '-i', `s/^host .*/host     = ${hostNameOf(primary)}/`, databaseIni);
+  on(node, 'sed', '-i', `s/^host .*/host     = ${node === primary ? 'localhost' : hostNameOf(primary)}/`, databaseIni);
 
 /** Edits a file of PostgreSQL's settings, and prints the difference. */
 const edit = (node: string, file: string, expression: string): readonly NodeCommand[] => {

@@ -116,6 +116,15 @@ const standbyTroubles: readonly Trouble[] = [
     }),
     mend: [{ on: 'follower', run: asPostgres('pkill -CONT -f "walreceive[r]"') }],
   },
+  onStandby(
+    'successor-read-only',
+    'A standby would be read-only as the primary',
+    set('default_transaction_read_only = on'),
+    {
+      code: 'replica/blocked',
+      texts: ['default_transaction_read_only'],
+    },
+  ),
   onStandby('no-source', 'A standby follows nobody', set("primary_conninfo = ''"), {
     code: 'replica/not-in-sync',
     texts: ['rejoin'],

@@ -4,7 +4,7 @@ import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { Lasts } from '../../../observe/lasting.ts';
 import type { WatchedNode } from '../../../observe/node-sources.ts';
 import type { ObservedLab, Part } from '../../../observe/observed-lab.ts';
-import { connectionLines } from './daemons/daemon-advice.ts';
+import { connectionLinesWith } from './daemons/daemon-advice.ts';
 import type { FindQuote } from './daemons/log-quotes.ts';
 import { TablesWatch } from './network/tables-watch.ts';
 import type { OvnDatabase } from './ovsdb/database-server.ts';
@@ -94,16 +94,14 @@ export class OvnDatabases implements Part {
   /** A server logs why it has no connection to another. */
   #withQuote(warning: Warning, find: FindQuote): Warning {
     const { code, node, database: id } = warning;
-    const log = this.#all.find(({ database }) => database.id === id)?.database.log;
-    if (node === undefined || log === undefined || !aboutConnections.includes(code)) return warning;
+    const watch = this.#all.find(({ database }) => database.id === id);
+    const log = watch?.database.log;
+    if (node === undefined || watch === undefined || log === undefined || !aboutConnections.includes(code))
+      return warning;
     // The log has lines about all peers.
-    const hosts = (warning.peers ?? []).flatMap((peer) => addressOn(this.lab.nodes.named(peer), 'mgmt') ?? []);
-    const about = hosts.length === 0 ? '' : `^(?=.*(?:${hosts.join('|').replaceAll('.', '\\.')})\\b).*`;
-    const quote = find(
-      node,
-      log,
-      connectionLines.map(({ source }) => new RegExp(`${about}(?:${source})`)),
-    );
+    const peers = warning.peers ?? (code === 'replica/unreachable' ? quorumOf(watch.view()).leaders : []);
+    const hosts = peers.flatMap((peer) => addressOn(this.lab.nodes.named(peer), 'mgmt') ?? []);
+    const quote = find(node, log, connectionLinesWith(hosts));
     return quote === null ? warning : { ...warning, quote };
   }
 

@@ -12,7 +12,7 @@ export function failoverAdvice(lab: string, { replicas }: DatabaseView, facts: r
     .map((replica) => {
       const report = facts.find(({ node }) => node.name === replica.node)?.report;
       const [position, replayed] = [readPosition(report?.received ?? '') ?? 0n, readPosition(replica.log ?? '') ?? 0n];
-      const isReady = replica.cut !== true && replica.impaired?.cause !== 'blocked';
+      const isReady = replica.cut !== true && replica.impaired?.cause !== 'blocked' && report?.readOnly !== true;
       return { node: replica.node, timeline: replica.term ?? 0, position, replayed, isReady };
     })
     // Among equals, the one with least to replay is promoted soonest.

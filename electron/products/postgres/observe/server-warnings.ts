@@ -30,6 +30,7 @@ export function serverWarnings(facts: WarningFacts, lasts: Lasts): readonly Warn
       stopped(server, facts, lasts),
       refusing(server, lasts),
       lowOnDisk(server),
+      readOnlyStandby(server, facts),
       unconfirmed(server, facts, lasts),
     ].flatMap((warning) =>
       warning === null ? [] : [{ ...warning, node: server.node.name, database: facts.database.id }],
@@ -84,6 +85,19 @@ function lowOnDisk({ node: { name }, answers, report, lowDisk }: ServerFacts): W
     code: 'replica/low-on-disk',
     message: `The primary on ${name} ${effect}: ${sentenceOf(lowDisk)}.`,
     fix: roomAdvice(name, lowDisk),
+  };
+}
+
+/** If the primary has the setting too, that has a warning of its own. */
+function readOnlyStandby({ node: { name }, answers, report }: ServerFacts, { servers }: WarningFacts): Warning | null {
+  if (!answers || report?.recovery !== true || !report.readOnly) return null;
+  if (servers.some((one) => one.answers && one.report?.recovery === false && one.report.readOnly)) return null;
+  const setting = 'default_transaction_read_only';
+  return {
+    code: 'replica/blocked',
+    message: `The standby on ${name} would refuse writes as the primary: it has ${setting} = on.`,
+    ...typed('Turn it off', name, setLine(setting, 'off')),
+    unfinished: true,
   };
 }
 

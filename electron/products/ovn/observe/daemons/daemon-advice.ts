@@ -22,6 +22,12 @@ export const connectionLines = [
   /connection attempt timed out/,
 ];
 
+/** Those of {@link connectionLines} that have one of these addresses or ports. Without any, all. */
+export function connectionLinesWith(words: readonly string[]): readonly RegExp[] {
+  const about = words.length === 0 ? '' : `^(?=.*(?:${words.join('|').replaceAll('.', '\\.')})\\b).*`;
+  return connectionLines.map(({ source }) => new RegExp(`${about}(?:${source})`));
+}
+
 /** Log lines that tell why a client of OVSDB cannot commit. */
 export const commitLines = [/transaction error/, /\|(?:WARN|ERR)\|/];
 

@@ -70,7 +70,7 @@ function adviceOf({ node, fault }: FaultyNorthd, { lab, setup, find }: NorthdCon
         ? advise(lab, 'Start it again with the addresses of the active servers', actionRemedy('start-northd'))
         : { fix: `Correct its option --ovn${fault.from}-db, and start it again.` };
     case 'disconnected':
-      return explain(quote(connectionLines), []);
+      return explain(quote(withoutPort(fault.from === 'nb' ? 6642 : 6641)), []);
     case 'stuck':
       return stuckAdvice(quote([...commitLines, /commit failed/]), setup.log);
     case 'stopped':
@@ -87,3 +87,7 @@ function stuckAdvice(quote: Quote | null, log: string): Advice {
   const more = `To find the error in its log: \`grep 'transaction error' ${log}\``;
   return { ...unknownCause(more), ...(quote === null ? {} : { quote }) };
 }
+
+/** The log has lines about both databases. */
+const withoutPort = (port: number): readonly RegExp[] =>
+  connectionLines.map(({ source }) => new RegExp(`^(?!.*:${port}\\b).*(?:${source})`));
