@@ -25,13 +25,18 @@ export function withEntry(text: string | null, entry: HistoryEntry): { text: str
   const whole = lines.filter(({ value }) => value !== undefined);
   const others = whole.filter(({ value }) => {
     if (!v.is(storedEntry, value)) return true;
-    return value.id !== entry.id && (entry.kind !== 'deploy' || value.startedAt >= entry.startedAt);
+    return value.id === entry.id || entry.kind !== 'deploy' || value.startedAt >= entry.startedAt;
   });
-  const changes = others.filter(({ value }) => v.is(storedEntry, value) && value.kind !== 'deploy');
+  const before = others.find(({ value }) => v.is(storedEntry, value) && value.id === entry.id);
+  const changes = others.filter((one) => one !== before && v.is(storedEntry, one.value) && one.value.kind !== 'deploy');
   const old = new Set(changes.slice(0, 1 - maxHistoryEntries));
-  const kept = others.filter((one) => !old.has(one)).map(({ line }) => line);
   const own = JSON.stringify({ version: 1, pid: process.pid, ...entry } satisfies StoredEntry);
-  return { text: `${[...kept, own].join('\n')}\n`, isDamaged: whole.length < lines.length };
+  // An entry keeps its line, which orders those that started in the same millisecond.
+  const kept = others.filter((one) => !old.has(one)).map((one) => (one === before ? own : one.line));
+  return {
+    text: `${[...kept, ...(before === undefined ? [own] : [])].join('\n')}\n`,
+    isDamaged: whole.length < lines.length,
+  };
 }
 
 function isAbandoned({ state, pid, startedAt }: StoredEntry): boolean {

@@ -180,3 +180,9 @@ it('does not fail a change whose history cannot be written, and says so', async 
   expect(process.stderr.write).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('could not be written'));
   expect((await history.read('a')).error).toBeDefined();
 });
+
+it('keeps the order of changes that started in the same millisecond', () => {
+  const [first, second] = [entry('first', { state: 'running', startedAt: 1 }), entry('second', { startedAt: 1 })];
+  const { text } = withEntry(withEntry(withEntry(null, first).text, second).text, { ...first, state: 'done' });
+  expect(entriesOf(text).map(({ id }) => id)).toEqual(['first', 'second']);
+});
