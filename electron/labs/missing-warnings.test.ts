@@ -42,7 +42,9 @@ test('a warning about a link of that node does not explain its silence', () => {
 test('an amber headline is never without a warning, which says if no repair is known', () => {
   const managed = activeBackup(['active', 'backup'], 1, { promotedBy: 'Manager' });
   const passedOver = withCopies(managed, { 'node-2': { passedOver: 'node-2 has priority 0' } });
-  expect(said(viewOf(passedOver))).toEqual(['Can lose only node-2: node-2 has priority 0. No repair is known.']);
+  expect(said(viewOf(passedOver))).toEqual([
+    'Can lose only node-2: node-2 has priority 0. No repair is known, but another node may help.',
+  ]);
   expect(said(viewOf(cluster(['up', 'up'])))).toEqual(['Cannot lose a node. More nodes would let it lose one.']);
 });
 

@@ -28,7 +28,7 @@ export function withMissingWarnings(view: LabView, actions: readonly ActionInfo[
         fix: isTooSmall
           ? 'More nodes would let it lose one.'
           : healthy
-            ? 'Another node may let it lose one.'
+            ? 'No repair is known, but another node may help.'
             : 'No repair is known.',
       };
   const [first, ...others] = named.warnings;

@@ -102,7 +102,9 @@ test('a drill is started from the Break menu, and shown beside the lab until it 
   door.answers['drill.repair'] = () => ({ runId: 'run-10' });
   door.run(restoring(false));
   await panel(page).getByRole('button', { name: 'Start node-1' }).click();
-  expect(door.calls.findLast(({ name }) => name === 'drill.repair')?.input).toEqual({ runId: 'run-9' });
+  await expect
+    .poll(() => door.calls.findLast(({ name }) => name === 'drill.repair')?.input)
+    .toEqual({ runId: 'run-9' });
   await expect(panel(page).getByRole('status')).toContainText('Bring node-1 back');
   await expect(panel(page).getByRole('status')).toContainText('node-1 does not answer yet.');
   await expect(panel(page).getByRole('button', { name: 'Start node-1' })).toHaveCount(0);

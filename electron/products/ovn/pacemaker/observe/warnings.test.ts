@@ -107,7 +107,8 @@ it('warns if no node has the address of the databases', () => {
   expect(warningsLater(withAddresses())).toEqual([
     {
       code: 'address/nowhere',
-      message: 'No node has the address of VirtualIP, so clients cannot reach the databases. Pacemaker believes that it is on p1.',
+      message:
+        'No node has the address of VirtualIP, so clients cannot reach the databases. Pacemaker believes that it is on p1.',
       fix: 'pcs resource refresh VirtualIP',
       remedies: [{ do: 'type', command: 'pcs resource refresh VirtualIP' }],
     },
