@@ -5,7 +5,7 @@ import { Connection } from './lib/connection.svelte.ts';
 import { dialBridge, dialSocket, takeToken } from './lib/dial.ts';
 import { Router } from './lib/route.svelte.ts';
 import { Shell } from './lib/shell.svelte.ts';
-import { loadStyles } from './lib/styles.ts';
+import { loadFonts, loadStyles } from './lib/styles.ts';
 import { Theme } from './lib/theme.svelte.ts';
 import { showWholeTexts } from './lib/whole-text.ts';
 
@@ -19,6 +19,7 @@ const shell = new Shell(new Connection(dial), new Router(window), theme, bridge 
 
 showWholeTexts(document);
 await loadStyles(document);
+await loadFonts(document);
 const target = document.getElementById('app');
 if (target !== null) {
   target.replaceChildren();

@@ -29,6 +29,17 @@ const elkLicence: Plugin = {
   },
 };
 
+/** The Open Font License asks that each font is shipped with its copyright and the licence. */
+const fontLicences: Plugin = {
+  name: 'font-licences',
+  async generateBundle() {
+    for (const font of ['inter', 'jetbrains-mono']) {
+      const source = await readFile(new URL(`../node_modules/@fontsource-variable/${font}/LICENSE`, import.meta.url));
+      this.emitFile({ type: 'asset', fileName: `${font}-LICENSE.txt`, source });
+    }
+  },
+};
+
 /**
  * The page, as static files under `dist/renderer`: relative addresses, so that the same files serve from 127.0.0.1 and from the
  * window's own scheme; nothing inline but what the content security policy names.
@@ -39,6 +50,7 @@ export default defineConfig({
   plugins: [
     manual,
     elkLicence,
+    fontLicences,
     svelte({ compilerOptions: { runes: (file) => (file.filename.includes('node_modules') ? undefined : true) } }),
   ],
   build: {

@@ -35,3 +35,11 @@ function hasLoaded({ sheet }: HTMLLinkElement): boolean {
     return false;
   }
 }
+
+/**
+ * Resolves when the bundled fonts are there, since a terminal measures its letters only once. If a request was cancelled, the page uses the
+ * fonts of the system.
+ */
+export async function loadFonts({ fonts }: Document): Promise<void> {
+  await Promise.allSettled([...fonts].map((font) => font.load()));
+}

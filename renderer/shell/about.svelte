@@ -28,6 +28,8 @@
     <dd>{words.about.canvasLibrary}</dd>
     <dt>{words.about.layout}</dt>
     <dd>{words.about.layoutLibrary}</dd>
+    <dt>{words.about.fonts}</dt>
+    <dd>{words.about.fontNames}</dd>
   </dl>
   {#snippet actions()}<Button onclick={onClose}>{words.common.close}</Button>{/snippet}
 </Dialog>

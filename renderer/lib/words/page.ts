@@ -85,6 +85,8 @@ export const pageWords = {
     canvas: 'Canvas',
     canvasLibrary: 'Svelte Flow (MIT)',
     layout: 'Network layout',
+    fonts: 'Fonts',
+    fontNames: 'Inter and JetBrains Mono, SIL Open Font License 1.1',
     layoutLibrary: 'elkjs, unchanged (EPL-2.0). Source: github.com/kieler/elkjs',
   },
 } as const;
