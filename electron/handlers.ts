@@ -197,6 +197,10 @@ export function createHandlers(parts: HandlerParts): Handlers {
       events: ({ lab }, push) => labs.watchEvents(lab, push),
       logs: (input, push, end) => watchLogs(parts, input, push, end),
       capture: ({ lab }, push) => captures.watch(lab, push),
+      writing: (_input, push) => {
+        push(null);
+        return () => undefined;
+      },
       run: ({ runId }, push) => runs.watch(runId, push),
       runs: (_input, push) => runs.watchAll(push),
       history: ({ lab }, push) => parts.history.watch(lab, push),

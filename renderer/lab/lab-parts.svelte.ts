@@ -23,6 +23,7 @@ import { RepairTasks } from './actions/repair-tasks.svelte.ts';
 import { ProofTasks } from './proof/proof-tasks.svelte.ts';
 import { PointMenus } from './point-menus.svelte.ts';
 import { Upload } from './upload/upload.svelte.ts';
+import { WritingState } from './writing/writing-state.svelte.ts';
 
 /** Everything that acts on the lab of a screen, connected with each other. */
 export class LabParts {
@@ -44,6 +45,7 @@ export class LabParts {
   readonly walkthrough: WalkthroughState;
   readonly recording: RecordingState;
   readonly keys: LabKeys;
+  readonly writing: WritingState;
   /** The files of the open dialog. */
   upload = $state.raw<Upload | null>(null);
   readonly logs = new LogsState(() => {
@@ -65,6 +67,7 @@ export class LabParts {
     this.dock = new DockState(shell, lab, this.captures, sessionStorage, options, (event) => this.keys.takes(event));
     this.labTasks = new LabTasks(shell);
     this.made = new Made(lab);
+    this.writing = new WritingState(lab);
     this.network = new NetworkState(lab, this.dock);
     this.repairs = new RepairTasks(shell, lab, this);
     this.actions = new ActionTasks(shell, lab, this.repairs);

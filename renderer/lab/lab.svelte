@@ -37,6 +37,7 @@
   import NodeDrop from './upload/node-drop.svelte';
   import UploadDialog from './upload/upload-dialog.svelte';
   import { labWords } from './words.ts';
+  import { setWriting } from './writing/writing-state.svelte.ts';
 
   interface Props {
     /** Name of the lab. Another lab needs a new instance of this component. */
@@ -64,6 +65,7 @@
   setLinks(parts.links);
   setLogs(parts.logs);
   setCapture(parts.captures);
+  setWriting(parts.writing);
 
   const menu = $derived(menus.open);
   /** Steps that the user asked for take the place of the walkthrough while they run, and after a failure. */
@@ -102,6 +104,7 @@
   $effect(() => drills.watch());
   $effect(actions.watch);
   $effect(parts.captures.watch);
+  $effect(parts.writing.watch);
   $effect(parts.network.watch);
   $effect(parts.network.followRecorder);
   $effect(parts.repairs.watch);

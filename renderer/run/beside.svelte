@@ -3,6 +3,7 @@
   import Canvas from '../lab/canvas/canvas.svelte';
   import { LabState, setLab } from '../lab/lab-state.svelte.ts';
   import Strip from '../lab/strip/strip.svelte';
+  import { setWriting, WritingState } from '../lab/writing/writing-state.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
 
   interface Props {
@@ -17,7 +18,9 @@
   const shell = getShell();
   const state = untrack(() => new LabState(shell.client, lab, localStorage, (kind) => shell.stores.recipe(kind)));
   setLab(state);
+  const writing = setWriting(new WritingState(state));
   $effect(() => state.watch());
+  $effect(writing.watch);
 </script>
 
 <Strip {...step === undefined ? {} : { step }} />

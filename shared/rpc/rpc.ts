@@ -42,6 +42,7 @@ import type { RunView } from '../model/run.ts';
 import { proofInput, type ProofPreview } from '../model/proof.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { uploadPart, uploadStart, uploadTarget } from '../model/upload.ts';
+import type { WritingView } from '../model/writing.ts';
 import type { WalkthroughView } from '../walkthrough/view.ts';
 import type { WalkthroughCard, WalkthroughDraft, WalkthroughFile } from '../walkthrough/walkthrough.ts';
 import { nodeActions } from '../model/node-action.ts';
@@ -444,6 +445,8 @@ export const topicSchemas = {
   logs: v.strictObject({ lab: v.string(), node: v.optional(v.string()), long: v.optional(v.boolean()) }),
   /** The packet capture of a lab, without its packets. */
   capture: labName,
+  /** Keep writing of a lab, also after it has ended; null if it was never on. */
+  writing: labName,
   run: runId,
   /** Runs that are running or waiting for the user. */
   runs: v.strictObject({}),
@@ -478,6 +481,7 @@ interface TopicValues {
   events: readonly LabEvent[];
   logs: LogBatch;
   capture: CaptureState;
+  writing: WritingView | null;
   run: RunView;
   runs: readonly RunView[];
   history: LabHistory;

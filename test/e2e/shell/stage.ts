@@ -204,6 +204,7 @@ export function setScene(scene: Scene): Promise<BrowserDoor> {
         network: silent,
         logs: silent,
         capture: silent,
+        writing: always<'writing'>(null),
         terminal: silent,
         walkthroughs: always<'walkthroughs'>(scene.walkthroughs ?? []),
         walkthrough: always<'walkthrough'>(null),

@@ -1,0 +1,98 @@
+import type { Millis } from './observed.ts';
+
+/**
+ * `starting`: no write was tried yet. `waiting`: it sends no writes for now, see `WritingView.waitsFor`. `stopping`: it makes its last check, and
+ * removes its rows. `ended`: the switch is off, and the counts are final.
+ */
+export type WritingState = 'starting' | 'writing' | 'waiting' | 'stopping' | 'ended';
+
+/**
+ * `trial`: a drill, an experiment or a proof has clients of its own. `snapshot`: one is taken or restored. `change`: another run, e.g. one that
+ * compares the copies of a split. `copies`: too many writes are at risk to keep more.
+ */
+export type WritingWait = 'trial' | 'snapshot' | 'change' | 'copies';
+
+/** What became of writes. */
+export interface WriteCounts {
+  readonly acknowledged: number;
+  /** Refused, or without an answer. */
+  readonly failed: number;
+  /** Acknowledged, and only on one side or one copy that could be replaced. Always 0 where a majority decides. Null while that is not checked. */
+  readonly atRisk: number | null;
+  /** Acknowledged, then missing on every server that accepts writes. Null while none is known to be lost, and the rows cannot be checked. */
+  readonly lost: number | null;
+}
+
+/** One client. Its counts begin when it gets its side. */
+export interface WritingClient extends WriteCounts {
+  /** Where it runs. */
+  readonly node: string;
+  /** The nodes of its side, as in `Sides.groups`. Null without a partition. */
+  readonly side: readonly string[] | null;
+  /** The result of its last write. Null before the first, and while it waits. */
+  readonly writes: 'acknowledged' | 'failed' | null;
+  /** Why that write failed, in the server's words if one has refused it. Null if it did not fail. */
+  readonly error: string | null;
+  /** The node whose server took its last acknowledged write. Null if there was none, or that is not known. */
+  readonly server: string | null;
+  /** Milliseconds that this write took. */
+  readonly took: number | null;
+  /** Milliseconds between two writes. */
+  readonly pace: number;
+  /** The result of its last read from a server of its side. `stale`: that lacks acknowledged writes. Null before the first. */
+  readonly reads: 'current' | 'stale' | 'failed' | null;
+  /** For `stale`: when the oldest write that it lacks was acknowledged. */
+  readonly staleSince: Millis | null;
+  /** For `failed`: why. */
+  readonly readError: string | null;
+}
+
+/** Writes at risk that the same copies have. */
+export interface Risk {
+  /** Empty if it is not known which server took them. */
+  readonly nodes: readonly string[];
+  readonly count: number;
+}
+
+/** A time without an acknowledged write. In a partition, that is about the largest side. */
+export interface WritePause {
+  readonly from: Millis;
+  /** Null while it lasts. */
+  readonly to: Millis | null;
+}
+
+/** Writes that follow each other and had the same fate. Spans of `at-risk` and `lost` lie on top of those of `acknowledged`. */
+export interface WriteSpan {
+  /** The index of their side in `Sides.groups`; 0 without a partition. */
+  readonly lane: number;
+  readonly kind: 'acknowledged' | 'failed' | 'at-risk' | 'lost';
+  readonly from: Millis;
+  readonly to: Millis;
+}
+
+/** Keep writing in one lab, since it was switched on. Its size has a limit, however long it runs. */
+export interface WritingView extends WriteCounts {
+  readonly state: WritingState;
+  /** Set in the state `waiting`. */
+  readonly waitsFor: WritingWait | null;
+  readonly startedAt: Millis;
+  readonly endedAt: Millis | null;
+  /** Acknowledged writes that could not be checked before a restore, another trial or the end. `lost` says nothing about them. */
+  readonly unchecked: number;
+  /** The writes of `atRisk`, the largest group first. */
+  readonly risks: readonly Risk[];
+  /** One, or one for each side of a partition that has a running node. */
+  readonly clients: readonly WritingClient[];
+  /** The last time that writes stopped. Null if they never did. */
+  readonly pause: WritePause | null;
+  /** The longest such time that has ended, in ms. */
+  readonly longestPause: number | null;
+  /** The newest ones, for the recorder. */
+  readonly spans: readonly WriteSpan[];
+  /** Why it ended by itself, or why rows are left. */
+  readonly problem: string | null;
+}
+
+/** Whether the switch is on. */
+export const isWritingOn = (view: Pick<WritingView, 'state'> | null): boolean =>
+  view !== null && view.state !== 'ended' && view.state !== 'stopping';
