@@ -61,8 +61,10 @@ export function lxdAdvice(dialect: Dialect): void {
       await isHealthy();
     });
 
+    // A daemon that had one listener for both addresses only opens that of the cluster again at its next start.
+    const blocked = `${breaks.clientPortBlocked} && ${breaks.crash}`;
     test.each([
-      ['a blocked port for clients', breaks.clientPortBlocked, 'cannot reach', 'firewall', breaks.openPorts],
+      ['a blocked port for clients', blocked, 'cannot reach', 'firewall', breaks.openPorts],
       ['a read-only folder', breaks.readOnly, 'Read-only file system', 'Allow writes', breaks.writable],
     ])('says what to do about %s', async (_what, line, message, fix, repair) => {
       const node = await follower();
