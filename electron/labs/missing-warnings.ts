@@ -3,6 +3,7 @@ import type { LabView, NodeView, Warning } from '../../shared/model/lab.ts';
 import type { ActionInfo } from '../../shared/model/recipe.ts';
 import { listed, plural } from '../../shared/text/sentences.ts';
 import { awayWords } from '../../shared/verdict/away.ts';
+import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { repairsOf } from '../../shared/verdict/repairs.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
 import type { Lasts } from '../observe/lasting.ts';
@@ -53,7 +54,15 @@ function silentWarnings({ nodes, databases, warnings }: LabView, lasts: Lasts): 
   // A voter beyond a cut can hang until it reaches the others again.
   const isSilent = ({ kind, answers, asking, cutFrom }: Replica) =>
     !answers && asking !== true && (kind === 'stopped' || (kind === 'unknown' && cutFrom === undefined));
-  const isUsable = ({ state, cut, outside }: NodeView) => state === 'running' && !cut && outside !== true;
+  // A manager stops everything on a node that a cut keeps out of its group. The warning about the cut says enough.
+  const leftOut = databases
+    .filter(({ traits }) => traits.needsAllLinks === true)
+    .flatMap((group) => {
+      const { voting } = quorumOf(group);
+      return group.replicas.filter(({ node, cutFrom }) => cutFrom !== undefined && !voting.includes(node));
+    });
+  const isUsable = ({ name, state, cut, outside }: NodeView) =>
+    state === 'running' && !cut && outside !== true && !leftOut.some(({ node }) => node === name);
   return nodes.filter(isUsable).flatMap(({ name }): readonly Warning[] => {
     const silent = databases.flatMap(({ id, short, replicas }) =>
       replicas.filter((one) => one.node === name && isSilent(one)).map(({ kind }) => ({ id, short, kind })),
