@@ -84,8 +84,11 @@ linkFaultSuite({
       await between(lab, [behind], [leader, ahead]);
       await sql(lab, leader, 'CREATE TABLE kept ()');
       await lab.act(leader, 'kill');
-      const { warnings } = await lab.shows({ headline: /no primary/, warnings: ['database/no-active', 'link/cut'] });
-      expect(warnings.at(-1)?.remedies).toEqual([{ do: 'action', action: 'promote', node: ahead }]);
+      const codes = ['database/no-active', 'link/cut', 'node/away'];
+      const { warnings } = await lab.shows({ headline: /no primary/, warnings: codes });
+      expect(warnings.find(({ code }) => code === codes[0])?.remedies).toEqual([
+        { do: 'action', action: 'promote', node: ahead },
+      ]);
       await expect(lab.does('promote', behind)).rejects.toThrow('Data would be lost');
       await lab.does('promote', ahead);
       await sql(lab, ahead, 'TABLE kept');

@@ -79,6 +79,7 @@ const faults: readonly Fault[] = [
       return [];
     },
     canLose: 'broken',
+    warning: 'replica/paused',
   },
   onPrimary(
     'the synchronous standby does not exist, but commits are local',

@@ -197,10 +197,8 @@ test('the shims of snap and systemd show, stop and restart services', async () =
   expect(await status()).toContain('Active: active (running)');
   expect(await nodes.fails(2, 'systemctl', 'mask', 'snap.microovn.chassis')).toContain('it has no verb "mask"');
   expect(await nodes.ok(2, 'snap', 'list')).toMatch(/^microovn +0\.1\.0-quorate/m);
-  expect(await nodes.ok(2, 'snap', 'logs', 'microovn', '-n', 'all')).toMatch(
-    /\|raft\|.*\|ofctrl\||\|raft\|.*\|rconn\|/s,
-  );
-  expect(await nodes.ok(2, 'journalctl', '--since', '1h ago')).toContain('|raft|');
+  expect(await nodes.ok(2, 'snap', 'logs', 'microovn', '-n', 'all')).toMatch(/\|ovsdb_server\|.*\|rconn\|/s);
+  expect(await nodes.ok(2, 'journalctl', '--since', '1h ago')).toContain('|rconn|');
   expect(await nodes.ok(2, 'journalctl', '--since', '2099-01-01')).toBe('');
   expect(await nodes.fails(2, 'journalctl', '--since', 'soon')).toContain('cannot read the time');
   expect(await nodes.fails(2, 'snap', 'install', 'x')).toContain('this is a shim');

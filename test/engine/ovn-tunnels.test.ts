@@ -75,7 +75,7 @@ describe.each([
     const note = ({ warnings }: LabView) => warnings.forEach(({ code }) => warned.add(code));
     onTestFinished(lab.labs.watch(name, note, () => undefined));
     await lab.engine.nodes.kill(id);
-    await shows('up down down');
+    await shows('up down down, node/away on node-3');
     await lab.engine.nodes.start(id);
     await shows('up up up');
     expect([...warned].filter((code) => /^(tunnel|chassis)\//.test(code))).toEqual([]);

@@ -155,6 +155,7 @@ describe('the advice lets clients write again', () => {
     await lab.set('node-1', "SET synchronous_standby_names = 'typo'");
     await lab.follow(await lab.warning('database/commits-wait', /'typo'/));
     await write();
-    await lab.calm();
+    // Commits now need the only standby.
+    await lab.warning('lab/at-risk', /^Cannot lose a node/);
   });
 });
