@@ -30,6 +30,7 @@ import { createWalkthroughs } from './walkthroughs/create-walkthroughs.ts';
 import { trialRules, trialWarning } from './trials/beside-trials.ts';
 import { OpenTrials, recordFiles } from './trials/open-trials.ts';
 import { Results } from './trials/results.ts';
+import { RunResults } from './trials/run-results.ts';
 import { Trials } from './trials/trials.ts';
 import { beingTaken } from './runs/snapshots/being-taken.ts';
 
@@ -93,7 +94,11 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   });
   const closeTerminals = (lab: string, node?: string) => terminals.closeAll(lab, node);
   const holdTerminals = (lab: string) => terminals.hold(lab);
-  const onRun = (run: LiveRun) => keepRun(history, engine, run);
+  const runResults = new RunResults(results);
+  const onRun = (run: LiveRun) => {
+    keepRun(history, engine, run);
+    runResults.follow(run);
+  };
   const runs = new Runs({
     engine,
     labs,
@@ -161,6 +166,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
       await terminals.dispose();
       await captures.close();
       await history.written();
+      await runResults.written();
       labs.close();
       await targets.close();
     },

@@ -13,6 +13,7 @@
   import { words } from './lib/words.ts';
   import Sprite from './parts/sprite.svelte';
   import ReviewDialog from './recipes/review-dialog.svelte';
+  import Results from './results/results.svelte';
   import LabRoute from './run/lab-route.svelte';
   import RunPage from './run/run-page.svelte';
   import About from './shell/about.svelte';
@@ -125,10 +126,11 @@
     shell.toasts.show({ mark: 'warn', title: words.damaged.title(name), note: words.damaged.text(path) }),
   );
 
-  // After the page changes, screen readers begin at its main part.
-  let lastPage = untrack(() => JSON.stringify(shell.router.route));
+  // After the page changes, screen readers begin at its main part. Another result is on the same page.
+  const pageOf = (of: typeof route) => JSON.stringify({ ...of, result: undefined });
+  let lastPage = untrack(() => pageOf(shell.router.route));
   $effect(() => {
-    const page = JSON.stringify(route);
+    const page = pageOf(route);
     if (page === lastPage) return;
     lastPage = page;
     document.getElementById('main')?.focus({ preventScroll: true });
@@ -181,6 +183,8 @@
   <AwayBar />
   {#if route.page === 'lab'}
     {#key route.lab}<LabRoute lab={route.lab} onScript={(name) => (script = name)} onDocuments={showDocuments} />{/key}
+  {:else if route.page === 'results'}
+    <Results lab={null} id={route.result} />
   {:else if route.page === 'run'}
     {#key route.runId}
       <RunPage

@@ -58,7 +58,16 @@ export class ResultLines<T extends { readonly at: number }> {
   }
 
   /** Adds or replaces a result, and drops the oldest ones. Lines of other kinds and of later versions stay. @throws Error of the file system */
-  async add(result: T): Promise<void> {
+  add(result: T): Promise<void> {
+    return this.#replace(this.kind.keyOf(result), [JSON.stringify(result)]);
+  }
+
+  /** Succeeds if there is none with this key. @throws Error of the file system */
+  remove(key: string): Promise<void> {
+    return this.#replace(key, []);
+  }
+
+  async #replace(key: string, added: readonly string[]): Promise<void> {
     const { schema, most, keyOf } = this.kind;
     // A line with other keys is from a later version.
     const exact = v.strictObject(schema.entries);
@@ -66,13 +75,13 @@ export class ResultLines<T extends { readonly at: number }> {
     await this.#file.change((text) => {
       const others = linesOf(text).filter((line) => {
         const stored = parsed(line);
-        return !(isOwn(stored) && keyOf(stored) === keyOf(result));
+        return !(isOwn(stored) && keyOf(stored) === key);
       });
-      const lines = [...others, JSON.stringify(result)];
+      const lines = [...others, ...added];
       const whole = lines.filter((line) => parsed(line) !== undefined);
       const old = new Set(whole.filter((line) => isOwn(parsed(line))).slice(0, -most));
       const rest = whole.filter((line) => !old.has(line));
-      return { text: `${rest.join('\n')}\n`, isDamaged: whole.length < lines.length };
+      return { text: rest.map((line) => `${line}\n`).join(''), isDamaged: whole.length < lines.length };
     });
     for (const look of this.#listeners) look();
   }

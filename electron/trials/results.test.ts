@@ -2,13 +2,14 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { maxStoredDrills, type DrillView, type StoredDrill } from '../../shared/model/drill.ts';
+import { type DrillView, type StoredDrill } from '../../shared/model/drill.ts';
 import { damagedFiles } from '../state/damaged-files.ts';
 import { Results } from './results.ts';
 import { stateFolder } from '../lib/user-folders.ts';
 import { resultsFile } from '../state/result-lines.ts';
-import { experimentFigures, maxStoredExperiments } from '../../shared/model/experiment.ts';
+import { experimentFigures } from '../../shared/model/experiment.ts';
 import type { ProofView } from '../../shared/model/proof.ts';
+import { maxResults } from '../../shared/model/result.ts';
 import { report } from '../../test/fakes/experiments/report.ts';
 
 let folder = '';
@@ -34,7 +35,7 @@ test('shows a drill that another process saved', async () => {
   const file = join(folder, 'state', 'drills.jsonl');
   const [app, commandLine] = [new Results(dirname(file)), new Results(dirname(file))];
   let received: readonly StoredDrill[] | null = null;
-  const undo = app.drills.watch((drills) => (received = drills));
+  const undo = app.lines.drill.watch((drills) => (received = drills));
   await vi.waitFor(() => expect(received).toEqual([]));
   await commandLine.keepDrill(drill('pair', 1));
   await commandLine.keepDrill(drill('raft', 2));
@@ -42,24 +43,24 @@ test('shows a drill that another process saved', async () => {
   const both = ['raft', 'pair'].map((lab, index) => ({ ...kept, lab, at: 2 - index, leader: 1300, write: 1340 }));
   await vi.waitFor(() => expect(received).toEqual(both));
   undo();
-  expect(new Results(dirname(file)).drills.list()).toEqual(both);
+  expect(new Results(dirname(file)).lines.drill.list()).toEqual(both);
 });
 
 test('does not save unfinished drills, skips unreadable lines, and limits the size of the file', async () => {
   const file = join(folder, 'drills.jsonl');
   const kept = new Results(dirname(file));
   await kept.keepDrill({ ...drill('a', 1), outcome: null });
-  expect(kept.drills.list()).toEqual([]);
+  expect(kept.lines.drill.list()).toEqual([]);
   await kept.keepDrill({ ...drill('a', 1), way: 'vip' });
-  expect(kept.drills.list()).toMatchObject([{ lab: 'a', way: 'vip' }]);
+  expect(kept.lines.drill.list()).toMatchObject([{ lab: 'a', way: 'vip' }]);
   const known = JSON.stringify({ ...(await one()), at: 5 });
   writeFileSync(file, ['{"lab":', '{}', known, known].map((line) => `${line}\n`).join(''));
-  expect(kept.drills.list().map(({ at }) => at)).toEqual([5]);
-  for (let at = 10; at < 20 + maxStoredDrills; at++) await kept.keepDrill(drill('a', at));
-  const list = kept.drills.list();
-  expect(list).toHaveLength(maxStoredDrills);
-  expect(list[0]?.at).toBe(19 + maxStoredDrills);
-  expect(readFileSync(file, 'utf8').split('\n').length).toBe(maxStoredDrills + 2);
+  expect(kept.lines.drill.list().map(({ at }) => at)).toEqual([5]);
+  for (let at = 10; at < 20 + maxResults; at++) await kept.keepDrill(drill('a', at));
+  const list = kept.lines.drill.list();
+  expect(list).toHaveLength(maxResults);
+  expect(list[0]?.at).toBe(19 + maxResults);
+  expect(readFileSync(file, 'utf8').split('\n').length).toBe(maxResults + 2);
 });
 
 test('keeps the next result after a torn line, and never deletes lines of a later version', async () => {
@@ -68,9 +69,9 @@ test('keeps the next result after a torn line, and never deletes lines of a late
   writeFileSync(file, `${later.join('\n')}\n{"lab":"torn`);
   const kept = new Results(dirname(file));
   await kept.keepDrill(drill('next', 2));
-  expect(kept.drills.list()[0]?.lab).toBe('next');
+  expect(kept.lines.drill.list()[0]?.lab).toBe('next');
   expect(readFileSync((await damagedFiles(folder))[0] ?? '', 'utf8')).toContain('torn');
-  for (let at = 10; at < 10 + maxStoredDrills; at++) await kept.keepDrill(drill('a', at));
+  for (let at = 10; at < 10 + maxResults; at++) await kept.keepDrill(drill('a', at));
   expect(readFileSync(file, 'utf8').split('\n').slice(0, 2)).toEqual(later);
 });
 
@@ -78,7 +79,7 @@ test('keeps the next result after a torn line, and never deletes lines of a late
 async function one(): Promise<StoredDrill> {
   const other = new Results(join(folder, 'one'));
   await other.keepDrill(drill('a', 1));
-  return other.drills.list()[0] ?? expect.fail('nothing kept');
+  return other.lines.drill.list()[0] ?? expect.fail('nothing kept');
 }
 
 test('uses the state folder of each operating system', () => {
@@ -114,17 +115,17 @@ test('has the results of all kinds in one file, and each kind only lists its own
   await results.keepExperiment(report());
   await results.keepProof(proof, { recipe: 'ovn-raft', at: 1 });
   expect(readFileSync(resultsFile(folder), 'utf8').trim().split('\n')).toHaveLength(3);
-  expect(results.drills.list()).toMatchObject([{ fault: 'kill' }]);
-  expect(results.proofs.list()).toMatchObject([{ judgement: 'right', trials: [{ node: 'node-2' }] }]);
-  expect(results.experiments.list()).toMatchObject([{ id: 'e1', lost: 1, withoutWrites: 9999, maxAge: 2500 }]);
-  expect(await results.report('e1')).toEqual(report());
-  await expect(results.report('../drills')).rejects.toMatchObject({ code: 'input/unknown' });
+  expect(results.lines.drill.list()).toMatchObject([{ fault: 'kill' }]);
+  expect(results.lines.proof.list()).toMatchObject([{ judgement: 'right', trials: [{ node: 'node-2' }] }]);
+  expect(results.lines.experiment.list()).toMatchObject([{ id: 'e1', lost: 1, withoutWrites: 9999, maxAge: 2500 }]);
+  expect(await results.experiment('e1')).toEqual(report());
+  await expect(results.experiment('../drills')).rejects.toMatchObject({ code: 'input/unknown' });
 });
 
 test('removes the report of an experiment together with its line', async () => {
   const results = new Results(folder);
   await results.keepExperiment(report({ id: 'old', at: 0 }));
-  const others = Array.from({ length: maxStoredExperiments - 1 }, (_, at) => report({ id: `n${at}`, at: at + 1 }));
+  const others = Array.from({ length: maxResults - 1 }, (_, at) => report({ id: `n${at}`, at: at + 1 }));
   const lines = others.map((one) => `${JSON.stringify(experimentFigures(one))}\n`);
   writeFileSync(resultsFile(folder), lines.join(''), { flag: 'a' });
   await results.keepExperiment(report());

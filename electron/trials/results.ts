@@ -1,104 +1,211 @@
 import { readdir } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { join, parse } from 'node:path';
 import * as v from 'valibot';
 import { LabError } from '../../shared/errors.ts';
-import {
-  maxStoredDrills,
-  storedDrill,
-  storedResult,
-  type DrillView,
-  type StoredDrill,
-} from '../../shared/model/drill.ts';
+import { storedResult, type DrillView } from '../../shared/model/drill.ts';
 import {
   experimentFigures,
   experimentReport,
-  maxStoredExperiments,
   storedExperiment,
   type ExperimentReport,
-  type StoredExperiment,
 } from '../../shared/model/experiment.ts';
-import type { ProofView } from '../../shared/model/proof.ts';
+import { storedProof, type ProofView, type StoredProof } from '../../shared/model/proof.ts';
+import { resultReport, type ResultReport } from '../../shared/model/result-report.ts';
+import {
+  maxResults,
+  resultKind,
+  resultKinds,
+  trialKinds,
+  type Answered,
+  type Figures,
+  type Result,
+  type ResultKind,
+  type Stop,
+} from '../../shared/model/result.ts';
+import { isRunning } from '../lib/is-alive.ts';
 import { shorten } from '../requests/read-settings.ts';
 import { ResultLines, resultsFile } from '../state/result-lines.ts';
 import { StateFile } from '../state/state-file.ts';
 
-const judgement = v.picklist(['right', 'too-much', 'too-careful']);
-
-/** The stored result of a proof. The lab may not exist any more. */
-const storedProof = v.object({
+/** A run that has not reached its end. It is noted when it begins, since its process can be killed. */
+const unfinishedRun = v.object({
+  run: v.string(),
+  /** The id of its result. */
+  result: v.string(),
+  of: v.picklist(trialKinds),
   lab: v.string(),
-  recipe: v.string(),
   at: v.number(),
-  headline: v.string(),
-  judgement,
-  trials: v.array(v.object({ node: v.string(), happened: v.string(), judgement, secondsWithoutWrites: v.number() })),
+  title: v.string(),
+  state: v.picklist(['running', 'failed', 'cancelled']),
+  cause: v.nullable(v.string()),
+  process: v.object({ host: v.string(), pid: v.number(), at: v.number() }),
 });
-type StoredProof = v.InferOutput<typeof storedProof>;
+export type UnfinishedRun = v.InferOutput<typeof unfinishedRun>;
+
+/** When a lab was deployed whose name already had results. */
+const deploy = v.object({ deployed: v.string(), at: v.number() });
+
+const kinds = resultKind.options;
+
+/** Milliseconds between two looks at whether the process of a run still exists. */
+const aliveInterval = 2000;
 
 /**
- * The results of this user's trials, a line for each in one file. They are not stored in the engine, because they outlive their labs. The
- * lines of recipe tests are read by `recipe-folders/storage/test-results.ts`, since the card of a recipe shows them.
+ * This user's results: a line for each in one file, and its report in a file of its own. They are not stored in the engine, because they
+ * outlive their labs. The lines of recipe tests are read by `recipe-folders/storage/test-results.ts`, since the card of a recipe shows them.
  */
 export class Results {
-  readonly drills: ResultLines<StoredDrill>;
-  readonly experiments: ResultLines<StoredExperiment>;
-  readonly proofs: ResultLines<StoredProof>;
-  readonly #reports: string;
+  readonly lines: { readonly [K in ResultKind]: ResultLines<Figures<K>> };
+  readonly unfinished: ResultLines<UnfinishedRun>;
+  readonly #deploys: ResultLines<v.InferOutput<typeof deploy>>;
 
   /** @param state the state folder, absolute */
-  constructor(state: string) {
+  constructor(private readonly state: string) {
     const file = resultsFile(state);
-    const keyOf = ({ lab, at }: StoredDrill | StoredProof) => `${lab} ${at}`;
-    this.drills = new ResultLines<StoredDrill>(file, { schema: storedDrill, most: maxStoredDrills, keyOf });
-    this.proofs = new ResultLines<StoredProof>(file, { schema: storedProof, most: maxStoredDrills, keyOf });
-    this.experiments = new ResultLines<StoredExperiment>(file, {
-      schema: storedExperiment,
-      most: maxStoredExperiments,
-      keyOf: ({ id }) => id,
-    });
-    this.#reports = join(state, 'experiments');
+    const linesOf = <K extends ResultKind>(kind: K) => {
+      const { schema, idOf } = resultKinds[kind];
+      return [kind, new ResultLines<Figures<K>>(file, { schema, most: maxResults, keyOf: idOf })] as const;
+    };
+    this.lines = Object.fromEntries(kinds.map(linesOf)) as Results['lines'];
+    this.unfinished = new ResultLines(file, { schema: unfinishedRun, most: maxResults, keyOf: ({ run }) => run });
+    const most = maxResults * (kinds.length + 1);
+    this.#deploys = new ResultLines(file, { schema: deploy, most, keyOf: ({ deployed }) => deployed });
   }
 
-  /** Adds a result or replaces that of the same drill. One without an outcome is not kept. @throws Error of the file system */
+  /** Of all kinds, newest first. Those of runs that still go on are only listed once they have an answer. */
+  list(): readonly Result[] {
+    const runs = new Map(this.unfinished.list().map((run) => [run.result, run]));
+    const answered = kinds
+      .flatMap((kind) => this.#answered(kind) as readonly Answered[])
+      .map((result) => {
+        const stop = stopOf(runs.get(result.id));
+        runs.delete(result.id);
+        return stop === null ? result : { ...result, stop };
+      });
+    const others = [...runs.values()].flatMap((run) => {
+      const stop = stopOf(run);
+      return stop === null ? [] : [{ kind: run.of, id: run.result, lab: run.lab, at: run.at, figures: null, stop }];
+    });
+    const deploys = new Map(this.#deploys.list().map(({ deployed, at }) => [deployed, at]));
+    return [...answered, ...others]
+      .map((result): Result =>
+        result.at < (deploys.get(result.lab) ?? 0) ? { ...result, ofEarlierLab: true } : result,
+      )
+      .toSorted((a, b) => b.at - a.at);
+  }
+
+  /** Passes on the list now and after each change by any process. @returns a function that stops it */
+  watch(onList: (results: readonly Result[]) => void): () => void {
+    let last = '';
+    let again: NodeJS.Timeout | undefined;
+    const look = () => {
+      clearTimeout(again);
+      const isAwaited = this.unfinished.list().some((run) => stopOf(run) === null);
+      if (isAwaited) again = setTimeout(look, aliveInterval).unref();
+      const [list, before] = [this.list(), last];
+      last = JSON.stringify(list);
+      if (last !== before) onList(list);
+    };
+    const stops = [...Object.values(this.lines), this.unfinished, this.#deploys].map((lines) => lines.onChange(look));
+    look();
+    return () => {
+      clearTimeout(again);
+      for (const stop of stops) stop();
+    };
+  }
+
+  /** Adds a result or replaces the one with its id, and removes the oldest ones. @throws Error of the file system */
+  async keep<K extends ResultKind>(kind: K, figures: Figures<K>, report: ResultReport): Promise<void> {
+    // The line comes first: another process that removes old reports meanwhile would take this one for old.
+    await this.lines[kind].add(figures);
+    await this.keepReport(kind, resultKinds[kind].idOf(figures), report);
+  }
+
+  /** Replaces the report of a result that has a line. @throws Error of the file system */
+  async keepReport(kind: ResultKind, id: string, report: ResultReport): Promise<void> {
+    await this.#reportOf(kind, id).write(JSON.stringify(report));
+    await removeOthers(this.#folderOf(kind), () => [
+      ...this.#answered(kind).map((result) => fileName(result.id)),
+      ...this.unfinished.list().map(({ result }) => fileName(result)),
+    ]);
+  }
+
+  /** One without an outcome is not kept. @throws Error of the file system */
   async keepDrill(drill: DrillView): Promise<void> {
-    const kept = storedResult(drill);
-    if (kept !== null) await this.drills.add(kept);
+    const figures = storedResult(drill);
+    if (figures !== null) await this.keep('drill', figures, { drill });
   }
 
   /** One without a judgement is not kept. @throws Error of the file system */
   async keepProof(proof: ProofView, { recipe, at }: Pick<StoredProof, 'recipe' | 'at'>): Promise<void> {
-    const { lab, headline } = proof;
-    const trials = proof.trials.map((trial) => v.parse(storedProof.entries.trials.item, trial));
-    if (proof.judgement !== null)
-      await this.proofs.add({ lab, recipe, at, headline, judgement: proof.judgement, trials });
+    if (proof.judgement !== null) await this.keep('proof', v.parse(storedProof, { ...proof, recipe, at }), { proof });
   }
 
-  /** Adds a line, and the whole report as a file. Removes the oldest ones. One without a verdict is not kept. @throws Error of the file system */
+  /** One without a verdict is not kept. @throws Error of the file system */
   async keepExperiment(report: ExperimentReport): Promise<void> {
     const figures = experimentFigures(report);
     if (figures === null) return;
-    // The line comes first: another process that removes old reports meanwhile would take this one for old.
-    await this.experiments.add(figures);
-    await this.#fileOf(report.id).write(JSON.stringify(report));
-    const ids = (await readdir(this.#reports))
-      .filter((file) => file.endsWith('.json'))
-      .map((file) => basename(file, '.json'));
-    const listed = new Set(this.experiments.list().map(({ id }) => id));
-    for (const id of ids) if (listed.size === maxStoredExperiments && !listed.has(id)) await this.#fileOf(id).remove();
+    await this.lines.experiment.add(figures);
+    await this.#experimentOf(report.id).write(JSON.stringify(report));
+    const listed = () => this.lines.experiment.list().map(({ id }) => id);
+    if (listed().length === maxResults) await removeOthers(join(this.state, 'experiments'), listed);
+  }
+
+  /** Tells the results of a new lab from those of an earlier one with its name. @throws Error of the file system */
+  async deployed(lab: string, at: number): Promise<void> {
+    if (this.list().some((result) => result.lab === lab)) await this.#deploys.add({ deployed: lab, at });
+  }
+
+  /** Null if there is none: an earlier version has only kept the figures, or the file is damaged. @throws Error of the file system */
+  async report(kind: ResultKind, id: string): Promise<ResultReport | null> {
+    const read = v.safeParse(resultReport, await this.#reportOf(kind, id).readJson());
+    return read.success ? read.output : null;
   }
 
   /** @throws LabError 'input/unknown' */
-  async report(id: string): Promise<ExperimentReport> {
-    const stored = v.is(storedExperiment.entries.id, id) ? await this.#fileOf(id).readJson() : undefined;
+  async experiment(id: string): Promise<ExperimentReport> {
+    const stored = v.is(storedExperiment.entries.id, id) ? await this.#experimentOf(id).readJson() : undefined;
     const read = v.safeParse(experimentReport, stored);
     if (read.success) return read.output;
     throw new LabError('input/unknown', `There is no report of an experiment "${shorten(id)}".`, {
       field: 'id',
-      fix: `Only the last ${maxStoredExperiments} are kept.`,
+      fix: `Only the last ${maxResults} are kept.`,
     });
   }
 
-  #fileOf(id: string): StateFile {
-    return new StateFile(join(this.#reports, `${id}.json`));
+  #answered<K extends ResultKind>(kind: K) {
+    const { idOf } = resultKinds[kind];
+    return this.lines[kind]
+      .list()
+      .map((figures) => ({ kind, id: idOf(figures), lab: figures.lab, at: figures.at, figures }));
   }
+
+  #folderOf(kind: ResultKind): string {
+    return join(this.state, 'results', kind);
+  }
+
+  #reportOf(kind: ResultKind, id: string): StateFile {
+    return new StateFile(join(this.#folderOf(kind), `${fileName(id)}.json`));
+  }
+
+  /** Where released versions have put it. */
+  #experimentOf(id: string): StateFile {
+    return new StateFile(join(this.state, 'experiments', `${id}.json`));
+  }
+}
+
+/** No id leads out of its folder. */
+const fileName = (id: string): string => id.replaceAll(/[^\w-]/g, '_');
+
+/** Null while it runs, and if it has reached its end. */
+function stopOf(run: UnfinishedRun | undefined): Stop | null {
+  if (run === undefined || (run.state === 'running' && isRunning(run.process))) return null;
+  return { how: run.state === 'running' ? 'interrupted' : run.state, title: run.title, cause: run.cause };
+}
+
+/** @param kept the names without their extension. Asked after the folder was read, since a line is written before its file */
+async function removeOthers(folder: string, kept: () => readonly string[]): Promise<void> {
+  const files = (await readdir(folder)).filter((file) => file.endsWith('.json'));
+  const names = new Set(kept());
+  for (const file of files) if (!names.has(parse(file).name)) await new StateFile(join(folder, file)).remove();
 }

@@ -10,7 +10,6 @@
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import { chooseRecipe } from '../recipes/open-folder.ts';
-  import KeptSnapshots from '../snapshots/kept-snapshots.svelte';
   import WalkthroughCards from '../walkthrough/cards.svelte';
   import { chooseWalkthrough } from '../walkthrough/open-file.ts';
   import { SnapshotList } from '../snapshots/snapshot-list.svelte.ts';
@@ -131,8 +130,6 @@
         <WalkthroughCards cards={walkthroughs} {attempt} />
       </HomeSection>
     {/if}
-
-    {#if !engineAway}<KeptSnapshots list={snapshots} />{/if}
   </div>
 </main>
 {#if failure !== null}<FailureDialog {...failure} onClose={() => (failure = null)} />{/if}

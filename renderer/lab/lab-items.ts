@@ -1,9 +1,7 @@
-import ChartNoAxesGantt from '@lucide/svelte/icons/chart-no-axes-gantt';
 import Camera from '@lucide/svelte/icons/camera';
 import CircleDot from '@lucide/svelte/icons/circle-dot';
 import CircleStop from '@lucide/svelte/icons/circle-stop';
 import Copy from '@lucide/svelte/icons/copy';
-import ChartScatter from '@lucide/svelte/icons/chart-scatter';
 import FileText from '@lucide/svelte/icons/file-text';
 import History from '@lucide/svelte/icons/history';
 import Play from '@lucide/svelte/icons/play';
@@ -14,7 +12,6 @@ import { isFor } from '../../shared/model/recipe.ts';
 import type { LabTasks } from '../lib/lab-tasks.ts';
 import type { MenuEntry, MenuItem } from '../parts/kinds.ts';
 import type { NodeTasks } from './breaking/node-tasks.svelte.ts';
-import type { DrillTasks } from './drill/drill-tasks.svelte.ts';
 import type { ExperimentTasks } from './experiment/experiment-tasks.svelte.ts';
 import type { LabState } from './lab-state.svelte.ts';
 import { words as pageWords } from '../lib/words.ts';
@@ -25,7 +22,6 @@ interface Parts {
   readonly lab: LabState;
   readonly tasks: NodeTasks;
   readonly labTasks: LabTasks;
-  readonly drills: DrillTasks;
   readonly experiments: ExperimentTasks;
   /** The top bar has no room for "Add node". */
   readonly withAdd: boolean;
@@ -45,7 +41,6 @@ export function labItems({
   lab,
   tasks,
   labTasks,
-  drills,
   experiments,
   withAdd,
   isSaving,
@@ -79,20 +74,7 @@ export function labItems({
             run: () => onDocuments(),
           },
         ]),
-    ...(drills.areOffered
-      ? [{ id: 'drills', title: labWords.drill.compare, icon: ChartNoAxesGantt, run: () => drills.compare() }]
-      : []),
     ...experiments.startItem(),
-    ...(experiments.isOffered
-      ? [
-          {
-            id: 'reports',
-            title: labWords.experiment.kept.item,
-            icon: ChartScatter,
-            run: () => experiments.showReports(),
-          },
-        ]
-      : []),
     ...walkthroughs,
     recording.isOn
       ? { id: 'record', title: pageWords.walkthrough.endRecording, icon: CircleStop, run: () => void recording.end() }

@@ -4,6 +4,7 @@
   import type { Client, RecipeCard } from '../../shared/rpc/rpc.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
+  import Results from '../results/results.svelte';
   import ActionRun from '../run/action-run.svelte';
   import { snapshotItems } from '../snapshots/items.ts';
   import Highlight from '../walkthrough/highlight.svelte';
@@ -13,10 +14,8 @@
   import CaptureDialog from './capture/capture-dialog.svelte';
   import { setCapture } from './capture/capture-state.svelte.ts';
   import Dock from './dock/dock.svelte';
-  import CompareDialog from './drill/compare-dialog.svelte';
   import DrillPanel from './drill/drill-panel.svelte';
   import Ended from './ended.svelte';
-  import ReportsDialog from './experiment/reports-dialog.svelte';
   import StartDialog from './experiment/start-dialog.svelte';
   import FirstSteps from './first/first-steps.svelte';
   import ActionDialog from './actions/action-dialog.svelte';
@@ -67,6 +66,7 @@
   setCapture(parts.captures);
   setWriting(parts.writing);
 
+  const route = $derived(shell.router.route);
   const menu = $derived(menus.open);
   /** Steps that the user asked for take the place of the walkthrough while they run, and after a failure. */
   const hasSteps = $derived(shownRun !== null && walkthrough.yieldsTo(shownRun));
@@ -80,7 +80,6 @@
     labItems({
       lab,
       tasks,
-      drills,
       experiments,
       snapshots,
       onScript,
@@ -101,7 +100,6 @@
       parts.network.close();
     };
   });
-  $effect(() => drills.watch());
   $effect(actions.watch);
   $effect(parts.captures.watch);
   $effect(parts.writing.watch);
@@ -144,7 +142,7 @@
       runId={shownRun}
       {lab}
       onShell={parts.openShell}
-      onReport={experiments.showReports}
+      onReport={experiments.showReport}
       coversPane={walkthrough.view !== null}
     />{/if}
 {/snippet}
@@ -177,8 +175,10 @@
 
 <div class="lab">
   <!-- A walkthrough can replace its lab by a new one. Its pane says so. -->
-  {#if lab.end !== null && !(walkthrough.isWorking && lab.live !== null)}<Ended />{/if}
-  {#if lab.end === null || lab.live !== null}
+  {#if lab.end !== null && !('view' in route) && !(walkthrough.isWorking && lab.live !== null)}<Ended />{/if}
+  {#if route.page === 'lab' && route.view === 'results'}
+    <Results lab={name} id={route.result} />
+  {:else if lab.end === null || lab.live !== null}
     <Strip repairs={parts.repairs} proofs={parts.proofs} />
     <LabLayout
       {left}
@@ -209,13 +209,11 @@
   {#if parts.upload !== null}
     {#key parts.upload}<UploadDialog upload={parts.upload} onClose={() => (parts.upload = null)} />{/key}
   {/if}
-  {#if drills.compares}<CompareDialog {drills} />{/if}
   {#if parts.links.dialog !== null && lab.live !== null}<PartitionDialog
       view={lab.live}
       asked={parts.links.dialog}
     />{/if}
-  {#if experiments.dialog?.of === 'start'}<StartDialog {experiments} />
-  {:else if experiments.dialog !== null}<ReportsDialog {experiments} ids={experiments.dialog.ids} />{/if}
+  {#if experiments.dialog?.of === 'start'}<StartDialog {experiments} />{/if}
   <PointMenu
     at={menu?.at ?? null}
     name={menu?.name ?? ''}

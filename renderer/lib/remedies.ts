@@ -1,6 +1,7 @@
 import { type Remedy, offers } from '../../shared/verdict/remedy.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { checkComeback } from './comebacks.ts';
+import { resultsRoute, snapshotsId } from './route.svelte.ts';
 import type { Shell } from './shell.svelte.ts';
 
 type OnNodes = Extract<Remedy, { nodes: unknown }>;
@@ -11,7 +12,7 @@ export class Remedies {
 
   async apply(lab: string, remedy: Remedy): Promise<void> {
     const { shell } = this;
-    if (remedy.do === 'snapshots') return shell.snapshotDialogs.open('list', lab);
+    if (remedy.do === 'snapshots') return shell.router.go(resultsRoute(lab, snapshotsId));
     if (remedy.do === 'heal') return void (await shell.attempt(shell.client.call('links.heal', { lab })));
     if ('nodes' in remedy && remedy.do !== 'restart' && remedy.do !== 'kill') return this.#bringUp(lab, remedy);
     const failed = shell.stores.runs?.find((run) => run.lab === lab && run.state === 'failed');

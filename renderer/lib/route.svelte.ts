@@ -3,19 +3,40 @@ import type { LabRequest } from '../../shared/model/request.ts';
 /** The current page. A run is usually shown on the page of its lab, and only has its own page if the lab does not exist. */
 export type Route =
   | { readonly page: 'home' }
-  | { readonly page: 'lab'; readonly lab: string }
+  /** With `view`, Results take the place of the cluster. `result` is the id of the one that is shown. */
+  | { readonly page: 'lab'; readonly lab: string; readonly view?: 'results'; readonly result?: string }
+  /** The results of all labs. */
+  | { readonly page: 'results'; readonly result?: string }
   | { readonly page: 'run'; readonly runId: string }
   /** A `quorate://` link that asks for a deploy. The page shows the form, and the user decides. */
   | { readonly page: 'link'; readonly asked: Partial<LabRequest> & { readonly recipe: string } };
 
+export type ResultsRoute = Extract<Route, { page: 'lab' | 'results' }>;
+
+/** In the place of the id of a result: only the snapshots are listed. */
+export const snapshotsId = 'snapshots';
+
+/** Results inside the screen of a lab, or without a lab on a page of their own. */
+export function resultsRoute(lab: string | null, result?: string): ResultsRoute {
+  const shown = result === undefined ? {} : { result };
+  return lab === null ? { page: 'results', ...shown } : { page: 'lab', lab, view: 'results', ...shown };
+}
+
 /** Reads the hash of an address. Unknown ones lead to Home. */
 export function readRoute(hash: string): Route {
   if (hash.startsWith('#/link?')) return readLink(new URLSearchParams(hash.slice('#/link?'.length)));
+  const results = /^#(?:\/lab\/([^/]+))?\/results(?:\/([^/]+))?$/.exec(hash);
+  if (results !== null) return readResults(results[1], results[2]);
   const [, page, rest] = /^#\/(lab|run)\/([^/]+)$/.exec(hash) ?? [];
   if (page === undefined || rest === undefined) return { page: 'home' };
   const value = decoded(rest);
   if (value === null) return { page: 'home' };
   return page === 'lab' ? { page, lab: value } : { page: 'run', runId: value };
+}
+
+function readResults(...parts: readonly (string | undefined)[]): Route {
+  const [lab, result] = parts.map((part) => (part === undefined ? undefined : decoded(part)));
+  return lab === null || result === null ? { page: 'home' } : resultsRoute(lab ?? null, result);
 }
 
 function readLink(asked: URLSearchParams): Route {
@@ -32,7 +53,10 @@ function readLink(asked: URLSearchParams): Route {
 /** The inverse of {@link readRoute}. Links are left out because nobody goes back to them. */
 export function routeHash(route: Exclude<Route, { page: 'link' }>): string {
   if (route.page === 'home') return '#/';
-  return `#/${route.page}/${encodeURIComponent(route.page === 'lab' ? route.lab : route.runId)}`;
+  if (route.page === 'run') return `#/run/${encodeURIComponent(route.runId)}`;
+  const results = ['results', ...(route.result === undefined ? [] : [route.result])];
+  const parts = route.page === 'results' ? results : ['lab', route.lab, ...(route.view === undefined ? [] : results)];
+  return `#/${parts.map(encodeURIComponent).join('/')}`;
 }
 
 function decoded(text: string): string | null {

@@ -6,13 +6,28 @@ test('a route can be read from its own hash', () => {
     { page: 'home' },
     { page: 'lab', lab: 'microovn-1' },
     { page: 'lab', lab: 'a b/ü' },
+    { page: 'lab', lab: 'results' },
+    { page: 'lab', lab: 'results', view: 'results' },
+    { page: 'lab', lab: 'a', view: 'results', result: 'snapshot:a:b/c' },
+    { page: 'results' },
+    { page: 'results', result: '585fc921' },
     { page: 'run', runId: 'run-1' },
   ] as const)
     expect(readRoute(routeHash(route))).toEqual(route);
 });
 
 test('unknown and invalid addresses lead to Home', () => {
-  for (const hash of ['', '#', '#/', '#/lab/', '#/nope/x', '#/lab/%E0%A4%A', '#token=x', '#/link?name=a'])
+  for (const hash of [
+    '',
+    '#',
+    '#/',
+    '#/lab/',
+    '#/nope/x',
+    '#/lab/%E0%A4%A',
+    '#/results/%E0%A4%A',
+    '#token=x',
+    '#/link?name=a',
+  ])
     expect(readRoute(hash)).toEqual({ page: 'home' });
 });
 

@@ -1,22 +1,5 @@
-/** `list`: restores or removes snapshots. `name`: takes a snapshot with a name. */
-export interface SnapshotDialog {
-  readonly of: 'list' | 'name';
-  readonly lab: string;
-}
-
-/** The open dialog about snapshots. Menus, the palette and the steps of a run can open one. */
+/** The dialog that takes a snapshot with a name. Menus and the palette can open it. */
 export class SnapshotDialogs {
-  #shown = $state.raw<SnapshotDialog | null>(null);
-
-  get shown(): SnapshotDialog | null {
-    return this.#shown;
-  }
-
-  open(of: SnapshotDialog['of'], lab: string): void {
-    this.#shown = { of, lab };
-  }
-
-  close(): void {
-    this.#shown = null;
-  }
+  /** Null while it is closed. */
+  lab = $state<string | null>(null);
 }

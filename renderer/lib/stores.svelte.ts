@@ -4,6 +4,7 @@ import { toWireError, type WireError } from '../../shared/errors.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
 import type { ImageState } from '../../shared/model/recipe.ts';
 import type { Client, RecipeCard } from '../../shared/rpc/rpc.ts';
+import type { Result } from '../../shared/model/result.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
 
@@ -12,6 +13,7 @@ export class Stores {
   #engine = $state.raw<EngineHealth | null>(null);
   #labs = $state.raw<readonly LabSummary[] | null>(null);
   #runs = $state.raw<readonly RunView[] | null>(null);
+  #results = $state.raw<readonly Result[] | null>(null);
   #recipes = $state.raw<readonly RecipeCard[] | null>(null);
   #images = $state.raw<Readonly<Record<string, ImageState | WireError>>>({});
   readonly #cards = $derived(
@@ -31,6 +33,7 @@ export class Stores {
     client.subscribe('recipes', {}, (value) => (this.#recipes = value));
     client.subscribe('labs', {}, (value) => (this.#labs = value));
     client.subscribe('runs', {}, (value) => (this.#runs = value));
+    client.subscribe('results', {}, (value) => (this.#results = value));
     client.subscribe('walkthroughs', {}, (value) => (this.#walkthroughs = value));
     client.subscribe('damaged', {}, (files) => {
       const before = this.#damaged ?? files;
@@ -61,6 +64,11 @@ export class Stores {
   /** Runs that are running, or failed and waiting for a decision. */
   get runs(): readonly RunView[] | null {
     return this.#runs;
+  }
+
+  /** Of all labs, newest first. */
+  get results(): readonly Result[] | null {
+    return this.#results;
   }
 
   /** Walkthroughs, with the user's progress. Empty until the backend responds. */

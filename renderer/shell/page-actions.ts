@@ -6,6 +6,7 @@ import { themeChoices } from '../lib/theme.svelte.ts';
 import { words } from '../lib/words.ts';
 import { chooseRecipe } from '../recipes/open-folder.ts';
 import { removeRecipe } from '../recipes/remove-recipe.ts';
+import { resultActions } from '../results/links.ts';
 import { snapshotActions } from '../snapshots/items.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
 import { isOwn } from '../../shared/model/recipe-folder.ts';
@@ -37,6 +38,7 @@ export function pageActions(shell: Shell, open: Openers, shown: string | null): 
   const away = shell.canDeploy ? {} : { unavailable: words.engine.none };
   return [
     { id: 'home', group: groups.go, title: words.palette.goHome, run: () => shell.router.go({ page: 'home' }) },
+    ...resultActions(shell, shown),
     ...labs.filter(({ name }) => name !== shown).flatMap((lab) => waysTo(shell, lab)),
     ...(shell.stores.recipes ?? []).flatMap((recipe) => [
       {

@@ -1,4 +1,5 @@
 import type { Action } from '../lib/actions.svelte.ts';
+import { resultsRoute, snapshotsId } from '../lib/route.svelte.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 import type { MenuItem } from '../parts/kinds.ts';
@@ -30,6 +31,6 @@ export function snapshotActions(shell: Shell, lab: string): readonly Action[] {
 const tasksOf = (shell: Shell, lab: string) =>
   [
     () => void shell.attempt(new SnapshotTasks(shell).take(lab)),
-    () => shell.snapshotDialogs.open('name', lab),
-    () => shell.snapshotDialogs.open('list', lab),
+    () => void (shell.snapshotDialogs.lab = lab),
+    () => shell.router.go(resultsRoute(lab, snapshotsId)),
   ] as const;

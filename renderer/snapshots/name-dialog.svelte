@@ -5,9 +5,14 @@
   import Dialog from '../parts/dialog.svelte';
   import Field from '../parts/field.svelte';
   import Notice from '../parts/notice.svelte';
-  import type { DialogProps } from './dialog-props.ts';
+  import type { SnapshotTasks } from './snapshot-tasks.ts';
 
-  let { lab, tasks, onClose }: DialogProps = $props();
+  interface Props {
+    lab: string;
+    tasks: SnapshotTasks;
+    onClose: () => void;
+  }
+  let { lab, tasks, onClose }: Props = $props();
   const text = words.snapshots;
   const form = $props.id();
 

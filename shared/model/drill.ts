@@ -203,9 +203,6 @@ export const storedDrill = v.object({
 });
 export type StoredDrill = v.InferOutput<typeof storedDrill>;
 
-/** How many drills are stored. The oldest are removed first. */
-export const maxStoredDrills = 60;
-
 /** The result to store for a drill. Null if it did not finish. */
 export function storedResult(drill: DrillView): StoredDrill | null {
   const { lab, recipe, way, fault, target, at, outcome, writes } = drill;

@@ -194,9 +194,6 @@ export const storedExperiment = v.object({
 });
 export type StoredExperiment = v.InferOutput<typeof storedExperiment>;
 
-/** How many experiments are stored. The oldest are removed first. */
-export const maxStoredExperiments = 60;
-
 /** The figures of an experiment. Null if it has no verdict. */
 export function experimentFigures(view: ExperimentView): StoredExperiment | null {
   const { id, lab, recipe, settings, name, title, seed, at, duration, verdict, complete, writes, clients } = view;

@@ -29,10 +29,12 @@ export interface ProofAsked {
  * - `other-outage`: they worked, but the headline stayed red for something that the test client does not use, e.g. another database.
  * - `no-first-write`: they failed before the kill, so the node was not killed.
  */
-export type Happened = 'writes' | 'no-writes' | 'lost-writes' | 'other-outage' | 'no-first-write';
+export const happenings = ['writes', 'no-writes', 'lost-writes', 'other-outage', 'no-first-write'] as const;
+export type Happened = (typeof happenings)[number];
 
 /** `too-much`: the headline promised more than the lab did. `too-careful`: less. */
-export type Judgement = 'right' | 'too-much' | 'too-careful';
+export const judgements = ['right', 'too-much', 'too-careful'] as const;
+export type Judgement = (typeof judgements)[number];
 
 /** One node that was killed, or was about to be. */
 export interface TrialResult {
@@ -77,6 +79,8 @@ export interface ProofPreview {
 
 /** The state or result of a proof. */
 export interface ProofView extends Omit<ProofPreview, 'held'> {
+  /** When it began to take its snapshot, in milliseconds since 1970. Missing before that. */
+  readonly at?: number;
   /** The node that is being tried or brought back. */
   readonly current: string | null;
   readonly trials: readonly TrialResult[];
@@ -89,6 +93,19 @@ export interface ProofView extends Omit<ProofPreview, 'held'> {
   /** What is seen to differ from the beginning, a sentence each. Null until the lab is back. */
   readonly changes: readonly string[] | null;
 }
+
+const judgement = v.picklist(judgements);
+
+/** The stored result of a proof. The lab may not exist any more. */
+export const storedProof = v.object({
+  lab: v.string(),
+  recipe: v.string(),
+  at: v.number(),
+  headline: v.string(),
+  judgement,
+  trials: v.array(v.object({ node: v.string(), happened: v.string(), judgement, secondsWithoutWrites: v.number() })),
+});
+export type StoredProof = v.InferOutput<typeof storedProof>;
 
 /** A proof that has not ended, and is not a run of this backend. */
 export interface OpenProof {

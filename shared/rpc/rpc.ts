@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { captureInput, type CaptureState, type PacketRow, type Sequence } from '../model/capture.ts';
 import type { CheckedFile } from '../model/checked-file.ts';
 import type { DamagedFile } from '../model/damaged-file.ts';
-import { drillInput, type StoredDrill } from '../model/drill.ts';
+import { drillInput } from '../model/drill.ts';
 import type { EngineHealth, PlaceInfo } from '../model/engine.ts';
 import type { WireError } from '../errors.ts';
 import type { LabEvent } from '../model/event.ts';
@@ -38,6 +38,8 @@ import {
 } from '../model/recipe-folder.ts';
 import { requestInput, settingsInput, type FollowUp, type LabRequest } from '../model/request.ts';
 import type { NodeLines } from '../node-lines.ts';
+import type { ResultReport } from '../model/result-report.ts';
+import { resultKind, type Result } from '../model/result.ts';
 import type { RunView } from '../model/run.ts';
 import { proofInput, type ProofPreview } from '../model/proof.ts';
 import type { Snapshot } from '../model/snapshot.ts';
@@ -217,6 +219,8 @@ export const callSchemas = {
   }),
   /** The whole report of an experiment of the topic `experiments`. */
   'experiment.report': v.strictObject({ id: v.string() }),
+  /** What is kept of an entry of the topic `results`, apart from its figures. Null if nothing is. */
+  'result.report': v.strictObject({ kind: resultKind, id: v.pipe(v.string(), v.maxLength(200)) }),
   /** What `lab.prove` would do, or why it would be refused. Changes nothing. */
   'proof.preview': v.strictObject({ lab: v.string(), nodes: proofInput.nodes, force: proofInput.force }),
   /** Kills one node after the other while a client writes, and puts the lab back. The run's `proof` has the result. */
@@ -361,6 +365,7 @@ interface Outputs {
   'experiment.preview': ExperimentPreview;
   'lab.experiment': { readonly runId: string };
   'experiment.report': ExperimentReport;
+  'result.report': ResultReport | null;
   'proof.preview': ProofPreview;
   'lab.prove': { readonly runId: string };
   'snapshot.list': readonly Snapshot[];
@@ -454,9 +459,9 @@ export const topicSchemas = {
   history: labName,
   /** Files of the state folder that were damaged, and are kept aside. */
   damaged: v.strictObject({}),
-  /** The results of this user's drills, newest first, including those from the command line. */
-  drills: v.strictObject({}),
-  /** The same for experiments. */
+  /** The results of this user's labs, newest first, including those from the command line. */
+  results: v.strictObject({}),
+  /** The figures of the experiments among them. */
   experiments: v.strictObject({}),
   terminal: terminalId,
   /** The shipped walkthroughs and the user's own that were started, with the progress. */
@@ -486,7 +491,7 @@ interface TopicValues {
   runs: readonly RunView[];
   history: LabHistory;
   damaged: readonly DamagedFile[];
-  drills: readonly StoredDrill[];
+  results: readonly Result[];
   experiments: readonly StoredExperiment[];
   terminal: TerminalInfo;
   walkthroughs: readonly WalkthroughCard[];

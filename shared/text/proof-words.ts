@@ -1,4 +1,12 @@
-import type { Happened, Judgement, OpenProof, ProofPreview, ProofView, TrialResult } from '../model/proof.ts';
+import type {
+  Happened,
+  Judgement,
+  OpenProof,
+  ProofPreview,
+  ProofView,
+  StoredProof,
+  TrialResult,
+} from '../model/proof.ts';
 import { listed, plural } from './sentences.ts';
 
 /** What a proof does to a lab, a paragraph each. The app and the command line show it before they ask. */
@@ -50,7 +58,13 @@ export function trialNotes(trial: TrialResult, began: string): readonly string[]
 }
 
 /** The result in a sentence. Null until there is one. */
-export function proofSummary({ judgement, trials }: Pick<ProofView, 'judgement' | 'trials'>): string | null {
+export function proofSummary({
+  judgement,
+  trials,
+}: {
+  readonly judgement: Judgement | null;
+  readonly trials: Readonly<StoredProof['trials']>;
+}): string | null {
   if (judgement === null) return null;
   const those = trials.filter((trial) => trial.judgement === judgement);
   const nodes = listed(

@@ -1,8 +1,6 @@
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
-import { storedResult, type StoredDrill } from '../../shared/model/drill.ts';
 import type { RunView, StepView } from '../../shared/model/run.ts';
 import { expectAccessible } from './axe.ts';
 import { root } from './backend.ts';
@@ -19,23 +17,6 @@ const electing: Shape = {
 };
 const panel = (page: Page) => page.getByRole('complementary', { name: 'Drill: kill node-1' });
 
-/** The stored result of the drill in these tests. */
-const kept: StoredDrill = {
-  lab: 'microovn-1',
-  recipe: 'microovn',
-  fault: 'kill',
-  node: 'node-1',
-  led: true,
-  outcome: 'recovered',
-  at: 1_795_000_000_000,
-  leader: 1310,
-  write: 1340,
-  gap: 1360,
-  lost: 0,
-};
-const missing = (what: string): never => {
-  throw new Error(`The test has no ${what}.`);
-};
 /** The run that brings the node back. */
 const restoring = (ended: boolean): RunView => {
   // 12 s after the fault.
@@ -95,8 +76,6 @@ test('a drill is started from the Break menu, and shown beside the lab until it 
     /until 3\.40 s after the fault.*none of.*at 3\.60 s/,
   );
   await expect(panel(page)).toContainText('vm2 → vm3: 17 of 17 pings');
-  door.keptDrills([kept]);
-  await expect(panel(page).getByRole('row', { name: /microovn-1, kill/ })).toContainText(/1\.31 s\s*1\.36 s/);
 
   await expect(panel(page).getByRole('listitem').last()).toHaveText(/engine\s*docker start microovn-1-node-1/);
   door.answers['drill.repair'] = () => ({ runId: 'run-10' });
@@ -129,54 +108,6 @@ test('the time of the first good write does not overlap with the end of the axis
     .locator('.axis')
     .evaluate((one) => one.getBoundingClientRect().right);
   expect(Math.max(...edges)).toBeLessThanOrEqual(axis);
-});
-
-test('the comparison has the drills of all labs on one axis, with units and lost writes, and saves them', async ({
-  page,
-}) => {
-  const door = await openScreen(page);
-  await page.getByRole('banner').getByRole('button', { name: 'More about microovn-1' }).click();
-  await page.getByRole('menuitem', { name: 'Compare drills' }).click();
-  const compared = page.getByRole('dialog', { name: 'Compare drills' });
-  await expect(compared).toContainText('No drills yet');
-  const slow = {
-    ...kept,
-    lab: 'standby',
-    recipe: 'ovn-pacemaker',
-    at: kept.at - 1,
-    leader: 5200,
-    write: 6700,
-    gap: 6790,
-    lost: 2,
-  };
-  door.keptDrills([kept, slow]);
-  const row = (lab: string) => compared.getByRole('row').filter({ hasText: lab });
-  await expect(row('standby').getByRole('cell')).toHaveText([/^kill node-1/, '', '5.20 s', '6.70 s', '6.79 s', '2']);
-  const widthOf = (lab: string) =>
-    row(lab)
-      .locator('.bars > *')
-      .evaluateAll((parts) => parts.reduce((sum, part) => sum + part.getBoundingClientRect().width, 0));
-  expect((await widthOf('microovn-1')) / (await widthOf('standby'))).toBeCloseTo(1340 / 6700, 1);
-  await expectAccessible(page, 'the comparison of drills');
-  const saving = page.waitForEvent('download');
-  await compared.getByRole('button', { name: 'Save as CSV' }).click();
-  const lines = (await readFile(await (await saving).path(), 'utf8')).split('\r\n');
-  expect(lines[2]).toMatch(/Z,standby,ovn-pacemaker,,kill,node-1,true,recovered,5200,6700,6790,2$/);
-  await compared.getByRole('button', { name: 'Close' }).click();
-  await expect(compared).toHaveCount(0);
-  expect(door.complaints).toEqual([]);
-});
-
-test('the comparison has the same time without writes as the stopwatch of the drill', async ({ page }) => {
-  const door = await startDrill(page);
-  const run = drillRun(3400, true);
-  door.run(run);
-  door.keptDrills([storedResult(run.drill ?? missing('drill')) ?? missing('result')]);
-  await expect(panel(page)).toContainText('without an acknowledged write, from -0.02 s to 1.34 s');
-  const stopwatch = await panel(page).locator('.watch time').innerText();
-  await panel(page).getByRole('button', { name: 'Compare drills' }).click();
-  await expect(page.getByRole('dialog').locator('td b').last()).toHaveText(stopwatch);
-  expect(door.complaints).toEqual([]);
 });
 
 for (const [what, fault, lines, name] of [
@@ -223,7 +154,6 @@ for (const colorScheme of ['light', 'dark'] as const)
     const folder = join(root, 'test', 'output', 'screenshots');
     await page.screenshot({ path: join(folder, `drill-${colorScheme}.png`) });
     door.run(drillRun(3400, true));
-    door.keptDrills([kept, { ...kept, fault: 'pause', at: kept.at - 90_000, leader: 3100, write: 3450 }]);
     await expect(panel(page)).toContainText('without an acknowledged write');
     await expectAccessible(page, `a drill, ${colorScheme}`);
     await page.screenshot({ path: join(folder, `drill-ended-${colorScheme}.png`) });

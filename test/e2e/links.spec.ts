@@ -70,7 +70,7 @@ test('an experiment from a file runs beside the lab, and its report is kept', as
     timeout: 60_000,
   });
   await page.getByRole('button', { name: 'Show the report' }).click({ timeout: 120_000 });
-  await expect(dialog).toContainText(/None of \d+ acknowledged writes was lost/);
-  await dialog.getByRole('button', { name: 'All reports' }).click();
-  await expect(dialog.getByRole('row', { name })).toHaveCount(1);
+  await expect(page.getByRole('article')).toContainText(/None of \d+ acknowledged writes was lost/);
+  await page.reload();
+  await expect(page.getByRole('navigation', { name: 'List of results' }).getByRole('link', { name })).toHaveCount(1);
 });

@@ -28,6 +28,8 @@ const restoring = {
   snapshot: 'before-upgrade',
 } as const;
 
+const rows = (page: Page) => page.getByRole('navigation', { name: 'List of results' }).getByRole('link');
+
 /** Records the input of a call. */
 function noting<T>(asked: unknown[], answer: T): (input: unknown) => Promise<T> {
   return (input) => {
@@ -103,11 +105,12 @@ test('a restore says what will be lost, begins only after it is confirmed, and l
   const runs = [run('running', ['done', 'running', 'todo'], { ...restoring, id: 'run-7', lab: 'other' })];
   const calls = { 'snapshot.list': snapshots(), 'snapshot.restore': noting(asked, { runId: 'run-7' }) };
   await show({ labs, view, runs, calls });
-  await choose(page, 'Restore…');
-  const list = page.getByRole('dialog', { name: 'Snapshots of a' });
-  await expect(list.getByRole('row')).toContainText(['Name', 'before-upgrade', 'snapshot-1', 'half']);
-  await expect(list.getByRole('row', { name: 'half' }).getByRole('button')).toHaveAccessibleName('Remove half…');
-  const opener = list.getByRole('button', { name: 'Restore to before-upgrade…' });
+  await choose(page, 'Show snapshots');
+  await expect(rows(page)).toContainText(['before-upgrade', 'snapshot-1', 'half']);
+  await rows(page).last().click();
+  await expect(page.getByRole('article', { name: 'half' }).getByRole('button')).toHaveText(['Remove…']);
+  await rows(page).first().click();
+  const opener = page.getByRole('button', { name: 'Restore…' });
   await opener.press('Enter');
   const question = page.getByRole('dialog', { name: 'Restore a to before-upgrade?' });
   await expect(question).toHaveAccessibleDescription(/are lost\. node-3 was added since then and is removed\.$/);
@@ -123,52 +126,43 @@ test('a restore says what will be lost, begins only after it is confirmed, and l
   expect(asked).toEqual([{ lab: 'a', name: 'before-upgrade' }]);
 });
 
-test('a removed snapshot disappears from the list, and the focus stays in the dialog', async ({ page, show }) => {
+test('a removed snapshot disappears from the list, and the focus stays in Results', async ({ page, show }) => {
   let kept = [snapshot('a', 'before-upgrade'), snapshot('a', 'snapshot-1')];
   const remove = ({ name }: { readonly name: string }) => {
     kept = kept.filter((one) => one.name !== name);
     return Promise.resolve();
   };
   await show({ labs, calls: { 'snapshot.list': () => Promise.resolve(kept), 'snapshot.remove': remove } });
-  await choose(page, 'Restore…');
-  await page.getByRole('button', { name: 'Remove snapshot-1…' }).press('Enter');
+  await choose(page, 'Show snapshots');
+  await rows(page).filter({ hasText: 'snapshot-1' }).click();
+  await page.getByRole('article', { name: 'snapshot-1' }).getByRole('button', { name: 'Remove…' }).press('Enter');
   const question = page.getByRole('dialog', { name: 'Remove snapshot snapshot-1?' });
   await question.getByRole('button', { name: 'Remove snapshot-1' }).press('Enter');
-  const list = page.getByRole('dialog', { name: 'Snapshots of a' });
-  await expect(list.getByRole('row')).toHaveCount(2);
-  await expect(list.getByRole('button', { name: 'Close' })).toBeFocused();
+  await expect(rows(page)).toHaveText([/before-upgrade/]);
+  await expect(page.getByRole('main')).toBeFocused();
 });
 
 test('an empty list explains snapshots and offers to take the first one', async ({ page, show }) => {
   const asked: unknown[] = [];
   await show({ labs, calls: { 'snapshot.take': noting(asked, { runId: 'run-1', name: 'snapshot-1' }) } });
-  await choose(page, 'Restore…');
-  await expect(page.getByRole('dialog')).toContainText('A snapshot saves all nodes of a at one moment');
+  await choose(page, 'Show snapshots');
+  await expect(page.getByRole('main')).toContainText('A snapshot saves all nodes of a at one moment');
   await page.getByRole('button', { name: 'Take snapshot' }).press('Enter');
   await expect(page.getByRole('dialog')).toHaveCount(0);
   await expect.poll(() => asked).toEqual([{ lab: 'a' }]);
 });
 
-test('Home only shows snapshots of destroyed labs, and restores them without a question', async ({ page, show }) => {
+test('Results has the snapshots of destroyed labs, and restores them without a question', async ({ page, show }) => {
   const asked: unknown[] = [];
-  const kept = page.getByRole('region', { name: 'Snapshots of destroyed labs' });
-  const restore = noting(asked, { runId: 'run-1' });
-  await show({ labs, calls: { 'snapshot.list': snapshots(snapshot('old', 'last')), 'snapshot.restore': restore } });
-  await expect(kept.getByRole('listitem')).toHaveText([/last of old/]);
-  await kept.getByRole('button', { name: 'Remove last of old…' }).press('Enter');
+  const list = () => Promise.resolve([snapshot('old', 'last')]);
+  await show({ calls: { 'snapshot.list': list, 'snapshot.restore': noting(asked, { runId: 'run-1' }) } }, '#/results');
+  await expect(rows(page)).toHaveText([/last.*old, destroyed/]);
+  await page.getByRole('button', { name: 'Remove…' }).press('Enter');
   await expect(page.getByRole('dialog')).toContainText('old was destroyed. Without a snapshot it cannot be restored.');
   await page.keyboard.press('Escape');
-  await kept.getByRole('button', { name: 'Restore old to last' }).press('Enter');
+  await page.getByRole('button', { name: 'Restore', exact: true }).press('Enter');
   await expect(page).toHaveURL(/#\/lab\/old$/);
   expect(asked).toEqual([{ lab: 'old', name: 'last' }]);
-
-  const listed = new Promise<void>((resolve) => {
-    const list = snapshots();
-    void show({ labs, calls: { 'snapshot.list': (input) => (setTimeout(resolve), list(input)) } });
-  });
-  await listed;
-  await expect(page.getByRole('link', { name: 'a', exact: true })).toBeVisible();
-  await expect(kept).toHaveCount(0);
 });
 
 test('the question before a destroy lists the snapshots, and offers to keep them', async ({ page, show }) => {

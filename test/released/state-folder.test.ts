@@ -8,7 +8,7 @@ import { recorded, recordingPath, releases } from './recordings.ts';
 it.each(releases.slice(0, 2))('reads the drills of %s', async (release) => {
   // The releases wrote a result a second time when its node was back.
   const [drill] = recorded<object>(release, 'drills');
-  expect(new Results(recordingPath(release, '')).drills.list()).toMatchObject([drill]);
+  expect(new Results(recordingPath(release, '')).lines.drill.list()).toMatchObject([drill]);
 });
 
 it.each([

@@ -15,7 +15,7 @@ const stateFile = (name: string) => readFileSync(recordingPath('19e4a0b2', join(
 const [drill, ...experiments] = recorded<object>('19e4a0b2', 'state/drills');
 
 /** The last value that a topic has sent. */
-function watch(topic: 'drills' | 'history'): () => unknown {
+function watch(topic: 'results' | 'history'): () => unknown {
   let last: unknown;
   client.subscribe(topic, topic === 'history' ? { lab } : {}, (value) => (last = value));
   return () => last;
@@ -23,7 +23,12 @@ function watch(topic: 'drills' | 'history'): () => unknown {
 
 it('lists the drills and experiments of 19e4a0b2, and prints a whole report', async () => {
   await backend.restartWithState();
-  await expect.poll(watch('drills'), { timeout: 10_000 }).toMatchObject([drill]);
+  await expect
+    .poll(watch('results'), { timeout: 10_000 })
+    .toMatchObject([
+      ...experiments.toReversed().map((figures) => ({ kind: 'experiment', figures })),
+      { kind: 'drill', figures: drill },
+    ]);
   expect(await quorate('report')).toEqual(experiments.toReversed());
   expect(await quorate('report', '585fc921')).toEqual(JSON.parse(stateFile('experiments/585fc921.json')));
 });

@@ -93,6 +93,7 @@ class Proof implements Conducting {
     const lab = await readWarned(deps, stage.lab);
     await stage.run(this.#guard(lab));
     const { at, ...owner } = thisProcess();
+    this.#show({ at });
     try {
       await stage.run([saveStep(deps, lab, this.#snapshot.name, { ...owner, notesKills: true })]);
       for (const node of this.view.nodes) {

@@ -98,6 +98,8 @@ export class Session {
 
   /** Adds the terminal to the page. */
   mount(place: HTMLElement): void {
+    // The dock is made again when the user comes back from Results.
+    if (this.terminal.element?.isConnected === false) place.append(this.terminal.element);
     if (this.#opened) return;
     this.#opened = true;
     this.terminal.open(place);

@@ -14,7 +14,6 @@
   import { labWords } from '../words.ts';
   import type { DrillTasks } from './drill-tasks.svelte.ts';
   import { isMeasuring, lapRows, resultFacts, seconds, stopwatch, writesText } from './drill-text.ts';
-  import DrillResults from './drill-results.svelte';
   import Ticks from './ticks.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
 
@@ -125,12 +124,6 @@
   {/if}
   {#if lab.view !== null}
     <Section title={words.leaderByNode} note={measured.now}><Matrix databases={lab.view.databases} /></Section>
-  {/if}
-  {#if (drills.kept?.length ?? 0) > 0}
-    <Section title={words.earlier} note={words.kept}
-      ><DrillResults drills={drills.kept ?? []} />
-      <div class="actions"><Button small onclick={() => drills.compare()}>{words.compare}</Button></div></Section
-    >
   {/if}
 </aside>
 

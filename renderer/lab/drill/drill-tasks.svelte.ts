@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
-import { drillLimit, faults, type DrillView, type Fault, type StoredDrill } from '../../../shared/model/drill.ts';
+import { drillLimit, faults, type DrillView, type Fault } from '../../../shared/model/drill.ts';
 import type { WireError } from '../../../shared/errors.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
@@ -22,30 +22,14 @@ const remedies: Readonly<Record<Fault, WayBack | null>> = {
   process: null,
 };
 
-/** Starts and follows drills of one lab, and has the results of earlier drills. */
+/** Starts and follows drills of one lab. */
 export class DrillTasks {
   #run = $state.raw<RunView | null>(null);
-  #kept = $state.raw<readonly StoredDrill[] | null>(null);
-  #compares = $state(false);
 
   constructor(
     private readonly shell: Shell,
     private readonly lab: LabState,
   ) {}
-
-  /** Loads the results of earlier drills while the lab is shown. Returns a function that stops it. */
-  watch(): () => void {
-    return this.lab.client.subscribe('drills', {}, (kept) => (this.#kept = kept));
-  }
-
-  /** Whether the comparison of all drills is open. Reactive. */
-  get compares(): boolean {
-    return this.#compares;
-  }
-
-  compare(): void {
-    this.#compares = true;
-  }
 
   /** The results of the drill that is shown. Null if there is none. Reactive. */
   get drill(): DrillView | null {
@@ -63,11 +47,6 @@ export class DrillTasks {
 
   get title(): string {
     return this.#run?.title ?? '';
-  }
-
-  /** The results of earlier drills of all labs, newest first. Null until they are loaded. Reactive. */
-  get kept(): readonly StoredDrill[] | null {
-    return this.#kept;
   }
 
   /** The running step after the measurement, e.g. bringing the node back. Null if there is none. Reactive. */
@@ -93,10 +72,6 @@ export class DrillTasks {
   /** Closes the drill. */
   close(): void {
     this.shell.leave(this.lab.name);
-  }
-
-  closeComparison(): void {
-    this.#compares = false;
   }
 
   async cancel(): Promise<void> {
@@ -146,25 +121,19 @@ export class DrillTasks {
     return fault !== 'process' || database.replicas.some((one) => one.node === node && one.kind !== 'none');
   }
 
-  /** Whether the recipe has drills. Reactive. */
-  get areOffered(): boolean {
-    return this.#database !== undefined;
-  }
-
   /** For the palette: drills on the current leader. */
   actions(): readonly Action[] {
     const database = this.#database;
     if (database === undefined) return [];
     const leader = quorumOf(database).leader ?? database.replicas.find(({ leads, answers }) => leads && answers)?.node;
     const why = this.lab.live?.runId !== null ? words.busy : leader === undefined ? words.noLeader : null;
-    const drills = faults.map((fault): Action => ({
+    return faults.map((fault): Action => ({
       id: `drill:${fault}`,
       title: words.title(fault, words.leaderOf(database.short)),
       group: words.group,
       ...(why === null ? {} : { unavailable: why }),
       run: () => void (leader === undefined ? undefined : this.start(fault, leader)),
     }));
-    return [...drills, { id: 'drill:compare', title: words.compare, group: words.group, run: () => this.compare() }];
   }
 
   /** Asks first, then breaks the node and shows the measurement. */

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { storedResult, type DrillView, type StoredDrill, type Tick } from '../../../shared/model/drill.ts';
 import { lapRows, resultFacts, seconds, stopwatch, writesText } from './drill-text.ts';
 import { labWords } from '../words.ts';
-import { barsOf, variantOf } from './result-bars.ts';
+import { barsOf, variantOf } from '../../results/drill/result-bars.ts';
 
 const at = 1_000_000;
 const tick = (ms: number, ok: boolean | null): Tick => ({ ms, ok, took: ok === null ? null : 5 });

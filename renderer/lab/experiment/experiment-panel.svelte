@@ -6,9 +6,9 @@
   import ConductedPanel from '../../run/conducted-panel.svelte';
   import type { LabState } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
-  import Findings from './findings.svelte';
-  import Outcome from './outcome.svelte';
-  import Plot from './plot.svelte';
+  import Findings from '../../results/experiment/findings.svelte';
+  import Outcome from '../../results/experiment/outcome.svelte';
+  import Plot from '../../results/experiment/plot.svelte';
 
   interface Props {
     run: RunView;

@@ -1,6 +1,7 @@
 import FlaskConical from '@lucide/svelte/icons/flask-conical';
 import type { ExperimentAsked } from '../../../shared/model/experiment.ts';
 import type { Action } from '../../lib/actions.svelte.ts';
+import { resultsRoute } from '../../lib/route.svelte.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { MenuItem } from '../../parts/kinds.ts';
 import type { LabState } from '../lab-state.svelte.ts';
@@ -8,8 +9,7 @@ import { labWords } from '../words.ts';
 
 const words = labWords.experiment;
 
-/** `reports`: the list without ids, one report, or two that are compared. */
-export type ExperimentDialog = { readonly of: 'start' } | { readonly of: 'reports'; readonly ids: readonly string[] };
+export type ExperimentDialog = { readonly of: 'start' };
 
 /** Starts the experiments of one lab, and opens their reports. */
 export class ExperimentTasks {
@@ -35,8 +35,8 @@ export class ExperimentTasks {
     this.dialog = { of: 'start' };
   };
 
-  readonly showReports = (...ids: readonly string[]): void => {
-    this.dialog = { of: 'reports', ids };
+  readonly showReport = (id: string): void => {
+    this.shell.router.go(resultsRoute(this.lab.name, id));
   };
 
   readonly close = (): void => {
@@ -74,7 +74,6 @@ export class ExperimentTasks {
         ...(obstacle === null ? {} : { unavailable: obstacle }),
         run: this.choose,
       },
-      { id: 'experiment:reports', title: words.kept.palette, group, run: () => this.showReports() },
     ];
   }
 }

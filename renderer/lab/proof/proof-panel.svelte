@@ -5,11 +5,11 @@
   import { getShell } from '../../lib/shell.svelte.ts';
   import Button from '../../parts/button.svelte';
   import RichText from '../../parts/rich-text.svelte';
+  import ProofTable from '../../results/proof/proof-table.svelte';
   import ConductedPanel from '../../run/conducted-panel.svelte';
   import { SnapshotTasks } from '../../snapshots/snapshot-tasks.ts';
   import type { LabState } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
-  import ProofTable from './proof-table.svelte';
 
   interface Props {
     run: RunView;

@@ -41,17 +41,6 @@ export const drillWords = {
     broughtBack: (node: string) => `${node} is back`,
     retry: 'Try again',
     neverBegun: 'the drill ended before the fault, so nothing was broken',
-    compare: 'Compare drills',
-    comparisonLead:
-      'The drills of all labs, newest first. "New leader" and "First good write" count from the fault, "No writes" from the last good write before it.',
-    closeCompare: 'Close',
-    save: 'Save as CSV',
-    led: 'was the leader',
-    unchecked: 'not checked',
-    asking: 'Waiting for a response',
-    noneYet: 'No drills yet',
-    noneYetWhy:
-      'A drill breaks a node while a client writes. The results of all labs appear here, whether started in the app or on the command line.',
     path: 'Data path',
     pings: (from: string, to: string, answered: number, sent: number, gap?: number) =>
       `${from} → ${to}: ${answered} of ${sent} pings${gap === undefined ? '' : `, none for ${(gap / 1000).toFixed(1)} s`}`,
@@ -77,24 +66,7 @@ export const drillWords = {
     canary: (database: string, node: string, every: number) => `${database}, from ${node} every ${every} ms`,
     ticks: 'Canary',
     ticksLabel: (acknowledged: number, failed: number) => `${acknowledged} acknowledged, ${failed} failed`,
-    earlier: 'Previous drills',
-    kept: 'of all labs',
-    columns: {
-      lab: 'Lab',
-      fault: 'Fault',
-      bar: (end: string) => `0 to ${end}`,
-      leader: 'New leader',
-      write: 'First good write',
-      gap: 'No writes',
-      lost: 'Lost writes',
-    },
-    axis: (end: string) =>
-      `The bars show the time until a new leader, then until the first good write. The longest is ${end}.`,
     none: '–',
-    noneFailed: 'none failed',
-    never: 'still failing',
-    lostMark: (number: number) => `${number} lost`,
-    faults: { kill: 'kill', pause: 'pause', cut: 'disconnect', process: 'kill server' } satisfies Record<Fault, string>,
     lane: (database: string) => `${database} writes`,
   },
 } as const;

@@ -151,7 +151,7 @@ export const runWords = {
       removed: 'Removed',
       remained: 'Remaining',
       nothingRemained: 'Nothing is left.',
-      keptSnapshots: 'You can restore the lab from them on Home.',
+      keptSnapshots: 'You can restore the lab from them in Results.',
       terminals: (number: number) => `${number} closed`,
       in: (time: string) => `in ${time}`,
       kinds: { container: 'Containers', network: 'Networks', volume: 'Volumes', snapshot: 'Snapshots' },

@@ -1,5 +1,4 @@
 import { listed } from '../../../shared/text/sentences.ts';
-import { count } from '../format.ts';
 
 const areOrIs = (nodes: readonly string[]) => (nodes.length > 1 ? 'are' : 'is');
 const wereOrWas = (nodes: readonly string[]) => (nodes.length > 1 ? 'were' : 'was');
@@ -9,7 +8,7 @@ export const snapshotWords = {
   snapshots: {
     take: 'Take snapshot',
     takeAs: 'Take snapshot as…',
-    restore: 'Restore…',
+    restore: 'Show snapshots',
     takeOf: (lab: string) => `Take a snapshot of ${lab}`,
     takeOfAs: (lab: string) => `Take a snapshot of ${lab} as…`,
     restoreOf: (lab: string) => `Restore ${lab} to a snapshot…`,
@@ -25,15 +24,10 @@ export const snapshotWords = {
     name: 'Name',
     nameHelp: 'Lowercase letters, digits and hyphens. Leave it empty for the next free name.',
 
-    listTitle: (lab: string) => `Snapshots of ${lab}`,
-    loading: 'Looking for snapshots…',
     none: 'No snapshots yet',
     noneText: (lab: string) =>
       `A snapshot saves all nodes of ${lab} at one moment, with their disks. You can restore ${lab} to it at any time.`,
-    columns: { name: 'Name', taken: 'Taken', nodes: 'Nodes', size: 'Size', actions: 'Actions' },
     interrupted: 'Interrupted: cannot be restored',
-    restoreTo: (name: string) => `Restore to ${name}…`,
-    removeRow: (name: string) => `Remove ${name}…`,
 
     askRestore: (lab: string, name: string) => `Restore ${lab} to ${name}?`,
     lost: (moment: string) => `All changes since ${moment} are lost.`,
@@ -48,13 +42,5 @@ export const snapshotWords = {
     onlyCopy: (lab: string) => `${lab} was destroyed. Without a snapshot it cannot be restored.`,
     uses: (size: string) => `The snapshot uses ${size}.`,
     removeGo: (name: string) => `Remove ${name}`,
-
-    ofDestroyed: 'Snapshots of destroyed labs',
-    ofLab: (name: string, lab: string) => `${name} of ${lab}`,
-    restoreLab: 'Restore',
-    restoreLabTo: (lab: string, name: string) => `Restore ${lab} to ${name}`,
-    remove: 'Remove…',
-    about: (recipe: string, nodes: number) => [recipe, count(nodes, 'node')].filter((part) => part !== '').join(' · '),
-    taken: (age: string, size: string) => `Taken ${age} · ${size}`,
   },
 } as const;

@@ -3,7 +3,6 @@ import { extname, join } from 'node:path';
 import type { Page, WebSocketRoute } from '@playwright/test';
 import { dockerLines } from '../../../electron/engines/docker/lines.ts';
 import type { WireError } from '../../../shared/errors.ts';
-import type { StoredDrill } from '../../../shared/model/drill.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import type { LabHistory } from '../../../shared/model/history.ts';
 import type { LabSummary, LabView, PastView } from '../../../shared/model/lab.ts';
@@ -41,8 +40,6 @@ export class Door {
   history: LabHistory = { entries: [] };
   /** What a page gets when it asks for more of a log. */
   longLog: LogBatch = election();
-  /** Stored results of drills. */
-  #drills: readonly StoredDrill[] = [];
   #network: LogicalNetwork | null = null;
   /** The subscriptions to the logical network. */
   readonly networkTopics = new Set<number>();
@@ -54,7 +51,6 @@ export class Door {
   readonly #watched = new Map<number, string>();
   readonly #runsTopics = new Set<number>();
   readonly #labsTopics = new Set<number>();
-  readonly #drillTopics = new Set<number>();
   /** Of other topics: the values by their names, and the names by subscription. */
   readonly #values = new Map<string, unknown>();
   readonly #others = new Map<number, string>();
@@ -130,12 +126,6 @@ export class Door {
   /** Sends the list of labs. */
   labs(labs: readonly LabSummary[]): void {
     for (const id of this.#labsTopics) this.#send({ t: 'value', id, value: labs });
-  }
-
-  /** Sends the results of drills. */
-  keptDrills(drills: readonly StoredDrill[]): void {
-    this.#drills = drills;
-    for (const id of this.#drillTopics) this.#send({ t: 'value', id, value: drills });
   }
 
   /** Sends the walkthrough of the lab. */
@@ -232,9 +222,6 @@ export class Door {
     } else if (name === 'recording') {
       this.#recordingTopics.add(id);
       value(null);
-    } else if (name === 'drills') {
-      this.#drillTopics.add(id);
-      value(this.#drills);
     } else if (name === 'terminal') value(this.#info(input['terminalId'] ?? ''));
     else if (name === 'run' && this.#runs.has(input['runId'] ?? '')) {
       this.#watched.set(id, input['runId'] ?? '');

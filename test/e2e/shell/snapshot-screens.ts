@@ -36,22 +36,23 @@ export const snapshotScreens: readonly Screen[] = [
     },
     says: 'The node image and these snapshots are kept: before-upgrade',
   },
-  { name: 'snapshots', scene: saved, act: fromMenu('Restore…'), says: 'Interrupted: cannot be restored' },
-  { name: 'snapshots-none', scene: { labs }, act: fromMenu('Restore…'), says: 'No snapshots yet' },
+  { name: 'snapshots', scene: saved, act: fromMenu('Show snapshots'), says: 'All nodes of a at one moment' },
+  { name: 'snapshots-none', scene: { labs }, act: fromMenu('Show snapshots'), says: 'No snapshots yet' },
   { name: 'snapshot-as', scene: { labs }, act: fromMenu('Take snapshot as…'), says: 'Leave it empty' },
   {
     name: 'snapshot-restore',
     scene: saved,
     act: async (page) => {
-      await fromMenu('Restore…')(page);
-      await button('Restore to before-upgrade…')(page);
+      await fromMenu('Show snapshots')(page);
+      await button('Restore…')(page);
     },
     says: 'node-3 was added since then and is removed.',
   },
   {
-    name: 'home-kept',
+    name: 'snapshot-kept',
     scene: { labs: [lab('b', ['running'])], calls: { 'snapshot.list': snapshots(snapshot('old', 'snapshot-1')) } },
-    says: 'Snapshots of destroyed labs',
+    hash: '#/results/snapshot:old:snapshot-1',
+    says: 'old was destroyed.',
   },
   {
     name: 'home-restoring',

@@ -24,6 +24,7 @@ export interface Scene {
   readonly events?: readonly LabEvent[];
   readonly walkthroughs?: readonly WalkthroughCard[];
   readonly walkthroughFile?: WalkthroughFile;
+  readonly results?: TopicValue<'results'>;
   readonly damaged?: TopicValue<'damaged'>;
   /** The backend never responds. */
   readonly mute?: true;
@@ -198,7 +199,7 @@ export function setScene(scene: Scene): Promise<BrowserDoor> {
         },
         history: always<'history'>({ entries: [] }),
         damaged: always<'damaged'>(scene.damaged ?? []),
-        drills: always<'drills'>([]),
+        results: always<'results'>(scene.results ?? []),
         experiments: always<'experiments'>([]),
         events: always<'events'>(scene.events ?? []),
         network: silent,

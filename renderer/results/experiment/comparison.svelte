@@ -1,8 +1,8 @@
 <script lang="ts">
   import { experimentFigures, type ExperimentView } from '../../../shared/model/experiment.ts';
-  import { getLab } from '../lab-state.svelte.ts';
-  import { labWords } from '../words.ts';
-  import FigureTable from './figure-table.svelte';
+  import { seconds } from '../../lib/clock.svelte.ts';
+  import FigureTable from '../figure-table.svelte';
+  import { resultWords } from '../words.ts';
   import { aboutOf, figureOf, type Figure } from './figures.ts';
   import Outcome from './outcome.svelte';
   import Plot from './plot.svelte';
@@ -12,8 +12,7 @@
   }
   let { views }: Props = $props();
 
-  const lab = getLab();
-  const words = labWords.experiment.kept;
+  const words = resultWords.experiment;
   const figures: readonly Figure[] = [
     'acknowledged',
     'lost',
@@ -29,7 +28,7 @@
   const longest = $derived(Math.max(...views.map(({ duration }) => duration)));
   const letterOf = (index: number) => String.fromCharCode(65 + index);
   const rows = $derived([
-    [words.figures.experiment, ...figures.map((figure) => words.figures[figure])],
+    [resultWords.kinds.experiment[0], ...figures.map((figure) => words.figures[figure])],
     ...views.flatMap((view, index) => {
       const stored = experimentFigures(view);
       return stored === null ? [] : [[letterOf(index), ...figures.map((figure) => figureOf(stored, figure))]];
@@ -40,8 +39,8 @@
 <div class="both">
   {#each views as view, index (view.id)}
     <div>
-      <h3>{letterOf(index)}: {view.title}</h3>
-      <p class="sub t12">{aboutOf(view, lab.present)}</p>
+      <h2>{letterOf(index)}: {view.title}</h2>
+      <p class="sub t12">{aboutOf(view, seconds.now)}</p>
     </div>
   {/each}
   {#each views as view (view.id)}<Outcome {view} />{/each}
@@ -55,7 +54,7 @@
     grid-template-columns: minmax(0, 1fr) minmax(0, 1fr);
     gap: 12px 24px;
   }
-  h3,
+  h2,
   p {
     overflow-wrap: anywhere;
   }

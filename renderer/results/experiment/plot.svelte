@@ -1,7 +1,7 @@
 <script lang="ts">
   import { plotOf } from '../../../shared/experiment/plot.ts';
   import type { ExperimentView, WritePoint } from '../../../shared/model/experiment.ts';
-  import { labWords } from '../words.ts';
+  import { resultWords } from '../words.ts';
 
   interface Props {
     view: ExperimentView;
@@ -10,7 +10,7 @@
   }
   let { view, atLeast = 1000 }: Props = $props();
 
-  const words = labWords.experiment.plot;
+  const words = resultWords.experiment.plot;
   let width = $state(0);
   const plot = $derived(width === 0 ? null : plotOf(view, width, atLeast));
 

@@ -2,7 +2,7 @@
   import { verdictWords } from '../../../shared/experiment/report-words.ts';
   import type { ExperimentView } from '../../../shared/model/experiment.ts';
   import Mark from '../../parts/mark.svelte';
-  import { labWords } from '../words.ts';
+  import { resultWords } from '../words.ts';
   import { verdictMarks } from './figures.ts';
 
   interface Props {
@@ -13,7 +13,7 @@
 
 <p class={view.verdict ?? 'unknown'}>
   <Mark kind={verdictMarks[view.verdict ?? 'unknown']} size={20} />
-  <b>{verdictWords(view) ?? labWords.experiment.report.unchecked}</b>
+  <b>{verdictWords(view) ?? resultWords.experiment.unchecked}</b>
 </p>
 
 <style>

@@ -1,9 +1,9 @@
 <script lang="ts">
-  import type { Judgement, ProofView } from '../../../shared/model/proof.ts';
+  import type { ProofView } from '../../../shared/model/proof.ts';
   import { trialCells, trialNotes } from '../../../shared/text/proof-words.ts';
-  import type { MarkKind } from '../../parts/kinds.ts';
+  import { proofWords } from '../../lab/words/proof.ts';
   import Mark from '../../parts/mark.svelte';
-  import { labWords } from '../words.ts';
+  import { judgementMarks as marks } from './text.ts';
 
   interface Props {
     proof: ProofView;
@@ -12,8 +12,7 @@
   }
   let { proof, isRunning }: Props = $props();
 
-  const text = labWords.proof;
-  const marks: Readonly<Record<Judgement, MarkKind>> = { right: 'ok', 'too-careful': 'warn', 'too-much': 'danger' };
+  const text = proofWords.proof;
   const nodes = $derived([...new Set([...proof.nodes, ...proof.skipped.map(({ node }) => node)])]);
 </script>
 

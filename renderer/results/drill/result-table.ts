@@ -1,11 +1,11 @@
 import type { StoredDrill } from '../../../shared/model/drill.ts';
 import { took } from '../../lib/format.ts';
-import { drillWords } from '../words/drill.ts';
+import { resultWords } from '../words.ts';
 
-const words = drillWords.drill;
+const words = resultWords.drill.gap;
 
 /** A time of a result. Results of earlier versions lack some. */
-export const timeOf = (ms: number | null | undefined): string => (ms == null ? words.none : took(ms));
+export const timeOf = (ms: number | null | undefined): string => (ms == null ? resultWords.noValue : took(ms));
 
 /** How long writes stopped: the number on the stopwatch of the drill. */
 export function gapOf({ outcome, gap, write }: StoredDrill): string {

@@ -2,9 +2,9 @@ import { timeWords } from '../../../shared/experiment/report-words.ts';
 import type { ExperimentVerdict, ExperimentView, StoredExperiment } from '../../../shared/model/experiment.ts';
 import { moment } from '../../lib/format.ts';
 import type { MarkKind } from '../../parts/kinds.ts';
-import { experimentWords } from '../words/experiment.ts';
+import { resultWords } from '../words.ts';
 
-const words = experimentWords.experiment;
+const words = resultWords.experiment;
 
 /** The mark of each verdict. */
 export const verdictMarks: Readonly<Record<ExperimentVerdict, MarkKind>> = {
@@ -14,7 +14,7 @@ export const verdictMarks: Readonly<Record<ExperimentVerdict, MarkKind>> = {
 };
 
 /** A figure of an experiment. */
-export type Figure = Exclude<keyof typeof words.kept.figures, 'experiment'>;
+export type Figure = keyof typeof words.figures;
 
 const times: readonly Figure[] = ['maxAge', 'withoutWrites', 'longestGap', 'latency'];
 
@@ -22,7 +22,7 @@ const times: readonly Figure[] = ['maxAge', 'withoutWrites', 'longestGap', 'late
 export function figureOf(stored: StoredExperiment, figure: Figure): string {
   const value = stored[figure];
   const needsCheck = figure === 'lost' || figure === 'staleReads' || figure === 'maxAge';
-  if (needsCheck && stored.verdict === 'unknown') return words.kept.notKnown;
+  if (needsCheck && stored.verdict === 'unknown') return words.notKnown;
   if (value === null) return '-';
   return times.includes(figure) ? timeWords(value) : String(value);
 }
@@ -34,7 +34,7 @@ export function aboutOf(
 ): string {
   return [
     `${lab} (${[recipe, ...settings].join(', ')})`,
-    ...(seed === undefined ? [] : [words.report.seed(seed)]),
+    ...(seed === undefined ? [] : [words.seed(seed)]),
     ...(at === null ? [] : [moment(at, now)]),
   ].join(' · ');
 }

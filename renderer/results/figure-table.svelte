@@ -1,5 +1,5 @@
 <script lang="ts">
-  import Unbroken from '../../parts/unbroken.svelte';
+  import Unbroken from '../parts/unbroken.svelte';
 
   interface Props {
     name: string;

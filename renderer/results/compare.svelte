@@ -1,0 +1,74 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import type { Result } from '../../shared/model/result.ts';
+  import { seconds } from '../lib/clock.svelte.ts';
+  import { moment } from '../lib/format.ts';
+  import { latestAnswer } from '../lib/latest-answer.svelte.ts';
+  import { getShell } from '../lib/shell.svelte.ts';
+  import Failure from '../parts/failure.svelte';
+  import { runsBefore } from './answers.ts';
+  import { variantOf } from './drill/result-bars.ts';
+  import Comparison from './experiment/comparison.svelte';
+  import type { Row } from './rows.ts';
+  import RunsTable from './runs-table.svelte';
+  import { resultWords as words } from './words.ts';
+
+  interface Props {
+    /** A drill or an experiment. */
+    result: Result;
+    /** All of its kind that have figures, including itself. */
+    peers: readonly Result[];
+    all: readonly Row[];
+    lab: string | null;
+  }
+  let { result, peers, all, lab }: Props = $props();
+
+  const { client } = getShell();
+  const own = untrack(() => result);
+  const others = $derived(peers.filter(({ id }) => id !== own.id));
+  let other = $state(untrack(() => (runsBefore(own, peers, 1)[0] ?? others[0])?.id ?? ''));
+  const reports = latestAnswer(() =>
+    own.kind === 'experiment'
+      ? Promise.all([own.id, other].map((id) => client.call('experiment.report', { id })))
+      : null,
+  );
+
+  function nameOf(one: Result): string {
+    const row = all.find(({ id }) => id === one.id);
+    const variant = one.kind === 'drill' && one.figures !== null ? variantOf(one.figures) : '';
+    return [row?.labText, variant, row?.subject].filter(Boolean).join(' · ');
+  }
+</script>
+
+{#if own.kind === 'experiment'}
+  <label class="row">
+    {words.compare.other}
+    <select bind:value={other}>
+      {#each others as one (one.id)}<option value={one.id}>{nameOf(one)} · {moment(one.at, seconds.now)}</option>{/each}
+    </select>
+  </label>
+  {#if reports.error !== null}<Failure error={reports.error} />
+  {:else if reports.value !== null}<Comparison views={reports.value} />{/if}
+{:else}
+  <RunsTable
+    name={words.drill.all}
+    results={peers}
+    column={[words.drill.which, peers.map(nameOf)]}
+    own={own.id}
+    {lab}
+  />
+{/if}
+
+<style>
+  label {
+    white-space: nowrap;
+  }
+  select {
+    min-width: 0;
+    height: 28px;
+    padding: 0 4px;
+    border: 1px solid var(--edge);
+    border-radius: var(--r-4);
+    background: var(--surface);
+  }
+</style>

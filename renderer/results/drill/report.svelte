@@ -1,0 +1,79 @@
+<script lang="ts">
+  import type { DrillView } from '../../../shared/model/drill.ts';
+  import { lapRows, resultFacts } from '../../lab/drill/drill-text.ts';
+  import Ticks from '../../lab/drill/ticks.svelte';
+  import { drillWords } from '../../lab/words/drill.ts';
+  import Unbroken from '../../parts/unbroken.svelte';
+  import FigureTable from '../figure-table.svelte';
+  import Fold from '../fold.svelte';
+  import Part from '../part.svelte';
+  import type { ReportProps } from '../report-props.ts';
+  import { resultWords } from '../words.ts';
+
+  interface Props extends ReportProps {
+    drill: DrillView;
+  }
+  let { drill, before, steps }: Props = $props();
+
+  const words = resultWords.drill;
+  const { canary, clients = [], writes } = $derived(drill);
+  const worked = $derived(resultFacts(drill));
+  const clientRows = $derived(
+    clients.map(({ node, acknowledged, refused, unknown, lost }) =>
+      [node, acknowledged, refused, unknown, lost ?? words.unchecked].map(String),
+    ),
+  );
+</script>
+
+{#if drill.left !== null}<p class="c-warn">{drill.left}</p>{/if}
+<Part title={words.ticks} note={drillWords.drill.canary(drill.database, canary.from, canary.every)}>
+  <div><Ticks {drill} /></div>
+</Part>
+<div class="both">
+  <Part title={words.laps} note={words.sinceFault}>
+    <ol>
+      {#each lapRows(drill) as { id, title, time } (id)}<li>
+          <time class="sub">{time}</time><span><Unbroken text={title} /></span>
+        </li>{/each}
+    </ol>
+  </Part>
+  <Part title={worked.title} note={worked.note}>
+    <dl>
+      {#each worked.facts as { name, value }, index (index)}
+        <dt class="sub">{name}</dt>
+        <dd><Unbroken text={value} /></dd>
+      {/each}
+    </dl>
+  </Part>
+</div>
+{@render before()}
+<div>
+  <Fold title={words.clients} count={clients.length}>
+    <FigureTable name={words.clients} rows={[words.clientColumns, ...clientRows]} />
+    {#if writes.why !== null}<p class="sub t12">{words.lastError(writes.why)}</p>{/if}
+  </Fold>
+  {@render steps()}
+</div>
+
+<style>
+  .both {
+    display: grid;
+    grid-template-columns: repeat(2, minmax(0, 1fr));
+    gap: 32px;
+  }
+  li,
+  dl {
+    display: grid;
+    grid-template-columns: 72px minmax(0, 1fr);
+    gap: 4px 12px;
+  }
+  li {
+    grid-template-columns: 52px minmax(0, 1fr);
+  }
+  li + li {
+    margin-top: 4px;
+  }
+  time {
+    text-align: right;
+  }
+</style>

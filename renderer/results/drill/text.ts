@@ -1,0 +1,33 @@
+import { timeWords } from '../../../shared/experiment/report-words.ts';
+import type { StoredDrill } from '../../../shared/model/drill.ts';
+import type { Answer, KindText } from '../kind.ts';
+import { resultWords } from '../words.ts';
+import { variantOf } from './result-bars.ts';
+import { gapOf, timeOf } from './result-table.ts';
+
+const words = resultWords.drill;
+
+function answer({ outcome, lost, gap, write }: StoredDrill): Answer {
+  if (lost !== null && lost > 0) return { mark: 'danger', title: words.lost(lost) };
+  if (outcome === 'limit') return { mark: 'danger', title: gap === null ? words.neverBack : words.notStable };
+  const mark = lost === null ? 'warn' : 'ok';
+  if (outcome === 'uninterrupted') return { mark, title: words.noneFailed };
+  // Earlier versions only stored the time since the fault.
+  return { mark, title: gap == null ? words.back(timeWords(write ?? 0)) : words.stopped(timeWords(gap)) };
+}
+
+/** Drills in words. */
+export const drillText: KindText<StoredDrill> = {
+  answer,
+  subject: ({ fault, node, led }) => words.fault(fault, led ? null : node),
+  figures: (drill) => [
+    { name: words.figures.gap, value: gapOf(drill) },
+    { name: words.figures.leader, value: timeOf(drill.leader) },
+    { name: words.figures.write, value: timeOf(drill.write) },
+    { name: words.figures.lost, value: String(drill.lost ?? words.unchecked), isBad: (drill.lost ?? 0) > 0 },
+  ],
+  test: (drill) => ({
+    key: `${drill.fault} ${String(drill.led)}`,
+    traits: [variantOf(drill), drill.node].filter((trait) => trait !== ''),
+  }),
+};

@@ -1,0 +1,36 @@
+<script lang="ts">
+  import { clientTable, faultTable, findings } from '../../../shared/experiment/report-words.ts';
+  import type { ExperimentView } from '../../../shared/model/experiment.ts';
+  import FigureTable from '../figure-table.svelte';
+  import Fold from '../fold.svelte';
+  import Part from '../part.svelte';
+  import type { ReportProps } from '../report-props.ts';
+  import { resultWords } from '../words.ts';
+  import Findings from './findings.svelte';
+  import Plot from './plot.svelte';
+
+  interface Props extends ReportProps {
+    view: ExperimentView;
+  }
+  let { view, before, steps }: Props = $props();
+
+  const words = resultWords.experiment;
+</script>
+
+<Part title={words.plot.title}><Plot {view} /></Part>
+{@render before()}
+<div>
+  <Fold title={words.findings} count={findings(view).length + view.left.length} open={view.left.length > 0}>
+    <Findings {view} />
+  </Fold>
+  <Fold title={words.clients} count={view.clients.length}>
+    <FigureTable name={words.clients} rows={clientTable(view)} />
+    {#each view.clients as { node, why } (node)}
+      {#if why !== null}<p class="sub t12">{words.lastError(node, why)}</p>{/if}
+    {/each}
+  </Fold>
+  <Fold title={words.faults} count={view.faults.length}
+    ><FigureTable name={words.faults} rows={faultTable(view)} /></Fold
+  >
+  {@render steps()}
+</div>

@@ -1,0 +1,38 @@
+import type { StoredExperiment } from '../../../shared/model/experiment.ts';
+import type { Answer, KindText } from '../kind.ts';
+import { resultWords } from '../words.ts';
+import { figureOf } from './figures.ts';
+
+const words = resultWords.experiment;
+
+function answer({ verdict, lost, acknowledged, staleReads, complete }: StoredExperiment): Answer {
+  if (verdict === 'unknown') return { mark: 'warn', title: words.unknown };
+  if (verdict === 'lost') return { mark: 'danger', title: words.lost(lost ?? 0, acknowledged) };
+  return { mark: complete && staleReads === 0 ? 'ok' : 'warn', title: words.kept(staleReads ?? 0) };
+}
+
+/** Experiments in words. */
+export const experimentText: KindText<StoredExperiment> = {
+  answer,
+  subject: ({ title, settings, seed, complete }) =>
+    [
+      title,
+      ...(seed === undefined ? [] : [words.seed(seed)]),
+      ...settings,
+      ...(complete ? [] : [words.incomplete]),
+    ].join(', '),
+  figures: (stored) =>
+    (['lost', 'withoutWrites', 'staleReads', 'acknowledged'] as const).map((figure) => ({
+      name: words.figures[figure],
+      value: figureOf(stored, figure),
+      isBad: figure === 'lost' && stored.verdict === 'lost',
+    })),
+  test: ({ name, seed, lab, recipe, settings, complete }) => ({
+    key: `${name} ${String(seed)}`,
+    traits: [
+      ...(lab.startsWith(recipe) ? [] : [recipe]),
+      ...(settings.length === 0 ? [words.defaults] : settings),
+      ...(complete ? [] : [words.incomplete]),
+    ],
+  }),
+};

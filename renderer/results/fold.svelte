@@ -1,0 +1,43 @@
+<script lang="ts">
+  import ChevronRight from '@lucide/svelte/icons/chevron-right';
+  import type { Snippet } from 'svelte';
+  import Icon from '../parts/icon.svelte';
+
+  interface Props {
+    title: string;
+    /** How many things it has. */
+    count: number;
+    open?: boolean;
+    children: Snippet;
+  }
+  let { title, count, open = false, children }: Props = $props();
+</script>
+
+{#if count > 0}
+  <details {open}>
+    <summary class="sub t12"><Icon icon={ChevronRight} size={14} />{title} <span class="dim">{count}</span></summary>
+    <div>{@render children()}</div>
+  </details>
+{/if}
+
+<style>
+  details {
+    border-top: 1px solid var(--line);
+  }
+  summary {
+    display: flex;
+    gap: 6px;
+    align-items: center;
+    height: 36px;
+    cursor: pointer;
+  }
+  [open] > summary > :global(svg) {
+    transform: rotate(90deg);
+  }
+  [open] > div {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 6px;
+    padding: 0 0 16px 20px;
+  }
+</style>

@@ -1,0 +1,39 @@
+import { resultOfRun, type Result } from '../../shared/model/result.ts';
+import type { RunView } from '../../shared/model/run.ts';
+import type { Action } from '../lib/actions.svelte.ts';
+import { resultsRoute, type ResultsRoute } from '../lib/route.svelte.ts';
+import type { Shell } from '../lib/shell.svelte.ts';
+import { words } from '../lib/words.ts';
+import { resultWords } from './words.ts';
+
+/** Where the result of a run is shown, inside the screen of its lab. Null for a run that leaves none. */
+export function routeOfResult(run: RunView): ResultsRoute | null {
+  const result = resultOfRun(run);
+  return result && resultsRoute(run.lab, result.id);
+}
+
+/** The stored result of a run, once there is one. Reactive. */
+export function storedResultOf({ stores }: Shell, run: RunView): Result | undefined {
+  const id = resultOfRun(run)?.id;
+  return stores.results?.find((result) => result.id === id);
+}
+
+/** Whether it belongs to the lab that has this name now. */
+export const isOfLab = (result: Pick<Result, 'lab' | 'ofEarlierLab'>, lab: string): boolean =>
+  result.lab === lab && result.ofEarlierLab !== true;
+
+/** How many results a lab has, or all labs. Snapshots do not count, since listing them takes the engine some time. Reactive. */
+export function resultCount({ stores }: Shell, lab: string | null): number {
+  return (stores.results ?? []).filter((result) => lab === null || isOfLab(result, lab)).length;
+}
+
+/** For the palette. @param lab the lab whose screen is shown */
+export function resultActions(shell: Shell, lab: string | null): readonly Action[] {
+  const { all, of, also } = resultWords.palette;
+  const group = words.palette.groups.go;
+  const go = (to: string | null) => () => shell.router.go(resultsRoute(to));
+  return [
+    ...(lab === null ? [] : [{ id: `results:${lab}`, lab, group, title: of(lab), also, run: go(lab) }]),
+    { id: 'results', group, title: all, also, run: go(null) },
+  ];
+}

@@ -1,0 +1,33 @@
+<script lang="ts">
+  import type { ProofView } from '../../../shared/model/proof.ts';
+  import { putBackWords } from '../../../shared/text/proof-words.ts';
+  import RichText from '../../parts/rich-text.svelte';
+  import Fold from '../fold.svelte';
+  import type { ReportProps } from '../report-props.ts';
+  import { resultWords } from '../words.ts';
+  import ProofTable from './proof-table.svelte';
+
+  interface Props extends ReportProps {
+    proof: ProofView;
+  }
+  let { proof, before, steps }: Props = $props();
+
+  const afterwards = $derived(proof.changes === null ? [] : [...putBackWords(proof), ...proof.changes]);
+</script>
+
+<div class="table"><ProofTable {proof} isRunning={false} /></div>
+{@render before()}
+<div>
+  <Fold title={resultWords.proof.afterwards} count={afterwards.length} open={(proof.changes?.length ?? 0) > 0}>
+    {#each afterwards as line, index (index)}<p class="t12"><RichText text={line} /></p>{/each}
+  </Fold>
+  {@render steps()}
+</div>
+
+<style>
+  .table {
+    border: 1px solid var(--line);
+    border-radius: var(--r-8);
+    overflow: hidden;
+  }
+</style>

@@ -1,0 +1,42 @@
+import type { Judgement, StoredProof } from '../../../shared/model/proof.ts';
+import { proofSummary } from '../../../shared/text/proof-words.ts';
+import type { MarkKind } from '../../parts/kinds.ts';
+import type { KindText } from '../kind.ts';
+import { resultWords } from '../words.ts';
+
+const words = resultWords.proof;
+
+/** The mark of each judgement. */
+export const judgementMarks: Readonly<Record<Judgement, MarkKind>> = {
+  right: 'ok',
+  'too-careful': 'warn',
+  'too-much': 'danger',
+};
+
+function titleOf(proof: StoredProof): string {
+  const killed = proof.trials.filter(({ happened }) => happened !== 'no-first-write');
+  if (proof.judgement === 'right' && killed.length > 0) return words.right(proof.trials.length);
+  return proofSummary(proof)?.replace(/\.$/, '') ?? '';
+}
+
+function longestOf({ trials }: StoredProof): string {
+  const seconds = Math.max(0, ...trials.map(({ secondsWithoutWrites }) => secondsWithoutWrites));
+  const hasNoEnd = trials.some(({ happened }) => happened === 'no-writes' || happened === 'no-first-write');
+  return `${hasNoEnd ? '> ' : ''}${seconds.toFixed(1)} s`;
+}
+
+/** Proofs in words. */
+export const proofText: KindText<StoredProof> = {
+  answer: (proof) => ({ mark: judgementMarks[proof.judgement], title: titleOf(proof) }),
+  subject: () => '',
+  figures: (proof) => [
+    { name: words.figures.tried, value: String(proof.trials.length) },
+    {
+      name: words.figures.right,
+      value: String(proof.trials.filter(({ judgement }) => judgement === 'right').length),
+      isBad: proof.judgement === 'too-much',
+    },
+    { name: words.figures.longest, value: longestOf(proof) },
+  ],
+  test: ({ recipe, headline }) => ({ key: recipe, traits: [headline] }),
+};

@@ -1,0 +1,200 @@
+<script lang="ts">
+  import { seconds } from '../lib/clock.svelte.ts';
+  import { clockTime } from '../lib/format.ts';
+  import { resultsRoute, routeHash } from '../lib/route.svelte.ts';
+  import { getShell } from '../lib/shell.svelte.ts';
+  import Icon from '../parts/icon.svelte';
+  import Mark from '../parts/mark.svelte';
+  import Unbroken from '../parts/unbroken.svelte';
+  import { kindIcons } from './icons.ts';
+  import { byDay, type Row, type RowKind } from './rows.ts';
+  import { resultWords } from './words.ts';
+
+  interface Filter {
+    readonly showsAll: boolean;
+    readonly kind: RowKind | null;
+  }
+  interface Props extends Filter {
+    lab: string | null;
+    rows: readonly Row[];
+    shownId: string | undefined;
+    /** What is missing from the list. */
+    note: string | null;
+    onFilter: (filter: Filter) => void;
+  }
+  let { lab, rows, shownId, showsAll, kind, note, onFilter }: Props = $props();
+
+  const { router } = getShell();
+  const words = resultWords.list;
+  const kinds = Object.keys(resultWords.kinds) as readonly RowKind[];
+  /** The list is only made again each minute. */
+  const minute = $derived(Math.floor(seconds.now / 60_000));
+  const days = $derived(byDay(rows, minute * 60_000));
+  const tabStop = $derived(rows.some(({ id }) => id === shownId) ? shownId : rows[0]?.id);
+  let list = $state<HTMLElement | null>(null);
+
+  const linkOf = (id: string | undefined) =>
+    [...(list?.querySelectorAll('a') ?? [])].find((link) => link.dataset['id'] === id);
+  $effect(() => linkOf(shownId)?.scrollIntoView({ block: 'nearest' }));
+
+  /** The list is one stop for Tab, because it can have hundreds of rows. */
+  function onkeydown(event: KeyboardEvent, from: Row): void {
+    const index = rows.indexOf(from);
+    const to = { ArrowDown: index + 1, ArrowUp: index - 1, Home: 0, End: rows.length - 1 }[event.key];
+    const row = to === undefined ? undefined : rows[to];
+    if (row === undefined) return;
+    event.preventDefault();
+    router.replace(resultsRoute(lab, row.id));
+    linkOf(row.id)?.focus();
+  }
+</script>
+
+<nav aria-label={words.name}>
+  <div class="filters">
+    {#if lab === null}<b>{words.allLabs}</b>
+    {:else}
+      <div class="scope" role="group" aria-label={words.scope}>
+        <button aria-pressed={!showsAll} onclick={() => onFilter({ showsAll: false, kind })}>{words.thisLab}</button>
+        <button aria-pressed={showsAll} onclick={() => onFilter({ showsAll: true, kind })}>{words.allLabs}</button>
+      </div>
+    {/if}
+    <select
+      aria-label={words.filter}
+      bind:value={() => kind, (chosen: RowKind | null) => onFilter({ showsAll, kind: chosen })}
+    >
+      <option value={null}>{words.allKinds}</option>
+      {#each kinds as one (one)}<option value={one}>{resultWords.kinds[one][1]}</option>{/each}
+    </select>
+  </div>
+  <div class="days" bind:this={list}>
+    {#each days as [day, ofDay] (day)}
+      <h2>{day}</h2>
+      <ul>
+        {#each ofDay as row (row.id)}
+          {@const about = [resultWords.kinds[row.kind][0], row.subject, row.labText].filter((part) => part !== '')}
+          <li>
+            <a
+              href={routeHash(resultsRoute(lab, row.id))}
+              data-id={row.id}
+              aria-current={row.id === shownId ? 'true' : undefined}
+              tabindex={row.id === tabStop ? 0 : -1}
+              onkeydown={(event) => onkeydown(event, row)}
+            >
+              <span class="sign">
+                {#if row.mark === null}<Icon icon={kindIcons[row.kind]} />{:else}<Mark kind={row.mark} />{/if}
+              </span>
+              <span class="title"><Unbroken text={row.title} /></span>
+              <time>{row.at === 0 ? '' : clockTime(row.at).slice(0, 5)}</time>
+              <span class="about"><Unbroken text={about.join(' · ')} /></span>
+            </a>
+          </li>
+        {/each}
+      </ul>
+    {/each}
+    {#if note !== null}<p class="dim t12">{note}</p>{/if}
+  </div>
+</nav>
+
+<style>
+  nav {
+    display: grid;
+    grid-template-rows: auto minmax(0, 1fr);
+    grid-template-columns: minmax(0, 1fr);
+    border-right: 1px solid var(--line);
+    background: var(--sunken);
+  }
+  .filters {
+    display: flex;
+    align-items: center;
+    justify-content: space-between;
+    padding: 20px 16px 4px 20px;
+  }
+  .scope {
+    display: flex;
+    gap: 2px;
+    padding: 2px;
+    border-radius: 6px;
+    background: var(--hover);
+  }
+  button,
+  select {
+    border: 0;
+    border-radius: var(--r-4);
+    color: var(--ink-2);
+    font-size: 12px;
+    cursor: pointer;
+  }
+  button {
+    height: 24px;
+    padding: 0 10px;
+    background: none;
+  }
+  button[aria-pressed='true'] {
+    background: var(--surface);
+    color: var(--ink);
+    font-weight: var(--strong);
+    box-shadow: 0 0 0 1px var(--line-2);
+  }
+  select {
+    height: 28px;
+    padding: 0 4px;
+    background: var(--sunken);
+    field-sizing: content;
+  }
+  select:hover {
+    background: var(--hover);
+  }
+  .days {
+    padding-bottom: 12px;
+    overflow-y: auto;
+    scrollbar-width: thin;
+  }
+  h2,
+  p {
+    padding: 14px 20px 4px;
+  }
+  h2 {
+    color: var(--ink-3);
+    font: var(--regular) var(--t-12) var(--sans);
+  }
+  a {
+    display: grid;
+    grid-template-columns: 16px minmax(0, 1fr) auto;
+    gap: 1px 12px;
+    margin: 0 8px;
+    padding: 10px 12px;
+    border-radius: var(--r-8);
+    color: var(--ink);
+    text-decoration: none;
+    overflow-wrap: anywhere;
+    outline-offset: -2px;
+    scroll-margin: 36px;
+  }
+  a:hover {
+    background: var(--hover);
+  }
+  .sign {
+    display: flex;
+    align-items: center;
+    height: 20px;
+    color: var(--ink-3);
+  }
+  time,
+  .about {
+    color: var(--ink-3);
+    font-size: 12px;
+  }
+  .about {
+    grid-column: 2 / -1;
+    line-height: 16px;
+  }
+  a[aria-current] {
+    background: var(--accent-soft);
+  }
+  a[aria-current] .title {
+    font-weight: var(--strong);
+  }
+  a[aria-current] :is(time, .about) {
+    color: var(--ink-2);
+  }
+</style>

@@ -1,0 +1,99 @@
+<script lang="ts">
+  import type { Result } from '../../shared/model/result.ts';
+  import { seconds } from '../lib/clock.svelte.ts';
+  import { moment } from '../lib/format.ts';
+  import { resultsRoute, routeHash } from '../lib/route.svelte.ts';
+  import Unbroken from '../parts/unbroken.svelte';
+  import { describe } from './answers.ts';
+  import ResultBar from './drill/result-bar.svelte';
+  import { barsOf } from './drill/result-bars.ts';
+  import { timeOf } from './drill/result-table.ts';
+  import { resultWords as words } from './words.ts';
+
+  interface Props {
+    name: string;
+    /** Of one kind, and all with figures. */
+    results: readonly Result[];
+    /** The second column: its heading, and a text for each result. */
+    column: readonly [string, readonly string[]];
+    /** The id of the result that is shown. */
+    own: string;
+    /** The lab in whose screen the links stay. */
+    lab: string | null;
+  }
+  let { name, results, column, own, lab }: Props = $props();
+
+  const rows = $derived(results.map((result) => ({ result, figures: describe(result).figures })));
+  const { end, bars } = $derived(barsOf(results.flatMap((one) => (one.kind === 'drill' ? (one.figures ?? []) : []))));
+</script>
+
+<table aria-label={name}>
+  <thead>
+    <tr>
+      <th scope="col">{words.before.run}</th>
+      <th scope="col">{column[0]}</th>
+      {#if end > 0}<th scope="col" class="bar">{words.drill.axis(timeOf(end))}</th>{/if}
+      {#each rows[0]?.figures ?? [] as figure (figure.name)}<th scope="col" class="end">{figure.name}</th>{/each}
+    </tr>
+  </thead>
+  <tbody>
+    {#each rows as { result, figures }, index (result.id)}
+      {@const bar = bars[index]}
+      <tr>
+        <th scope="row">
+          {#if result.id === own}<b>{words.before.own}</b>
+          {:else}<a href={routeHash(resultsRoute(lab, result.id))}>{moment(result.at, seconds.now)}</a>{/if}
+        </th>
+        <td class="sub"><Unbroken text={column[1][index] ?? ''} /></td>
+        {#if end > 0 && bar !== undefined}<td><ResultBar {bar} /></td>{/if}
+        {#each figures as { name: figure, value, isBad } (figure)}
+          <td class="end figures" class:bad={isBad}>{value}</td>
+        {/each}
+      </tr>
+    {/each}
+  </tbody>
+</table>
+{#if end > 0}<p class="dim t12">{words.drill.bars}</p>{/if}
+
+<style>
+  table {
+    width: 100%;
+    border-collapse: collapse;
+  }
+  th,
+  td {
+    padding: 8px 0 8px 16px;
+    font-weight: var(--regular);
+    text-align: left;
+  }
+  tr > :first-child {
+    padding-left: 0;
+    white-space: nowrap;
+  }
+  thead th {
+    padding-block: 0 6px;
+    color: var(--ink-3);
+    font-size: 12px;
+    line-height: 16px;
+    vertical-align: bottom;
+  }
+  tbody tr {
+    border-top: 1px solid var(--line);
+  }
+  a:not(:hover) {
+    text-decoration: none;
+  }
+  .bar {
+    width: 16%;
+  }
+  .end {
+    text-align: right;
+  }
+  td.end {
+    white-space: nowrap;
+  }
+  .bad {
+    color: var(--danger);
+    font-weight: var(--strong);
+  }
+</style>

@@ -1,0 +1,27 @@
+import { reportHtml } from '../../shared/experiment/report-html.ts';
+import type { StoredDrill } from '../../shared/model/drill.ts';
+import type { Result } from '../../shared/model/result.ts';
+import { saveText } from '../lib/save-text.ts';
+import type { MenuItem } from '../parts/kinds.ts';
+import { csvOf } from './drill/result-table.ts';
+import type { Whole } from './whole.ts';
+import { resultWords } from './words.ts';
+
+const words = resultWords.save;
+
+/** The files that a result can be saved as. @param drills those of all labs, which make the rows of a CSV file */
+export function saveItems(result: Result, whole: Whole, drills: readonly StoredDrill[]): readonly MenuItem[] {
+  const { experiment } = whole;
+  const name = experiment === undefined ? result.id : `${experiment.lab}-${experiment.name}-${experiment.id}`;
+  const json = () => `${JSON.stringify(experiment ?? { ...result, ...whole })}\n`;
+  const csv = () => saveText('drills.csv', csvOf(drills), 'text/csv');
+  return [
+    ...(result.kind === 'drill' && result.figures !== null
+      ? [{ id: 'csv', title: words.csv, note: words.allDrills, run: csv }]
+      : []),
+    { id: 'json', title: words.json, run: () => saveText(`${name}.json`, json(), 'application/json') },
+    ...(experiment === undefined
+      ? []
+      : [{ id: 'html', title: words.html, run: () => saveText(`${name}.html`, reportHtml(experiment), 'text/html') }]),
+  ];
+}

@@ -1,0 +1,111 @@
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import { seconds } from '../lib/clock.svelte.ts';
+  import { moment } from '../lib/format.ts';
+  import Icon from '../parts/icon.svelte';
+  import RichText from '../parts/rich-text.svelte';
+  import Unbroken from '../parts/unbroken.svelte';
+  import { kindIcons } from './icons.ts';
+  import type { Figure } from './kind.ts';
+  import type { Row } from './rows.ts';
+  import { resultWords as words } from './words.ts';
+
+  interface Props {
+    row: Row;
+    /** In the place of the row's answer. */
+    title?: string | undefined;
+    /** The sentences below the title. */
+    lead: string;
+    figures: readonly Figure[];
+    actions: Snippet;
+    children: Snippet;
+  }
+  let { row, title, lead, figures, actions, children }: Props = $props();
+
+  const id = $props.id();
+  const about = $derived([row.subject, row.labText, row.at === 0 ? '' : moment(row.at, seconds.now)]);
+</script>
+
+<!-- The frame of every result: the answer first, then its figures. It can be focused, so that the keyboard can scroll it. -->
+<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+<article tabindex="0" aria-labelledby={id}>
+  <div class="head">
+    <span class="kind t12"><Icon icon={kindIcons[row.kind]} size={14} />{words.kinds[row.kind][0]}</span>
+    <span class="sub grow"><Unbroken text={about.filter((part) => part !== '').join(' · ')} /></span>
+    <div class="row">{@render actions()}</div>
+  </div>
+  <div>
+    <h1 {id}><Unbroken text={title ?? row.title} /></h1>
+    <p class="lead sub"><RichText text={lead} /></p>
+  </div>
+  {#if figures.length > 0}
+    <dl>
+      {#each figures as { name, value, isBad } (name)}
+        <div>
+          <dt class="dim t12">{name}</dt>
+          <dd class:c-danger={isBad}>{value}</dd>
+        </div>
+      {/each}
+    </dl>
+  {/if}
+  {@render children()}
+</article>
+
+<style>
+  article {
+    position: relative;
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    grid-auto-rows: max-content;
+    gap: 20px;
+    padding: 20px 32px 32px;
+    overflow-y: auto;
+    scrollbar-width: thin;
+    outline-offset: -2px;
+  }
+  .head {
+    display: flex;
+    gap: 8px;
+    align-items: center;
+    min-height: 28px;
+    margin-bottom: -6px;
+  }
+  .kind {
+    display: flex;
+    gap: 4px;
+    align-items: center;
+    padding: 2px 7px;
+    border-radius: var(--r-4);
+    background: var(--hover);
+    color: var(--ink-2);
+  }
+  .lead {
+    min-height: 20px;
+    margin-top: 4px;
+  }
+  dl {
+    display: grid;
+    grid-auto-flow: column;
+    grid-auto-columns: minmax(0, 1fr);
+    border: 1px solid var(--line);
+    border-radius: var(--r-8);
+  }
+  dl > div {
+    display: grid;
+    gap: 4px;
+    align-content: space-between;
+    padding: 12px 16px;
+  }
+  dl > div + div {
+    border-left: 1px solid var(--line);
+  }
+  dd {
+    font: var(--strong) 20px/24px var(--sans);
+    letter-spacing: -0.01em;
+  }
+  @media (max-width: 1200px) {
+    article {
+      padding-inline: 24px;
+    }
+  }
+</style>

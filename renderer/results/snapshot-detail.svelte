@@ -1,0 +1,66 @@
+<script lang="ts">
+  import History from '@lucide/svelte/icons/history';
+  import type { Snapshot } from '../../shared/model/snapshot.ts';
+  import { diskSize } from '../../shared/text/disk-size.ts';
+  import { seconds } from '../lib/clock.svelte.ts';
+  import { ago } from '../lib/format.ts';
+  import { getShell } from '../lib/shell.svelte.ts';
+  import { words as pageWords } from '../lib/words.ts';
+  import Button from '../parts/button.svelte';
+  import { SnapshotTasks } from '../snapshots/snapshot-tasks.ts';
+  import FigureTable from './figure-table.svelte';
+  import type { Row } from './rows.ts';
+  import Sheet from './sheet.svelte';
+  import { resultWords } from './words.ts';
+
+  interface Props {
+    row: Row;
+    snapshot: Snapshot;
+    /** Whether its lab was destroyed. */
+    isGone: boolean;
+    onRemoved: () => Promise<void>;
+  }
+  let { row, snapshot, isGone, onRemoved }: Props = $props();
+
+  const words = resultWords.snapshot;
+  const tasks = new SnapshotTasks(getShell());
+  const { lab, nodes, bytes, takenAt, recipeTitle, complete } = $derived(snapshot);
+  let isRestoring = $state(false);
+
+  const lead = $derived(
+    complete ? [words.lead(lab), ...(isGone ? [words.gone(lab)] : [])].join(' ') : pageWords.snapshots.interrupted,
+  );
+  const figures = $derived([
+    { name: words.figures.taken, value: ago(seconds.now - takenAt) },
+    { name: words.figures.size, value: diskSize(bytes) },
+    { name: words.figures.recipe, value: recipeTitle },
+  ]);
+
+  async function restore(): Promise<void> {
+    // With a question, the button has to stay usable, so that the focus can return to it.
+    isRestoring = isGone;
+    await tasks.restore(snapshot);
+    isRestoring = false;
+  }
+
+  async function remove(): Promise<void> {
+    if (await tasks.remove(snapshot)) await onRemoved();
+  }
+</script>
+
+<Sheet {row} {lead} figures={complete ? figures : []}>
+  {#snippet actions()}
+    <Button onclick={() => void remove()}>{words.remove}</Button>
+    {#if complete}
+      <Button icon={History} busy={isRestoring} onclick={() => void restore()}>
+        {isGone ? words.restoreLab : words.restore}
+      </Button>
+    {/if}
+  {/snippet}
+  {#if nodes.length > 0}
+    <FigureTable
+      name={words.nodes}
+      rows={[words.columns, ...nodes.map(({ name, state, cut }) => [name, words.state(state, cut)])]}
+    />
+  {/if}
+</Sheet>

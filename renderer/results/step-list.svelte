@@ -1,0 +1,36 @@
+<script lang="ts">
+  import type { ReportedStep } from '../../shared/model/result-report.ts';
+  import Unbroken from '../parts/unbroken.svelte';
+  import { resultWords as words } from './words.ts';
+
+  interface Props {
+    steps: readonly ReportedStep[];
+  }
+  let { steps }: Props = $props();
+</script>
+
+<ol class="t12">
+  {#each steps as { title, hasFailed, commands }, index (index)}
+    <li>
+      <Unbroken text={title} />
+      {#if hasFailed}<b class="c-danger">{words.failedStep}</b>{/if}
+      {#each commands as { on, line }, number (number)}
+        <p><span class="dim">{on}</span><code class="sub"><Unbroken text={line} /></code></p>
+      {/each}
+    </li>
+  {/each}
+</ol>
+
+<style>
+  ol {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 8px;
+  }
+  p {
+    display: grid;
+    grid-template-columns: 64px minmax(0, 1fr);
+    margin: 2px 0 0 12px;
+    overflow-wrap: anywhere;
+  }
+</style>

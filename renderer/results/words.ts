@@ -1,0 +1,156 @@
+import type { Fault } from '../../shared/model/drill.ts';
+import type { ResultKind, Stop } from '../../shared/model/result.ts';
+import { count } from '../lib/format.ts';
+
+const faults: Readonly<Record<Fault, (what: string) => string>> = {
+  kill: (what) => `Kill ${what}`,
+  pause: (what) => `Pause ${what}`,
+  cut: (what) => `Disconnect ${what}`,
+  process: (what) => `Kill the server of ${what}`,
+};
+
+/** The texts of Results. The sentences that the command line also prints are in `shared/`. */
+export const resultWords = {
+  title: 'Results',
+  palette: {
+    all: 'Show the results of all labs',
+    of: (lab: string) => `Show the results of ${lab}`,
+    /** Further words that find them, among them those of the screens that Results has replaced. */
+    also: 'compare drills, experiment reports, proof, proofs',
+  },
+  kinds: {
+    drill: ['Drill', 'Drills'],
+    proof: ['Proof', 'Proofs'],
+    experiment: ['Experiment', 'Experiments'],
+    snapshot: ['Snapshot', 'Snapshots'],
+  } satisfies Record<ResultKind | 'snapshot', readonly [one: string, many: string]>,
+
+  list: {
+    name: 'List of results',
+    scope: 'Labs',
+    thisLab: 'This lab',
+    allLabs: 'All labs',
+    filter: 'Kind',
+    allKinds: 'All kinds',
+    today: 'Today',
+    yesterday: 'Yesterday',
+    undated: 'Time unknown',
+    destroyed: (lab: string) => `${lab}, destroyed`,
+    noSnapshots: (why: string) => `Snapshots cannot be listed. ${why}`,
+  },
+  loading: 'Loading…',
+  none: {
+    title: (kinds = 'results') => `No ${kinds.toLowerCase()} yet`,
+    text: 'Every drill, proof and experiment leaves its result here, also from the command line. It stays when its lab is destroyed.',
+  },
+  unknown: {
+    title: 'This result is not here',
+    text: (most: number) => `Its run has not ended yet, or it was removed. The last ${most} of each kind are kept.`,
+  },
+
+  save: {
+    menu: 'Save',
+    csv: 'Save as CSV',
+    allDrills: 'The figures of all drills',
+    json: 'Save as JSON',
+    html: 'Save as HTML',
+  },
+  again: 'Run again…',
+  onlyFigures: 'Only these figures are left. An earlier version of Quorate kept no more, or the report was damaged.',
+  stop: {
+    title: (kind: string, how: Stop['how']) => `The ${kind.toLowerCase()} ${how === 'failed' ? how : `was ${how}`}`,
+    killed: 'Its Quorate process ended before it did.',
+    short: { failed: 'then failed', cancelled: 'then cancelled', interrupted: 'then interrupted' },
+  },
+  steps: 'Steps and their commands',
+  failedStep: 'failed',
+  before: { title: 'The same test before', run: 'Run', differs: 'What differs', own: 'This one' },
+  compare: { open: 'Compare…', back: 'Back to the result', other: 'Compare with' },
+  noValue: '–',
+
+  drill: {
+    fault: (fault: Fault, node: string | null) => faults[fault](node ?? 'the leader'),
+    lost: (lost: number) => `${count(lost, 'write')} lost`,
+    stopped: (time: string) => `Writes stopped for ${time}`,
+    back: (time: string) => `Writes worked again after ${time}`,
+    noneFailed: 'No write failed',
+    neverBack: 'Writes did not come back in time',
+    notStable: 'The lab did not recover in time',
+    lead: (fault: Fault, node: string, database: string, from: string) =>
+      `The fault was "${faults[fault](node)}", while a client on ${from} wrote to ${database}.`,
+    figures: { gap: 'Without writes', leader: 'New leader', write: 'First good write', lost: 'Lost writes' },
+    gap: { noneFailed: 'none failed', never: 'still failing' },
+    unchecked: 'not checked',
+    ticks: 'Every write',
+    laps: 'What happened',
+    sinceFault: 'time since the fault',
+    clients: 'The client on each node',
+    clientColumns: ['Client', 'Acknowledged', 'Refused', 'Unknown', 'Lost'],
+    lastError: (why: string) => `Last error: ${why}`,
+    all: 'All drills compared',
+    allLead:
+      '"New leader" and "First good write" count from the fault, "Without writes" from the last good write before it.',
+    which: 'Lab and fault',
+    axis: (end: string) => `0 to ${end}`,
+    bars: 'A bar shows the time until a new leader, then until the first good write.',
+  },
+
+  proof: {
+    right: (nodes: number) => `The headline was right for ${nodes} of ${count(nodes, 'node')}`,
+    claim: (headline: string) => `The headline was "${headline}".`,
+    figures: { tried: 'Nodes tried', right: 'As predicted', longest: 'Longest without writes' },
+    afterwards: 'The lab afterwards',
+  },
+
+  experiment: {
+    lost: (lost: number, of: number) => `${lost} of ${count(of, 'write')} lost`,
+    kept: (stale: number) => (stale === 0 ? 'No write lost' : `No write lost, ${count(stale, 'stale read')}`),
+    unknown: 'Unknown whether writes were lost',
+    unchecked: 'The writes were not checked',
+    incomplete: 'ended early',
+    seed: (seed: number) => `seed ${String(seed)}`,
+    defaults: 'default settings',
+    findings: 'All findings',
+    clients: 'Each client, with its last error',
+    faults: 'Faults',
+    lastError: (node: string, why: string) => `Last error on ${node}: ${why}`,
+    comparison: 'Two experiments compared',
+    sameAxis: 'Both plots have the same time axis.',
+    notKnown: 'unknown',
+    figures: {
+      acknowledged: 'Acknowledged',
+      lost: 'Lost writes',
+      refused: 'Refused',
+      unknown: 'Unknown',
+      staleReads: 'Stale reads',
+      maxAge: 'Oldest stale read',
+      withoutWrites: 'Without a lasting write',
+      longestGap: 'Longest gap',
+      latency: 'Median latency',
+    },
+    plot: {
+      title: 'Latency of each write',
+      name: 'The latency of each write over time, for each client',
+      legend: {
+        acknowledged: 'acknowledged',
+        lost: 'acknowledged and lost',
+        unknown: 'unknown',
+        refused: 'refused',
+        stale: 'stale read',
+        gap: 'no lasting write',
+      },
+    },
+  },
+
+  snapshot: {
+    lead: (lab: string) => `All nodes of ${lab} at one moment, with their disks.`,
+    gone: (lab: string) => `${lab} was destroyed. A restore creates it again.`,
+    figures: { recipe: 'Recipe', size: 'Size', taken: 'Taken' },
+    nodes: 'Nodes',
+    columns: ['Node', 'State when it was saved'],
+    state: (state: string, isCut: boolean) => (isCut ? `${state}, disconnected` : state),
+    restore: 'Restore…',
+    restoreLab: 'Restore',
+    remove: 'Remove…',
+  },
+} as const;

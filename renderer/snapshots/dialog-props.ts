@@ -1,8 +1,0 @@
-import type { SnapshotTasks } from './snapshot-tasks.ts';
-
-/** The props of all dialogs about the snapshots of a lab. */
-export interface DialogProps {
-  readonly lab: string;
-  readonly tasks: SnapshotTasks;
-  readonly onClose: () => void;
-}

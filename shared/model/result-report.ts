@@ -1,0 +1,85 @@
+import * as v from 'valibot';
+import { faults, storedDrill, type DrillView } from './drill.ts';
+import { happenings, judgements, type ProofView } from './proof.ts';
+
+const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
+const [text, number] = [v.string(), v.number()];
+const [textOrNull, numberOrNull] = [v.nullable(text), v.nullable(number)];
+
+const ticks = list(v.object({ ms: number, took: numberOrNull, ok: v.nullable(v.boolean()) }));
+const commands = list(v.object({ on: text, line: text }));
+
+const drill: v.GenericSchema<unknown, DrillView> = v.object({
+  lab: text,
+  recipe: text,
+  way: v.exactOptional(text),
+  fault: v.picklist(faults),
+  target: v.object({ asked: text, node: text, led: v.boolean() }),
+  database: text,
+  at: numberOrNull,
+  outcome: v.nullable(storedDrill.entries.outcome),
+  stoppedAt: v.exactOptional(number),
+  laps: list(v.object({ id: text, title: text, ms: number })),
+  writes: v.object({
+    attempted: number,
+    acknowledged: number,
+    failed: number,
+    lost: v.nullable(list(v.object({ n: number, ms: number, node: v.exactOptional(text) }))),
+    checkedAt: v.exactOptional(number),
+    unacknowledged: numberOrNull,
+    longestGap: numberOrNull,
+    why: textOrNull,
+  }),
+  clients: v.exactOptional(
+    list(v.object({ node: text, acknowledged: number, refused: number, unknown: number, lost: numberOrNull })),
+  ),
+  reads: list(v.object({ node: text, state: v.picklist(['current', 'stale', 'silent']) })),
+  canary: v.object({ from: text, every: number, ticks }),
+  path: v.nullable(
+    v.object({ from: text, to: text, sent: number, answered: number, gap: v.exactOptional(number), ticks }),
+  ),
+  left: textOrNull,
+  restored: v.boolean(),
+  restoredAt: v.exactOptional(number),
+  remedy: commands,
+});
+
+const proof: v.GenericSchema<unknown, ProofView> = v.object({
+  lab: text,
+  at: v.exactOptional(number),
+  headline: text,
+  database: text,
+  nodes: list(text),
+  skipped: list(v.object({ node: text, why: text })),
+  current: textOrNull,
+  trials: list(
+    v.object({
+      node: text,
+      headline: text,
+      predicted: v.boolean(),
+      reason: textOrNull,
+      maybe: v.exactOptional(v.literal(true)),
+      happened: v.picklist(happenings),
+      judgement: v.picklist(judgements),
+      secondsWithoutWrites: number,
+      from: text,
+      why: textOrNull,
+    }),
+  ),
+  judgement: v.nullable(v.picklist(judgements)),
+  restarted: list(text),
+  restores: list(text),
+  changes: v.nullable(list(text)),
+});
+
+/** A step of a run that has begun, with its commands as a user would type them. Secrets are masked. */
+const step = v.object({ title: text, hasFailed: v.boolean(), commands });
+export type ReportedStep = v.InferOutput<typeof step>;
+
+/** What is kept of a result apart from its figures. That of an experiment is `experiment.report`, and only its steps are here. */
+export const resultReport = v.object({
+  drill: v.exactOptional(drill),
+  proof: v.exactOptional(proof),
+  steps: v.exactOptional(list(step)),
+});
+export type ResultReport = v.InferOutput<typeof resultReport>;
