@@ -3,6 +3,7 @@ import type { LabRecipe, RecipeCard } from '../shared/rpc/rpc.ts';
 import type { Images } from './images/images.ts';
 import type { Labs } from './labs/labs.ts';
 import { labelledRequest } from './labs/lab-view.ts';
+import { listingOf } from './products/listings.ts';
 import type { RecipeStore } from './recipe-folders/recipe-store.ts';
 import { recipeOf } from './recipes/catalogue.ts';
 import type { Recipe } from './recipes/recipe.ts';
@@ -85,7 +86,7 @@ export class RecipeCards {
 /** The card of a recipe. The state of its image is `unknown` while there is no engine. */
 export async function cardOf({ info, canary }: Recipe, state: ReturnType<Images['state']>): Promise<RecipeCard> {
   const drills = canary === undefined ? {} : { drills: { database: canary.database } };
-  return { ...info, ...drills, image: await state.catch(() => 'unknown' as const) };
+  return { ...info, ...listingOf(info.kind), ...drills, image: await state.catch(() => 'unknown' as const) };
 }
 
 /** Reads a value at once and after each `update`, and passes it on if it differs. Only a failure of the first reading ends it. */

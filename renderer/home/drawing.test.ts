@@ -1,58 +1,35 @@
 import { expect, test } from 'vitest';
-import { drawLab, picture } from './drawing.ts';
-import { replicationOf } from '../../test/fakes/shared/traits.ts';
+import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
+import { draw, labGlyphs, recipeGlyphs } from './drawing.ts';
 
-const database = (id: string, protocol: 'ovsdb-raft' | 'ovsdb-sync') => ({
-  id,
-  title: id,
-  short: id,
-  ...replicationOf(protocol),
-});
+const voters = (count: number) => Array.from({ length: count }, () => ['voter'] as const);
 
-test('each database with elections has one leader, on different nodes, and all other nodes vote', () => {
-  const drawing = drawLab({
-    console: [],
-    defaultNodes: 3,
-    hasNetwork: true,
-    databases: ['cluster', 'nb', 'sb'].map((id) => database(id, 'ovsdb-raft')),
-  });
-  const glyphs = drawing.boxes.map((box) => box.glyphs);
-  expect(glyphs).toEqual([
-    ['voter', 'leader', 'voter'],
-    ['leader', 'voter', 'voter'],
-    ['voter', 'voter', 'leader'],
+test('three nodes form a triangle', () => {
+  expect(draw(voters(3), 0, 6).nodes.map(({ x, y }) => [x, y])).toEqual([
+    [10, 0],
+    [0, 20],
+    [20, 20],
   ]);
-  expect(drawing.tunnels).toBe(true);
 });
 
-test('a database without elections is active on the first node, and no node votes', () => {
-  const drawing = drawLab({ console: [], defaultNodes: 2, databases: [database('nb', 'ovsdb-sync')] });
-  expect(drawing.boxes.map((box) => box.glyphs)).toEqual([['active'], ['standby']]);
-  expect(drawing.tunnels).toBe(false);
-  const databases = [database('nb', 'ovsdb-sync'), database('sb', 'ovsdb-sync')];
-  expect(drawLab({ console: [], defaultNodes: 3, hasNetwork: true, databases }).tunnels).toBe(true);
-  expect(drawLab({ console: [], defaultNodes: 3, hasNetwork: true, databases, tunnels: false }).tunnels).toBe(false);
+test.each([1, 2, 5, 9, 50])('%i nodes each have a place of their own inside the drawing', (count) => {
+  const { nodes, box, width, height } = draw(voters(count), 4, 6);
+  expect(new Set(nodes.map(({ x, y }) => `${x} ${y}`)).size).toBe(count);
+  expect(Math.max(...nodes.map(({ x }) => x + box.width))).toBe(width);
+  expect(Math.max(...nodes.map(({ y }) => y + box.height))).toBe(height);
 });
 
-test('a database without a leader has only voters', () => {
-  const group = database('group', 'ovsdb-raft');
+test('a recipe is drawn with the roles of the database that clients write to', () => {
   const databases = [
-    database('data', 'ovsdb-sync'),
-    { ...group, traits: { ...group.traits, leaderless: true as const } },
+    { ...cluster(['up']), id: 'members' },
+    { ...activeBackup(['active']), id: 'data' },
   ];
-  expect(drawLab({ console: [], defaultNodes: 2, databases }).boxes.map((box) => box.glyphs)).toEqual([
-    ['active', 'voter'],
-    ['standby', 'voter'],
-  ]);
+  expect(recipeGlyphs({ databases, defaultNodes: 2 })).toEqual([['leader'], ['voter']]);
+  expect(recipeGlyphs({ databases, defaultNodes: 2, drills: { database: 'data' } })).toEqual([['active'], ['standby']]);
 });
 
-test('five nodes with three databases fit into the picture, and are centred', () => {
-  const { boxes } = drawLab({
-    console: [],
-    defaultNodes: 5,
-    databases: ['a', 'b', 'c'].map((id) => database(id, 'ovsdb-raft')),
-  });
-  const last = boxes.at(-1);
-  expect(boxes[0]?.x).toBeGreaterThanOrEqual(15);
-  expect((last?.x ?? 0) + (last?.width ?? 0) + (boxes[0]?.x ?? 0)).toBeCloseTo(picture.width, 5);
+test('a lab is drawn with the roles that were observed', () => {
+  const nodes = [{ name: 'node-1' }, { name: 'node-2' }, { name: 'balancer' }];
+  expect(labGlyphs(nodes, [activeBackup(['backup', 'active'])])).toEqual([['standby'], ['active'], ['none']]);
+  expect(labGlyphs(nodes, [])).toEqual([[], [], []]);
 });

@@ -1,58 +1,61 @@
-import { hasVotes, type DatabaseInfo } from '../../shared/model/database.ts';
+import { hasVotes, type DatabaseView } from '../../shared/model/database.ts';
 import type { RecipeInfo } from '../../shared/model/recipe.ts';
 import type { GlyphKind } from '../parts/kinds.ts';
 
-/** The drawing of a recipe's default lab: nodes as boxes with glyphs, connected by a bus. */
+/** A node in a small drawing. */
+export interface DrawnNode {
+  /** Its top left corner. */
+  readonly x: number;
+  readonly y: number;
+  readonly glyphs: readonly GlyphKind[];
+}
+
+/** Nodes in centred rows, with the shortest row at the top, so that three form a triangle. */
 export interface Drawing {
-  /** In the units of the 384 x 104 picture. */
-  readonly boxes: readonly { readonly x: number; readonly width: number; readonly glyphs: readonly GlyphKind[] }[];
-  readonly bus: { readonly from: number; readonly to: number };
-  /** Whether there are tunnels between the nodes. */
-  readonly tunnels: boolean;
-  /** Below the nodes: the first command that a user would type, since products can have the same drawing. Empty if none fits. */
-  readonly caption: string;
+  readonly nodes: readonly DrawnNode[];
+  /** The size of each node. */
+  readonly box: { readonly width: number; readonly height: number };
+  readonly width: number;
+  readonly height: number;
 }
 
-export const picture = { width: 384, height: 104, gap: 28, glyph: 18, pitch: 22 } as const;
+/** The size of a glyph, and the distance from one to the next. */
+export const glyph = { size: 14, pitch: 16 } as const;
 
-/** Characters that fit below the nodes. */
-const longestCaption = 40;
-
-/** Centres the lab in the picture. Draws at most 5 nodes. */
-export function drawLab(
-  recipe: Pick<RecipeInfo, 'databases' | 'defaultNodes' | 'tunnels' | 'hasNetwork' | 'console'>,
-): Drawing {
-  const count = Math.min(recipe.defaultNodes, 5);
-  const width = recipe.databases.length * picture.pitch + 28;
-  const scale = Math.min(1, (picture.width - 32) / (count * (width + picture.gap) - picture.gap));
-  const pitch = (width + picture.gap) * scale;
-  const total = count * pitch - picture.gap * scale;
-  const left = (picture.width - total) / 2;
-  const boxes = Array.from({ length: count }, (_, node) => ({
-    x: left + node * pitch,
-    width: width * scale,
-    glyphs: recipe.databases.map((database, index) =>
-      glyphOf(database, node === leaderOf(database, index, recipe.databases.length, count)),
-    ),
-  }));
-  const first = boxes[0]?.x ?? left;
-  const command = recipe.console.find((line) => line.length <= longestCaption);
-  return {
-    boxes,
-    caption: command === undefined ? '' : `$ ${command}`,
-    bus: { from: first + (width * scale) / 2 - 20, to: first + total - (width * scale) / 2 + 20 },
-    tunnels: recipe.tunnels !== false && recipe.hasNetwork === true,
-  };
+/** @param padding around the glyphs of a node @param gap between nodes */
+export function draw(nodes: readonly (readonly GlyphKind[])[], padding: number, gap: number): Drawing {
+  const most = Math.max(1, ...nodes.map(({ length }) => length));
+  const box = { width: (most - 1) * glyph.pitch + glyph.size + 2 * padding, height: glyph.size + 2 * padding };
+  const [across, down] = [box.width + gap, box.height + gap];
+  const columns = Math.min(nodes.length, Math.max(2, Math.round(Math.sqrt((nodes.length * down) / across))));
+  const rows = Math.ceil(nodes.length / Math.max(1, columns));
+  const missing = rows * columns - nodes.length;
+  const drawn = nodes.map((glyphs, index) => {
+    const isTop = index < columns - missing;
+    const place = isTop ? index + missing / 2 : (index + missing) % columns;
+    return { x: place * across, y: isTop ? 0 : Math.floor((index + missing) / columns) * down, glyphs };
+  });
+  return { nodes: drawn, box, width: Math.max(0, columns * across - gap), height: Math.max(0, rows * down - gap) };
 }
 
-function leaderOf(database: DatabaseInfo, index: number, databases: number, nodes: number): number {
-  // Each database elects its own leader, so the drawing shows different ones. Databases without elections are active on the first node.
-  if (!hasVotes(database)) return 0;
-  const order = databases >= 3 ? [1, 0, 2] : [0, nodes - 1];
-  return (order[index] ?? index) % nodes;
+/** The roles in a recipe's default lab, in the database that clients write to. At most 5 nodes. */
+export function recipeGlyphs(
+  recipe: Pick<RecipeInfo, 'databases' | 'defaultNodes'> & { readonly drills?: { readonly database: string } },
+): GlyphKind[][] {
+  const database = recipe.databases.find(({ id }) => id === recipe.drills?.database) ?? recipe.databases[0];
+  return Array.from({ length: Math.min(recipe.defaultNodes, 5) }, (_, node) => {
+    if (database === undefined) return ['none'];
+    if (!hasVotes(database)) return [node === 0 ? 'active' : 'standby'];
+    return [node === 0 && database.traits.leaderless !== true ? 'leader' : 'voter'];
+  });
 }
 
-function glyphOf(database: DatabaseInfo, leads: boolean): GlyphKind {
-  if (hasVotes(database)) return leads && database.traits.leaderless !== true ? 'leader' : 'voter';
-  return leads ? 'active' : 'standby';
+/** The observed roles of each node, one for each database. */
+export function labGlyphs(
+  nodes: readonly { readonly name: string }[],
+  databases: readonly DatabaseView[],
+): GlyphKind[][] {
+  return nodes.map(({ name }) =>
+    databases.map(({ replicas }) => replicas.find(({ node }) => node === name)?.kind ?? 'none'),
+  );
 }

@@ -19,7 +19,7 @@
 <section {id} aria-labelledby="{id}-title" tabindex="-1" data-region={isRegion ? id : undefined}>
   <div class="head">
     <h1 id="{id}-title">{title}</h1>
-    <span class="dim">{note}</span>
+    <span class="dim cut" title={note}>{note}</span>
     {#if actions}<span class="right row">{@render actions()}</span>{/if}
   </div>
   {@render children()}
@@ -27,21 +27,23 @@
 
 <style>
   section {
+    display: grid;
+    grid-template: 24px minmax(0, 1fr) / minmax(0, 1fr);
+    gap: var(--below-title);
     min-width: 0;
     outline: none;
-    scroll-margin-top: 16px;
+  }
+  h1 {
+    font: var(--strong) var(--t-15) var(--sans);
+    letter-spacing: 0;
   }
   h1,
   .right {
     flex: none;
   }
-  .right {
-    align-self: center;
-  }
   .head {
     display: flex;
-    align-items: baseline;
+    align-items: center;
     gap: 12px;
-    margin-bottom: 12px;
   }
 </style>

@@ -1,26 +1,23 @@
 <script lang="ts">
-  import ArrowDown from '@lucide/svelte/icons/arrow-down';
-  import FileText from '@lucide/svelte/icons/file-text';
-  import FolderPlus from '@lucide/svelte/icons/folder-plus';
   import type { CheckedFile } from '../../shared/model/checked-file.ts';
   import { toWireError, type WireError } from '../../shared/errors.ts';
   import type { LabRequest } from '../../shared/model/request.ts';
   import type { RecipeCard } from '../../shared/rpc/rpc.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
-  import Button from '../parts/button.svelte';
-  import { chooseRecipe } from '../recipes/open-folder.ts';
   import WalkthroughCards from '../walkthrough/cards.svelte';
-  import { chooseWalkthrough } from '../walkthrough/open-file.ts';
   import { SnapshotList } from '../snapshots/snapshot-list.svelte.ts';
   import DamagedNote from './damaged-note.svelte';
   import EngineNote from './engine-note.svelte';
   import EngineNotice from './engine-notice.svelte';
   import FailureDialog from './failure-dialog.svelte';
+  import FilterField from './filter-field.svelte';
   import HomeSection from './home-section.svelte';
   import ImportFile from './import-file.svelte';
   import { countLabs } from './lab-row.ts';
-  import Labs from './labs.svelte';
+  import Labs, { mostCards } from './labs.svelte';
+  import Learn from './learn.svelte';
+  import { upNext } from './learn.ts';
   import Recipes from './recipes.svelte';
   import RefusedFile from './refused-file.svelte';
 
@@ -48,19 +45,15 @@
 
   const walkthroughs = $derived(shell.stores.walkthroughs);
 
-  /** Offered in place of the labs to somebody who has none, and has not begun any walkthrough. */
-  const isFirstStart = $derived(
-    !engineAway &&
-      shell.stores.labs?.length === 0 &&
-      walkthroughs.length > 0 &&
-      walkthroughs.every(({ progress }) => progress === null),
-  );
+  const toLearn = $derived(upNext(walkthroughs));
+  const labCount = $derived(shell.stores.labs?.length);
+  /** Offered in place of the labs to somebody who has none. */
+  const featured = $derived(!engineAway && labCount === 0 ? toLearn.find(({ shipped }) => shipped) : undefined);
 
-  function showLearn(): void {
-    const section = document.getElementById('learn');
-    section?.scrollIntoView();
-    section?.focus({ preventScroll: true });
-  }
+  /** More labs than this are out of sight. */
+  const manyLabs = 5;
+  const hasFilter = $derived((labCount ?? 0) > manyLabs);
+  let typed = $state('');
 
   /** Shows the error of `work` in a dialog. */
   async function attempt(title: string, work: () => Promise<void>): Promise<void> {
@@ -85,50 +78,31 @@
 </script>
 
 <main class="home" id="main" data-region="main" tabindex="-1">
-  <div class="wrap">
-    {#if engine !== null && engineAway}<EngineNotice health={engine} />{/if}
-    {#each notes as note (note.message)}<EngineNote {note} />{/each}
-    {#each shell.stores.damaged as file (file.path)}<DamagedNote {file} />{/each}
+  {#if engine !== null && engineAway}<EngineNotice health={engine} />{/if}
+  {#each notes as note (note.message)}<EngineNote {note} />{/each}
+  {#each shell.stores.damaged as file (file.path)}<DamagedNote {file} />{/each}
 
+  <div class="sections" class:rows={(labCount ?? 0) > mostCards} style:--labs={labCount}>
     <HomeSection
       id="labs"
-      title={isFirstStart ? words.home.first : words.home.labs}
-      note={isFirstStart ? words.home.firstNote : engineAway ? '' : counts}
+      title={featured === undefined ? words.home.labs : words.home.first}
+      note={featured !== undefined ? words.home.firstNote : engineAway ? '' : counts}
     >
       {#snippet actions()}
-        {#if walkthroughs.length > 0}
-          <Button small kind="quiet" icon={ArrowDown} onclick={showLearn}>{words.home.toLearn}</Button>
-        {/if}
+        {#if hasFilter}<FilterField name={words.home.filterLabs} bind:value={typed} />{/if}
         <ImportFile bind:this={importFile} {onOptions} {attempt} onRefused={(file) => (refused = file)} />
       {/snippet}
-      {#if isFirstStart}
-        <WalkthroughCards cards={walkthroughs.slice(0, 1)} {attempt} featured />
+      {#if featured === undefined}
+        <Labs {engineAway} {snapshots} filter={hasFilter ? typed : ''} {onScript} />
       {:else}
-        <Labs {engineAway} {snapshots} {onScript} />
+        <WalkthroughCards cards={[featured]} form="featured" {attempt} />
       {/if}
     </HomeSection>
 
-    <HomeSection id="deploy" title={words.home.deploy} note={words.home.deployNote} isRegion>
-      {#snippet actions()}
-        <Button small icon={FolderPlus} onclick={() => void attempt(words.recipe.cannotRead, () => chooseRecipe(shell))}
-          >{words.recipe.add}</Button
-        >
-      {/snippet}
-      <Recipes hasPrimary={!engineAway && !isFirstStart} {attempt} {onOptions} />
-    </HomeSection>
+    <Recipes {attempt} {onOptions} />
 
     {#if walkthroughs.length > 0}
-      <HomeSection id="learn" title={words.walkthrough.section} note={words.walkthrough.sectionNote} isRegion>
-        {#snippet actions()}
-          <Button
-            small
-            icon={FileText}
-            onclick={() => void attempt(words.walkthrough.cannotOpen, () => chooseWalkthrough(shell))}
-            >{words.walkthrough.openFile}</Button
-          >
-        {/snippet}
-        <WalkthroughCards cards={walkthroughs} {attempt} />
-      </HomeSection>
+      <Learn cards={walkthroughs} next={toLearn.find((card) => card !== featured)} {attempt} />
     {/if}
   </div>
 </main>
@@ -137,23 +111,56 @@
 
 <style>
   .home {
+    --apart: 24px;
+    --between: 16px;
+    --inside: 16px;
+    --below-title: 10px;
+    --cards: 140px;
+    --most-rows: 5.5;
+    --recipes: minmax(306px, 390px);
+    --learn: 116px;
+    display: flex;
+    flex-direction: column;
+    gap: var(--between);
     overflow: auto;
-    padding: 24px 0 48px;
+    padding: var(--apart) max(var(--margin, 48px), (100% - 1440px) / 2);
     outline: none;
   }
-  .wrap {
+  /* Each section has its height before its content arrives, so nothing moves. Only notices make the page scroll. */
+  .sections {
+    --title: calc(24px + var(--below-title));
+    --top: var(--cards);
     display: grid;
-    gap: 24px;
-    width: min(1216px, 100% - 48px);
-    margin: 0 auto;
+    flex: 1 1 0;
+    grid-template: calc(var(--title) + var(--top)) var(--recipes) calc(var(--title) + var(--learn)) / minmax(0, 1fr);
+    gap: var(--apart);
+    min-height: calc(3 * var(--title) + var(--top) + var(--least-recipes, 272px) + var(--learn) + 2 * var(--apart));
+  }
+  /* Half a row shows that there are more. */
+  .rows {
+    --top: calc(min(var(--labs), var(--most-rows)) * 36px + 2px);
   }
   @media (max-width: 1200px) {
     .home {
-      padding: 16px 0 32px;
+      --margin: 16px;
+      --between: 12px;
+      --inside: 12px;
     }
-    .wrap {
-      gap: 16px;
-      width: calc(100% - 32px);
+  }
+  @media (max-height: 860px) {
+    .home {
+      --apart: 12px;
+      --below-title: 4px;
+      --most-rows: 4.5;
+      --least-recipes: 256px;
+      --recipes: minmax(284px, 384px);
+    }
+  }
+  @media (max-height: 760px) {
+    .home {
+      --cards: 112px;
+      --most-rows: 3.5;
+      --learn: 96px;
     }
   }
 </style>

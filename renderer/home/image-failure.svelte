@@ -5,7 +5,6 @@
   import CopyButton from '../parts/copy-button.svelte';
   import Dialog from '../parts/dialog.svelte';
   import Mark from '../parts/mark.svelte';
-  import RichText from '../parts/rich-text.svelte';
 
   interface Props {
     /** The title of the recipe. */
@@ -20,46 +19,40 @@
   const output = $derived(error.detail ?? '');
 </script>
 
-<div class="failure" role="group" aria-label={title}>
-  <div class="head">
-    <Mark kind="danger" size={16} />
-    <strong>{words.home.imageFailed}</strong>
-    {#if output !== ''}
-      <Button kind="quiet" small onclick={() => (isOpen = true)}>{words.home.imageOutput}</Button>
-    {/if}
-  </div>
-  <p><RichText text={[error.message, error.fix].filter(Boolean).join(' ')} /></p>
+<div class="failure t12" role="group" aria-label={title}>
+  <Mark kind="danger" size={14} />
+  <strong>{words.home.imageFailed}</strong>
+  <Button kind="quiet" small onclick={() => (isOpen = true)}>{words.home.imageWhy}</Button>
 </div>
 
 {#if isOpen}
-  <Dialog open {title} lead={error.fix ?? error.message} width={760} onClose={() => (isOpen = false)}>
-    <!-- A region that scrolls must be reachable by keyboard. -->
-    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-    <pre class="listing" tabindex="0" aria-label={title}>{output}</pre>
+  <Dialog
+    open
+    {title}
+    lead={[error.message, error.fix].filter(Boolean).join(' ')}
+    width={760}
+    onClose={() => (isOpen = false)}
+  >
+    {#if output !== ''}
+      <!-- A region that scrolls must be reachable by keyboard. -->
+      <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+      <pre class="listing" tabindex="0" aria-label={title}>{output}</pre>{/if}
     {#snippet actions()}
       <Button onclick={() => (isOpen = false)}>{words.common.close}</Button>
-      <CopyButton text={output} labelled small={false} />
+      {#if output !== ''}<CopyButton text={output} labelled small={false} />{/if}
     {/snippet}
   </Dialog>
 {/if}
 
 <style>
   .failure {
-    padding: 2px 16px 0;
-  }
-  .head {
     display: flex;
+    flex-wrap: wrap;
     align-items: center;
-    gap: 6px;
+    gap: 0 4px;
   }
   strong {
-    flex: 1;
     color: var(--danger);
-  }
-  p {
-    color: var(--ink-2);
-    font: var(--regular) var(--t-12) var(--sans);
-    overflow-wrap: anywhere;
   }
   pre {
     min-height: 160px;

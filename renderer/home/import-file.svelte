@@ -1,5 +1,5 @@
 <script lang="ts">
-  import FileText from '@lucide/svelte/icons/file-text';
+  import Download from '@lucide/svelte/icons/download';
   import { largestFile, type CheckedFile } from '../../shared/model/checked-file.ts';
   import type { LabRequest } from '../../shared/model/request.ts';
   import type { RecipeCard } from '../../shared/rpc/rpc.ts';
@@ -69,7 +69,9 @@
   }
 </script>
 
-<Button small icon={FileText} disabled={shell.stores.recipes === null} onclick={pick}>{words.home.importFile}</Button>
+<Button small kind="quiet" icon={Download} disabled={shell.stores.recipes === null} onclick={pick}
+  >{words.home.importFile}</Button
+>
 <input
   bind:this={picker}
   type="file"

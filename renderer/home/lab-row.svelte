@@ -12,23 +12,25 @@
   import Mark from '../parts/mark.svelte';
   import type { MenuItem } from '../parts/kinds.ts';
   import Menu from '../parts/menu.svelte';
-  import Glyph from '../parts/glyph.svelte';
-  import Meter from '../parts/meter.svelte';
   import RichText from '../parts/rich-text.svelte';
   import { snapshotItems } from '../snapshots/items.ts';
   import { SnapshotTasks } from '../snapshots/snapshot-tasks.ts';
-  import { rowContent } from './lab-row.ts';
   import { Remedies } from '../lib/remedies.ts';
+  import { labGlyphs } from './drawing.ts';
+  import { rowContent } from './lab-row.ts';
+  import SmallDrawing from './small-drawing.svelte';
 
   interface Props {
     lab: LabSummary;
-    /** Whether this row watches its lab, so that its meters are current. */
+    /** A card with a drawing, instead of one line. */
+    isCard: boolean;
+    /** Whether this row watches its lab, so that its headline is current. */
     live: boolean;
     /** Name of the snapshot that the lab is only partly restored to. */
     restoring: string | undefined;
     onScript: () => void;
   }
-  let { lab, live, restoring, onScript }: Props = $props();
+  let { lab, isCard, live, restoring, onScript }: Props = $props();
   const shell = getShell();
   const tasks = new LabTasks(shell);
   let view = $state.raw<LabView | null>(null);
@@ -65,16 +67,26 @@
       ...(owner === null ? [] : [words.row.of(owner)]),
       ...(lab.place === undefined ? [] : [words.row.on(lab.place)]),
       ...(lab.createdAt === null ? [] : [words.row.created(ago(seconds.now - lab.createdAt))]),
-    ].filter((part) => part !== ''),
+    ]
+      .filter((part) => part !== '')
+      .join(' · '),
   );
-  /** When the meters were observed; null if they are current. */
+  /** When the databases were observed; null if that is current. */
   const seenAt = $derived(
     view !== null ? null : Math.max(0, ...lab.databases.flatMap((db) => db.replicas.map((one) => one.observedAt ?? 0))),
   );
+  const note = $derived(
+    row.isObserved && seenAt !== null && seenAt > 0
+      ? `${words.row.checked(ago(seconds.now - seenAt))} ${row.note}`
+      : row.note,
+  );
+  const roles = $derived(labGlyphs(lab.nodes, engineAnswers && watched ? (view?.databases ?? lab.databases) : []));
+
+  const open = () => shell.router.go({ page: 'lab', lab: name });
 
   async function help(): Promise<void> {
     const wanted = row.help;
-    if (wanted.do === 'open') return shell.router.go({ page: 'lab', lab: name });
+    if (wanted.do === 'open') return open();
     busy = true;
     if (wanted.do === 'finish-restore') await new SnapshotTasks(shell).finishRestore(name);
     else if (wanted.do === 'start-all') await tasks.start(name);
@@ -84,7 +96,7 @@
 
   const isSaving = $derived(shell.stores.savingOf(name) !== undefined);
   const items = $derived.by((): readonly MenuItem[] => [
-    { id: 'open', title: words.row.open, run: () => shell.router.go({ page: 'lab', lab: name }) },
+    { id: 'open', title: words.row.open, run: open },
     {
       id: 'start',
       title: words.row.startAll,
@@ -99,45 +111,25 @@
   ]);
 </script>
 
-<li class="labrow {row.tone}">
-  <Mark kind={row.mark} />
+<li class={[isCard ? 'card' : 'line', row.tone]}>
+  {#if isCard}<div class="picture"><SmallDrawing nodes={roles} boxes /></div>{/if}
   <div class="name">
-    <a href="#/lab/{encodeURIComponent(name)}" title={name}>{name}</a>
-    <span>
-      {#each about as part, index (index)}{index === 0 ? '' : ' · '}<span class="part">{part}</span>{/each}
-    </span>
+    <a class="cut" href="#/lab/{encodeURIComponent(name)}" title={name}>{name}</a>
+    <span class="dim t12 cut" title={about}>{about}</span>
   </div>
   <div class="state">
-    {#if row.meters.length > 0}
-      {#each row.meters as { short, quorum, margin } (short)}
-        <span class="meter">
-          {#if quorum.votes}
-            <Meter
-              size="small"
-              voters={quorum.voters}
-              answering={quorum.answering}
-              needed={quorum.needed}
-              led={quorum.leader !== null}
-              tone={seenAt === null ? 'plain' : 'dimmed'}
-            />
-          {:else}<Glyph
-              kind={quorum.leader === null ? (quorum.state === 'unknown' ? 'unknown' : 'standby') : 'active'}
-              size={14}
-            />{/if}
-          <span>{short}<br /><b>{margin}</b></span>
-        </span>
-      {/each}
-      {#if seenAt !== null}<span class="dim t12">{words.row.checked(ago(seconds.now - seenAt))}</span>{/if}
-    {:else}
-      <span class="sentence">
-        {#if row.headline}<b>{row.headline}</b>{/if}
-        <span class={row.tone === 'plain' ? 'dim' : 'sub'}><RichText advice text={row.note} /></span>
-      </span>
-    {/if}
+    <div class="headline"><Mark kind={row.mark} /><b class="cut" title={row.headline}>{row.headline}</b></div>
+    <span class="note sub t12" title={note.replaceAll('`', '')}><RichText advice text={note} /></span>
   </div>
-  <div class="row">
+  <div class="buttons row">
+    {#if isCard && row.help.do !== 'open'}
+      <Button aria-label="{words.row.open} {name}" onclick={open}>{words.row.open}</Button>
+    {/if}
     <Button
       {busy}
+      small={!isCard}
+      class="help"
+      title={row.help.title}
       aria-label="{row.help.title} {row.help.title.includes(name) ? '' : name}"
       onclick={() => void help()}
     >
@@ -150,80 +142,123 @@
 </li>
 
 <style>
-  .labrow {
+  li {
     display: grid;
-    grid-template-columns: 20px minmax(180px, 344px) minmax(0, 1fr) auto;
-    gap: 12px;
-    align-items: center;
-    min-height: 60px;
-    padding: 10px 16px;
-    border-top: 1px solid var(--line);
   }
-  .labrow:first-child {
-    border: 0;
-  }
-  .warn {
-    background: var(--warn-soft);
-  }
-  .danger {
-    background: var(--danger-soft);
+  .name,
+  .headline {
+    display: flex;
+    gap: 8px;
+    min-width: 0;
   }
   .name {
-    min-width: 0;
-    display: grid;
-    justify-items: start;
+    align-items: baseline;
   }
   .name a {
-    max-width: 100%;
+    flex: none;
+    max-width: 70%;
     border-radius: 2px;
     color: var(--ink);
-    font: var(--strong) var(--t-15) var(--sans);
-    overflow-wrap: anywhere;
+    font-weight: var(--strong);
     text-decoration: none;
   }
   .name a:hover {
     text-decoration: underline;
   }
-  .name span {
-    max-width: 100%;
-    color: var(--ink-3);
-    font: var(--regular) var(--t-12) var(--sans);
-  }
-  .part {
-    display: inline-block;
-  }
-  .warn .name span,
-  .danger .name span {
-    color: var(--ink-2);
-  }
-  .state {
-    display: flex;
-    flex-wrap: wrap;
-    gap: 4px 24px;
+  .headline {
     align-items: center;
+  }
+  .danger b {
+    color: var(--danger);
+  }
+  .state,
+  .buttons,
+  .buttons > :global(.help) {
     min-width: 0;
   }
-  .meter {
-    display: flex;
-    gap: 8px;
-    align-items: center;
-    color: var(--ink-2);
-    font: var(--regular) var(--t-12) var(--sans);
-    white-space: nowrap;
-  }
-  .meter b {
-    color: var(--ink);
-  }
-  .sentence {
-    min-width: 0;
+  .note {
+    display: -webkit-box;
+    overflow: hidden;
     overflow-wrap: anywhere;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 1;
+    line-clamp: 1;
+  }
+
+  .line {
+    grid-template-columns: minmax(0, 3fr) minmax(0, 5fr) 200px;
+    gap: 16px;
+    align-items: center;
+    height: 36px;
+    padding: 0 8px 0 var(--inside);
+    border-top: 1px solid var(--line);
+  }
+  .line:first-child {
+    border: 0;
+  }
+  .line .state {
+    display: flex;
+    align-items: center;
+    gap: 12px;
+  }
+  .line .headline {
+    flex: none;
+    max-width: 70%;
+  }
+  .line .buttons {
+    justify-content: end;
+    gap: 4px;
+  }
+
+  .card {
+    grid-template: auto minmax(0, 1fr) auto / auto minmax(0, 1fr);
+    column-gap: var(--inside);
+    overflow: hidden;
+    padding-right: 8px;
+    border: 1px solid var(--line);
+    border-radius: var(--r-8);
+    background: var(--surface);
+    box-shadow: var(--e-1);
+  }
+  .picture {
+    display: grid;
+    grid-row: span 3;
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
+    place-items: center;
+    width: 128px;
+    padding: 10px;
+    border-right: 1px solid var(--line);
+    background: var(--sunken) radial-gradient(var(--grid) 1px, transparent 1.4px) 0 0/12px 12px;
+  }
+  .card .name {
+    padding-top: calc(var(--inside) - 6px);
+  }
+  .card .state {
+    align-self: center;
+  }
+  .card b {
+    font-size: 15px;
+  }
+  .card .buttons {
+    padding-bottom: calc(var(--inside) - 4px);
+  }
+  .card .buttons > :global(.menu-button) {
+    margin-left: auto;
+  }
+  @media (min-height: 761px) {
+    .card .note {
+      margin-top: 2px;
+      -webkit-line-clamp: 2;
+      line-clamp: 2;
+    }
   }
   @media (max-width: 1200px) {
-    .labrow {
-      grid-template-columns: 20px minmax(180px, 312px) minmax(0, 1fr) auto;
+    .card {
+      grid-template-columns: minmax(0, 1fr);
+      padding-left: var(--inside);
     }
-    .state {
-      gap: 4px 12px;
+    .picture {
+      display: none;
     }
   }
 </style>

@@ -25,13 +25,12 @@ function lab(states: readonly NodeState[], more: Partial<LabSummary> = {}): LabS
 const healthy: RowFacts = { run: undefined, databases: [], engineAnswers: true, isWatched: true };
 const northbound = (answers: readonly boolean[]) => cluster(answers.map((answering) => (answering ? 'up' : 'silent')));
 
-test('a healthy lab shows a meter per database and a button to open it', () => {
+test('a healthy lab shows its headline and a button to open it', () => {
   const row = rowContent(lab(['running', 'running', 'running']), {
     ...healthy,
     databases: [northbound([true, true, true])],
   });
-  expect([row.mark, row.headline, row.help.do, row.group]).toEqual(['ok', '', 'open', 'running']);
-  expect(row.meters.map(({ short, quorum }) => [short, quorum.canLose])).toEqual([['OVN NB', 1]]);
+  expect([row.mark, row.headline, row.help.do, row.group]).toEqual(['ok', 'Can lose any 1 node', 'open', 'running']);
 });
 
 test('with one stopped node, the row names it and offers to start it', () => {
@@ -39,7 +38,7 @@ test('with one stopped node, the row names it and offers to start it', () => {
     ...healthy,
     databases: [northbound([true, true, false])],
   });
-  expect([row.mark, row.tone, row.headline]).toEqual(['warn', 'warn', 'node-3 is stopped.']);
+  expect([row.mark, row.tone, row.headline]).toEqual(['warn', 'warn', 'node-3 is stopped']);
   expect(row.help).toMatchObject({ remedy: { do: 'start', nodes: ['node-3'] }, title: 'Start node-3' });
 });
 
@@ -48,7 +47,7 @@ test('with two of three nodes stopped, the row reports the lost quorum and offer
     ...healthy,
     databases: [northbound([true, false, false])],
   });
-  expect([row.mark, row.headline]).toEqual(['danger', 'OVN NB has no quorum.']);
+  expect([row.mark, row.headline]).toEqual(['danger', 'OVN NB has no quorum']);
   expect(row.help).toMatchObject({ remedy: { do: 'start', nodes: ['node-2', 'node-3'] } });
 });
 
@@ -91,7 +90,7 @@ test('if a node was never started, the row offers to finish the deploy', () => {
 test('the row of an incomplete lab offers to finish the deploy', () => {
   const row = rowContent(lab(['running', 'running'], { state: 'incomplete' }), healthy);
   expect([row.headline, row.note, row.help.title]).toEqual([
-    'The lab is incomplete.',
+    'The lab is incomplete',
     'Its deploy was interrupted, or another Quorate process is still working on it.',
     'Finish deploy',
   ]);
@@ -114,20 +113,20 @@ test('there is no number of nodes to lose while a voter has not responded, wheth
   const southbound = { ...cluster(['up', 'up', 'up']), short: 'OVN SB' };
   const shown = (isWatched: boolean) => {
     const row = rowContent(up, { ...healthy, databases: [half, southbound], isWatched });
-    return [row.mark, ...row.meters.map((meter) => `${meter.short} ${meter.margin}`)];
+    return [row.mark, row.headline];
   };
-  expect(shown(true)).toEqual(['run', 'OVN NB checking…', 'OVN SB can lose 1']);
-  expect(shown(false)).toEqual(['todo', 'OVN NB unknown', 'OVN SB can lose 1']);
+  expect(shown(true)).toEqual(['run', 'Checking…']);
+  expect(shown(false)).toEqual(['todo', 'Status unknown']);
 });
 
 test('the row warns if a database cannot lose a node, or has no leader', () => {
   const up = lab(['running', 'running', 'running']);
   const shown = (database: ReturnType<typeof cluster>) => {
     const row = rowContent(up, { ...healthy, databases: [database] });
-    return [row.mark, row.meters[0]?.margin];
+    return [row.mark, row.headline];
   };
-  expect(shown(cluster(['up', 'up', 'silent']))).toEqual(['warn', 'can lose 0']);
-  expect(shown(cluster(['up', 'up', 'up'], false))).toEqual(['warn', 'no leader']);
+  expect(shown(cluster(['up', 'up', 'silent']))).toEqual(['warn', 'Cannot lose another node']);
+  expect(shown(cluster(['up', 'up', 'up'], false))).toEqual(['warn', 'Electing a leader']);
 });
 
 test('a row that does not watch its lab does not say that it checks the nodes', () => {
@@ -152,7 +151,7 @@ test('without an engine the row shows no status', () => {
     databases: [northbound([true, true])],
     engineAnswers: false,
   });
-  expect([row.meters, row.mark, row.headline]).toEqual([[], 'todo', '']);
+  expect([row.isObserved, row.mark, row.headline]).toEqual([false, 'todo', 'Status unknown']);
 });
 
 test('a failed run shows at which step it stopped, and why', () => {
@@ -181,7 +180,7 @@ test('a failed run shows at which step it stopped, and why', () => {
   const row = rowContent(lab(['running', 'running'], { runId: 'r' }), { ...healthy, run });
   expect([row.mark, row.headline, row.note]).toEqual([
     'danger',
-    'Stopped at step 2 of 3.',
+    'Stopped at step 2 of 3',
     'The token names another node.',
   ]);
 });
@@ -190,7 +189,7 @@ test('an interrupted restore is reported before the problems it causes, and can 
   const row = rowContent(lab(['running', 'created']), { ...healthy, restoring: 'before-upgrade' });
   expect([row.mark, row.headline, row.help.do]).toEqual([
     'warn',
-    'Only partly restored to before-upgrade.',
+    'Only partly restored to before-upgrade',
     'finish-restore',
   ]);
   const changing = rowContent(lab(['running'], { runId: 'r' }), { ...healthy, restoring: 'before-upgrade' });

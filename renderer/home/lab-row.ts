@@ -1,9 +1,6 @@
-import { followers } from '../../shared/verdict/activity.ts';
-import { copyWords } from '../../shared/verdict/copy-words.ts';
 import type { DatabaseView } from '../../shared/model/database.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
-import type { Quorum } from '../../shared/model/quorum.ts';
 import type { ActionInfo } from '../../shared/model/recipe.ts';
 import type { Remedy } from '../../shared/verdict/remedy.ts';
 import { repairsOf } from '../../shared/verdict/repairs.ts';
@@ -24,28 +21,21 @@ export type Help =
   | { readonly do: 'start-all'; readonly title: string }
   | { readonly do: 'remedy'; readonly title: string; readonly remedy: Remedy };
 
-export interface Meter {
-  readonly short: string;
-  readonly quorum: Quorum;
-  /** `can lose 1`, or why there is no number: `checking…`, `unknown`, `no leader`. */
-  readonly margin: string;
-}
-
 /** How the heading counts a lab. */
 export type LabGroup = 'running' | 'needs attention' | 'stopped' | 'changing';
 
-/** A row of "Your labs": a mark, then meters or one sentence, then the button that helps most. */
+/** A row of "Your labs": a mark, a headline with a note, and the button that helps most. */
 export interface RowContent {
   readonly mark: MarkKind;
   readonly group: LabGroup;
   readonly tone: 'plain' | 'warn' | 'danger';
   /** Under the name, e.g. `2 of 3 nodes running`. */
   readonly nodes: string;
-  /** The bold sentence; empty if all is well. */
+  /** Without a full stop. */
   readonly headline: string;
   readonly note: string;
-  /** Empty if there is a sentence instead. */
-  readonly meters: readonly Meter[];
+  /** Whether the headline or the note rests on an observation of the databases, which has an age. */
+  readonly isObserved: boolean;
   readonly help: Help;
 }
 
@@ -71,16 +61,29 @@ export interface RowFacts {
  * screen shows, with the same colour and the same first repair.
  */
 export function rowContent(lab: LabSummary, facts: RowFacts): RowContent {
+  const content = contentOf(lab, facts);
+  return { ...content, headline: content.headline.replace(/\.$/, '') };
+}
+
+/** The same from the last observation, for a lab that may not be watched. */
+export function lastKnown(lab: LabSummary, runs: readonly RunView[], restoring: string | undefined): RowContent {
+  const run = runs.find((candidate) => candidate.lab === lab.name);
+  return rowContent(lab, { run, databases: lab.databases, engineAnswers: true, isWatched: false, restoring });
+}
+
+function contentOf(lab: LabSummary, facts: RowFacts): RowContent {
   const { run, databases, engineAnswers, isWatched, restoring } = facts;
   const open: Help = { do: 'open', title: words.row.open };
   const running = lab.nodes.filter((node) => node.state === 'running').length;
   const all = lab.nodes.length;
   const nodes = running === all || running === 0 ? words.home.nodes(all) : words.row.someRunning(running, all);
-  const base = { nodes, meters: [], headline: '', note: '', tone: 'plain', help: open } as const;
+  const base = { nodes, isObserved: false, note: '', tone: 'plain', help: open } as const;
 
-  if (!engineAnswers) return { ...base, mark: 'todo', group: 'stopped', note: words.row.engineAway };
+  if (!engineAnswers)
+    return { ...base, mark: 'todo', group: 'stopped', headline: words.row.unknown, note: words.row.engineAway };
   if (run !== undefined) return { ...base, ...runContent(run) };
-  if (lab.runId !== null || lab.state === 'forming') return { ...base, mark: 'run', group: 'changing' };
+  if (lab.runId !== null || lab.state === 'forming')
+    return { ...base, mark: 'run', group: 'changing', headline: words.row.changing };
   if (restoring !== undefined)
     return {
       ...base,
@@ -98,18 +101,24 @@ export function rowContent(lab: LabSummary, facts: RowFacts): RowContent {
   const actions = facts.actions ?? [];
   const [remedy] = repairsOf(judged, actions);
   const help: Help = remedy === undefined ? open : { do: 'remedy', title: remedyTitle(remedy, actions), remedy };
-  const meters = databases.map((database) => meterOf(database, isWatched));
+  const quorums = databases.map(quorumOf);
+  const observed = { ...base, isObserved: true, headline: verdict.text, note: verdict.detail && `${verdict.detail}.` };
   const down = nodesDown(lab);
-  if (running > 0 && severity === 'danger') {
-    const note = `${verdict.detail}.`;
-    return { ...base, ...needsAttention, mark: 'danger', tone: 'danger', headline: `${verdict.text}.`, note, help };
-  }
-  const isKnown = meters.some(({ quorum }) => quorum.state !== 'unknown');
+  if (running > 0 && severity === 'danger')
+    return { ...observed, ...needsAttention, mark: 'danger', tone: 'danger', help };
+  const isKnown = quorums.some(({ state }) => state !== 'unknown');
   if (lab.state === 'incomplete' && (lab.nodes.some(({ state }) => state === 'created') || (down === null && !isKnown)))
     return { ...base, ...incomplete(lab) };
   if (running === 0 && down !== null && down.isAtRest) {
     const start: Help = { do: 'start-all', title: words.row.start };
-    return { ...base, mark: 'stopped', group: 'stopped', note: words.row.allStopped, help: start };
+    return {
+      ...base,
+      mark: 'stopped',
+      group: 'stopped',
+      headline: words.row.stopped,
+      note: words.row.allStopped,
+      help: start,
+    };
   }
   if (down !== null) {
     const isUnknown = lab.nodes.every(({ state }) => state === 'unreachable');
@@ -122,6 +131,7 @@ export function rowContent(lab: LabSummary, facts: RowFacts): RowContent {
     return {
       ...base,
       ...(isFine ? { mark: 'ok', group: 'running' } : needsAttention),
+      isObserved: isKnown,
       headline: down.headline,
       note,
       help,
@@ -129,17 +139,20 @@ export function rowContent(lab: LabSummary, facts: RowFacts): RowContent {
   }
   if (severity === 'warn' && remedy?.do === 'finish') return { ...base, ...incomplete(lab) };
   if (databases.length > 0 && databases.every(hasNoCopies))
-    return { ...base, mark: 'todo', group: 'running', note: `${verdict.text}.` };
-  if (meters.length === 0) {
-    const note = lab.warnings[0]?.message ?? (isWatched ? words.row.checkingNodes : words.row.neverChecked);
-    return { ...base, mark: lab.warnings.length > 0 ? 'warn' : isWatched ? 'run' : 'todo', group: 'running', note };
+    return { ...base, mark: 'todo', group: 'running', headline: verdict.text };
+  const unknown = isWatched
+    ? ({ ...base, mark: 'run', group: 'running', headline: words.row.checking } as const)
+    : ({ ...base, mark: 'todo', group: 'running', headline: words.row.unknown } as const);
+  if (databases.length === 0) {
+    const [warning] = lab.warnings;
+    if (warning !== undefined) return { ...unknown, mark: 'warn', headline: words.row.unknown, note: warning.message };
+    return { ...unknown, note: isWatched ? '' : words.row.neverChecked };
   }
-  if (meters.every(({ quorum }) => quorum.state === 'unknown')) {
-    const note = isWatched ? words.row.noResponseYet : words.row.noResponse;
-    return { ...base, mark: isWatched ? 'run' : 'todo', group: 'running', note };
-  }
-  if (severity === 'warn') return { ...base, ...needsAttention, meters, help };
-  return { ...base, mark: verdict.mark === 'run' && !isWatched ? 'todo' : verdict.mark, group: 'running', meters };
+  if (!isKnown) return { ...unknown, note: isWatched ? words.row.noResponseYet : words.row.noResponse };
+  if (severity === 'warn') return { ...observed, ...needsAttention, help };
+  // Nobody waits for the answers that were missing at the last check.
+  if (verdict.mark === 'run' && !isWatched) return { ...unknown, note: words.row.noResponse };
+  return { ...observed, mark: verdict.mark, group: 'running' };
 }
 
 /** Beside the heading, e.g. `2 running, 1 needs attention`. @param restoring the snapshot that a lab is only partly restored to */
@@ -148,11 +161,7 @@ export function countLabs(
   runs: readonly RunView[],
   restoring: (lab: string) => string | undefined,
 ): string {
-  const groups = labs.map((lab) => {
-    const run = runs.find((candidate) => candidate.lab === lab.name);
-    const facts = { run, databases: lab.databases, engineAnswers: true, isWatched: false };
-    return rowContent(lab, { ...facts, restoring: restoring(lab.name) }).group;
-  });
+  const groups = labs.map((lab) => lastKnown(lab, runs, restoring(lab.name)).group);
   const counted: readonly (readonly [LabGroup, (number: number) => string])[] = [
     ['running', words.home.running],
     ['changing', words.home.changing],
@@ -168,28 +177,13 @@ export function countLabs(
 const needsAttention = { mark: 'warn', group: 'needs attention', tone: 'warn' } as const;
 
 /** A lab whose deploy did not finish. */
-function incomplete({ warnings: [warning] }: LabSummary): Omit<RowContent, 'nodes' | 'meters'> {
+function incomplete({ warnings: [warning] }: LabSummary): Omit<RowContent, 'nodes' | 'isObserved'> {
   return {
     ...needsAttention,
     headline: words.row.incomplete,
     note: warning?.message ?? words.row.notOurs,
     help: { do: 'remedy', title: words.row.finish, remedy: { do: 'finish' } },
   };
-}
-
-function meterOf(database: DatabaseView, isWatched: boolean): Meter {
-  const quorum = quorumOf(database);
-  return { short: database.short, quorum, margin: marginOf(database, quorum, isWatched) };
-}
-
-/** There is only a number if each voter responded or is known to be silent. Without votes, it is the number of backups. */
-function marginOf(database: DatabaseView, quorum: Quorum, isWatched: boolean): string {
-  if (quorum.asking && isWatched) return words.row.checking;
-  if (quorum.asking || quorum.state === 'unknown') return words.row.unknown;
-  const copy = copyWords(database);
-  if (!quorum.votes)
-    return quorum.state === 'no-leader' ? copy.none : words.row.canTakeOver(copy.backups(followers(database).length));
-  return quorum.state === 'no-leader' ? words.row.noLeader : words.row.canLose(quorum.canLose);
 }
 
 function runContent(run: RunView): Pick<RowContent, 'mark' | 'group' | 'tone' | 'headline' | 'note' | 'help'> {

@@ -164,6 +164,7 @@
     }}
   >
     <div class="column">
+      <p class="sub">{[recipe.purpose, recipe.summary].filter(Boolean).join(' ')}</p>
       {#if recipe.recreated !== undefined}<p class="sub"><RichText text={recipe.recreated} /></p>{/if}
       {#if followUps.length > 0}
         <div class="sub">

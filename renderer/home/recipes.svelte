@@ -1,106 +1,126 @@
 <script lang="ts">
+  import FolderPlus from '@lucide/svelte/icons/folder-plus';
   import RefreshCw from '@lucide/svelte/icons/refresh-cw';
-  import { isOwn } from '../../shared/model/recipe-folder.ts';
-  import type { RecipeCard as Recipe } from '../../shared/rpc/rpc.ts';
+  import { listingGroups } from '../../shared/model/recipe.ts';
+  import type { RecipeCard } from '../../shared/rpc/rpc.ts';
   import { LabTasks } from '../lib/lab-tasks.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Notice from '../parts/notice.svelte';
+  import { chooseRecipe } from '../recipes/open-folder.ts';
+  import FilterField from './filter-field.svelte';
+  import HomeSection from './home-section.svelte';
   import Legend from './legend.svelte';
-  import RecipeCard from './recipe-card.svelte';
-  import RecipeCards from './recipe-cards.svelte';
+  import { recipeGroups } from './recipe-groups.ts';
+  import RecipeRow from './recipe-row.svelte';
 
   interface Props {
-    /** Whether the first recipe has the primary button of the page. */
-    hasPrimary: boolean;
-    onOptions: (recipe: Recipe) => void;
+    onOptions: (recipe: RecipeCard) => void;
     /** Shows an error under that title. */
     attempt: (title: string, work: () => Promise<void>) => Promise<void>;
   }
-  let { hasPrimary, onOptions, attempt }: Props = $props();
+  let { onOptions, attempt }: Props = $props();
   const shell = getShell();
+  const { stores } = shell;
   const tasks = new LabTasks(shell);
 
+  /** More recipes than this may be out of sight. */
+  const manyRecipes = 14;
   /** Kind of the recipe whose deploy is being started. */
   let deploying = $state<string | null>(null);
-  const { stores } = shell;
-  /** How many recipes there are, for the time until they arrive. */
-  const expected = 11;
-  /** One row of the user's own recipes has drawings. More are smaller, and only two rows are shown at first. */
-  const row = 3;
-  let showsAll = $state(false);
-  const own = $derived(stores.recipes?.filter(isOwn) ?? []);
-  const included = $derived(stores.recipes?.filter((recipe) => !isOwn(recipe)) ?? []);
-  const isCompact = $derived(own.length > row);
+  let typed = $state('');
+  const hasFilter = $derived((stores.recipes?.length ?? 0) > manyRecipes);
+  const groups = $derived(recipeGroups(stores.recipes ?? [], hasFilter ? typed : ''));
 
-  async function deploy(recipe: Recipe): Promise<void> {
+  async function deploy(recipe: RecipeCard): Promise<void> {
     deploying = recipe.kind;
     await attempt(words.home.notDeployed, () => tasks.deploy({ recipe: recipe.kind }));
     deploying = null;
   }
 </script>
 
-{#snippet card(recipe: Recipe, compact: boolean)}
-  <RecipeCard
-    {recipe}
-    {compact}
-    primary={hasPrimary && recipe === (own[0] ?? included[0])}
-    enabled={shell.canDeploy && deploying === null}
-    busy={deploying === recipe.kind}
-    onDeploy={() => void deploy(recipe)}
-    onOptions={() => onOptions(recipe)}
-  />
-{/snippet}
-
-<!-- It stands above the first drawings. -->
-{#if !isCompact}<Legend />{/if}
-{#if stores.recipesError !== null && stores.recipes === null}
-  <Notice kind="warn" title={words.home.noRecipes} text={stores.recipesError.message}>
-    {#snippet actions()}
-      <Button small icon={RefreshCw} onclick={() => void stores.loadRecipes()}>{words.common.lookAgain}</Button>
-    {/snippet}
-  </Notice>
-{:else if stores.recipes === null}
-  <RecipeCards count={expected}>
-    {#each { length: expected }, place (place)}<div class="place" aria-hidden="true"></div>{/each}
-  </RecipeCards>
-{:else}
-  {#if own.length > 0}
-    <div class="own" role="group" aria-label={words.recipe.own}>
-      <div class="head">
-        <b>{words.recipe.own}</b>
-        {#if own.length > 2 * row}
-          <Button small kind="quiet" aria-expanded={showsAll} onclick={() => (showsAll = !showsAll)}
-            >{showsAll ? words.common.showFewer : words.common.showAll(own.length)}</Button
-          >
-        {/if}
-      </div>
-      <RecipeCards count={row} compact={isCompact}>
-        {#each showsAll ? own : own.slice(0, 2 * row) as recipe (recipe.kind)}{@render card(recipe, isCompact)}{/each}
-      </RecipeCards>
+<HomeSection id="deploy" title={words.home.deploy} note={words.home.deployNote} isRegion>
+  {#snippet actions()}
+    {#if hasFilter}<FilterField name={words.home.filterRecipes} bind:value={typed} />{:else}<Legend />{/if}
+    <Button
+      small
+      kind="quiet"
+      icon={FolderPlus}
+      onclick={() => void attempt(words.recipe.cannotRead, () => chooseRecipe(shell))}>{words.recipe.add}</Button
+    >
+  {/snippet}
+  {#if stores.recipesError !== null && stores.recipes === null}
+    <div>
+      <Notice kind="warn" title={words.home.noRecipes} text={stores.recipesError.message}>
+        {#snippet actions()}
+          <Button small icon={RefreshCw} onclick={() => void stores.loadRecipes()}>{words.common.lookAgain}</Button>
+        {/snippet}
+      </Notice>
     </div>
-    <div class="head"><b>{words.recipe.included}</b></div>
-    {#if isCompact}<Legend />{/if}
+  {:else}
+    <div class="groups" class:four={groups.length > listingGroups.length}>
+      {#if stores.recipes === null}
+        {#each listingGroups as id (id)}<div class="group" aria-hidden="true"></div>{/each}
+      {:else}
+        {#each groups as { id, recipes } (id)}
+          <div class="group" role="group" aria-labelledby="recipes-{id}">
+            <h2 id="recipes-{id}">{words.home.groups[id]}</h2>
+            <div class="rows">
+              {#each recipes as recipe (recipe.kind)}
+                <RecipeRow
+                  {recipe}
+                  enabled={shell.canDeploy && deploying === null}
+                  busy={deploying === recipe.kind}
+                  onDeploy={() => void deploy(recipe)}
+                  onOptions={() => onOptions(recipe)}
+                />
+              {/each}
+            </div>
+          </div>
+        {:else}
+          <p class="dim" role="status">{words.home.noRecipeMatches(typed)}</p>
+        {/each}
+      {/if}
+    </div>
   {/if}
-  <RecipeCards count={included.length}>
-    {#each included as recipe (recipe.kind)}{@render card(recipe, false)}{/each}
-  </RecipeCards>
-{/if}
+</HomeSection>
 
 <style>
-  .own {
-    margin-bottom: 16px;
+  .groups {
+    display: grid;
+    grid-template: minmax(0, 1fr) / repeat(3, minmax(0, 1fr));
+    gap: var(--between);
+    /* The page gives it its height, so that a long list scrolls instead of making the page longer. */
+    contain: size;
   }
-  .head {
-    display: flex;
-    align-items: center;
-    gap: 8px;
-    min-height: 24px;
-    margin-bottom: 6px;
+  .four {
+    grid-template-columns: repeat(4, minmax(0, 1fr));
   }
-  .place {
+  .group {
+    container: recipes / inline-size;
+    display: grid;
+    grid-template: auto minmax(0, 1fr) / minmax(0, 1fr);
+    overflow: hidden;
     border: 1px solid var(--line);
     border-radius: var(--r-8);
+    background: var(--surface);
+    box-shadow: var(--e-1);
+  }
+  h2 {
+    padding: 9px var(--inside);
+    border-bottom: 1px solid var(--line);
+    color: var(--ink-3);
+    font: var(--regular) var(--t-12) var(--sans);
+  }
+  .rows {
+    display: flex;
+    flex-direction: column;
+    overflow-y: auto;
+  }
+  @media (max-height: 760px) {
+    h2 {
+      padding-block: 5px;
+    }
   }
 </style>

@@ -1,47 +1,53 @@
+<script lang="ts" module>
+  /** `featured`: the main thing to do on Home. `next`: a small card. `row`: one of a list. */
+  export type CardForm = 'featured' | 'next' | 'row';
+</script>
+
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
+  import Play from '@lucide/svelte/icons/play';
   import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Icon from '../parts/icon.svelte';
-  import { isBegun } from './walkthrough-tasks.ts';
+  import { isBegun, isFinished } from './walkthrough-tasks.ts';
 
   interface Props {
     card: WalkthroughCard;
     /** Its place in the course, counted from 1. Missing if it has none. */
     number?: number | undefined;
-    /** The only card of its section, and the main thing to do on the page. */
-    featured: boolean;
+    form: CardForm;
     /** False while there is no engine. */
     enabled: boolean;
     busy: boolean;
     onStart: () => void;
   }
-  let { card, number, featured, enabled, busy, onStart }: Props = $props();
+  let { card, number, form, enabled, busy, onStart }: Props = $props();
 
   const text = words.walkthrough;
   const done = $derived(card.progress?.done ?? 0);
-  const isFinished = $derived(done === card.steps.length);
-  const button = $derived(isBegun(card) ? text.resume : isFinished ? text.again : text.start);
+  const finished = $derived(isFinished(card));
+  const button = $derived(isBegun(card) ? text.resume : finished ? text.again : text.start);
 </script>
 
-<li class:featured>
+<li class={form === 'row' ? 'listed' : form}>
   {#if number !== undefined}
-    <span class="number" class:finished={isFinished} aria-hidden="true">
-      {#if isFinished}<Icon icon={Check} size={14} />{:else}{number}{/if}
+    <span class="number" class:finished aria-hidden="true">
+      {#if finished}<Icon icon={Check} size={14} />{:else}{number}{/if}
     </span>
   {/if}
   <div class="grow">
-    <svelte:element this={featured ? 'h2' : 'h3'} class="title">{card.title}</svelte:element>
-    <p class="sub">{card.summary}</p>
+    <b class="title" class:cut={form === 'next'} title={form === 'next' ? card.title : undefined}>{card.title}</b>
+    <p class="sub" title={form === 'row' ? undefined : card.summary}>{card.summary}</p>
     <p class="facts">
       {text.minutes(card.minutes)} · {text.needs(card.needs.nodes, card.recipeTitle)}
-      {#if isFinished}· {text.finished}{:else if done > 0}· {text.progress(done, card.steps.length)}{/if}
+      {#if finished}· {text.finished}{:else if done > 0}· {text.progress(done, card.steps.length)}{/if}
     </p>
   </div>
   <Button
-    small={!featured}
-    kind={featured ? 'primary' : 'plain'}
+    small={form === 'row'}
+    kind={form === 'featured' ? 'primary' : 'plain'}
+    {...form === 'row' ? {} : { icon: Play }}
     disabled={!enabled}
     {busy}
     aria-label="{button}: {card.title}"
@@ -53,15 +59,50 @@
   li {
     display: flex;
     gap: 12px;
+    align-items: center;
+  }
+  .listed {
     align-items: start;
-    padding: 12px;
-    border: 1px solid var(--line-2);
+    padding: 10px 0;
+    border-top: 1px solid var(--line);
+  }
+  .featured,
+  .next {
+    padding: 0 var(--inside);
+    border: 1px solid var(--line);
     border-radius: var(--r-8);
     background: var(--surface);
+    box-shadow: var(--e-1);
   }
   .featured {
-    align-items: center;
-    padding: 16px;
+    padding: 0 24px;
+  }
+  .title {
+    display: block;
+  }
+  .next .title {
+    font-size: 15px;
+  }
+  .featured .title {
+    margin-bottom: 4px;
+    font-size: 20px;
+    line-height: 24px;
+    letter-spacing: -0.01em;
+  }
+  :is(.featured, .next) .sub {
+    display: -webkit-box;
+    overflow: hidden;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 2;
+    line-clamp: 2;
+  }
+  .next .sub {
+    margin-top: 2px;
+    font: var(--t-12) var(--sans);
+  }
+  .featured > :global(.btn) {
+    height: 36px;
+    padding: 0 20px;
   }
   .number {
     display: grid;

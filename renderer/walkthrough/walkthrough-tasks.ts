@@ -79,6 +79,8 @@ export class WalkthroughTasks {
   }
 }
 
+export const isFinished = ({ progress, steps }: WalkthroughCard): boolean => progress?.done === steps.length;
+
 /** Whether its lab still exists and some of it is left to do. */
 export function isBegun({ progress, steps }: WalkthroughCard): boolean {
   return progress !== null && progress.lab !== null && progress.done < steps.length;

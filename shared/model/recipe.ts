@@ -10,7 +10,7 @@ export interface RecipeInfo {
   readonly purpose?: string;
   /** Which program of the lab is Quorate's re-creation, and what is real. Missing if all of it is the product's own software. Can contain `code`. */
   readonly recreated?: string;
-  /** One sentence, which takes two lines on the card. */
+  /** One sentence about its labs. */
   readonly summary: string;
   readonly defaultNodes: number;
   /** Default: 9. */
@@ -51,6 +51,16 @@ export interface RecipeInfo {
     readonly none?: string;
     readonly where?: Where;
   };
+}
+
+/** The groups of the shipped recipes on Home, in their order. */
+export const listingGroups = ['networks', 'databases', 'machines'] as const;
+
+/** How Home lists a shipped recipe. */
+export interface Listing {
+  readonly group: (typeof listingGroups)[number];
+  /** What sets it apart in its group, in at most 42 characters. */
+  readonly line: string;
 }
 
 /**

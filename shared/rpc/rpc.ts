@@ -26,7 +26,7 @@ import {
   type LinksPreview,
 } from '../model/link.ts';
 import type { LogBatch } from '../model/logs.ts';
-import type { ImageState, LabDocument, OldImage, RecipeInfo, RemovedImage } from '../model/recipe.ts';
+import type { ImageState, LabDocument, Listing, OldImage, RecipeInfo, RemovedImage } from '../model/recipe.ts';
 import {
   recipeApproval,
   recipeHash,
@@ -410,6 +410,8 @@ export interface RecipeCard extends RecipeInfo {
   readonly image: ImageState;
   /** Why the last build of one of its images failed. */
   readonly imageError?: WireError;
+  /** Missing if it is not shipped. */
+  readonly listing?: Listing;
   /** The database that drills write to. Missing if the recipe has no drills. */
   readonly drills?: { readonly database: string };
   /** Present if the recipe is a folder. Its image is then built by the first deploy, and never in the background. */

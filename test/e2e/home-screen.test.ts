@@ -1,11 +1,13 @@
-import { expect } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
 import { test as base } from './layout/test.ts';
 import { LabError } from '../../shared/errors.ts';
 import { courseCards, realRecipes } from './shell/real-cards.ts';
+import { windows } from './layout/layout.ts';
+import { ownCard } from './shell/recipe-folders.ts';
 import { chooseFile, labs } from './shell/screen.ts';
-import { setScene, type Scene } from './shell/stage.ts';
+import { lab, setScene, type Scene } from './shell/stage.ts';
 
-/** Home with the shipped recipes, which is longer than the window. */
+/** Home with the shipped recipes and walkthroughs. */
 const test = base.extend<{ show: (scene: Scene) => Promise<void> }>({
   show: async ({ page }, use) => {
     const doors: { close(): Promise<void> }[] = [];
@@ -14,7 +16,7 @@ const test = base.extend<{ show: (scene: Scene) => Promise<void> }>({
       const door = await setScene({ walkthroughs: courseCards, ...scene, calls });
       doors.push(door);
       await page.goto(door.url);
-      await expect(page.getByRole('article')).toHaveCount(realRecipes.length);
+      await expect(page.getByRole('article').first()).toHaveAccessibleName('MicroOVN');
     });
     for (const door of doors) await door.close();
   },
@@ -23,33 +25,68 @@ const test = base.extend<{ show: (scene: Scene) => Promise<void> }>({
 const firstTitle = 'Your first lab in three minutes';
 const refuse = (message: string) => () => Promise.reject(new LabError('engine/refused', message));
 
-test('Home starts with the labs, or on a first start with the first walkthrough', async ({ page, show }) => {
-  await show({ labs });
-  await expect(page.getByRole('heading', { level: 1 }).first()).toHaveText('Your labs');
-  await expect(page.getByRole('link', { name: 'half', exact: true })).toBeInViewport();
-  await show({ labs: [] });
-  const start = page.getByRole('region', { name: 'Start here' });
-  await expect(start.getByRole('button', { name: firstTitle })).toBeInViewport({ ratio: 1 });
-  await start.getByRole('button', { name: 'All walkthroughs' }).click();
-  await expect(page.getByRole('heading', { name: 'Learn', exact: true })).toBeInViewport();
+const up = ['running', 'running', 'running'] as const;
+const manyLabs = [...Array.from({ length: 24 }, (_, at) => lab(`class-${at}`, up)), ...labs];
+const manyRecipes = [...realRecipes, ...Array.from({ length: 19 }, (_, at) => ownCard(`mine-${at}`))];
+const withMany = { 'recipe.list': () => Promise.resolve(manyRecipes) };
+const labNames = (page: Page) => page.getByRole('region', { name: 'Your labs' }).getByRole('link');
+
+for (const [what, scene] of [
+  ['no lab', { labs: [] }],
+  ['3 labs', { labs: labs.slice(1, 4) }],
+  ['30 labs', { labs: manyLabs }],
+  ['30 labs and 30 recipes', { labs: manyLabs, calls: withMany }],
+] as const)
+  test(`Home fits the window with ${what}`, async ({ page, show }) => {
+    await show(scene);
+    for (const size of windows) {
+      await page.setViewportSize(size);
+      await expect(page.getByRole('button', { name: /^etcd and Valkey/ })).toBeInViewport({ ratio: 1 });
+      expect(await page.getByRole('main').evaluate((main) => main.scrollHeight - main.clientHeight)).toBe(0);
+      if ('calls' in scene) continue;
+      for (const { title } of realRecipes)
+        await expect(page.getByRole('button', { name: `Deploy ${title}`, exact: true })).toBeInViewport({ ratio: 1 });
+    }
+  });
+
+test('many labs are rows, those in trouble first, and labs and recipes can be filtered', async ({ page, show }) => {
+  await show({ labs: manyLabs, calls: withMany });
+  await expect(labNames(page)).toHaveCount(30);
+  const names = await labNames(page).allTextContents();
+  expect([...names.slice(0, 4), names.at(-1)]).toEqual(['lost', 'b', 'half', 'class-0', 'asleep']);
+  await page.getByLabel('Filter labs').fill('class-23');
+  await expect(labNames(page)).toHaveText(['class-23']);
+  await page.getByLabel('Filter recipes').fill('redis');
+  await expect(page.getByRole('article')).toHaveAccessibleName('Valkey with Sentinel');
+  await page.getByLabel('Filter recipes').fill('zzz');
+  await expect(page.getByText('No recipe matches "zzz".')).toBeVisible();
 });
 
-test('each recipe says what it is for and what is a re-creation, and no two have the same picture', async ({
+test('without labs, the first walkthrough takes their place, and the others are one click away', async ({
   page,
   show,
 }) => {
+  await show({ labs: [] });
+  await expect(
+    page.getByRole('region', { name: 'Start here' }).getByRole('button', { name: firstTitle }),
+  ).toBeVisible();
+  const starts = page.getByRole('dialog').getByRole('button', { name: /^Start: / });
+  await page.getByRole('button', { name: /^etcd and Valkey/ }).click();
+  await expect(starts).toHaveCount(2);
+  await page.keyboard.press('Escape');
+  await page.getByRole('button', { name: 'All walkthroughs…' }).click();
+  await expect(starts).toHaveCount(courseCards.length);
+});
+
+test('the row of each shipped recipe says what sets it apart, and what is a re-creation', async ({ page, show }) => {
   await show({});
-  for (const { title, purpose = 'missing', recreated = '' } of realRecipes)
-    for (const text of [purpose, recreated])
+  for (const { title, listing, recreated = '' } of realRecipes)
+    for (const text of [listing?.line ?? 'a line in listings.ts', recreated])
       await expect(page.getByRole('article', { name: title, exact: true })).toContainText(text.replaceAll('`', ''));
-  const pictures = await page
-    .locator('article svg.picture')
-    .evaluateAll((all) => all.map(({ innerHTML }) => innerHTML));
-  expect(new Set(pictures).size).toBe(realRecipes.length);
   await expect(page.getByRole('list', { name: 'Legend of the drawings' })).toBeVisible();
 });
 
-test('errors are in view, however far Home is scrolled', async ({ page, show }) => {
+test('errors are in view in a small window', async ({ page, show }) => {
   await page.setViewportSize({ width: 1024, height: 700 });
   const problems = [{ line: 1, column: 1, message: 'No such key.' }];
   const calls = {

@@ -17,13 +17,13 @@ const cards = [...recipes.values()].map(({ info }): RecipeCard =>
     : { ...info, image: 'ready' },
 );
 
-test('a failed build shows on the card of its recipe, with the remedy and the output', async ({ page }) => {
+test('a failed build shows in the row of its recipe, with the remedy and the output', async ({ page }) => {
   const door = await setScene({ calls: { 'recipe.list': () => Promise.resolve(cards) } });
   try {
     await page.emulateMedia({ reducedMotion: 'reduce' });
     await page.goto(door.url);
     const card = page.getByRole('article', { name: 'MicroOVN' });
-    await expect(card).toContainText(/Image build failed.*Check the network, DNS and proxy/s);
+    await expect(card).toContainText(/Image build failed/);
     await expect(page.getByText('Image build failed')).toHaveCount(1);
     await expect(card.getByRole('button', { name: 'Deploy MicroOVN' })).toBeEnabled();
     for (const colorScheme of ['light', 'dark'] as const) {
@@ -38,7 +38,8 @@ test('a failed build shows on the card of its recipe, with the remedy and the ou
         await page.screenshot({ path: test.info().outputPath(`${colorScheme}-${size.width}.png`) });
       }
     }
-    await card.getByRole('button', { name: 'Show output…' }).click();
+    await card.getByRole('button', { name: 'Show why…' }).click();
+    await expect(page.getByRole('dialog')).toContainText('Check the network, DNS and proxy');
     await expect(page.getByRole('dialog')).toContainText("Temporary failure resolving 'mirror.example'");
     await page.screenshot({ path: test.info().outputPath('output.png'), animations: 'disabled' });
   } finally {

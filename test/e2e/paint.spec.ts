@@ -3,7 +3,7 @@ import { expect, test, useApp } from './app.ts';
 
 const app = useApp();
 
-/** Positions of the recipe cards or their placeholders in their section, in a large window and in the smallest one. */
+/** Positions of the groups of recipes or their placeholders in their section, in a large window and in the smallest one. */
 async function placesOf(page: Page): Promise<readonly unknown[]> {
   await page.setViewportSize({ width: 1024, height: 700 });
   const small = await boxesOf(page);
@@ -12,7 +12,7 @@ async function placesOf(page: Page): Promise<readonly unknown[]> {
 }
 
 function boxesOf(page: Page): Promise<readonly unknown[]> {
-  return page.locator('.cards > *').evaluateAll((elements) =>
+  return page.locator('.groups > *').evaluateAll((elements) =>
     elements.map((element) => {
       const { x, y, width, height } = element.getBoundingClientRect();
       return { x, y: y - (element.closest('section')?.getBoundingClientRect().y ?? 0), width, height };

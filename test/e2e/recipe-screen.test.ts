@@ -89,13 +89,12 @@ test('a lab file that names a folder leads to its review, then to the form of th
   expect(inputs(door, 'lab.check')).toMatchObject([{ recipe: 'zookeeper', recipeVersion: hash, nodes: '5' }]);
 });
 
-test('Home shows six of many own recipes, and asks before it removes one', async ({ page }) => {
+test('Home lists many own recipes, and asks before it removes one', async ({ page }) => {
   const own = Array.from({ length: 19 }, (_, at) => ownCard(`mine-${at}`, at === 1 ? failedTest : undefined));
   const door = await openHome(page, [recipe, ...own]);
   const cards = page.getByRole('group', { name: 'Your recipes' }).getByRole('article');
-  await expect(cards).toHaveCount(6);
+  await expect(cards).toHaveCount(19);
   await expect(cards.nth(1)).toContainText('Failed recipe test');
-  await page.getByRole('button', { name: 'Show all 19' }).click();
   await page.getByRole('button', { name: 'More about mine-18 cluster' }).click();
   await page.getByRole('menuitem', { name: 'Remove…' }).click();
   expect(inputs(door, 'recipe.remove')).toEqual([]);

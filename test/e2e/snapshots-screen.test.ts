@@ -217,7 +217,7 @@ test('Home shows an interrupted restore, with a button that finishes it', async 
   const list = () => Promise.resolve([snapshot('a', 'before-upgrade', { restoring: true })]);
   await show({ labs, calls: { 'snapshot.list': list, 'lab.finish': noting(asked, { runId: 'run-2' }) } });
   const row = page.getByRole('region', { name: 'Your labs' }).getByRole('listitem');
-  await expect(row).toContainText('Only partly restored to before-upgrade.');
+  await expect(row).toContainText('Only partly restored to before-upgrade');
   await expect(page.getByText('1 needs attention')).toBeVisible();
   await row.getByRole('button', { name: 'Finish restoring a' }).click();
   await expect(page).toHaveURL(/#\/lab\/a$/);

@@ -86,6 +86,8 @@ for (const name of ['first-lab', 'ovn-leaders']) {
     const { walkthrough } = readWalkthrough(await textOf(await pathOf(name)), recipes);
     if (walkthrough === null) throw new Error(`${name} has mistakes.`);
     await app.open(page);
+    await tabTo(page, 'All walkthroughs…');
+    await page.keyboard.press('Enter');
     await tabTo(page, `Start: ${walkthrough.title}`);
     await page.keyboard.press('Enter');
     await expect(page).toHaveURL(/#\/lab\//);

@@ -12,8 +12,6 @@ export const recipeWords = {
   },
 
   recipe: {
-    own: 'Your recipes',
-    included: 'Included recipes',
     add: 'Add a recipe…',
     addFolder: 'Add a recipe from a folder…',
     show: 'Show the files…',

@@ -21,7 +21,12 @@ function excerpt(value: string): string {
 export const walkthroughWords = {
   walkthrough: {
     section: 'Learn',
-    sectionNote: 'On a real cluster, with checks that see what you did',
+    sectionNote: (all: number, done: number) =>
+      `${count(all, 'walkthrough')} on real labs${done === 0 ? '' : `, ${String(done)} finished`}`,
+    lead: 'Each one runs on a real cluster, with checks that see what you did.',
+    all: 'All walkthroughs…',
+    allTitle: 'All walkthroughs',
+    partDone: (done: number, all: number) => `${String(done)} of ${String(all)} finished`,
     ownFiles: 'Your own files',
     minutes: (number: number) => count(Math.ceil(number), 'minute'),
     needs: (nodes: number, recipe: string) => `${recipe}, ${count(nodes, 'node')}`,

@@ -76,9 +76,13 @@ export const homeScreens: readonly Screen[] = [
   {
     name: 'home-course',
     scene: { labs, walkthroughs: halfLearned },
-    act: (page) =>
-      page.getByRole('heading', { name: 'Learn', exact: true }).evaluate((heading) => heading.scrollIntoView()),
     says: '2 of 7 steps done',
+  },
+  {
+    name: 'home-walkthroughs',
+    scene: { labs: labs.slice(1, 4), walkthroughs: halfLearned },
+    act: button('All walkthroughs…'),
+    says: 'with checks that see what you did',
   },
   {
     name: 'home-damaged',
@@ -89,7 +93,7 @@ export const homeScreens: readonly Screen[] = [
   {
     name: 'home-stopped',
     scene: { labs, engine: { ...missing, state: 'stopped' } },
-    says: 'Status unknown: the container engine',
+    says: 'The container engine is not responding.',
   },
   {
     name: 'home-note',

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { allRecipes } from '../../../electron/all-recipes.ts';
 import { recipes } from '../../../electron/products/index.ts';
+import { listingOf } from '../../../electron/products/listings.ts';
 import { readWalkthrough } from '../../../electron/walkthroughs/parsing/read-walkthrough.ts';
 import { pathOf, shippedNames, textOf } from '../../../electron/walkthroughs/storage/shipped.ts';
 import { commandsIn } from '../../../electron/walkthroughs/storage/walkthrough-files.ts';
@@ -15,6 +16,7 @@ const withFolders = allRecipes({ state: join(import.meta.dirname, '..', '..', 'o
 /** The shipped recipes, as Home gets them. */
 export const realRecipes: readonly RecipeCard[] = [...withFolders.values()].map(({ info, canary, version }) => ({
   ...info,
+  ...listingOf(info.kind),
   ...(canary === undefined ? {} : { drills: { database: canary.database } }),
   ...(version === undefined
     ? { image: 'ready' }

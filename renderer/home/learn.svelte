@@ -1,0 +1,150 @@
+<script lang="ts">
+  import FileText from '@lucide/svelte/icons/file-text';
+  import List from '@lucide/svelte/icons/list';
+  import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
+  import { getShell } from '../lib/shell.svelte.ts';
+  import { words } from '../lib/words.ts';
+  import Button from '../parts/button.svelte';
+  import Dialog from '../parts/dialog.svelte';
+  import Cards from '../walkthrough/cards.svelte';
+  import { chooseWalkthrough } from '../walkthrough/open-file.ts';
+  import { isFinished } from '../walkthrough/walkthrough-tasks.ts';
+  import HomeSection from './home-section.svelte';
+  import { partsOf } from './learn.ts';
+
+  interface Props {
+    cards: readonly WalkthroughCard[];
+    /** The one to offer. Missing if none is left. */
+    next: WalkthroughCard | undefined;
+    /** Shows an error under that title. */
+    attempt: (title: string, work: () => Promise<void>) => Promise<void>;
+  }
+  let { cards, next, attempt }: Props = $props();
+  const shell = getShell();
+  const text = words.walkthrough;
+
+  /** A tile has room for this many bars. */
+  const mostBars = 6;
+  /** The title of the part whose walkthroughs are listed, or `''` for all parts. */
+  let opened = $state<string | null>(null);
+  const parts = $derived(partsOf(cards));
+  /** The first walkthrough is a part by itself, and is offered anyway until it is finished. */
+  const tiles = $derived(parts.filter((part, at) => at > 0 || part.cards.length > 1 || !part.cards[0]?.shipped));
+  const listed = $derived(parts.filter(({ title }) => opened === '' || title === opened));
+</script>
+
+<HomeSection
+  id="learn"
+  title={text.section}
+  note={text.sectionNote(cards.length, cards.filter(isFinished).length)}
+  isRegion
+>
+  {#snippet actions()}
+    <Button small kind="quiet" icon={List} onclick={() => (opened = '')}>{text.all}</Button>
+    <Button
+      small
+      kind="quiet"
+      icon={FileText}
+      onclick={() => void attempt(text.cannotOpen, () => chooseWalkthrough(shell))}>{text.openFile}</Button
+    >
+  {/snippet}
+  <div class="learn">
+    {#if next !== undefined}<Cards cards={[next]} form="next" {attempt} />{/if}
+    {#if tiles.length > 0}
+      <ul class="parts" class:alone={next === undefined}>
+        {#each tiles as { title, topic, goal, cards: own } (title)}
+          {@const done = text.partDone(own.filter(isFinished).length, own.length)}
+          <li>
+            <button type="button" aria-haspopup="dialog" title="{title}. {done}" onclick={() => (opened = title)}>
+              <b class="cut">{topic}</b>
+              <span class="bars" aria-hidden="true">
+                {#each own.slice(0, mostBars) as card (card.name)}<i class:done={isFinished(card)}></i>{/each}
+              </span>
+              <span class="goal dim t12 cut" title={goal || done}>{goal || done}</span>
+              {#if goal !== ''}<span class="unseen">{done}</span>{/if}
+            </button>
+          </li>
+        {/each}
+      </ul>
+    {/if}
+  </div>
+</HomeSection>
+
+{#if opened !== null}
+  <Dialog open title={opened || text.allTitle} lead={text.lead} width={680} onClose={() => (opened = null)}>
+    {#each listed as part (part.title)}
+      {#if opened === ''}<h3>{part.title}</h3>{/if}
+      <Cards cards={part.cards} form="row" course={cards} {attempt} />
+    {/each}
+    {#snippet actions()}<Button onclick={() => (opened = null)}>{words.common.close}</Button>{/snippet}
+  </Dialog>
+{/if}
+
+<style>
+  .learn {
+    display: grid;
+    grid-template: minmax(0, 1fr) / repeat(3, minmax(0, 1fr));
+    gap: var(--between);
+  }
+  .parts {
+    display: grid;
+    grid-column: span 2;
+    grid-template-rows: repeat(2, minmax(0, 1fr));
+    grid-auto-columns: minmax(0, 1fr);
+    grid-auto-flow: column;
+    overflow: hidden;
+    border: 1px solid var(--line);
+    border-radius: var(--r-8);
+    background: var(--surface);
+    box-shadow: var(--e-1);
+  }
+  .alone {
+    grid-column: span 3;
+  }
+  li {
+    box-shadow: 1px 1px 0 var(--line);
+    margin: 0 1px 1px 0;
+  }
+  button {
+    position: relative;
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
+    gap: 2px 8px;
+    align-content: center;
+    align-items: center;
+    width: 100%;
+    height: 100%;
+    padding: 0 var(--inside);
+    border: 0;
+    background: none;
+    text-align: left;
+    outline-offset: -3px;
+    cursor: pointer;
+  }
+  button:hover {
+    background: var(--sunken);
+  }
+  .goal {
+    grid-column: span 2;
+  }
+  .bars {
+    display: flex;
+    gap: 3px;
+  }
+  i {
+    width: 12px;
+    height: 4px;
+    border-radius: 2px;
+    background: var(--line-2);
+  }
+  .done {
+    background: var(--accent);
+  }
+  h3 {
+    margin: 16px 0 4px;
+    color: var(--ink-2);
+  }
+  h3:first-child {
+    margin-top: 4px;
+  }
+</style>

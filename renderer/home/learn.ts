@@ -1,0 +1,33 @@
+import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
+import { words } from '../lib/words.ts';
+import { isBegun, isFinished } from '../walkthrough/walkthrough-tasks.ts';
+
+/** A part of the course, or the user's own files. */
+export interface Part {
+  /** Its whole title. */
+  readonly title: string;
+  /** The title before its colon, e.g. the product. */
+  readonly topic: string;
+  /** The rest. Empty if there is none. */
+  readonly goal: string;
+  readonly cards: readonly WalkthroughCard[];
+}
+
+export function partsOf(cards: readonly WalkthroughCard[]): readonly Part[] {
+  return [...new Set(cards.map(({ group }) => group))].map((group) => {
+    const title = group ?? words.walkthrough.ownFiles;
+    const [topic = title, goal = ''] = title.split(/: (.*)/);
+    return {
+      title,
+      topic,
+      goal: goal.charAt(0).toUpperCase() + goal.slice(1),
+      cards: cards.filter((card) => card.group === group),
+    };
+  });
+}
+
+/** What is left to do: those that can be continued, then the others in the order of the course. */
+export const upNext = (cards: readonly WalkthroughCard[]): readonly WalkthroughCard[] => [
+  ...cards.filter(isBegun),
+  ...cards.filter((card) => !isBegun(card) && !isFinished(card)),
+];

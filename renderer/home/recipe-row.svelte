@@ -1,0 +1,174 @@
+<script lang="ts">
+  import Ellipsis from '@lucide/svelte/icons/ellipsis';
+  import SlidersHorizontal from '@lucide/svelte/icons/sliders-horizontal';
+  import { isOwn } from '../../shared/model/recipe-folder.ts';
+  import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+  import { getShell } from '../lib/shell.svelte.ts';
+  import { words } from '../lib/words.ts';
+  import Button from '../parts/button.svelte';
+  import Icon from '../parts/icon.svelte';
+  import type { MenuItem } from '../parts/kinds.ts';
+  import Menu from '../parts/menu.svelte';
+  import RichText from '../parts/rich-text.svelte';
+  import { removeRecipe } from '../recipes/remove-recipe.ts';
+  import TestLine from '../recipes/test-line.svelte';
+  import { recipeGlyphs } from './drawing.ts';
+  import ImageFailure from './image-failure.svelte';
+  import { lineOf } from './recipe-groups.ts';
+  import SmallDrawing from './small-drawing.svelte';
+
+  interface Props {
+    recipe: RecipeCard;
+    /** False while there is no engine. */
+    enabled: boolean;
+    busy: boolean;
+    onDeploy: () => void;
+    onOptions: () => void;
+  }
+  let { recipe, enabled, busy, onDeploy, onOptions }: Props = $props();
+
+  const shell = getShell();
+  const image = $derived.by(() => {
+    if (recipe.imageError !== undefined) return '';
+    const isLater = recipe.version !== undefined && recipe.image === 'to-build';
+    return isLater ? words.home.imageLater : words.home.image[recipe.image];
+  });
+  const line = $derived(lineOf(recipe));
+  const items: readonly MenuItem[] = [
+    {
+      id: 'show',
+      title: words.recipe.show,
+      run: () => void shell.recipeDialogs.review({ source: { name: recipe.kind }, purpose: 'show' }),
+    },
+    { id: 'remove', title: words.recipe.remove, danger: true, run: () => void removeRecipe(shell, recipe) },
+  ];
+</script>
+
+<article aria-label={recipe.title}>
+  <div class="tile"><SmallDrawing nodes={recipeGlyphs(recipe)} /></div>
+  <div class="about">
+    <div class="title">
+      <h3>{recipe.title}</h3>
+      {#if image !== ''}<span class="dim t11">{image}</span>{/if}
+    </div>
+    {#if recipe.imageError === undefined}
+      <p class="sub t12 cut" title={[line, recipe.summary].filter((one, at) => at === 0 || one !== line).join('\n')}>
+        {line}
+      </p>
+    {:else}
+      <ImageFailure recipe={recipe.title} error={recipe.imageError} />
+    {/if}
+  </div>
+  <div class="buttons">
+    <Button
+      disabled={!enabled}
+      {busy}
+      aria-label={words.home.deployName(recipe.title)}
+      title={words.home.deploys(recipe.defaultNodes)}
+      onclick={onDeploy}>{words.home.deployButton}</Button
+    >
+    <Button
+      icon={SlidersHorizontal}
+      disabled={!enabled}
+      name={words.home.options}
+      aria-label="{words.home.options} {recipe.title}"
+      onclick={onOptions}
+    />
+  </div>
+  {#if recipe.recreated !== undefined}<p class="more dim t11"><RichText text={recipe.recreated} /></p>{/if}
+  {#if recipe.version !== undefined && isOwn(recipe)}
+    <div class="more own sub t11">
+      <span class="grow"><code>{recipe.kind}</code><TestLine version={recipe.version} /></span>
+      <Menu {items} name={words.common.more(recipe.title)}>
+        {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
+      </Menu>
+    </div>
+  {/if}
+</article>
+
+<style>
+  /* Four rows fill a group. */
+  article {
+    display: grid;
+    flex: 0 0 auto;
+    grid-template-columns: auto minmax(0, 1fr) auto;
+    align-content: center;
+    align-items: center;
+    min-height: 25%;
+    padding: 3px 12px 3px var(--inside);
+    border-top: 1px solid var(--line);
+  }
+  article:first-child {
+    border: 0;
+  }
+  .tile {
+    display: grid;
+    grid-area: 1 / 1 / span 2;
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
+    place-items: center;
+    width: 44px;
+    height: 44px;
+    margin-right: 12px;
+    padding: 4px;
+    border: 1px solid var(--line);
+    border-radius: var(--r-8);
+    background: var(--sunken);
+  }
+  .about {
+    grid-area: 1 / 2;
+    padding-right: 8px;
+  }
+  /* Without a third line, the text and the buttons stand in the middle beside the drawing. */
+  article:not(:has(.more)) > :is(.about, .buttons) {
+    grid-row: 1 / span 2;
+  }
+  .title {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: baseline;
+    gap: 0 8px;
+  }
+  h3,
+  .more {
+    min-width: 0;
+    overflow-wrap: anywhere;
+  }
+  .more {
+    grid-area: 2 / 2 / auto / span 2;
+  }
+  .more :global(code) {
+    font-size: 11px;
+  }
+  .own,
+  .own > span {
+    display: flex;
+    align-items: center;
+    gap: 0 8px;
+  }
+  .own > span {
+    flex-wrap: wrap;
+  }
+  .own :global(.menu-button) {
+    height: 24px;
+  }
+  .buttons {
+    display: flex;
+    grid-area: 1 / 3;
+  }
+  .buttons > :global(:first-child) {
+    padding: 0 10px;
+    border-radius: var(--r-4) 0 0 var(--r-4);
+  }
+  .buttons > :global(:last-child) {
+    margin-left: -1px;
+    border-radius: 0 var(--r-4) var(--r-4) 0;
+  }
+  .buttons > :global(:focus-visible) {
+    z-index: 1;
+  }
+  @container recipes (max-width: 380px) {
+    .tile {
+      display: none;
+    }
+  }
+</style>

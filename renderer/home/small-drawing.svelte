@@ -1,0 +1,55 @@
+<script lang="ts">
+  import type { GlyphKind } from '../parts/kinds.ts';
+  import { draw, glyph } from './drawing.ts';
+
+  interface Props {
+    /** The glyphs of each node. */
+    nodes: readonly (readonly GlyphKind[])[];
+    /** Draws a box around each node. */
+    boxes?: boolean;
+  }
+  let { nodes, boxes = false }: Props = $props();
+  const padding = $derived(boxes ? 6 : 0);
+  const { nodes: drawn, box, width, height } = $derived(draw(nodes, padding, boxes ? 8 : 3));
+  /** Nodes with one glyph have room to be larger. */
+  const zoom = $derived(boxes ? 1.25 : 1);
+</script>
+
+<svg
+  viewBox="-1 -1 {width + 2} {height + 2}"
+  width={(width + 2) * zoom}
+  height={(height + 2) * zoom}
+  aria-hidden="true"
+>
+  {#each drawn as { x, y, glyphs }, index (index)}
+    {#if boxes}<rect class:empty={glyphs.length === 0} {x} {y} width={box.width} height={box.height} rx="5" />{/if}
+    {#each glyphs as kind, at (at)}
+      <use
+        href="#g-{kind}"
+        class:leads={kind === 'leader' || kind === 'active'}
+        x={x + padding + at * glyph.pitch}
+        y={y + padding}
+        width={glyph.size}
+        height={glyph.size}
+      />
+    {/each}
+  {/each}
+</svg>
+
+<style>
+  svg {
+    max-width: 100%;
+    max-height: 100%;
+    color: var(--ink-2);
+  }
+  rect {
+    fill: var(--surface);
+    stroke: var(--edge);
+  }
+  .empty {
+    stroke: var(--line-2);
+  }
+  .leads {
+    color: var(--accent);
+  }
+</style>
