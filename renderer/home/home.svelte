@@ -115,10 +115,10 @@
     --between: 16px;
     --inside: 16px;
     --below-title: 10px;
-    --cards: 140px;
+    --cards: 148px;
     --most-rows: 5.5;
     --recipes: minmax(306px, 390px);
-    --learn: 116px;
+    --learn: 124px;
     display: flex;
     flex-direction: column;
     gap: var(--between);

@@ -225,7 +225,7 @@
     grid-row: span 3;
     grid-template: minmax(0, 1fr) / minmax(0, 1fr);
     place-items: center;
-    width: 128px;
+    width: 116px;
     padding: 10px;
     border-right: 1px solid var(--line);
     background: var(--sunken) radial-gradient(var(--grid) 1px, transparent 1.4px) 0 0/12px 12px;
@@ -237,7 +237,13 @@
     align-self: center;
   }
   .card b {
-    font-size: 15px;
+    font-size: 14px;
+  }
+  .card .buttons > :global(.btn) {
+    padding: 0 8px;
+  }
+  .card .buttons {
+    gap: 6px;
   }
   .card .buttons {
     padding-bottom: calc(var(--inside) - 4px);

@@ -52,7 +52,7 @@
       {#if image !== ''}<span class="dim t11">{image}</span>{/if}
     </div>
     {#if recipe.imageError === undefined}
-      <p class="sub t12 cut" title={[line, recipe.summary].filter((one, at) => at === 0 || one !== line).join('\n')}>
+      <p class="line sub t12" title={[line, recipe.summary].filter((one, at) => at === 0 || one !== line).join('\n')}>
         {line}
       </p>
     {:else}
@@ -121,6 +121,19 @@
   /* Without a third line, the text and the buttons stand in the middle beside the drawing. */
   article:not(:has(.more)) > :is(.about, .buttons) {
     grid-row: 1 / span 2;
+  }
+  .line {
+    display: -webkit-box;
+    overflow: hidden;
+    overflow-wrap: anywhere;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 2;
+    line-clamp: 2;
+  }
+  article:has(.more) .line,
+  .title:has(span) + .line {
+    -webkit-line-clamp: 1;
+    line-clamp: 1;
   }
   .title {
     display: flex;

@@ -80,6 +80,19 @@
   .title {
     display: block;
   }
+  /* The title and the summary have the whole width, and the button stands beside the facts. */
+  .next {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
+    gap: 2px 8px;
+    align-content: center;
+  }
+  .next .grow {
+    display: contents;
+  }
+  .next :is(.title, .sub) {
+    grid-column: span 2;
+  }
   .next .title {
     font-size: 15px;
   }
@@ -99,6 +112,12 @@
   .next .sub {
     margin-top: 2px;
     font: var(--t-12) var(--sans);
+  }
+  @media (max-height: 760px) {
+    li.next .sub {
+      -webkit-line-clamp: 1;
+      line-clamp: 1;
+    }
   }
   .featured > :global(.btn) {
     height: 36px;

@@ -15,7 +15,7 @@ export const homeWords = {
     groups: {
       networks: 'Virtual switches and routers',
       databases: 'Databases',
-      machines: 'Containers, virtual machines and storage',
+      machines: 'Containers and storage',
       own: 'Your recipes',
     },
     filterRecipes: 'Filter recipes',
