@@ -3,7 +3,7 @@ import type { LabRecipe, RecipeCard } from '../shared/rpc/rpc.ts';
 import type { Images } from './images/images.ts';
 import type { Labs } from './labs/labs.ts';
 import { labelledRequest } from './labs/lab-view.ts';
-import { listingOf } from './products/listings.ts';
+import { listingOf } from './products/index.ts';
 import type { RecipeStore } from './recipe-folders/recipe-store.ts';
 import { recipeOf } from './recipes/catalogue.ts';
 import type { Recipe } from './recipes/recipe.ts';

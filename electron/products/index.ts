@@ -8,6 +8,7 @@ import { openattic } from './openattic/openattic.ts';
 import { postgres } from './postgres/postgres.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 
+export { listingOf } from './listings.ts';
 export { Networks } from './ovn/trace/networks.ts';
 
 /** Every kind of lab, in the order Home shows them. */
