@@ -60,13 +60,7 @@
   const lab = $derived(route.page === 'lab' ? route.lab : route.page === 'run' ? runLab : null);
   const summary = $derived(lab === null ? undefined : shell.stores.lab(lab));
   const chip = $derived(
-    summary === undefined
-      ? null
-      : [
-          summary.recipeTitle,
-          words.home.nodes(summary.nodes.length),
-          ...(summary.place === undefined ? [] : [words.row.on(summary.place)]),
-        ].join(' · '),
+    summary === undefined ? null : words.top.chip(summary.recipeTitle, summary.nodes.length, summary.place),
   );
 
   $effect(() =>
@@ -178,7 +172,6 @@
     {...lab === null ? { engine: shell.stores.engine } : {}}
     onFind={() => (palette = true)}
     onManual={() => (manual = firstPage)}
-    onAbout={() => (about = true)}
   />
   <AwayBar />
   {#if route.page === 'lab'}
@@ -221,13 +214,14 @@
     }}
   />
 {/if}
-{#if about}<About onClose={() => (about = false)} />{/if}
 {#if manual !== null}<Manual
     bind:page={manual}
     bind:anchor
     onKeys={() => (keys = true)}
+    onAbout={() => (about = true)}
     onClose={() => (manual = null)}
   />{/if}
+{#if about}<About onClose={() => (about = false)} />{/if}
 {#if keys}<KeyList onClose={() => (keys = false)} />{/if}
 {#if palette}<Palette {lab} onClose={() => (palette = false)} />{/if}
 <SnapshotDialogs />

@@ -2,13 +2,12 @@ import { tick } from 'svelte';
 import { keyOf, takesKeys } from '../lib/keys.ts';
 import type { DockState } from './dock/dock-state.svelte.ts';
 import type { LabState } from './lab-state.svelte.ts';
+import { stepEvent } from './recorder/marks.ts';
 
 /** What the keys can do apart from changing the state of the screen. */
 export interface KeyDoors {
   openBreak(): void;
   addNode(): void;
-  /** Goes to the previous or next event in the recorder. */
-  step(way: -1 | 1): void;
 }
 
 /** The keyboard shortcuts of the lab's screen. */
@@ -66,9 +65,12 @@ export class LabKeys {
         if (lab.canvas !== 'cluster') return false;
         lab.toggleLayer('logical');
         return true;
-      case 'event':
-        doors.step(event.key === '[' ? -1 : 1);
+      case 'event': {
+        const to = stepEvent(lab.events, lab.past.cursor, event.key === '[' ? -1 : 1);
+        if (to === null) lab.past.live();
+        else lab.past.go(to, true);
         return true;
+      }
       case 'back':
         if (lab.past.cursor === null) return lab.deselect();
         lab.past.live();

@@ -37,10 +37,7 @@ export function labActions(
         id: `select:${name}`,
         title: words.show(name),
         group: name,
-        run: () => {
-          lab.selectNode(name);
-          lab.resize({ sideShown: true });
-        },
+        run: () => lab.selectNode(name),
       },
       { id: `logs:${name}`, title: dockWords.showLogs(name), group: name, run: () => open.openLogs(name) },
       ...(node.state === 'running'
@@ -90,6 +87,16 @@ export function labActions(
       keys: keyLabel('dock', 'maximise'),
       run: () => lab.maximiseDock(!lab.isDockMaximised),
     },
+    {
+      id: 'dock:recorder',
+      title: words.show(words.recorder),
+      group: words.groups.dock,
+      run: () => {
+        lab.resize({ dockShown: true });
+        dock.show('recorder');
+      },
+    },
+    { id: 'about', title: labWords.lab.about(view.name), group: view.name, run: () => lab.selectWhole(true) },
     {
       id: 'dock:history',
       title: dockWords.showHistory,

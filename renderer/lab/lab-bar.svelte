@@ -1,73 +1,56 @@
 <script lang="ts">
-  import GraduationCap from '@lucide/svelte/icons/graduation-cap';
+  import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import CircleStop from '@lucide/svelte/icons/circle-stop';
-  import Ellipsis from '@lucide/svelte/icons/ellipsis';
-  import Plus from '@lucide/svelte/icons/plus';
-  import ListChecks from '@lucide/svelte/icons/list-checks';
-  import Zap from '@lucide/svelte/icons/zap';
+  import FlaskConical from '@lucide/svelte/icons/flask-conical';
+  import GraduationCap from '@lucide/svelte/icons/graduation-cap';
   import { Portal } from 'bits-ui';
+  import { getShell } from '../lib/shell.svelte.ts';
+  import { words as pageWords } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Icon from '../parts/icon.svelte';
   import type { MenuEntry } from '../parts/kinds.ts';
   import Menu from '../parts/menu.svelte';
-  import type { BreakList } from './breaking/break-list.svelte.ts';
-  import type { NodeTasks } from './breaking/node-tasks.svelte.ts';
-  import type { ActionTasks } from './actions/action-tasks.svelte.ts';
-  import { words as pageWords } from '../lib/words.ts';
-  import type { RecordingState } from '../walkthrough/recording.svelte.ts';
-  import type { WalkthroughState } from '../walkthrough/walkthrough-state.svelte.ts';
+  import BreakMenu from './breaking/break-menu.svelte';
+  import type { LabParts } from './lab-parts.svelte.ts';
   import { getLab } from './lab-state.svelte.ts';
+  import ViewTabs from './view-tabs.svelte';
   import { labWords } from './words.ts';
 
   interface Props {
-    tasks: NodeTasks;
-    actions: ActionTasks;
-    breaks: BreakList;
-    walkthrough: WalkthroughState;
-    recording: RecordingState;
-    /** The run whose steps are in the place of the walkthrough, or null. */
-    covering: string | null;
+    parts: Pick<LabParts, 'breaks' | 'tests' | 'walkthrough' | 'recording'>;
+    /** Of the lab's menu. */
     items: readonly MenuEntry[];
-    /** Opens the ways to break a node. */
-    onBreakNode: (node: string) => void;
   }
-  let { tasks, actions, breaks, walkthrough, recording, covering, items, onBreakNode }: Props = $props();
+  let { parts, items }: Props = $props();
 
   const words = labWords.lab;
+  const shell = getShell();
   const lab = getLab();
-  const hasRunning = $derived(lab.live?.nodes.some((node) => node.state === 'running') ?? false);
+  const { breaks, tests, walkthrough, recording } = $derived(parts);
+
+  function showRecipe(): void {
+    lab.selectWhole(!lab.isWhole);
+    shell.router.go({ page: 'lab', lab: lab.name });
+  }
 </script>
 
 <!-- The top bar belongs to the app, not to this screen. -->
-<Portal to="#screen-bar">
-  {#if lab.live !== null}
-    <span class="lab-bar">
-      {#if hasRunning}
-        <Menu
-          items={breaks.items(lab.node, onBreakNode)}
-          head={breaks.head(lab.node)}
-          name={breaks.name(lab.node)}
-          kind="plain"
-        >
-          {#snippet trigger()}<Icon icon={Zap} />{labWords.break.item}{/snippet}
-        </Menu>
-      {/if}
-      {#if actions.has('lab')}
-        {@const head = actions.head(lab.node)}
-        <Menu items={actions.items(lab.node)} {head} name={head.title} kind="plain">
-          {#snippet trigger()}<Icon icon={ListChecks} />{labWords.actions.item}{/snippet}
-        </Menu>
-      {/if}
-      {#if lab.recipe?.canResize === true}
-        <span class="wide">
-          <Button
-            icon={Plus}
-            title={words.addNodeKey}
-            disabled={lab.live.runId !== null}
-            onclick={() => void tasks.addMember()}>{words.addNode}</Button
-          >
-        </span>
-      {/if}
+{#if lab.live !== null}
+  {@const { recipeTitle, nodes, place } = lab.live}
+  {@const chip = pageWords.top.chip(recipeTitle, nodes.length, place)}
+  <Portal to="#screen-name">
+    <span class="name">
+      <Menu {items} name={words.more(lab.name)} align="start">
+        {#snippet trigger()}<b class="cut">{lab.name}</b><Icon icon={ChevronDown} size={14} />{/snippet}
+      </Menu>
+    </span>
+    <button class="chip cut" aria-pressed={lab.isWhole} title={words.about(lab.name)} onclick={showRecipe}
+      >{chip}</button
+    >
+    <ViewTabs />
+  </Portal>
+  <Portal to="#screen-bar">
+    <span class="buttons">
       {#if recording.isOn}
         <Button icon={CircleStop} title={pageWords.walkthrough.endRecording} onclick={() => void recording.end()}
           >{pageWords.walkthrough.recording}</Button
@@ -76,28 +59,50 @@
       {#if walkthrough.isHidden || walkthrough.view !== null}
         <Button
           icon={GraduationCap}
-          aria-pressed={!walkthrough.isHidden && covering === null}
-          onclick={() => (covering === null ? walkthrough.show(walkthrough.isHidden) : walkthrough.showOver(covering))}
-          >{pageWords.walkthrough.pane}</Button
+          aria-pressed={!walkthrough.isHidden}
+          onclick={() => walkthrough.show(walkthrough.isHidden)}>{pageWords.walkthrough.pane}</Button
         >
       {/if}
-      <Menu {items} name={words.more(lab.name)}>
-        {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
-      </Menu>
+      <BreakMenu {breaks} />
+      {#if tests.isOffered}<Button icon={FlaskConical} onclick={() => tests.open()}>{labWords.test.item}</Button>{/if}
     </span>
-  {/if}
-</Portal>
+  </Portal>
+{/if}
 
 <style>
-  .lab-bar {
+  .name {
+    display: flex;
+    min-width: 64px;
+    margin-left: -6px;
+  }
+  b {
+    color: var(--ink);
+    font-size: 15px;
+  }
+  .chip {
+    flex: 0 100 auto;
+    min-width: 64px;
+    height: 24px;
+    padding: 0 8px;
+    border: 0;
+    border-radius: var(--r-4);
+    background: var(--hover);
+    color: var(--ink-2);
+    font-size: 12px;
+    cursor: pointer;
+  }
+  .chip:hover {
+    color: var(--ink);
+  }
+  .chip[aria-pressed='true'] {
+    background: var(--accent-soft);
+    color: var(--accent);
+  }
+  .buttons {
     display: flex;
     flex: none;
     align-items: center;
     gap: 8px;
-  }
-  @media (max-width: 1200px) {
-    .wide {
-      display: none;
-    }
+    margin: 0 4px;
   }
 </style>

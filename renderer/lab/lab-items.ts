@@ -5,14 +5,12 @@ import Copy from '@lucide/svelte/icons/copy';
 import FileText from '@lucide/svelte/icons/file-text';
 import History from '@lucide/svelte/icons/history';
 import Play from '@lucide/svelte/icons/play';
-import Plus from '@lucide/svelte/icons/plus';
 import Square from '@lucide/svelte/icons/square';
 import Trash2 from '@lucide/svelte/icons/trash-2';
 import { isFor } from '../../shared/model/recipe.ts';
 import type { LabTasks } from '../lib/lab-tasks.ts';
 import type { MenuEntry, MenuItem } from '../parts/kinds.ts';
-import type { NodeTasks } from './breaking/node-tasks.svelte.ts';
-import type { ExperimentTasks } from './experiment/experiment-tasks.svelte.ts';
+import type { ActionTasks } from './actions/action-tasks.svelte.ts';
 import type { LabState } from './lab-state.svelte.ts';
 import { words as pageWords } from '../lib/words.ts';
 import type { RecordingState } from '../walkthrough/recording.svelte.ts';
@@ -20,11 +18,8 @@ import { labWords } from './words.ts';
 
 interface Parts {
   readonly lab: LabState;
-  readonly tasks: NodeTasks;
+  readonly actions: ActionTasks;
   readonly labTasks: LabTasks;
-  readonly experiments: ExperimentTasks;
-  /** The top bar has no room for "Add node". */
-  readonly withAdd: boolean;
   /** While a snapshot is taken, the nodes cannot be started or stopped. */
   readonly isSaving: boolean;
   readonly onScript: (lab: string) => void;
@@ -36,13 +31,11 @@ interface Parts {
   readonly recording: RecordingState;
 }
 
-/** The "…" menu in the top bar, for the whole lab. */
+/** The menu under the lab's name. */
 export function labItems({
   lab,
-  tasks,
+  actions,
   labTasks,
-  experiments,
-  withAdd,
   isSaving,
   onScript,
   onDocuments,
@@ -52,17 +45,9 @@ export function labItems({
 }: Parts): readonly MenuEntry[] {
   const words = labWords.lab;
   const states = lab.live?.nodes.map((node) => node.state) ?? [];
-  const add: MenuItem = {
-    id: 'add',
-    title: words.addNode,
-    icon: Plus,
-    keys: 'A',
-    disabled: lab.live?.runId !== null,
-    run: () => void tasks.addMember(),
-  };
   const documents = lab.recipe?.documents;
   return [
-    ...(withAdd && lab.recipe?.canResize === true ? [add] : []),
+    ...actions.labItems(),
     { id: 'script', title: words.script, icon: Copy, run: () => onScript(lab.name) },
     ...(documents === undefined || !isFor(documents, lab.live?.request.settings ?? {})
       ? []
@@ -74,7 +59,6 @@ export function labItems({
             run: () => onDocuments(),
           },
         ]),
-    ...experiments.startItem(),
     ...walkthroughs,
     recording.isOn
       ? { id: 'record', title: pageWords.walkthrough.endRecording, icon: CircleStop, run: () => void recording.end() }

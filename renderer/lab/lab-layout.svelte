@@ -1,131 +1,174 @@
-<script lang="ts" module>
-  import type { Snippet } from 'svelte';
-
-  /** Shown to the left of the canvas, over the full height, e.g. the steps of a run. */
-  export interface LeftPlace {
-    readonly content: Snippet;
-    /** What the splitter beside it changes, e.g. `Width of the steps`. */
-    readonly splitter: string;
-    /** Default width in CSS pixels: in a wide window, and in one of at most 1200. */
-    readonly width: { readonly wide: number; readonly narrow: number };
-  }
-</script>
-
 <script lang="ts">
+  import type { Snippet } from 'svelte';
   import { innerHeight, innerWidth } from 'svelte/reactivity/window';
+  import { words as pageWords } from '../lib/words.ts';
   import { getLab } from './lab-state.svelte.ts';
-  import { getNetwork } from './network/network-state.svelte.ts';
-  import { hasLinkLane, mostGateways } from './recorder/lanes.ts';
   import Splitter from './splitter.svelte';
   import { labWords } from './words.ts';
 
   interface Props {
-    left: LeftPlace | null;
+    /** Left of everything else. */
+    walkthrough: Snippet | null;
     /** A row between the strip and the canvas. */
     above: Snippet | null;
     canvas: Snippet;
-    recorder: Snippet;
+    /** Right of the canvas, one below the other: the incident or a run, and the side panel. */
+    cards: Snippet | null;
     dock: Snippet;
-    side: Snippet;
-    /** Whether the side panel shows something that the user asked for, e.g. a selected node. */
-    isSideWanted: boolean;
+    /** The dock is as high as its content. */
+    isDockLow: boolean;
   }
-  let { left, above, canvas, recorder, dock, side, isSideWanted }: Props = $props();
+  let { walkthrough, above, canvas, cards, dock, isDockLow }: Props = $props();
 
   const words = labWords.lab;
   const lab = getLab();
-  const { trace } = getNetwork();
   const width = $derived(innerWidth.current ?? 1440);
   const height = $derived(innerHeight.current ?? 900);
   const isNarrow = $derived(width <= 1200);
 
-  /** There is only room for both the left place and the side panel in a wide window, if the user wants to see the side panel. */
-  const hasSide = $derived(lab.sizes.sideShown && (left === null || (isSideWanted && !isNarrow)));
-  const leftWidth = $derived(
-    Math.min(lab.sizes.steps ?? left?.width[isNarrow ? 'narrow' : 'wide'] ?? 0, Math.max(320, width - 480)),
-  );
-  const sideWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 296 : 344), Math.max(240, width - 480)));
+  const widest = $derived(Math.max(340, width - 480));
+  const paneWidth = $derived(Math.min(lab.sizes.steps ?? (isNarrow ? 328 : 384), widest));
+  const cardsWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 340 : 392), widest));
+  let rowsHeight = $state(0);
   let aboveHeight = $state(0);
-  const lanes = $derived(
-    (lab.recipe?.databases.length ?? 3) +
-      Math.min(mostGateways, lab.live?.logical.gateways?.length ?? 0) +
-      Number(hasLinkLane(lab.events)),
+  /** What leaves the canvas half of the window. A walkthrough is mostly typed, so it gets a few more rows. */
+  const usualDock = $derived(
+    Math.max(200, rowsHeight - aboveHeight - 1 - Math.ceil(height * (walkthrough === null ? 0.5 : 0.44))),
   );
-  /** What the bars, a canvas with a logical layer, and the recorder need. That has one line in a low window, else one for each lane. */
-  const needed = $derived(height < 760 ? 542 : 534 + 22 * lanes + aboveHeight);
-  /** A routed network has three layers. */
-  const forNetwork = $derived(lab.canvas === 'network' ? 80 : 0);
-  /** A trace needs room for its form and a few hops. */
-  const leastDock = $derived(lab.canvas === 'network' && trace.last !== null ? 236 : 158);
-  /** By default the dock gets the rest, up to 24 rows of a terminal. */
-  const usualDock = $derived(Math.max(leastDock, Math.min(444, height - needed - forNetwork)));
-  const dockHeight = $derived(Math.min(lab.sizes.dock ?? usualDock, Math.max(80, height - 320)));
-  const columns = $derived(
-    [
-      left === null ? '' : `${String(leftWidth)}px 1px`,
-      'minmax(0, 1fr)',
-      hasSide ? `1px ${String(sideWidth)}px` : '',
-    ].join(' '),
-  );
+  const highest = $derived(Math.max(120, height - 320));
+  const dockHeight = $derived(Math.min(lab.sizes.dock ?? usualDock, highest));
 </script>
 
-<div class="columns" style="grid-template-columns:{columns}">
-  {#if left !== null}
-    {@render left.content()}
+<div class="columns">
+  {#if walkthrough !== null}
+    <div class="pane" style:width="{paneWidth}px">{@render walkthrough()}</div>
     <Splitter
       axis="x"
       before
-      name={left.splitter}
-      size={leftWidth}
+      name={pageWords.walkthrough.width}
+      size={paneWidth}
       min={320}
-      max={Math.max(340, width - 480)}
+      max={widest}
       onSize={(steps) => lab.resize({ steps })}
     />
   {/if}
-  <div class="rows" class:maximised={lab.isDockMaximised} style="--dock:{lab.sizes.dockShown ? dockHeight : 34}px">
+  <div
+    class="rows"
+    class:maximised={lab.isDockMaximised}
+    class:tall={lab.isDockMaximised || (!isDockLow && walkthrough === null)}
+    style:--dock={!lab.sizes.dockShown ? '34px' : isDockLow ? 'auto' : `${dockHeight}px`}
+    bind:clientHeight={rowsHeight}
+  >
     <div class="above" bind:clientHeight={aboveHeight}>{@render above?.()}</div>
-    {#if !lab.isDockMaximised}
-      {@render canvas()}
-      {@render recorder()}
-      <Splitter
-        axis="y"
-        name={words.dockHeight}
-        size={dockHeight}
-        min={80}
-        max={Math.max(120, height - 320)}
-        onSize={(dock) => lab.resize({ dock, dockShown: true })}
-      />
+    {#if !lab.isDockMaximised}<div class="canvas">{@render canvas()}</div>{/if}
+    {#if cards !== null}
+      <div class="side" style:width="{cardsWidth}px">
+        <Splitter
+          axis="x"
+          name={words.sideWidth}
+          size={cardsWidth}
+          min={300}
+          max={widest}
+          onSize={(side) => lab.resize({ side })}
+        />
+        <div class="cards">{@render cards()}</div>
+      </div>
     {/if}
-    {@render dock()}
+    <div class="edge">
+      {#if !isDockLow && !lab.isDockMaximised}
+        <Splitter
+          axis="y"
+          name={words.dockHeight}
+          size={dockHeight}
+          min={80}
+          max={highest}
+          onSize={(dock) => lab.resize({ dock })}
+        />
+      {/if}
+    </div>
+    <div class="dock">{@render dock()}</div>
   </div>
-  {#if hasSide}
-    <Splitter
-      axis="x"
-      name={words.sideWidth}
-      size={sideWidth}
-      min={240}
-      max={Math.max(260, width - 480)}
-      onSize={(side) => lab.resize({ side })}
-    />
-    {@render side()}
-  {/if}
 </div>
 
 <style>
   .columns {
-    display: grid;
-    grid-template-rows: minmax(0, 1fr);
+    display: flex;
     flex: 1;
     min-height: 0;
   }
-  .rows {
+  .pane,
+  .canvas,
+  .dock {
     display: grid;
-    grid-template-rows: auto minmax(0, 1fr) auto 1px var(--dock);
-    grid-template-columns: minmax(0, 1fr);
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
     min-width: 0;
     min-height: 0;
   }
+  .pane {
+    flex: none;
+  }
+  .rows {
+    display: grid;
+    flex: 1;
+    grid-template: auto minmax(0, 1fr) 1px var(--dock) / minmax(0, 1fr) auto;
+    min-width: 0;
+  }
   .maximised {
-    grid-template-rows: auto minmax(0, 1fr);
+    grid-template-rows: auto 0 0 minmax(0, 1fr);
+  }
+  .above {
+    grid-area: 1 / 1 / auto / -1;
+  }
+  .canvas {
+    grid-area: 2 / 1;
+  }
+  .side {
+    display: flex;
+    grid-area: 2 / 2;
+    min-height: 0;
+    background: var(--sunken);
+  }
+  .side > :global(.splitter:not(:hover, :focus-visible)) {
+    background: none;
+  }
+  .edge {
+    grid-area: 3 / 1 / auto / -1;
+    background: var(--line);
+  }
+  .dock {
+    grid-area: 4 / 1 / auto / -1;
+  }
+  /* Above a terminal, the cards would be too low. */
+  .tall .side {
+    grid-row-end: -1;
+  }
+  .tall .edge,
+  .tall .dock {
+    grid-column-end: 2;
+  }
+  .tall:has(.side) .dock {
+    border-right: 1px solid var(--line);
+  }
+  .cards {
+    display: flex;
+    flex: 1;
+    flex-direction: column;
+    gap: 8px;
+    min-width: 0;
+    padding: 12px 12px 12px 7px;
+  }
+  .cards > :global(*) {
+    flex: 0 1 auto;
+    min-height: min(160px, 30%);
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-8);
+    background: var(--surface);
+    box-shadow: var(--e-1);
+    outline-offset: -2px;
+    overflow: hidden auto;
+  }
+  .cards > :global([data-region='incident']:not(.open)) {
+    flex: none;
+    min-height: 0;
   }
 </style>

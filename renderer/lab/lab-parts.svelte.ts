@@ -2,14 +2,15 @@ import { tick } from 'svelte';
 import { LabTasks } from '../lib/lab-tasks.ts';
 import type { Picked } from '../lib/picked-files.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
-import { BreakList } from './breaking/break-list.svelte.ts';
+import { BreakState } from './breaking/break-state.svelte.ts';
 import { NodeTasks } from './breaking/node-tasks.svelte.ts';
 import { CaptureState } from './capture/capture-state.svelte.ts';
 import { DockState } from './dock/dock-state.svelte.ts';
 import { LogsState } from './dock/logs-state.svelte.ts';
 import { TerminalOptions } from './dock/terminal-options.svelte.ts';
 import { DrillTasks } from './drill/drill-tasks.svelte.ts';
-import { ExperimentTasks } from './experiment/experiment-tasks.svelte.ts';
+import { DoubleClick } from './double-click.svelte.ts';
+import { IncidentState } from './incident/incident-state.svelte.ts';
 import { FirstState } from './first/first-state.svelte.ts';
 import { ActionTasks } from './actions/action-tasks.svelte.ts';
 import { LabKeys } from './keys.ts';
@@ -20,7 +21,7 @@ import { NetworkState } from './network/network-state.svelte.ts';
 import { RecordingState } from '../walkthrough/recording.svelte.ts';
 import { WalkthroughState } from '../walkthrough/walkthrough-state.svelte.ts';
 import { RepairTasks } from './actions/repair-tasks.svelte.ts';
-import { ProofTasks } from './proof/proof-tasks.svelte.ts';
+import { TestState } from './test/test-state.svelte.ts';
 import { PointMenus } from './point-menus.svelte.ts';
 import { Upload } from './upload/upload.svelte.ts';
 import { WritingState } from './writing/writing-state.svelte.ts';
@@ -35,11 +36,12 @@ export class LabParts {
   readonly actions: ActionTasks;
   readonly repairs: RepairTasks;
   readonly drills: DrillTasks;
-  readonly experiments: ExperimentTasks;
+  readonly incident: IncidentState;
+  readonly doubleClick: DoubleClick;
   readonly links: LinkTasks;
-  readonly proofs: ProofTasks;
+  readonly tests: TestState;
   readonly tasks: NodeTasks;
-  readonly breaks: BreakList;
+  readonly breaks: BreakState;
   readonly menus: PointMenus;
   readonly first: FirstState;
   readonly walkthrough: WalkthroughState;
@@ -53,11 +55,9 @@ export class LabParts {
     this.dock.show('logs');
   });
 
-  /** @param step goes to the previous or next event in the recorder */
   constructor(
     shell: Shell,
     private readonly lab: LabState,
-    step: (way: -1 | 1) => void,
   ) {
     const options = new TerminalOptions(localStorage, navigator.platform);
     this.captures = new CaptureState(shell, lab, () => {
@@ -70,31 +70,41 @@ export class LabParts {
     this.writing = new WritingState(lab);
     this.network = new NetworkState(lab, this.dock);
     this.repairs = new RepairTasks(shell, lab, this);
-    this.actions = new ActionTasks(shell, lab, this.repairs);
+    this.actions = new ActionTasks(shell, lab);
     this.drills = new DrillTasks(shell, lab);
-    this.experiments = new ExperimentTasks(shell, lab);
+    this.doubleClick = new DoubleClick(lab, this.openShell);
+    this.incident = new IncidentState(
+      lab,
+      this.repairs,
+      () => this.hasPanel || !this.dock.isLow || shell.runOf(lab.name) !== null,
+    );
     this.links = new LinkTasks(shell, lab);
-    this.proofs = new ProofTasks(shell, lab);
+    this.tests = new TestState(shell, lab);
     this.tasks = new NodeTasks(shell, lab, {
       openShell: this.openShell,
       openLogs: (node) => this.openLogs(node),
       openCapture: (node) => this.captures.open({ nodes: [node] }),
       openUpload: this.openUpload,
       openNodeActions: (node) => this.menus.openNodeActions(node),
-      hasActions: (node) => this.actions.has('node', node),
-      openBreak: (node) => this.menus.breakNode(node),
+      hasActions: (node) => this.actions.has(node),
+      // The menu that it comes from first closes and returns the focus.
+      openBreak: (node) => requestAnimationFrame(() => this.breaks.open(node)),
       bringBack: (node) => this.repairs.bringBack(node),
     });
-    this.breaks = new BreakList(lab, this.tasks, this.drills, this.links, this.experiments);
+    this.breaks = new BreakState(lab, this.tasks, this.drills, this.links);
     this.menus = new PointMenus(lab, this);
     this.first = new FirstState(lab, this, localStorage);
     this.walkthrough = new WalkthroughState(shell, lab, this, localStorage);
     this.recording = new RecordingState(shell, lab.name);
     this.keys = new LabKeys(lab, this.dock, {
-      openBreak: this.menus.openBreak,
+      openBreak: this.breaks.open,
       addNode: () => void this.tasks.askToAddMember(),
-      step,
     });
+  }
+
+  /** Whether the side panel is open. */
+  get hasPanel(): boolean {
+    return this.lab.hasSelection && !this.doubleClick.isWaiting;
   }
 
   /** Shows a shell on a node and gives it the keyboard. */

@@ -22,11 +22,10 @@ const noFaults: LinkOverview = { all: [], sides: null, others: [] };
 /** In CSS pixels. Null for the default size. */
 interface Sizes {
   readonly side: number | null;
-  /** Width of what is shown at the left, e.g. the steps of an action. */
+  /** Width of a walkthrough. */
   readonly steps: number | null;
   readonly dock: number | null;
   readonly dockShown: boolean;
-  readonly sideShown: boolean;
 }
 
 /**
@@ -59,6 +58,7 @@ export class LabState {
   #link = $state.raw<string | null>(null);
   #object = $state.raw<string | null>(null);
   #entity = $state.raw<string | null>(null);
+  #isWhole = $state(false);
   #canvas = $state.raw<CanvasView>('cluster');
   /** The layers that the user has turned on or off. */
   #layers = $state.raw<Partial<Record<Layer, boolean>>>({});
@@ -68,7 +68,6 @@ export class LabState {
     steps: null,
     dock: null,
     dockShown: true,
-    sideShown: true,
   });
   #isDockMaximised = $state(false);
   /** Milliseconds by which the backend's clock is ahead of this page's. */
@@ -223,9 +222,22 @@ export class LabState {
   get entity(): string | null {
     return this.#entity;
   }
-  /** Whether anything is selected. */
+  /** Whether anything is selected, or the lab as a whole. The side panel is open then. */
   get hasSelection(): boolean {
+    return this.#isWhole || this.#hasPart;
+  }
+  /** Whether the side panel describes the lab. */
+  get isWhole(): boolean {
+    return this.#isWhole && !this.#hasPart;
+  }
+  get #hasPart(): boolean {
     return this.#nodes.length > 0 || (this.#database ?? this.#link ?? this.#object ?? this.#entity) !== null;
+  }
+
+  /** Selects the lab as a whole, or nothing at all. */
+  selectWhole(isSelected: boolean): void {
+    this.selectDatabase(null);
+    this.#isWhole = isSelected;
   }
 
   selectNodes(names: readonly string[]): void {
@@ -248,7 +260,6 @@ export class LabState {
   selectPair(from: string, to: string): void {
     this.selectDatabase(null);
     this.selectNodes([from, to]);
-    this.resize({ sideShown: true });
   }
   /** Whether exactly these two nodes are selected. */
   isPair(from: string, to: string): boolean {
@@ -266,13 +277,14 @@ export class LabState {
     this.selectDatabase(null);
     this.#entity = key;
   }
-  /** Clears the selected nodes, link or object, or else the selected database. Returns false if nothing was selected. */
+  /** Clears the selected nodes, link or object, or else the selected database, or else the lab. Returns false if nothing was selected. */
   deselect(): boolean {
     if (this.#nodes.length > 0 || (this.#link ?? this.#object ?? this.#entity) !== null) {
       this.selectNodes([]);
       return true;
     }
-    const had = this.#database !== null;
+    const had = this.hasSelection;
+    if (this.#database === null) this.#isWhole = false;
     this.#database = null;
     return had;
   }
@@ -302,7 +314,7 @@ export class LabState {
     keepStored(this.storage, this.name, 'sizes', this.#sizes);
   }
 
-  /** Whether the dock has the place of the canvas and the recorder. Not stored, so that a lab always opens with its canvas. */
+  /** Whether the dock has the place of the canvas. Not stored, so that a lab always opens with its canvas. */
   get isDockMaximised(): boolean {
     return this.#isDockMaximised && this.#sizes.dockShown;
   }

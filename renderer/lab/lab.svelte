@@ -1,41 +1,43 @@
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
-  import { innerWidth } from 'svelte/reactivity/window';
   import type { Client, RecipeCard } from '../../shared/rpc/rpc.ts';
+  import { isUnformed } from '../lib/members.ts';
   import { getShell } from '../lib/shell.svelte.ts';
-  import { words } from '../lib/words.ts';
   import Results from '../results/results.svelte';
   import ActionRun from '../run/action-run.svelte';
   import { snapshotItems } from '../snapshots/items.ts';
   import Highlight from '../walkthrough/highlight.svelte';
   import Pane from '../walkthrough/pane.svelte';
   import { WalkthroughTasks } from '../walkthrough/walkthrough-tasks.ts';
-  import PointMenu from './breaking/point-menu.svelte';
+  import ActionDialog from './actions/action-dialog.svelte';
   import CaptureDialog from './capture/capture-dialog.svelte';
   import { setCapture } from './capture/capture-state.svelte.ts';
   import Dock from './dock/dock.svelte';
+  import { setLogs } from './dock/logs-state.svelte.ts';
   import DrillPanel from './drill/drill-panel.svelte';
   import Ended from './ended.svelte';
-  import StartDialog from './experiment/start-dialog.svelte';
   import FirstSteps from './first/first-steps.svelte';
-  import ActionDialog from './actions/action-dialog.svelte';
+  import IncidentCard from './incident/incident-card.svelte';
+  import IncidentLine from './incident/incident-line.svelte';
+  import { setIncident } from './incident/incident-state.svelte.ts';
   import { labActions } from './lab-actions.ts';
   import LabBar from './lab-bar.svelte';
   import { labItems } from './lab-items.ts';
-  import LabLayout, { type LeftPlace } from './lab-layout.svelte';
+  import LabLayout from './lab-layout.svelte';
   import { LabParts } from './lab-parts.svelte.ts';
   import { LabState, setLab } from './lab-state.svelte.ts';
   import { setLinks } from './links/link-tasks.svelte.ts';
   import PartitionDialog from './links/partition-dialog.svelte';
-  import { setLogs } from './dock/logs-state.svelte.ts';
   import { setNetwork } from './network/network-state.svelte.ts';
+  import PointMenu from './point-menu.svelte';
   import Recorder from './recorder/recorder.svelte';
   import Side from './side/side.svelte';
   import Stage from './stage.svelte';
   import Strip from './strip/strip.svelte';
+  import { askedAgain } from './test/test-state.svelte.ts';
+  import TestSheet from './test/test-sheet.svelte';
   import NodeDrop from './upload/node-drop.svelte';
   import UploadDialog from './upload/upload-dialog.svelte';
-  import { labWords } from './words.ts';
   import { setWriting } from './writing/writing-state.svelte.ts';
 
   interface Props {
@@ -45,9 +47,9 @@
     onScript: (lab: string) => void;
     /** Shows the files that the lab was made from, beginning with `file`. */
     onDocuments: (lab: string, recipe: RecipeCard, file?: string) => void;
-    /** Id of the run whose steps are shown at the left, or null. */
+    /** Id of the run that is shown in the place of the incident, or null. */
     shownRun: string | null;
-    /** Id of the drill's run that is shown instead of the side panel, or null. */
+    /** The same for a drill. */
     drill: string | null;
   }
   let { lab: name, client, onScript, onDocuments, shownRun, drill }: Props = $props();
@@ -55,9 +57,8 @@
   const shell = getShell();
   const lab = untrack(() => new LabState(client, name, localStorage, (kind) => shell.stores.recipe(kind)));
   setLab(lab);
-  let recorder = $state<ReturnType<typeof Recorder> | null>(null);
-  const parts = new LabParts(shell, lab, (way) => recorder?.step(way));
-  const { dock, actions, drills, experiments, tasks, breaks, made, menus, keys, first, walkthrough, recording } = parts;
+  const parts = new LabParts(shell, lab);
+  const { dock, actions, drills, tests, tasks, breaks, made, menus, keys, first, walkthrough, recording } = parts;
   const walkthroughTasks = new WalkthroughTasks(shell);
   made.follow();
   setNetwork(parts.network);
@@ -65,29 +66,31 @@
   setLogs(parts.logs);
   setCapture(parts.captures);
   setWriting(parts.writing);
+  setIncident(parts.incident);
 
   const route = $derived(shell.router.route);
   const menu = $derived(menus.open);
-  /** Steps that the user asked for take the place of the walkthrough while they run, and after a failure. */
-  const hasSteps = $derived(shownRun !== null && walkthrough.yieldsTo(shownRun));
-  const left = $derived.by((): LeftPlace | null => {
-    if (hasSteps) return { content: steps, splitter: labWords.actions.width, width: { wide: 440, narrow: 372 } };
-    if (walkthrough.view === null) return null;
-    return { content: pane, splitter: words.walkthrough.width, width: { wide: 384, narrow: 328 } };
-  });
-  const snapshots = $derived(snapshotItems(shell, name, lab.live?.runId !== null));
+  const runId = $derived(shownRun === null || walkthrough.owns(shownRun) ? null : shownRun);
+  const hasRun = $derived(runId !== null || drills.drill !== null);
+  /** A run that changes the lab tells its own story. */
+  const incident = $derived(hasRun && lab.live?.runId !== null ? null : parts.incident.incident);
+  const hasCards = $derived(hasRun || parts.hasPanel || (incident !== null && !parts.incident.isFolded));
+  /** Only the side panel says how to go on with such a lab. */
+  const isUnfinished = $derived(
+    lab.live?.runId === null &&
+      walkthrough.view === null &&
+      (isUnformed(lab.live) || lab.live.state === 'incomplete' || made.isOpen || lab.recipeNotes.problem !== undefined),
+  );
   const items = $derived(
     labItems({
       lab,
-      tasks,
-      experiments,
-      snapshots,
+      actions,
+      snapshots: snapshotItems(shell, name, lab.live?.runId !== null),
       onScript,
       onDocuments: showDocuments,
       labTasks: parts.labTasks,
       recording,
       walkthroughs: lab.live === null ? [] : walkthroughTasks.menu(lab.live),
-      withAdd: (innerWidth.current ?? 1440) <= 1200,
       isSaving: shell.stores.savingOf(name) !== undefined,
     }),
   );
@@ -106,10 +109,16 @@
   $effect(parts.network.watch);
   $effect(parts.network.followRecorder);
   $effect(parts.repairs.watch);
+  $effect(parts.incident.forgetChoice);
   $effect(walkthrough.watch);
   $effect(recording.watch);
   $effect(first.openShell);
   $effect(() => (drill === null ? undefined : drills.follow(drill)));
+  $effect(() => {
+    if (!isUnfinished) return;
+    untrack(() => lab.hasSelection || lab.selectWhole(true));
+    return () => lab.isWhole && lab.selectWhole(false);
+  });
   $effect(() => {
     // Read here, so that this runs when the theme changes.
     if (shell.theme.shown) dock.recolour();
@@ -121,9 +130,7 @@
         ...parts.links.actions(),
         ...parts.network.actions(),
         ...parts.captures.actions(),
-        ...drills.actions(),
-        ...experiments.actions(),
-        ...parts.proofs.actions(),
+        ...tests.actions(),
         ...(lab.live === null ? [] : walkthroughTasks.labActions(lab.live)),
       ],
       name,
@@ -135,30 +142,30 @@
   }
 </script>
 
-<svelte:window onkeydown={(event) => keys.onkeydown(event)} />
+<svelte:window
+  onkeydown={(event) => keys.onkeydown(event)}
+  onclickcapture={parts.doubleClick.onclick}
+  ondblclickcapture={parts.doubleClick.ondblclick}
+/>
 
-{#snippet steps()}
-  {#if shownRun !== null}<ActionRun
-      runId={shownRun}
-      {lab}
-      onShell={parts.openShell}
-      onReport={experiments.showReport}
-      coversPane={walkthrough.view !== null}
-    />{/if}
-{/snippet}
 {#snippet pane()}
   {#if walkthrough.view !== null}<Pane view={walkthrough.view} {walkthrough} />{/if}
 {/snippet}
 {#snippet firstSteps()}<FirstSteps steps={first} {tasks} />{/snippet}
 {#snippet canvas()}
-  <Stage onOpenShell={parts.openShell} onMenu={(node, at) => menus.openNode(node, at)} />
+  <Stage onOpenShell={parts.openShell} onMenu={(node, at) => menus.openNode(node, at)}>
+    {#if incident !== null && !hasCards}<IncidentLine {incident} />{/if}
+  </Stage>
 {/snippet}
-{#snippet recorderPlace()}<Recorder bind:this={recorder} drill={drills.drill} />{/snippet}
-{#snippet dockPlace()}<Dock {dock} />{/snippet}
-{#snippet side()}
-  {#if drills.drill !== null && !lab.hasSelection}
-    <DrillPanel drill={drills.drill} {drills} {tasks} />
-  {:else}
+{#snippet recorder()}<Recorder drill={drills.drill} />{/snippet}
+{#snippet dockPlace()}<Dock {dock} {recorder} />{/snippet}
+{#snippet cards()}
+  {#if incident !== null}<IncidentCard {incident} />{/if}
+  {#if drills.drill !== null}<DrillPanel drill={drills.drill} {drills} {tasks} />
+  {:else if runId !== null}
+    <ActionRun {runId} {lab} onShell={parts.openShell} isInWalkthrough={walkthrough.view !== null} />
+  {/if}
+  {#if parts.hasPanel}
     <Side
       {tasks}
       {actions}
@@ -166,7 +173,6 @@
       {breaks}
       onOpenShell={parts.openShell}
       onTry={parts.typeInto}
-      onBreak={menus.breakNode}
       onFinish={(from) => void parts.labTasks.finish(name, from)}
       onDocument={showDocuments}
     />
@@ -177,30 +183,24 @@
   <!-- A walkthrough can replace its lab by a new one. Its pane says so. -->
   {#if lab.end !== null && !('view' in route) && !(walkthrough.isWorking && lab.live !== null)}<Ended />{/if}
   {#if route.page === 'lab' && route.view === 'results'}
-    <Results lab={name} id={route.result} />
+    <Results
+      lab={name}
+      id={route.result}
+      {...tests.isOffered && lab.end === null ? { onRunAgain: (result) => tests.open(askedAgain(result)) } : {}}
+    />
   {:else if lab.end === null || lab.live !== null}
-    <Strip repairs={parts.repairs} proofs={parts.proofs} />
+    <Strip />
     <LabLayout
-      {left}
+      walkthrough={walkthrough.view === null ? null : pane}
       above={first.isShown && walkthrough.view === null ? firstSteps : null}
       {canvas}
-      recorder={recorderPlace}
+      cards={hasCards ? cards : null}
       dock={dockPlace}
-      {side}
-      isSideWanted={lab.hasSelection}
+      isDockLow={dock.isLow}
     />
   {/if}
   <Highlight {walkthrough} />
-  <LabBar
-    {tasks}
-    {actions}
-    {breaks}
-    {items}
-    {walkthrough}
-    {recording}
-    covering={hasSteps ? shownRun : null}
-    onBreakNode={menus.breakNode}
-  />
+  <LabBar {parts} {items} />
   {#if actions.asked !== null}
     {#key actions.asked}<ActionDialog asked={actions.asked} tasks={actions} />{/key}
   {/if}
@@ -209,11 +209,10 @@
   {#if parts.upload !== null}
     {#key parts.upload}<UploadDialog upload={parts.upload} onClose={() => (parts.upload = null)} />{/key}
   {/if}
-  {#if parts.links.dialog !== null && lab.live !== null}<PartitionDialog
-      view={lab.live}
-      asked={parts.links.dialog}
-    />{/if}
-  {#if experiments.dialog?.of === 'start'}<StartDialog {experiments} />{/if}
+  {#if parts.links.dialog !== null && lab.live !== null}
+    <PartitionDialog view={lab.live} asked={parts.links.dialog} />
+  {/if}
+  {#if tests.asked !== null && lab.live !== null}<TestSheet view={lab.live} asked={tests.asked} {tests} {drills} />{/if}
   <PointMenu
     at={menu?.at ?? null}
     name={menu?.name ?? ''}

@@ -1,5 +1,4 @@
 import type { MenuEntry, MenuHead } from '../parts/kinds.ts';
-import type { BreakList } from './breaking/break-list.svelte.ts';
 import type { NodeTasks } from './breaking/node-tasks.svelte.ts';
 import type { ActionTasks } from './actions/action-tasks.svelte.ts';
 import type { LabState } from './lab-state.svelte.ts';
@@ -22,10 +21,9 @@ interface OpenMenu {
 interface Parts {
   readonly tasks: NodeTasks;
   readonly actions: ActionTasks;
-  readonly breaks: BreakList;
 }
 
-/** Menus without a button of their own: they open at a key, at the pointer, or from another menu. */
+/** Menus without a button of their own: they open at the pointer, or from another menu. */
 export class PointMenus {
   #open = $state.raw<OpenMenu | null>(null);
 
@@ -55,22 +53,7 @@ export class PointMenus {
     this.#show({ name: labWords.lab.actionsFor(node), at, content });
   }
 
-  /** The ways to break the selected node, or the nodes to choose from. */
-  readonly openBreak = (): void => {
-    const { node } = this.lab;
-    const { breaks } = this.parts;
-    if (breaks.items(node, this.breakNode).length === 0) return;
-    const content = () => ({ head: breaks.head(node), items: breaks.items(node, this.breakNode) });
-    this.#show({ name: breaks.name(node), at: placeUnder(node), content });
-  };
-
-  /** Selects a node and opens the ways to break it. Called from a menu, which first closes and returns the focus. */
-  readonly breakNode = (node: string): void => {
-    this.lab.selectNode(node);
-    requestAnimationFrame(this.openBreak);
-  };
-
-  /** Called from a menu, like {@link breakNode}. */
+  /** Called from a menu, which first closes and returns the focus. */
   readonly openNodeActions = (node: string): void => {
     const { actions } = this.parts;
     const content = () => ({ head: actions.head(node), items: actions.items(node) });
@@ -79,8 +62,8 @@ export class PointMenus {
 }
 
 /** Below the card of a node, or in the upper left of the window. */
-function placeUnder(node: string | null): Point {
-  const card = node === null ? null : document.querySelector(`[data-node="${CSS.escape(node)}"]`);
+function placeUnder(node: string): Point {
+  const card = document.querySelector(`[data-node="${CSS.escape(node)}"]`);
   const box = card?.getBoundingClientRect();
   return { x: box?.left ?? window.innerWidth / 3, y: box === undefined ? window.innerHeight / 3 : box.bottom + 4 };
 }

@@ -1,12 +1,10 @@
 <script lang="ts">
-  import PanelRight from '@lucide/svelte/icons/panel-right';
-  import Button from '../parts/button.svelte';
+  import type { Snippet } from 'svelte';
   import Saving from '../snapshots/saving.svelte';
   import Canvas from './canvas/canvas.svelte';
   import { getLab } from './lab-state.svelte.ts';
-  import FaultNotice from './links/fault-notice.svelte';
+  import LinksChanging from './links/changing.svelte';
   import NetworkView from './network/network-view.svelte';
-  import ViewSwitch from './network/view-switch.svelte';
   import PastBanner from './past-banner.svelte';
   import PastLabel from './past-label.svelte';
   import { labWords } from './words.ts';
@@ -14,8 +12,10 @@
   interface Props {
     onOpenShell: (node: string) => void;
     onMenu: (node: string, at: { x: number; y: number }) => void;
+    /** At the upper right. */
+    children: Snippet;
   }
-  let { onOpenShell, onMenu }: Props = $props();
+  let { onOpenShell, onMenu, children }: Props = $props();
 
   const words = labWords.lab;
   const lab = getLab();
@@ -30,24 +30,13 @@
 <!-- The canvas, with what is shown on top of it. -->
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
 <main id="main" tabindex="-1" data-region="canvas" aria-label={words.canvas} {onkeydown}>
-  {#if lab.recipe?.hasNetwork}<ViewSwitch />{/if}
   {#if lab.canvas === 'network'}<NetworkView />{:else}<Canvas {onOpenShell} {onMenu} />{/if}
-  <span class="toggle">
-    <Button
-      kind="quiet"
-      small
-      icon={PanelRight}
-      name={lab.sizes.sideShown ? words.hideSide : words.showSide}
-      aria-expanded={lab.sizes.sideShown}
-      onclick={() => lab.resize({ sideShown: !lab.sizes.sideShown })}
-    />
-  </span>
   <PastBanner />
-  <div class="notices" class:beside={lab.recipe?.hasNetwork}>
+  <div class="notices" class:below={lab.canvas === 'network'}>
     <PastLabel />
     <Saving lab={lab.name} />
-    <!-- The Network view has its own controls there. -->
-    {#if lab.canvas === 'cluster'}<FaultNotice />{/if}
+    <LinksChanging />
+    {@render children()}
   </div>
 </main>
 
@@ -62,7 +51,7 @@
   }
   .notices {
     position: absolute;
-    inset: 7px 40px auto 16px;
+    inset: 7px 12px auto 16px;
     z-index: 7;
     display: flex;
     gap: 8px;
@@ -70,14 +59,8 @@
     align-items: start;
     pointer-events: none;
   }
-  /* The switch between the views. */
-  .beside {
-    left: 168px;
-  }
-  .toggle {
-    position: absolute;
-    right: 8px;
-    top: 8px;
-    z-index: 6;
+  /* The Network view has its own controls at the top. */
+  .below {
+    top: 44px;
   }
 </style>

@@ -26,7 +26,12 @@ it('stores values separately for each lab', () => {
 it('reads sizes from an older version, which have no width for the steps', () => {
   const storage = memory();
   keepStored(storage, 'a', 'sizes', { side: 300, dock: null, dockShown: true, sideShown: false });
-  expect(readStored(storage, 'a', 'sizes', sizesSchema)).toMatchObject({ side: 300, sideShown: false, steps: null });
+  expect(readStored(storage, 'a', 'sizes', sizesSchema)).toEqual({
+    side: 300,
+    steps: null,
+    dock: null,
+    dockShown: true,
+  });
 });
 
 it('ignores damaged values and survives a full storage', () => {

@@ -44,5 +44,4 @@ export const sizesSchema = v.object({
   steps: v.optional(v.nullable(v.number()), null),
   dock: v.nullable(v.number()),
   dockShown: v.boolean(),
-  sideShown: v.boolean(),
 });

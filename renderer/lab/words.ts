@@ -5,6 +5,7 @@ import { entityWords } from './words/entities.ts';
 import { experimentWords } from './words/experiment.ts';
 import { firstWords } from './words/first.ts';
 import { actionWords } from './words/actions.ts';
+import { incidentWords } from './words/incident.ts';
 import { linkWords } from './words/links.ts';
 import { madeWords } from './words/made.ts';
 import { measuredWords } from './words/measured.ts';
@@ -12,6 +13,7 @@ import { proofWords } from './words/proof.ts';
 import { replicationWords } from './words/replication.ts';
 import { screenWords } from './words/screen.ts';
 import { sideWords } from './words/side.ts';
+import { testWords } from './words/test.ts';
 import { uploadWords } from './words/upload.ts';
 
 /** `0.3 s ago`. Empty for null, and below 0.2 s, which counts as the present. Both times in milliseconds by the same clock. */
@@ -30,9 +32,11 @@ export const labWords = {
   ...experimentWords,
   ...entityWords,
   ...replicationWords,
+  ...incidentWords,
   ...linkWords,
   ...madeWords,
   ...measuredWords,
   ...proofWords,
+  ...testWords,
   ...uploadWords,
 } as const;

@@ -7,8 +7,10 @@
   interface Props {
     lab: string;
     remedy: Remedy;
+    /** It only names a button that is elsewhere. */
+    isName?: boolean;
   }
-  let { lab, remedy }: Props = $props();
+  let { lab, remedy, isName = false }: Props = $props();
 
   const shell = getShell();
   const recipe = $derived(shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? ''));
@@ -17,9 +19,11 @@
 </script>
 
 <!-- A button in a sentence, where the command line shows a command. -->
-<button type="button" data-remedy={remedy.do} onclick={() => void new Remedies(shell).apply(lab, remedy)}
-  >{remedyTitle(remedy, actions)}</button
->
+{#if isName}<b>{remedyTitle(remedy, actions).replace(/…$/, '')}</b>{:else}<button
+    type="button"
+    data-remedy={remedy.do}
+    onclick={() => void new Remedies(shell).apply(lab, remedy)}>{remedyTitle(remedy, actions)}</button
+  >{/if}
 
 <style>
   button {

@@ -5,8 +5,8 @@
   }
   let { text }: Props = $props();
 
-  /** Words with a hyphen at the odd places, and the text between them at the even ones. */
-  const parts = $derived(text.split(/(?<!\S)([^\s-]*-\S+)/));
+  /** Words with a hyphen, times with their unit, and addresses at the odd places, and the text between them at the even ones. */
+  const parts = $derived(text.split(/(?<!\S)(-?[\d.]+ m?s\b|[^\s-]*-\S+|\S*\d\.\d+:\d\S*)/));
   /** A long word can wrap after an equals sign or a slash, e.g. an option with a path. */
   const piecesOf = (word: string) => (word.length > 28 ? word.split(/(?<=[=/])/) : [word]);
 </script>

@@ -16,12 +16,10 @@
     runId: string;
     lab: LabState;
     onShell: (node: string) => void;
-    /** Opens the report of an experiment. */
-    onReport: (id: string) => void;
-    /** The steps are in the place of a walkthrough, which returns when they are done. */
-    coversPane: boolean;
+    /** A walkthrough is open, which tells the learner what an action has done. */
+    isInWalkthrough: boolean;
   }
-  let { runId, lab, onShell, onReport, coversPane }: Props = $props();
+  let { runId, lab, onShell, isInWalkthrough }: Props = $props();
   const shell = getShell();
   let run = $state.raw<RunView | null>(null);
   let ended = $state.raw<WireError | null>(null);
@@ -40,7 +38,8 @@
         // After the user chose to keep the lab as is, there is nothing left to decide.
         if (value.state === 'kept') close();
         // The lab itself shows the result of a restore. The output of an action stays, so that the user can read it.
-        const isRead = value.kind !== 'restore-snapshot' && (!untrack(() => coversPane) || resultOf(value) !== null);
+        const isRead =
+          value.kind !== 'restore-snapshot' && (!untrack(() => isInWalkthrough) || resultOf(value) !== null);
         if (value.state !== 'done' || isRead) return;
         close();
         showDoneToast(shell, value);
@@ -58,7 +57,7 @@
   {#if run?.proof !== undefined && run.id === runId}
     <ProofPanel {run} proof={run.proof} {lab} onClose={close} />
   {:else if run?.experiment !== undefined && run.id === runId}
-    <ExperimentPanel {run} view={run.experiment} {lab} {onReport} onClose={close} />
+    <ExperimentPanel {run} view={run.experiment} {lab} onClose={close} />
   {:else if run !== null && run.id === runId}
     <Steps {run} {lab} {onShell} onClose={close} />
   {:else}

@@ -41,6 +41,7 @@
   .canvas {
     display: grid;
     position: relative;
+    border-left: 1px solid var(--line);
     min-width: 0;
     min-height: 0;
     outline: none;

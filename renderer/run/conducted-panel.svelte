@@ -3,6 +3,7 @@
   import type { Snippet } from 'svelte';
   import type { RunView } from '../../shared/model/run.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';
+  import ResultLink from '../lab/test/result-link.svelte';
   import { seconds } from '../lib/clock.svelte.ts';
   import { took } from '../lib/format.ts';
   import type { Question } from '../lib/questions.svelte.ts';
@@ -58,7 +59,7 @@
       <p class="step t12">
         <span aria-live="polite">{step?.title ?? words.run.starting}</span>{step?.note ? `: ${step.note}` : ''}
       </p>
-    {/if}
+    {:else}<div class="result"><ResultLink {run} /></div>{/if}
   </header>
   <div class="scroll">
     {@render children()}
@@ -80,7 +81,6 @@
     flex-direction: column;
     min-width: 0;
     min-height: 0;
-    border-right: 1px solid var(--line);
     background: var(--surface);
     outline: none;
     overflow-wrap: break-word;
@@ -95,6 +95,9 @@
   .step {
     /* Two lines, so that what is below does not jump. */
     min-height: 32px;
+    margin-top: 8px;
+  }
+  .result > :global(button) {
     margin-top: 8px;
   }
   .scroll {

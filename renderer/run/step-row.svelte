@@ -3,6 +3,7 @@
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import type { Snippet } from 'svelte';
   import type { RunView, StepView } from '../../shared/model/run.ts';
+  import { resultOf } from '../lab/actions/result.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';
   import { tenths } from '../lib/clock.svelte.ts';
   import { took } from '../lib/format.ts';
@@ -29,13 +30,16 @@
   const isRefused = $derived(refusalOf(run) !== null);
   /** If the run continues, the step is being repeated, e.g. with another subnet, and its failure does not matter. */
   const stopped = $derived(step.state === 'failed' && run.state !== 'running' && !isRefused);
-  /** The output of an action is its result. */
+  /** An action without an answer in words has the output of its last command as its result, e.g. a list of pools. */
   const hasResult = $derived(
-    run.kind === 'action' && step.state === 'done' && step.commands.some((command) => command.output.trim() !== ''),
+    run.kind === 'action' &&
+      run.state === 'done' &&
+      resultOf(run) === null &&
+      step === run.steps.findLast(({ commands: all }) => all.some(({ output }) => output.trim() !== '')),
   );
   /** What the user chose. Until then, the running step, the failed step, and the result of an action are open. */
   let chosen = $state<boolean | null>(null);
-  const open = $derived(chosen ?? (step.state === 'running' || stopped || (hasResult && !isRefused)));
+  const open = $derived(chosen ?? (step.state === 'running' || stopped || hasResult));
   const foldable = $derived(step.commands.length > 0);
   const note = $derived(
     !open

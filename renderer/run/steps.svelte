@@ -57,7 +57,6 @@
     if (cancelling) return run.kind === 'destroy' ? words.run.cancellingDestroy : words.run.cancellingNote;
     return runNote(run, run.endedAt === null ? tenths.now : run.startedAt, lastTime);
   });
-  /** The result of the run replaces the title. */
   const result = $derived(resultOf(run));
   const refusal = $derived(refusalOf(run));
   const isPartlyRestored = $derived(run.kind === 'restore-snapshot' && run.state === 'cancelled');
@@ -99,9 +98,9 @@
   <header>
     <div class="row">
       <div class="grow">
-        <h2>{result ?? (onClose === undefined ? title : run.title)}</h2>
+        <h2>{onClose === undefined ? title : run.title}</h2>
         <p class="sub t12 two">
-          <RichText advice text={onClose === undefined ? note : `${result === null ? title : run.title} · ${note}`} />
+          <RichText advice text={onClose === undefined ? note : `${title} · ${note}`} />
         </p>
       </div>
       {#if onScript !== undefined && (hasLab || run.state === 'running')}
@@ -146,6 +145,7 @@
     </div>
   </header>
   <div class="scroll">
+    {#if result !== null}<p class="answer"><RichText text={result} /></p>{/if}
     {#if run.receipt}<Receipt receipt={run.receipt} />{/if}
     {#if refusal !== null}
       <Refusal runId={run.id} error={refusal} />
@@ -177,7 +177,6 @@
     flex-direction: column;
     min-width: 0;
     min-height: 0;
-    border-right: 1px solid var(--line);
     background: var(--surface);
     outline: none;
   }
@@ -223,6 +222,11 @@
     flex: 1;
     min-height: 0;
     overflow: auto;
+  }
+  .answer {
+    padding: 12px 20px;
+    border-bottom: 1px solid var(--line);
+    overflow-wrap: anywhere;
   }
   .stopped {
     padding: 8px 20px 12px;

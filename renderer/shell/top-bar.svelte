@@ -1,6 +1,5 @@
 <script lang="ts">
   import BookOpen from '@lucide/svelte/icons/book-open';
-  import Info from '@lucide/svelte/icons/info';
   import Monitor from '@lucide/svelte/icons/monitor';
   import Moon from '@lucide/svelte/icons/moon';
   import Search from '@lucide/svelte/icons/search';
@@ -23,9 +22,8 @@
     engine?: EngineHealth | null;
     onFind: () => void;
     onManual: () => void;
-    onAbout: () => void;
   }
-  let { crumb, chip, engine, onFind, onManual, onAbout }: Props = $props();
+  let { crumb, chip, engine, onFind, onManual }: Props = $props();
   const shell = getShell();
 
   const backendAway = $derived(shell.client.state === 'away' || shell.client.state === 'refused');
@@ -43,11 +41,13 @@
 <header class="top" data-region="top" aria-label={words.product}>
   <a class="brand" href="#/" aria-label="{words.product}, {words.common.home}">
     <svg viewBox="0 0 24 24" aria-hidden="true"><use href="#quorate" /></svg>
-    <span class:hide-s={crumb !== undefined}>{words.product}</span>
+    {#if crumb === undefined}<span>{words.product}</span>{/if}
   </a>
+  {#if crumb !== undefined}<span class="slash" aria-hidden="true">/</span>{/if}
+  <!-- The screen of a lab puts its menu and its views here, with a portal. They take the place of the plain name. -->
+  <span id="screen-name"></span>
   {#if crumb !== undefined}
     <span class="crumb">
-      <span class="slash" aria-hidden="true">/</span>
       <b class="cut" title={crumb}>{crumb}</b>
       {#if chip !== undefined}<span class="chip hide-s">{chip}</span>{/if}
     </span>
@@ -74,10 +74,12 @@
     onclick={nextTheme}
   />
   <Button kind="quiet" icon={BookOpen} name={words.manual.title} onclick={onManual} />
-  <Button kind="quiet" icon={Info} name={words.top.about} onclick={onAbout} />
 </header>
 
 <style>
+  .top > :global(.btn) {
+    flex: none;
+  }
   .top {
     display: flex;
     align-items: center;
@@ -129,7 +131,7 @@
     flex: none;
     width: 304px;
     height: 28px;
-    margin: 0 auto;
+    margin-left: auto;
     padding: 0 6px 0 10px;
     border: 1px solid var(--line-2);
     border-radius: var(--r-4);
@@ -158,6 +160,10 @@
     line-height: 14px;
     text-align: center;
   }
+  #screen-name:has(:global(button)) + .crumb {
+    display: none;
+  }
+  #screen-name,
   #screen-bar {
     display: contents;
   }
@@ -181,7 +187,6 @@
       width: 44px;
       padding: 0;
       justify-content: center;
-      margin: 0 0 0 auto;
     }
     .find span {
       display: none;

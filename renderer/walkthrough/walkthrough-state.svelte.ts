@@ -36,9 +36,7 @@ export class WalkthroughState {
   #pointed = $state.raw<Target | null>(null);
   /** What a terminal was last shown for. The learner can choose another one afterwards. */
   readonly #shown = { step: '', typing: '' };
-  /** The run whose steps the learner has left for the pane. */
-  #putAside = $state<string | null>(null);
-  /** Runs that belong to the walkthrough. The pane shows their progress, so their steps are not shown in its place. */
+  /** Runs that belong to the walkthrough. The pane shows their progress, so their steps are not shown again. */
   readonly #ownRuns = new SvelteSet<string>();
 
   constructor(
@@ -83,15 +81,9 @@ export class WalkthroughState {
     return !this.#isOpen;
   }
 
-  /** Whether the steps of a run take the place of the pane. */
-  yieldsTo(runId: string): boolean {
-    return !this.#ownRuns.has(runId) && (this.view === null || this.#putAside !== runId);
-  }
-
-  /** Shows the pane instead of the steps of a run. They return if the pane is hidden. */
-  showOver(runId: string): void {
-    this.#putAside = runId;
-    this.show(true);
+  /** Whether a run belongs to the walkthrough. */
+  owns(runId: string): boolean {
+    return this.#ownRuns.has(runId);
   }
 
   show(isOpen: boolean): void {

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import type { Problem } from '../walkthrough/walkthrough.ts';
+import type { LinkInput } from './link.ts';
 
 const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
 const orNull = v.nullable(v.number());
@@ -31,12 +32,19 @@ export interface ExperimentCard {
   readonly description: string;
 }
 
+/** The first fault of a schedule with the nodes that it would hit now, for a forecast. What later ones do depends on it. */
+export type FirstFault = { readonly title: string } & (
+  { readonly lost: readonly string[] } | { readonly links: readonly LinkInput[]; readonly how: 'link' | 'partition' }
+);
+
 /** What an experiment would do in a lab. */
 export interface ExperimentPreview extends ExperimentCard {
   /** The schedule in words, e.g. `Isolate the leader`, `Wait 10 s`. */
   readonly steps: readonly string[];
   /** The sum of its waits, in ms. */
   readonly waits: number;
+  /** Null if its first step with an effect is no fault, or names a role that no node has now. */
+  readonly firstFault: FirstFault | null;
   /** Whether it can make one node's data replace another's. Only then does `force` matter. */
   readonly mayErase: boolean;
   /** All mistakes of the file, also those that depend on the lab. It can only be started without any. */

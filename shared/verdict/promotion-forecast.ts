@@ -23,6 +23,8 @@ export interface PromotionForecast {
   readonly effects: readonly string[];
   /** Why there would be two primaries, in whole sentences. Null if there would not. */
   readonly split: string | null;
+  /** Which writes the node may lack without a way to find out, a sentence for each old primary that cannot be asked. */
+  readonly leftBehind: readonly string[];
   /** The nodes with which it is compared first. Only their writes can be a reason to refuse it. */
   readonly compared: readonly string[];
 }
@@ -47,7 +49,7 @@ export function promotionForecast(databases: readonly DatabaseView[], asked: Ask
   const [first] = chosen;
   if (first === undefined) return null;
   const { theActive } = copyWords(first);
-  const only = (lead: string) => ({ lead, effects: [], split: null, compared: [] });
+  const only = (lead: string) => ({ lead, effects: [], split: null, leftBehind: [], compared: [] });
   const own = chosen.map(({ replicas }) => replicas.find((one) => one.node === node));
   if (own.some((one) => one === undefined || !responds(one)))
     return only(`${node} has no server that responds, so it cannot be promoted.`);
@@ -61,6 +63,7 @@ export function promotionForecast(databases: readonly DatabaseView[], asked: Ask
     lead: `${node} becomes ${theActive} of ${listed(changed.map(({ short }) => short))}.`,
     effects: unique(all.flatMap((one) => one.effects)),
     split: splits.length === 0 ? null : splits.join(' '),
+    leftBehind: unique(all.flatMap((one) => one.leftBehind)),
     compared: unique(all.flatMap((one) => one.compared)),
   };
 }
@@ -91,15 +94,19 @@ function forDatabase(database: DatabaseView, asked: AskedPromotion) {
             `${listed(left)} ${isAlone(asked) ? 'will not follow' : plural(left.length, 'has no link to', 'have no link to')} ${node}.`,
           ]),
     ],
+    leftBehind: primaries.filter((one) => !responds(one)).map((one) => behindWords(one.node, node)),
     compared: names(nearPrimaries.length > 0 ? nearPrimaries : followers.filter(isNear)),
   };
 }
+
+const behindWords = (old: string, node: string) =>
+  `Writes that ${old} has not replicated stay on it, and will be missing on ${node}.`;
 
 /** What becomes of an old primary. */
 function fateOf(old: Replica, database: DatabaseView, asked: AskedPromotion): { text: string; splits: boolean } {
   const { node, far, promotes } = asked;
   const { theActive, backup } = copyWords(database);
-  const behind = `Writes that ${old.node} has not replicated stay on it, and will be missing on ${node}.`;
+  const behind = behindWords(old.node, node);
   const calm = (text: string) => ({ text, splits: false });
   const split = (text: string) => ({ text: `${text} ${behind}`, splits: true });
   if (old.kind === 'gone' || old.kind === 'stopped')

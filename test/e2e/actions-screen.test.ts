@@ -6,11 +6,13 @@ import { poolRun } from './lab/action-run.ts';
 import { lxdView } from './lab/lxd-views.ts';
 import { record } from './lab/record.ts';
 import { nodeOn, openView } from './lab/screen.ts';
+import { LabPage } from './lab-page.ts';
+import { close } from './layout/walk.ts';
 
-const menuOf = (page: Page) => page.getByRole('banner').getByRole('button', { name: 'Actions on lxd-1' });
+const openMenu = (page: Page) => new LabPage(page).openActions();
 /** @param group the folded group that has the action */
 const choose = async (page: Page, title: string, group?: string) => {
-  await menuOf(page).click();
+  await openMenu(page);
   if (group !== undefined) await page.getByRole('menuitem', { name: group }).click();
   await page.getByRole('menuitem', { name: title }).click();
 };
@@ -19,8 +21,8 @@ const actionCalls = (door: Door) => door.calls.filter(({ name }) => name === 'la
 test('a lab whose recipe has no actions has no menu for them', async ({ page }) => {
   const view = lxdView({ nodes: 3 });
   await openView(page, { ...view, request: { ...view.request, recipe: 'microovn' } });
-  await expect(page.getByRole('button', { name: 'Break a node' })).toBeVisible();
-  await expect(menuOf(page)).toHaveCount(0);
+  await page.getByRole('button', { name: 'More about lxd-1' }).click();
+  await expect(page.getByRole('menuitem').first()).toHaveText('Show as script…');
 });
 
 test('an action can be found, filled in and started with the keyboard, and its steps stay next to the canvas until they are closed', async ({
@@ -29,8 +31,9 @@ test('an action can be found, filled in and started with the keyboard, and its s
   const door = await openView(page, lxdView({ nodes: 3 }));
   door.answers['lab.action'] = () => ({ runId: 'run-7' });
   door.run(poolRun('running'));
-  await menuOf(page).focus();
-  await page.keyboard.press('Enter');
+  await page.getByRole('button', { name: 'More about lxd-1' }).press('Enter');
+  await expect(page.getByRole('menuitem', { name: 'Actions' })).toBeFocused();
+  await page.keyboard.press('ArrowRight');
   // Try again, because a menu forgets typed letters after a second, and a busy machine may need that long for one.
   await expect(async () => {
     await page.keyboard.type('create');
@@ -44,18 +47,18 @@ test('an action can be found, filled in and started with the keyboard, and its s
   const steps = page.getByRole('region', { name: 'Create a storage pool' });
   await expect(steps).toContainText('Step 3 of 3');
   expect(actionCalls(door)).toEqual([{ lab: 'lxd-1', action: 'pool', settings: { name: 'datafast', early: true } }]);
-  const box = await page.locator('.canvas').boundingBox();
+  const box = await page.locator('[data-region="canvas"]').boundingBox();
   expect(box?.width).toBeGreaterThan(600);
   await expect(nodeOn(page, 'node-3')).toBeVisible();
   await expect(steps.getByRole('button', { name: 'Close the steps' })).toHaveCount(0);
 
   door.run(poolRun('done'));
   await expect(steps).toContainText('failed as expected, exit 1');
+  await steps.getByRole('button', { name: /failed as expected/ }).click();
   await expect(steps.getByText('Error: Pool not defined on nodes: node-3')).toBeVisible();
   await expect(steps.locator('[data-mark="danger"], .mark.danger')).toHaveCount(0);
   await steps.getByRole('button', { name: 'Close the steps' }).click();
   await expect(steps).toHaveCount(0);
-  await expect(page.getByRole('complementary')).toBeVisible();
 });
 
 test('an invalid setting is explained at its field, which gets the focus, and the other settings are kept', async ({
@@ -86,7 +89,7 @@ test('an action for a node starts on the selected one, and says what will be los
   const door = await openView(page, lxdView({ nodes: 3 }));
   await nodeOn(page, 'node-2').click({ button: 'right', position: { x: 4, y: 4 } });
   await page.getByRole('menuitem', { name: 'Actions' }).click();
-  await expect(page.getByRole('menu', { name: 'Actions on node-2' }).getByRole('menuitem')).toHaveCount(5);
+  await expect(page.getByRole('menu', { name: 'Actions on node-2' }).getByRole('menuitem')).toHaveCount(4);
   await page.getByRole('menuitem', { name: 'Force-remove a dead member…' }).click();
   const dialog = page.getByRole('dialog', { name: 'Force-remove a dead member · node-2' });
   await expect(dialog).toContainText('Everything the member held');
@@ -100,29 +103,26 @@ test('an action for a node starts on the selected one, and says what will be los
   await expect.poll(() => actionCalls(door)).toEqual([{ lab: 'lxd-1', action: 'force-remove', node: 'node-3' }]);
 });
 
-test('the menu is about the selected node, and offers only what the backend calls possible', async ({ page }) => {
+test('the menus of the lab and of a node offer only what the backend calls possible', async ({ page }) => {
   const door = await openView(page, lxdView({ nodes: 3 }));
   const possible: Record<string, readonly string[]> = { '': ['pool', 'launch'], 'node-2': ['exec'] };
   door.answers['lab.possibleActions'] = (input) => possible[(input as { node?: string }).node ?? ''] ?? [];
   // A change in the lab, after which the page asks again.
   door.record(record(lxdView({ nodes: 3 }), 'node-1').slice(-1));
-  const items = page.getByRole('menuitem');
-  await menuOf(page).click();
+  const items = page.getByRole('menu', { name: /^Actions/ }).getByRole('menuitem');
+  await openMenu(page);
   await expect(items).toHaveText(['Create a storage pool…', 'Launch an instance…']);
-  await page.keyboard.press('Escape');
+  await close(page, page.getByRole('menu'));
   await nodeOn(page, 'node-2').click({ position: { x: 4, y: 4 } });
-  await page.getByRole('banner').getByRole('button', { name: 'Actions on node-2' }).click();
-  await expect(items).toHaveText(['Run a command in one…', 'Whole lab']);
-  await page.getByRole('menuitem', { name: 'Whole lab' }).click();
-  await expect(page.getByRole('menu', { name: 'Whole lab' }).getByRole('menuitem')).toHaveCount(2);
-  await page.keyboard.press('Escape');
+  await page.getByRole('button', { name: 'Actions on node-2' }).click();
+  await expect(items).toHaveText(['Run a command in one…']);
   await page.keyboard.press('Escape');
   await page.keyboard.press('Control+Shift+P');
   await page.getByRole('combobox').fill('delete an instance');
   await expect(page.getByRole('option', { selected: true })).toContainText('Delete an instance on lxd-1…');
 });
 
-test('the result of an action is its headline', async ({ page }) => {
+test('the answer of an action comes first, and its commands are folded', async ({ page }) => {
   const door = await openView(page, lxdView({ nodes: 3 }));
   door.answers['lab.action'] = () => ({ runId: 'run-7' });
   const run = poolRun('done');
@@ -130,7 +130,9 @@ test('the result of an action is its headline', async ({ page }) => {
   door.run({ ...run, steps: run.steps.map((step) => ({ ...step, note, hasResult: true as const })) });
   await choose(page, 'Create a storage pool…');
   await page.keyboard.press('Enter');
-  const headline = page.getByRole('region', { name: 'Create a storage pool' }).getByRole('heading', { name: note });
+  const steps = page.getByRole('region', { name: 'Create a storage pool' });
+  const headline = steps.getByRole('paragraph').filter({ hasText: note });
+  await expect(steps.getByRole('button', { expanded: true })).toHaveCount(0);
   await expect(headline).toBeVisible();
   expect(await headline.evaluate((one) => one.scrollWidth <= one.clientWidth), 'nothing is cut off').toBe(true);
 });
@@ -142,7 +144,7 @@ for (const colorScheme of ['light', 'dark'] as const) {
     door.answers['lab.action'] = () => ({ runId: 'run-7' });
     door.run(poolRun('done'));
     await expectAccessible(page, 'the lab');
-    await menuOf(page).click();
+    await openMenu(page);
     await expectAccessible(page, 'the menu');
     await page.getByRole('menuitem', { name: 'Instances' }).click();
     await page.getByRole('menuitem', { name: 'Delete an instance…' }).click();
@@ -151,7 +153,7 @@ for (const colorScheme of ['light', 'dark'] as const) {
     await page.keyboard.press('Escape');
     await choose(page, 'Create a storage pool…');
     await page.keyboard.press('Enter');
-    await expect(page.getByText('PENDING').first()).toBeVisible();
+    await expect(page.getByRole('button', { name: 'Close the steps' })).toBeVisible();
     await expectAccessible(page, 'the steps');
   });
 }

@@ -34,19 +34,22 @@ for (const command of commands)
     expect(door.calls.slice(before)).toEqual([]);
   });
 
-test('the Break menu shows one forecast, and each confirmation starts on the safe button', async ({ page }) => {
+test('the Break menu has a forecast in each row, and each confirmation starts on the safe button', async ({ page }) => {
   const door = await openScreen(page);
   await openList(page);
-  await expect(list(page)).toHaveAccessibleDescription(/OVN NB keeps quorum \(2 of 3\) and elects a new leader/);
   await expect(list(page).getByRole('menuitem')).toHaveText([
-    /^\s*Kill…/,
-    /^\s*Stop…/,
-    /^\s*Pause…/,
-    /^\s*Disconnect…/,
-    /^\s*Kill database server…/,
+    /^\s*Kill…\s*New leader, then writes go on/,
+    /^\s*Stop…\s*New leader/,
+    /^\s*Pause…\s*New leader/,
+    /^\s*Kill database server…\s*New leader/,
+    /^\s*Disconnect…\s*New leader/,
+    /^\s*Isolate from the others…\s*Clients on node-1 cannot write/,
     /^\s*Partition…/,
-    /^\s*Bad link to/,
+    /^\s*Slow or lossy link to/,
   ]);
+  const pause = list(page).getByRole('menuitem', { name: 'Pause…' });
+  await pause.hover();
+  await expect(pause).toHaveAccessibleDescription(/is frozen.*OVN NB keeps quorum \(2 of 3\) and elects a new leader/);
   const questions = [
     ['Kill…', 'Kill node-1?'],
     ['Stop…', 'Stop node-1?'],
@@ -78,25 +81,12 @@ test('a confirmed break is carried out, and the question shows its command', asy
     .toEqual([{ lab: 'microovn-1', node: 'node-1', action: 'pause' }]);
 });
 
-test('the switch turns a break into a drill', async ({ page }) => {
+test('the forecast follows the lab while the menu is open', async ({ page }) => {
   const door = await openScreen(page);
-  door.answers['lab.drill'] = () => ({ runId: 'run-9' });
   await openList(page);
-  const toggle = list(page).getByRole('menuitemcheckbox', { name: 'Measure the failover' });
-  await expect(toggle).toBeFocused();
-  await page.keyboard.press('Enter');
-  await expect(toggle).toBeChecked();
-  await expect(list(page).getByRole('menuitem', { name: 'Stop…' })).toContainText('not measured');
-  await list(page).getByRole('menuitem', { name: 'Disconnect…' }).click();
-  await page.getByRole('button', { name: 'Disconnect node-1 and measure' }).click();
-  await expect
-    .poll(() => requests(door))
-    .toEqual([
-      {
-        name: 'lab.drill',
-        input: { lab: 'microovn-1', fault: 'cut', target: 'node-1', restore: false, limit: 120 },
-      },
-    ]);
+  door.push(labView({ ...healthy, fate: { 3: 'killed' }, leaders: { cluster: 2, nb: 1, sb: 2 } }));
+  await expect(list(page).getByRole('menuitem', { name: 'Kill…' })).toContainText('Writes stop');
+  await expect(list(page).getByRole('menuitemradio')).toHaveText(['node-1', 'node-2']);
 });
 
 test('the palette and the menu of the lab ask as well', async ({ page }) => {
@@ -104,7 +94,6 @@ test('the palette and the menu of the lab ask as well', async ({ page }) => {
   const questions = [
     ['Disconnect node-2', 'Disconnect node-2?'],
     ['Restart node-2', 'Restart node-2?'],
-    ['Drill on the OVN NB leader: kill', 'Kill node-1?'],
   ] as const;
   for (const [words, title] of questions) {
     await page.keyboard.press('Control+Shift+P');
@@ -133,9 +122,23 @@ test('a repair needs no confirmation', async ({ page }) => {
     .toEqual([{ lab: 'microovn-1', node: 'node-1', action: 'resume' }]);
 });
 
-test('without a chosen node the list offers the nodes, and says who leads what', async ({ page }) => {
+test('without a selection the menu begins with the leader, and the arrow keys choose another node', async ({
+  page,
+}) => {
   await openScreen(page);
-  await page.getByRole('button', { name: 'Break a node' }).click();
-  await page.getByRole('menuitem', { name: 'node-1 leads OVN NB' }).click();
-  await expect(list(page)).toBeVisible();
+  await page.keyboard.press('b');
+  await expect(list(page).getByRole('menuitemradio', { name: 'node-1, leads OVN NB' })).toBeChecked();
+  await expect(list(page).getByRole('menuitem').first()).toBeFocused();
+  await page.keyboard.press('ArrowLeft');
+  await page.keyboard.press('Enter');
+  await expect(page.getByRole('dialog', { name: 'Kill node-3?' })).toBeVisible();
+});
+
+test('one of 50 nodes is chosen from a list', async ({ page }) => {
+  await openScreen(page, { ...healthy, nodes: 50 });
+  await page.keyboard.press('b');
+  await page.getByRole('menuitem', { name: /^Node to break/ }).click();
+  await page.getByRole('menuitemradio', { name: 'node-47' }).click();
+  await page.getByRole('menuitem', { name: 'Pause…' }).click();
+  await expect(page.getByRole('dialog', { name: 'Pause node-47?' })).toBeVisible();
 });

@@ -8,6 +8,7 @@ import type { Door } from './lab/door.ts';
 import { healthy, nodeOn, openScreen, openView } from './lab/screen.ts';
 import { labView } from './lab/views.ts';
 import { test } from './layout/test.ts';
+import { LabPage } from './lab-page.ts';
 
 const inputs = <T>(door: Door, call: string) =>
   door.calls.filter(({ name }) => name === call).map(({ input }) => input as T);
@@ -91,6 +92,7 @@ test('the side panel says how to connect', async ({ page }) => {
     commands,
   };
   await openView(page, { ...labView(healthy), connections: [connection] });
+  await new LabPage(page).showRecipe();
   const section = page.getByRole('region', { name: 'Connect' });
   await section.getByRole('heading', { name: 'Connect' }).click();
   await expect(section.locator('code')).toHaveText([connection.forward, ...commands]);

@@ -7,6 +7,7 @@ import { root } from './backend.ts';
 import { drillRun } from './lab/drill-run.ts';
 import { healthy, nodeOn, openScreen } from './lab/screen.ts';
 import { labView, type Shape } from './lab/views.ts';
+import { LabPage } from './lab-page.ts';
 
 const electing: Shape = {
   ...healthy,
@@ -39,13 +40,7 @@ async function startDrill(page: Page) {
   const door = await openScreen(page);
   door.answers['lab.drill'] = () => ({ runId: 'run-9' });
   door.run(drillRun(940, false));
-  await page.getByRole('button', { name: 'Break a node' }).click();
-  await page.getByRole('menuitem', { name: /^node-1/ }).click();
-  await page.getByRole('menuitemcheckbox', { name: 'Measure the failover' }).click();
-  await page.getByRole('menuitem', { name: 'Kill…' }).click();
-  const question = page.getByRole('dialog', { name: 'Kill node-1?' });
-  await expect(question).toContainText('how long writes stop');
-  await question.getByRole('button', { name: 'Kill node-1 and measure' }).click();
+  await new LabPage(page).drill('node-1', false);
   await expect(panel(page)).toBeVisible();
   expect(door.calls.filter(({ name }) => name === 'lab.drill').map(({ input }) => input)).toEqual([
     { lab: 'microovn-1', fault: 'kill', target: 'node-1', restore: false, limit: 120 },

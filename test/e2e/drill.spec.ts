@@ -17,11 +17,7 @@ test('a drill that kills the leader shows the election, the failed writes and th
   const lab = new LabPage(page);
   await lab.ready();
   const leader = await leaderOf(app.client, name, 'nb');
-  await page.getByRole('button', { name: 'Break a node' }).click();
-  await page.getByRole('menuitem', { name: leader }).click();
-  await page.getByRole('menuitemcheckbox', { name: 'Measure the failover' }).click();
-  await page.getByRole('menuitem', { name: 'Kill…' }).click();
-  await page.getByRole('button', { name: `Kill ${leader} and measure` }).click();
+  await lab.drill(leader, false);
   const panel = page.getByRole('complementary', { name: `Drill: kill ${leader}` });
   await expect(panel).toContainText('without an acknowledged write', { timeout: 60_000 });
   await expect(panel.locator('li').filter({ hasText: 'Last good write' })).toBeVisible();
@@ -29,7 +25,7 @@ test('a drill that kills the leader shows the election, the failed writes and th
   await expect(panel.locator('li').filter({ hasText: `${next} leads` })).toBeVisible();
   await expect(panel.locator('li').filter({ hasText: 'First good write' })).toBeVisible();
   await expect(panel).toContainText(/none of \d+ acknowledged/);
-  await expect(panel.getByRole('row', { name: `${name}, kill` })).toContainText(/\d s\s*\d+\.\d+ s/);
+  await expect(panel.getByRole('button', { name: 'Show in Results' })).toBeVisible();
   await expect(lab.node(leader)).toHaveAccessibleName(new RegExp(`^${leader}, killed`));
   await expect(lab.recorder).toContainText('OVN Northbound writes');
   await panel.getByRole('button', { name: `Start ${leader}` }).click();

@@ -30,10 +30,11 @@ test('the first lab of the README is deployed, used in a shell, broken, repaired
     timeout: 60_000,
   });
   await expect(lab.verdict).toHaveText('Cannot lose another node', { timeout: 60_000 });
+  await lab.dock.getByRole('tab', { name: 'Recorder' }).click();
   await expect(lab.recorder).toContainText(`${leader} killed`);
   await inNode(name, others[0] ?? '', 'microovn.ovn-nbctl', '--timeout=30', 'ls-add', 'meanwhile');
 
-  await lab.side.getByRole('button', { name: 'Start', exact: true }).click();
+  await lab.incident.getByRole('button', { name: `Start ${leader}` }).click();
   await lab.ready();
   await app.expectTunnels(name);
   expect(await inNode(name, leader, 'microovn.ovn-nbctl', '--timeout=30', 'ls-list')).toContain('meanwhile');

@@ -41,13 +41,13 @@ test('one click dismisses the suggestions for good', async ({ page }) => {
   await steps(page).getByRole('button', { name: 'Dismiss these suggestions' }).click();
   await expect(steps(page)).toHaveCount(0);
   await page.reload();
-  await expect(page.getByRole('button', { name: 'Break a node' })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Break', exact: true })).toBeVisible();
   await expect(steps(page)).toHaveCount(0);
 });
 
 test('a lab that is not the first one suggests nothing, and opens no shell', async ({ page }) => {
   const door = await openScreen(page);
-  await expect(page.getByRole('button', { name: 'Break a node' })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Break', exact: true })).toBeVisible();
   await expect(steps(page)).toHaveCount(0);
   expect(door.terminals.size).toBe(0);
 });

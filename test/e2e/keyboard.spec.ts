@@ -60,7 +60,7 @@ test('a lab can be deployed and used with the keyboard alone', async ({ page }) 
 
 test('the focus returns to the button that opened a dialog', async ({ page }) => {
   await app.open(page);
-  const buttons = ['About Quorate', 'Options… MicroOVN', 'Search, or run a command'];
+  const buttons = ['Manual', 'Options… MicroOVN', 'Search, or run a command'];
   for (const title of buttons) {
     const button = page.getByRole('button', { name: title });
     await expect(button).toBeEnabled();

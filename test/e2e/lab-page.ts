@@ -7,13 +7,15 @@ export class LabPage {
   readonly side: Locator;
   readonly recorder: Locator;
   readonly dock: Locator;
+  readonly incident: Locator;
 
   constructor(readonly page: Page) {
     this.strip = page.getByRole('region', { name: 'Quorum' });
     this.verdict = this.strip.getByRole('heading', { level: 1 });
     this.side = page.getByRole('complementary');
     this.recorder = page.getByRole('region', { name: 'Flight recorder' });
-    this.dock = page.getByRole('region', { name: 'Terminals, command history, logs' });
+    this.dock = page.getByRole('region', { name: 'Recorder, terminals, logs' });
+    this.incident = page.getByRole('region', { name: 'Incident' });
   }
 
   /** The card of a node. Its accessible name contains its state and roles. */
@@ -43,6 +45,48 @@ export class LabPage {
     await this.side.getByRole('button', { name: `Break ${node}` }).click();
     await this.page.getByRole('menuitem', { name: `${action}…` }).click();
     return this.page.getByRole('dialog', { name: node });
+  }
+
+  /** Starts a drill that kills a node. @param restore whether it brings the node back */
+  async drill(node: string, restore: boolean): Promise<void> {
+    const sheet = await this.test('Drill');
+    await sheet.getByRole('combobox', { name: 'Node' }).selectOption(node);
+    await sheet.getByRole('checkbox').setChecked(restore);
+    await sheet.getByRole('button', { name: 'Run the drill' }).click();
+  }
+
+  /** Opens the Test sheet. */
+  async test(kind: 'Drill' | 'Proof' | 'Experiment'): Promise<Locator> {
+    await this.page.getByRole('button', { name: 'Test…' }).click();
+    const sheet = this.page.getByRole('dialog', { name: /^Test / });
+    await sheet.getByRole('radio', { name: `${kind}:` }).check();
+    return sheet;
+  }
+
+  /** Opens the Break menu. */
+  async openBreak(): Promise<void> {
+    await this.page.getByRole('banner').getByRole('button', { name: 'Break', exact: true }).click();
+  }
+
+  /** Shows the lab as a whole in the side panel. */
+  async showRecipe(): Promise<void> {
+    await this.page.getByTitle(/^Show the recipe/).click();
+  }
+
+  /** Opens the recipe's actions for the whole lab. */
+  async openActions(): Promise<void> {
+    await this.page
+      .getByRole('banner')
+      .getByRole('button', { name: /^More about/ })
+      .click();
+    await this.page.getByRole('menuitem', { name: 'Actions' }).click();
+  }
+
+  /** Opens the other ways or the risky ways of the incident, unless they are open. */
+  async showWays(title: 'Other ways' | 'Risky ways'): Promise<Locator> {
+    const ways = this.incident.locator('details', { has: this.page.locator('summary', { hasText: title }) });
+    if ((await ways.getAttribute('open', { timeout: 90_000 })) === null) await ways.locator('summary').click();
+    return ways;
   }
 
   /** Confirms with the button after `Cancel`. */

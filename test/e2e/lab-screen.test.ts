@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { readFileSync } from 'node:fs';
 import { healthy, nodeOn, openScreen } from './lab/screen.ts';
 import { labView, type Shape } from './lab/views.ts';
+import { LabPage } from './lab-page.ts';
 
 const electing: Shape = {
   ...healthy,
@@ -83,6 +84,7 @@ test('a member whose container was removed by hand says so, and can be taken out
   const door = await openScreen(page);
   const view = labView(healthy);
   door.push({ ...view, nodes: view.nodes.filter(({ name }) => name !== 'node-3') });
+  await new LabPage(page).showRecipe();
   const side = page.getByRole('complementary');
   await expect(side.getByRole('row', { name: 'node-3' })).toContainText('no container');
   await expect(side.getByRole('button', { name: 'node-3', exact: true })).toHaveCount(0);

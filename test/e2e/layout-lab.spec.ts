@@ -4,6 +4,7 @@ import { labView } from './lab/views.ts';
 import { labs, longName, openLab } from './layout/labs.ts';
 import { expectFits, windows } from './layout/layout.ts';
 import { close, walkMenus } from './layout/walk.ts';
+import { LabPage } from './lab-page.ts';
 
 // A trace of so many steps would take longer than the steps.
 test.use({ trace: 'off' });
@@ -21,7 +22,13 @@ for (const viewport of windows)
         const label = name === 'MicroOVN' ? '' : '[aria-label^="Actions"]';
         const menus = page.locator(`[aria-haspopup="menu"]${label}:visible`);
         await expectFits(page, 'the lab');
-        await walkMenus(page, page.getByRole('banner').locator(menus), seen);
+        await walkMenus(
+          page,
+          page.getByRole('banner').locator(name === 'MicroOVN' ? menus : '[aria-label^="More"]'),
+          seen,
+        );
+        await new LabPage(page).showRecipe();
+        await expectFits(page, 'the panel of the lab');
 
         for (const node of ['node-1', 'node-2']) {
           await nodeOn(page, node).click({ position: { x: 4, y: 4 } });

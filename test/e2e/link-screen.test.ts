@@ -9,13 +9,13 @@ import { labView } from './lab/views.ts';
 const view = labView(healthy);
 const lab = view.name;
 const inputs = (door: Door, call: string) => door.calls.filter(({ name }) => name === call).map(({ input }) => input);
-const notice = (page: Page) => page.getByRole('group', { name: 'Bad links', exact: true });
+const notice = (page: Page) => page.getByRole('region', { name: 'Incident' });
 
 test('the keyboard delays a link one way after a question, and reaches its line to heal it', async ({ page }) => {
   const door = await openView(page, view);
   await nodeOn(page, 'node-2').press('Space');
   await page.keyboard.press('b');
-  await page.getByRole('menuitem', { name: 'Bad link to' }).press('ArrowRight');
+  await page.getByRole('menuitem', { name: 'Slow or lossy link to' }).press('ArrowRight');
   await page.getByRole('menuitem', { name: 'node-1' }).press('Enter');
   const form = page.getByRole('region', { name: 'Link', exact: true });
   await expect(form.getByLabel('Cut')).toBeFocused();
@@ -34,7 +34,8 @@ test('the keyboard delays a link one way after a question, and reaches its line 
   await expect.poll(() => inputs(door, 'links.set')).toEqual([{ lab, links: [link], seconds: 30 }]);
 
   door.push({ ...withFaults(view, [{ ...link, until: Date.now() + 30_000 }]), at: Date.now() });
-  await expect(notice(page).getByRole('timer')).toHaveText(/^ends in \d+\ss$/);
+  await notice(page).getByRole('button', { name: 'Show the incident' }).click();
+  await expect(notice(page).getByRole('timer')).toHaveText(/ends in \d+\ss$/);
   await nodeOn(page, 'node-3').click({ position: { x: 4, y: 4 } });
   await page.keyboard.press('Tab');
   await expect(page.locator(':focus')).toHaveAccessibleName('node-1 → node-2: 350 ± 300 ms');
@@ -53,8 +54,9 @@ test('a partition has a forecast, shows the build and a refusal, and is sent onc
   const door = await openView(page, view, {
     'links.partition': () => new Promise((_resolve, reject) => (refuse = reject)),
   });
-  await page.getByRole('button', { name: 'Break a node' }).click();
-  await page.getByRole('menuitem', { name: 'Partition…' }).click();
+  await page.getByRole('button', { name: 'Break', exact: true }).click();
+  await page.getByRole('menuitemradio', { name: 'node-2' }).click();
+  await page.getByRole('menuitem', { name: 'Isolate from the others…' }).click();
   const dialog = page.getByRole('dialog', { name: `Partition ${lab}` });
   await expect(dialog.getByRole('button', { name: 'Cancel' })).toBeFocused();
   await expect(dialog.getByRole('radio', { name: 'Ring' })).toBeDisabled();
@@ -78,13 +80,14 @@ test('nine nodes show their sides instead of lines, also in the past, and one cl
   await expect(nodeOn(page, 'node-7')).toHaveAccessibleName(/side A$/);
   await expect(nodeOn(page, 'node-3')).toHaveAccessibleName(/side B$/);
   await expect(page.getByRole('group', { name: 'Bad links between the nodes' })).toHaveCount(0);
-  await notice(page).getByRole('button', { name: 'Heal' }).click();
+  await notice(page).getByRole('button', { name: 'Heal links' }).click();
   await expect.poll(() => inputs(door, 'links.heal')).toEqual([{ lab }]);
   door.push(nine);
   await expect(notice(page)).toHaveCount(0);
   door.past = () => ({ view: split, from: 0, until: Date.now() });
   await page.keyboard.press('[');
-  await expect(notice(page).getByRole('button')).toHaveText(['Partition node-1, node-2, node-7 | 6 nodes']);
+  await expect(notice(page)).toContainText('node-1, node-2 and node-7 are cut off');
+  await expect(notice(page).getByRole('button', { name: 'Heal links' })).toHaveCount(0);
   await page.getByRole('button', { name: 'Back to live', exact: true }).click();
   await expect(notice(page)).toHaveCount(0);
 });

@@ -20,21 +20,20 @@ test('isolating the leader shows the sides and a new leader, and stays in the re
   const lab = new LabPage(page);
   await lab.ready();
   const leader = await leaderOf(app.client, name, 'nb');
-  await page.getByRole('button', { name: 'Break a node' }).click();
-  await page.getByRole('menuitem', { name: 'Partition…' }).click();
+  await page.getByRole('button', { name: 'Break', exact: true }).click();
+  await page.getByRole('menuitem', { name: 'Isolate from the others…' }).click();
   const dialog = page.getByRole('dialog');
   await expect(dialog).toContainText(`quorate partition ${name} --isolate ${leader}`);
   await dialog.getByRole('button', { name: `Partition ${name}` }).dblclick();
   await expect(dialog).toHaveCount(0, { timeout: 120_000 });
   await expect(lab.node(leader)).toHaveAccessibleName(/side [AB]$/);
   await expect(lab.cell('OVN Northbound')).toContainText(new RegExp(`(?!${leader})node-\\d leads`));
-  const notice = page.getByRole('group', { name: 'Bad links', exact: true });
-  await notice.getByRole('button', { name: 'Heal' }).click();
+  await lab.incident.getByRole('button', { name: 'Heal links' }).click();
   await lab.ready();
   expect(await faults()).toEqual([]);
   const box = await lab.recorder.getByTitle(/^Links: Partition/).boundingBox();
   await page.mouse.click((box?.x ?? 0) + (box?.width ?? 0) / 2, (box?.y ?? 0) + 4);
-  await expect(notice).toContainText('Partition');
+  await expect(lab.incident).toContainText('is cut off from');
 });
 
 test('a delay between two selected nodes is drawn, and ends by itself', async ({ page }) => {
@@ -50,6 +49,7 @@ test('a delay between two selected nodes is drawn, and ends by itself', async ({
     .getByRole('group', { name: 'Bad links between the nodes' })
     .getByRole('button', { name: 'node-1 ↔ node-3: 100 ms' });
   await expect(line).toBeVisible({ timeout: 120_000 });
+  await lab.incident.getByRole('button', { name: 'Show the incident' }).click();
   await expect(page.getByRole('timer')).toContainText(/ends in \d+\ss/);
   await expect(line).toHaveCount(0, { timeout: 60_000 });
   expect(await faults()).toEqual([]);
@@ -59,18 +59,13 @@ test('an experiment from a file runs beside the lab, and its report is kept', as
   await app.open(page, `/lab/${name}`);
   const lab = new LabPage(page);
   await lab.ready();
-  await lab.ofLab('Run an experiment…');
-  const dialog = page.getByRole('dialog');
+  const dialog = await lab.test('Experiment');
   await dialog.getByRole('radio', { name: 'From a file' }).check();
   const chooser = page.waitForEvent('filechooser');
   await dialog.getByRole('button', { name: 'Choose file…' }).click();
   await (await chooser).setFiles({ name: 'short.yaml', mimeType: 'application/yaml', buffer: Buffer.from(schedule) });
   await dialog.getByRole('button', { name: 'Run the experiment' }).click();
-  await expect(page.getByRole('group', { name: 'Bad links', exact: true })).toContainText('Partition', {
-    timeout: 60_000,
-  });
-  await page.getByRole('button', { name: 'Show the report' }).click({ timeout: 120_000 });
-  await expect(page.getByRole('article')).toContainText(/None of \d+ acknowledged writes was lost/);
-  await page.reload();
-  await expect(page.getByRole('navigation', { name: 'List of results' }).getByRole('link', { name })).toHaveCount(1);
+  await expect(lab.node('node-1')).toHaveAccessibleName(/side [AB]$/, { timeout: 60_000 });
+  await page.getByRole('button', { name: 'Show in Results' }).click({ timeout: 120_000 });
+  await expect(page.getByRole('heading', { level: 1 })).toContainText(/No.* lost/);
 });

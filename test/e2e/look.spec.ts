@@ -51,7 +51,6 @@ test('Home and its dialogs', async ({ page }) => {
   await expect(page.getByRole('button', { name: 'Deploy MicroOVN', exact: true })).toBeEnabled();
   await look(page, 'home');
   const dialogs = [
-    ['about', 'About Quorate'],
     ['options', 'Options… MicroOVN'],
     ['palette', 'Search, or run a command'],
   ] as const;
@@ -161,7 +160,7 @@ test('the steps of a failed run, before and after it is undone', async ({ page }
 test('the steps of a run that adds a node', async ({ page }) => {
   test.setTimeout(300_000);
   const lab = await openLab(page);
-  await page.getByRole('banner').getByRole('button', { name: 'Add node' }).click();
+  await page.getByRole('button', { name: 'Add node' }).click();
   await expect(currentStep(page, 'microovn')).toBeVisible({ timeout: 60_000 });
   await page.screenshot({ path: join(root, 'test', 'output', 'screenshots', 'run-1440-light.png') });
   await expectAccessible(page, 'a run under way');

@@ -4,8 +4,9 @@ import type { RunView } from '../../shared/model/run.ts';
 import { test as base } from './layout/test.ts';
 import { proofRun, proofScene, refuted, trial } from './shell/proofs.ts';
 import { setScene, type Scene } from './shell/stage.ts';
+import { LabPage } from './lab-page.ts';
 
-/** Tests "Prove it" with the real web server, but without an engine. */
+/** Tests proofs with the real web server, but without an engine. */
 const test = base.extend<{ show: (scene: Scene) => Promise<void> }>({
   show: async ({ page }, use) => {
     const doors: { close(): Promise<void> }[] = [];
@@ -29,16 +30,20 @@ test('a proof says what it changes, begins only after it is confirmed, and ends 
     return Promise.resolve({ runId: 'run-1' });
   };
   await show(proofScene(proofRun('done', refuted), { 'lab.prove': prove }));
-  const opener = page.getByRole('button', { name: 'Prove it…' });
+  const opener = page.getByRole('button', { name: 'Test…' });
   await opener.press('Enter');
-  const question = page.getByRole('dialog', { name: 'Prove "Can lose any 1 node"?' });
-  await expect(question).toContainText('In this lab, ovn-northd is stopped on node-3.');
-  await expect(question.getByRole('button', { name: 'Cancel' })).toBeFocused();
+  const sheet = page.getByRole('dialog', { name: 'Test a' });
+  await expect(sheet.getByRole('radio', { name: 'Drill:' })).toBeFocused();
+  await page.keyboard.press('ArrowRight');
+  await expect(sheet).toContainText('In this lab, ovn-northd is stopped on node-3.');
+  await expect(sheet.getByRole('list', { name: 'Forecast' })).toContainText(
+    /node-2\s*(New leader, then w|W)rites go on/,
+  );
+  await expect(sheet).toContainText('quorate prove a');
   await page.keyboard.press('Escape');
   await expect(opener).toBeFocused();
   expect(asked).toEqual([]);
-  await page.keyboard.press('Enter');
-  await question.getByRole('button', { name: 'Prove a' }).press('Enter');
+  await (await new LabPage(page).test('Proof')).getByRole('button', { name: 'Run the proof' }).press('Enter');
   const panel = page.getByRole('region', { name: 'Prove a' });
   await expect(panel.getByRole('heading').first()).toHaveText(
     'The headline promised too much: the lab cannot lose node-1.',
@@ -74,10 +79,10 @@ test('a cancelled proof puts the lab back, and keeps its results so far', async 
   await expect(panel).toContainText('node-2 and node-3 were started again');
 });
 
-test('a lab that cannot be proved says why instead of asking', async ({ page, show }) => {
+test('a lab that cannot be proved says why', async ({ page, show }) => {
   const refuse = () => Promise.reject(new LabError('engine/refused', 'This engine cannot pause nodes.'));
   await show(proofScene(proofRun('done', {}), { 'proof.preview': refuse }));
-  await page.getByRole('button', { name: 'Prove it…' }).click();
-  await expect(page.getByText('This engine cannot pause nodes.')).toBeVisible();
-  await expect(page.getByRole('dialog')).toHaveCount(0);
+  const sheet = await new LabPage(page).test('Proof');
+  await expect(sheet.getByRole('alert')).toHaveText('This engine cannot pause nodes.');
+  await expect(sheet.getByRole('button', { name: 'Run the proof' })).toBeDisabled();
 });

@@ -17,8 +17,10 @@ import { poolRun } from './lab/action-run.ts';
 import { postgresView } from './lab/postgres-view.ts';
 import { healthy, nodeOn, openScreen, openView, typed } from './lab/screen.ts';
 import { labView, recipe } from './lab/views.ts';
+import { LabPage } from './lab-page.ts';
 
 const buttons = (page: Page) => page.getByRole('group', { name: 'Repairs' }).getByRole('button');
+const risky = async (page: Page) => (await new LabPage(page).showWays('Risky ways')).getByRole('button');
 const inputsOf = (door: Door, call: string) => door.calls.filter(({ name }) => name === call).map(({ input }) => input);
 const killed = (facts: ServerFacts): ServerFacts => ({
   ...facts,
@@ -49,22 +51,17 @@ const noPrimary = [
   standby('node-3', 1, { received: '0/3000100' }),
 ];
 
-test('without a primary, the strip and the menu of any node offer to start it, or to promote the standby that has most', async ({
+test('without a primary, the incident offers to start it, and apart from that to promote the standby that has most', async ({
   page,
 }) => {
   const door = await open(page, noPrimary);
-  const repairs = ['Start node-1', 'Promote node-3…'];
-  await expect(buttons(page)).toHaveText(repairs);
-  await nodeOn(page, 'node-1').click({ position: { x: 4, y: 4 } });
-  await page
-    .getByRole('banner')
-    .getByRole('button', { name: /^Actions/ })
-    .click();
-  await expect(page.getByRole('menuitem')).toHaveText(repairs);
-  await page.getByRole('menuitem', { name: 'Start node-1' }).click();
+  await expect(buttons(page)).toHaveText(['Start node-1']);
+  await buttons(page).click();
   await expect.poll(() => inputsOf(door, 'node.act')).toEqual([{ lab: 'microovn-1', node: 'node-1', action: 'start' }]);
 
-  await buttons(page).last().click();
+  const ways = await new LabPage(page).showWays('Risky ways');
+  await expect(ways).toContainText('Writes that node-1 has not replicated stay on it, and will be missing on node-3.');
+  await ways.getByRole('button', { name: 'Promote node-3…' }).click();
   const dialog = page.getByRole('dialog', { name: 'Promote node-3' });
   await expect(dialog).toContainText('node-1, which was the primary, is down');
   await dialog.getByRole('button', { name: 'Promote node-3' }).click();
@@ -103,7 +100,8 @@ const primaryIn = (where: Locator) => where.locator('.primary, .danger-primary')
 
 test('after a failover, the primary button brings the old primary back as a standby', async ({ page }) => {
   const door = await open(page, [killed(primary('node-1', [])), promoted]);
-  await expect(buttons(page)).toHaveText([back, 'Start node-1…']);
+  await expect(buttons(page)).toHaveText([back]);
+  await expect(await risky(page)).toHaveText(['Start node-1…']);
   await nodeOn(page, 'node-1').click({ position: { x: 4, y: 4 } });
   await expect(primaryIn(page.locator('body'))).toHaveText([back, back]);
   await buttons(page).first().click();
@@ -122,10 +120,13 @@ test('every start of an old primary asks, and offers the safe way first', async 
     await page.keyboard.press('Enter');
   };
   await nodeOn(page, 'node-1').click({ position: { x: 4, y: 4 } });
+  await page.getByRole('complementary').waitFor();
+  await page.getByRole('button', { name: 'Show the incident' }).click();
+  const riskyStart = await risky(page);
   for (const start of [
     () => page.getByRole('button', { name: 'Start…' }).click(),
     () => fromPalette('Start node-1…'),
-    () => buttons(page).last().click(),
+    () => riskyStart.click(),
   ]) {
     await start();
     await expect(question).toContainText('although node-2 is the primary now');
@@ -133,7 +134,7 @@ test('every start of an old primary asks, and offers the safe way first', async 
     await question.getByRole('button', { name: 'Cancel' }).click();
   }
   expect(inputsOf(door, 'node.act')).toEqual([]);
-  await buttons(page).last().click();
+  await riskyStart.click();
   await question.getByRole('button', { name: 'Start node-1 anyway' }).click();
   await expect.poll(() => inputsOf(door, 'node.act')).toHaveLength(1);
   door.push(viewOf([primary('node-1', []), promoted]));
@@ -200,7 +201,7 @@ for (const [colorScheme, width] of [
   ['light', 1440],
   ['dark', 1024],
 ] as const)
-  test(`the buttons fit beside one database and beside three, ${colorScheme}, ${width}`, async ({ page }) => {
+  test(`the incident fits, with one database and with three, ${colorScheme}, ${width}`, async ({ page }) => {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize({ width, height: 800 });
     const door = await open(page, noPrimary);
@@ -215,8 +216,7 @@ for (const [colorScheme, width] of [
     ] as const) {
       door.push(view);
       await expect(page.locator('[data-database]')).toHaveCount(view.databases.length);
-      await expect(buttons(page)).toHaveCount(2);
-      for (const button of await buttons(page).all()) await expect(button).toBeInViewport({ ratio: 1 });
+      await expect(buttons(page)).toBeInViewport({ ratio: 1 });
       expect((await page.getByRole('region', { name: 'Quorum' }).boundingBox())?.height).toBeLessThanOrEqual(73);
       await expectAccessible(page, `repairs beside ${name}, ${colorScheme}`);
       await page.screenshot({
@@ -237,7 +237,7 @@ test('a repair with a long command leaves the canvas its room', async ({ page })
     warnings: [{ code: 'client/refused', message: why, node: 'node-1', database: 'postgres', remedies }],
   });
   await expect(buttons(page)).toHaveAttribute('title', `Type ${command}`);
-  await page.screenshot({ path: join(root, 'test', 'output', 'long-repair.png') });
-  expect((await buttons(page).boundingBox())?.width).toBeLessThan(300);
+  await expect(buttons(page)).toHaveText('Type the command on node-1');
+  await expect(page.getByRole('group', { name: 'Repairs' }).locator('code')).toHaveText(command);
   await expect(nodeOn(page, 'node-1')).toBeInViewport();
 });

@@ -20,6 +20,7 @@ test.afterEach(async () => {
 const act = (action: NodeAction, ...nodes: readonly string[]) =>
   Promise.all(nodes.map((node) => app.client.call('node.act', { lab: name, node, action })));
 const buttons = (page: Page) => page.getByRole('group', { name: 'Repairs' }).getByRole('button');
+const risky = async (page: Page) => (await new LabPage(page).showWays('Risky ways')).getByRole('button');
 const steps = (page: Page) => page.locator('[data-region="steps"]');
 const picture = (page: Page, of: string) =>
   page.screenshot({ path: join(root, 'test', 'output', 'screenshots', `repair-${of}.png`) });
@@ -41,25 +42,20 @@ async function closeSteps(page: Page): Promise<void> {
   await page.getByRole('button', { name: 'Close the steps' }).click();
 }
 
-test('postgres: the strip leads from a dead primary through a split back to a primary with standbys', async ({
+test('postgres: the incident leads from a dead primary through a split back to a primary with standbys', async ({
   page,
 }) => {
   const lab = await open(page, { recipe: 'postgres' });
   const sql = (node: string, statement: string) =>
     inNode(name, node, 'runuser', '-u', 'postgres', '--', 'psql', '-XAtc', statement);
   await expect(lab.verdict).toHaveText('Can lose only node-2 or node-3', slow);
-  await lab.select('node-1');
   await act('kill', 'node-1');
-  await expect(buttons(page)).toHaveText(['Start node-1', 'Promote node-2…'], slow);
+  await expect(buttons(page)).toHaveText(['Start node-1'], slow);
   await picture(page, 'postgres-no-primary');
-  await confirm(page, 'Promote node-2…');
+  await confirm(page, 'Promote node-2…', await risky(page));
   await closeSteps(page);
 
-  await page
-    .getByRole('banner')
-    .getByRole('button', { name: /^Actions/ })
-    .click();
-  await page.getByRole('menuitem', { name: 'Start node-1…' }).click(slow);
+  await (await risky(page)).getByText('Start node-1…').click(slow);
   await page.getByRole('button', { name: 'Start node-1 anyway' }).click();
   await expect(lab.verdict).toHaveText('PostgreSQL is split', slow);
   await sql('node-1', 'CREATE TABLE only_here AS SELECT 1');
@@ -73,7 +69,7 @@ test('postgres: the strip leads from a dead primary through a split back to a pr
   await expect(lab.verdict).toHaveText('Can lose only node-1 or node-3', slow);
 
   await act('kill', 'node-2');
-  await confirm(page, 'Promote node-');
+  await confirm(page, 'Promote node-', await risky(page));
   await closeSteps(page);
   await page.reload();
   await buttons(page).getByText('Bring node-2 back as a standby').click(slow);
@@ -81,27 +77,24 @@ test('postgres: the strip leads from a dead primary through a split back to a pr
   expect(await sql('node-2', 'SELECT pg_is_in_recovery()')).toMatch(/^t/);
 });
 
-test('lxd: without a quorum, the menu has no action that needs the database, and the strip recovers it', async ({
+test('lxd: without a quorum, the menu has no action that needs the database, and the incident recovers it', async ({
   page,
 }) => {
   const lab = await open(page, { recipe: 'lxd' });
   await lab.ready();
   await act('kill', 'node-1', 'node-2');
-  const repairs = ['Start node-1 and node-2', 'Recover the quorum with node-3…'];
-  await expect(buttons(page)).toHaveText(repairs, slow);
-  await page
-    .getByRole('banner')
-    .getByRole('button', { name: /^Actions/ })
-    .click();
-  await expect(page.getByRole('menuitem')).toHaveText(repairs, slow);
+  await expect(buttons(page)).toHaveText(['Start node-1 and node-2'], slow);
+  await expect(await risky(page)).toHaveText(['Recover the quorum with node-3…'], slow);
+  await page.getByRole('button', { name: /^More about/ }).click();
+  await expect(page.getByRole('menuitem').first()).toHaveText('Show as script…', slow);
   await picture(page, 'lxd-no-quorum');
   await page.keyboard.press('Escape');
-  await confirm(page, 'Recover the quorum with node-3…');
+  await confirm(page, 'Recover the quorum with node-3…', await risky(page));
   await closeSteps(page);
   await expect(lab.verdict).toHaveText('Single node, no redundancy', slow);
 });
 
-test('ovn-raft: a deploy shows no warning, and the strip starts, resumes and reconnects nodes', async ({ page }) => {
+test('ovn-raft: a deploy shows no warning, and the incident starts, resumes and reconnects nodes', async ({ page }) => {
   await app.open(page);
   const started = await app.client.call('lab.deploy', { recipe: 'ovn-raft', name: freshName('repair') });
   name = started.lab;
@@ -121,9 +114,9 @@ test('ovn-raft: a deploy shows no warning, and the strip starts, resumes and rec
   expect([...coloured]).toEqual([]);
 
   await Promise.all([act('kill', 'node-1'), act('pause', 'node-2')]);
-  await expect(buttons(page)).toHaveText(['Start node-1', 'Resume node-2'], slow);
+  await expect(buttons(page)).toHaveText(['Start node-1'], slow);
   await picture(page, 'ovn-no-quorum');
-  await buttons(page).getByText('Resume node-2').click();
+  await (await lab.showWays('Other ways')).getByText('Resume node-2').click();
   await expect(lab.verdict).toHaveText('Cannot lose another node', slow);
   await buttons(page).getByText('Start node-1').click();
   await lab.ready();

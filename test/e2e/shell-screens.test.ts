@@ -227,7 +227,7 @@ for (const [names, title] of [
       calls: { 'lab.deploy': () => Promise.resolve({ lab: 'a', runId: 'run-1' }) },
     });
     await page.getByRole('button', { name: 'Deploy OVN on Raft', exact: true }).click();
-    await expect(page.getByRole('button', { name: 'Break a node' })).toBeVisible();
+    await expect(page.getByRole('button', { name: 'Break', exact: true })).toBeVisible();
     await expect(page.getByText('Join node-1')).toHaveCount(0);
     await expect(page.getByRole('region', { name: 'First steps' })).toHaveCount(names.length === 1 ? 1 : 0);
   });

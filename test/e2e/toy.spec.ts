@@ -39,11 +39,7 @@ test('a product in one folder gets deploy, verdict, canvas, logs and a drill @br
   await expect(lab.node('node-1')).toHaveAccessibleName(/Keys.*leader/);
   await expect(lab.node('node-3')).toHaveAccessibleName(/Keys.*follower/);
 
-  await page.getByRole('button', { name: 'Break a node' }).click();
-  await page.getByRole('menuitem', { name: 'node-1' }).click();
-  await page.getByRole('menuitemcheckbox', { name: 'Measure the failover' }).click();
-  await page.getByRole('menuitem', { name: 'Kill…' }).click();
-  await page.getByRole('button', { name: 'Kill node-1 and measure' }).click();
+  await lab.drill('node-1', false);
   const panel = page.getByRole('complementary', { name: 'Drill: kill node-1' });
   await expect(panel).toContainText(/none of \d+ acknowledged/, { timeout: 60_000 });
   await expect(panel).toContainText('without an acknowledged write');

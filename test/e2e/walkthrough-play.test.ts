@@ -7,6 +7,7 @@ import { poolRun } from './lab/action-run.ts';
 import { lxdView } from './lab/lxd-views.ts';
 import { openScreen, openView, typed } from './lab/screen.ts';
 import { walkthroughAt } from './lab/walkthrough.ts';
+import { LabPage } from './lab-page.ts';
 
 const pane = (page: Page) => page.getByRole('region', { name: 'Walkthrough', exact: true });
 const button = (page: Page, name: string | RegExp) => pane(page).getByRole('button', { name, exact: true });
@@ -90,28 +91,20 @@ test('Run types once after a double click, and not into a program that is open',
   expect(inputsOf(door, 'walkthrough.fill')).toHaveLength(1);
 });
 
-test('the pane returns when an action is done, and its button brings it back before', async ({ page }) => {
+test('the steps of an action are shown beside the pane until it is done', async ({ page }) => {
   const door = await openView(page, lxdView({ nodes: 3 }));
   door.walkthrough(walkthroughAt('lxd-1', 2, { missed: [0, 1] }));
   await expect(pane(page).getByRole('note')).toContainText('You skipped steps 1 and 2');
-  const act = async (id: string) => {
-    door.run({ ...poolRun('running'), id });
-    door.answers['lab.action'] = () => ({ runId: id });
-    await page.getByRole('button', { name: /^Actions/ }).click();
-    await page.getByRole('menuitem', { name: 'Create a storage pool…' }).click();
-    await page.getByRole('dialog').getByRole('button', { name: 'Create a storage pool' }).click();
-    await expect(page.getByText('Create it too early')).toBeVisible();
-    await expect(pane(page)).toHaveCount(0);
-  };
-  await act('first');
-  door.run({ ...poolRun('done'), id: 'first' });
+  door.run(poolRun('running'));
+  door.answers['lab.action'] = () => ({ runId: poolRun('running').id });
+  await new LabPage(page).openActions();
+  await page.getByRole('menuitem', { name: 'Create a storage pool…' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Create a storage pool' }).click();
+  const steps = page.getByRole('region', { name: 'Create a storage pool' });
+  await expect(steps).toContainText('Step 3 of 3');
   await expect(pane(page)).toBeVisible();
-  await act('second');
-  const toggle = page.getByRole('button', { name: 'Walkthrough', exact: true });
-  await toggle.click();
-  await expect(pane(page)).toBeVisible();
-  await toggle.click();
-  await expect(page.getByText('Create it too early')).toBeVisible();
+  door.run(poolRun('done'));
+  await expect(steps).toHaveCount(0);
 });
 
 test('a command of Quorate that a walkthrough only quotes is no button', async ({ page }) => {

@@ -4,11 +4,12 @@ import { checkWithLab, type StepsLab } from './file/check-steps.ts';
 import { drawSteps } from './file/draw-steps.ts';
 import { stepWords, waitsOf, type ScheduleStep } from './file/schedule.ts';
 import { cardOf, readShipped, readSource, type NamedExperiment } from './file/sources.ts';
+import { firstFault } from './first-fault.ts';
 import { problemsOf, type Mistake } from '../../files/mistakes.ts';
 import { hasForce } from '../../recipes/losses.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import type { RunsDeps } from '../../runs/deps.ts';
-import { readTrialLab, usableNodes, type TrialLab } from '../trial-lab.ts';
+import { readTrialLab, servingIn, usableNodes, type TrialLab } from '../trial-lab.ts';
 
 /** An experiment with its steps for one lab. */
 export interface FittedExperiment extends NamedExperiment {
@@ -54,6 +55,10 @@ export async function previewExperiment(
       (step) => `${stepWords(step, lab.recipe.info.actions)}${step.as === undefined ? '' : ` (${step.as})`}`,
     ),
     waits: waitsOf(steps),
+    firstFault:
+      mistakes.length > 0
+        ? null
+        : firstFault(lab.view, steps, { database: lab.canary.database, clients: servingIn(lab) }),
     mayErase: mayErase(lab.recipe, steps),
     problems: problemsOf(mistakes),
   };

@@ -7,7 +7,7 @@ import type { Actions } from '../faults/actions.ts';
 import type { Takeover } from '../faults/takeover.ts';
 import type { Stage } from '../stage.ts';
 import type { Trial } from '../trial.ts';
-import { partitionOf, stepWords, type ScheduleStep } from './file/schedule.ts';
+import { linksOf, partitionOf, stepWords, type ScheduleStep } from './file/schedule.ts';
 import { Roles } from './roles.ts';
 
 type LinkStep = Extract<ScheduleStep, { kind: 'link' | 'partition' }>;
@@ -102,10 +102,6 @@ export class Steps {
     const { deps, name: lab, record } = this.trial;
     if (step.kind === 'partition')
       return partitionLab(deps, { lab, partition: partitionOf(step), network: step.network }, { onCommand });
-    const ends = step.nodes.length > 0 ? step.nodes : record.clients;
-    const links = (step.oneWay ? ends.slice(0, 1) : ends).flatMap((from) =>
-      ends.flatMap((to) => (to === from ? [] : [{ ...step.fault, from, to }])),
-    );
-    return setLinks(deps, { lab, links }, { onCommand });
+    return setLinks(deps, { lab, links: linksOf(step, record.clients) }, { onCommand });
   }
 }

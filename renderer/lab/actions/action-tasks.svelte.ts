@@ -1,3 +1,4 @@
+import ListChecks from '@lucide/svelte/icons/list-checks';
 import { actionTitle, menuTitle } from '../../../shared/text/action-title.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { Setting } from '../../../shared/model/request.ts';
@@ -8,7 +9,6 @@ import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
 import { actionsWith, groupsOf } from './choices.ts';
 import { PossibleActions } from './possible-actions.svelte.ts';
-import type { Repair } from './repair.ts';
 
 const words = labWords.actions;
 
@@ -22,7 +22,7 @@ export interface RequestedAction {
   readonly refusal: string;
 }
 
-/** The recipe's actions, for the menus in the top bar and of nodes, and for the palette. */
+/** The recipe's actions, for the menus of the lab and of nodes, and for the palette. */
 export class ActionTasks {
   #asked = $state.raw<RequestedAction | null>(null);
   readonly #possible: PossibleActions;
@@ -30,7 +30,6 @@ export class ActionTasks {
   constructor(
     private readonly shell: Shell,
     private readonly lab: LabState,
-    private readonly repairs: { readonly all: readonly Repair[] },
   ) {
     this.#possible = new PossibleActions(lab);
   }
@@ -43,11 +42,9 @@ export class ActionTasks {
   /** Keeps the menus up to date. For an effect. */
   readonly watch = (): (() => void) | undefined => this.#possible.watch();
 
-  /** Whether there is a menu for the lab, or for this node. */
-  has(on: 'lab' | 'node', node?: string): boolean {
-    if (node !== undefined && !this.#isMember(node)) return false;
-    if (on === 'node') return this.#actions.some((action) => action.on === 'node');
-    return this.#actions.length > 0 || this.repairs.all.length > 0;
+  /** Whether there is a menu for this node. */
+  has(node: string): boolean {
+    return this.#isMember(node) && this.#actions.some((action) => action.on === 'node');
   }
 
   get #actions(): readonly ActionInfo[] {
@@ -82,38 +79,28 @@ export class ActionTasks {
     this.#asked = null;
   }
 
-  /** Title of the menu for a node, or for the whole lab, and what to say above its lines. */
-  head(node: string | null): MenuHead {
-    const on = this.#target(node);
-    const title = words.actionsFor(on ?? this.lab.name);
+  /** Title of the menu for a node, and what to say above its lines. */
+  head(node: string): MenuHead {
+    const title = words.actionsFor(node);
     if (this.lab.live?.runId !== null) return { title, lines: [words.busyNow] };
-    if (on === null && this.has('node')) return { title, lines: [words.chooseNode] };
     return { title, lines: this.items(node).length === 0 ? [words.noneNow] : [] };
   }
 
-  /** What repairs the lab, then what can be done now with a node, or with the whole lab. The palette has all actions. */
-  items(node: string | null): readonly MenuEntry[] {
-    const on = this.#target(node);
-    const repairs = this.repairs.all.map(({ id, title, run }): MenuItem => ({ id, title, run: () => void run() }));
-    const [first, ...rest] = [...this.#lines(on), ...(on === null ? [] : this.#labLine())];
-    if (first === undefined) return repairs;
-    return [...repairs, { ...first, separator: repairs.length > 0 }, ...rest];
+  /** What can be done now with a node. The palette has all actions. */
+  items(node: string): readonly MenuEntry[] {
+    return this.#lines(node);
   }
 
-  #target(node: string | null): string | null {
-    return node === null || !this.#isMember(node) || !this.has('node') ? null : node;
+  /** One line for the lab's menu, with what can be done now with the whole lab. Empty if there is nothing. */
+  labItems(): readonly MenuEntry[] {
+    const items = this.#lines(null);
+    return items.length === 0 ? [] : [{ id: 'actions', title: words.item, icon: ListChecks, items }];
   }
 
   #offered(node: string | null): readonly ActionInfo[] {
     if (this.lab.live?.runId !== null) return [];
     const on = node === null ? 'lab' : 'node';
-    const isRepair = (id: string) =>
-      this.repairs.all.some(
-        ({ remedy }) => remedy.do === 'action' && remedy.action === id && (remedy.node ?? null) === node,
-      );
-    return this.#actions.filter(
-      (action) => action.on === on && this.#possible.has(action.id, node) && !isRepair(action.id),
-    );
+    return this.#actions.filter((action) => action.on === on && this.#possible.has(action.id, node));
   }
 
   #lines(node: string | null): readonly MenuEntry[] {
@@ -125,12 +112,6 @@ export class ActionTasks {
     return groupsOf(this.#offered(node)).flatMap(({ title, actions, folded }): readonly MenuEntry[] =>
       folded ? [{ id: `group ${title}`, title, items: actions.map(line) }] : actions.map(line),
     );
-  }
-
-  /** Below the actions of a node, those of the whole lab in one line. */
-  #labLine(): readonly MenuEntry[] {
-    const items = this.#lines(null);
-    return items.length === 0 ? [] : [{ id: 'lab', title: words.wholeLab, separator: true, items }];
   }
 
   /** For the palette: the actions of the lab, then those of each node, also those that are not possible now. */

@@ -1,4 +1,5 @@
 import { untrack } from 'svelte';
+import { costOf } from '../../../shared/incident/cost.ts';
 import { commandOf, type Remedy } from '../../../shared/verdict/remedy.ts';
 import { repairsOf } from '../../../shared/verdict/repairs.ts';
 import { stripRepairs } from '../../../shared/verdict/strip-repairs.ts';
@@ -8,7 +9,6 @@ import { remedyTitle, runsAtOnce } from '../../lib/remedy-title.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
-import { labWords } from '../words.ts';
 import type { ActionTasks } from './action-tasks.svelte.ts';
 import type { Repair } from './repair.ts';
 import { Remedies } from '../../lib/remedies.ts';
@@ -34,26 +34,12 @@ export class RepairTasks {
     return repairsOf(live, recipe?.actions ?? []).map((remedy) => this.of(remedy));
   }
 
-  /** At most two buttons for a lab that is in trouble. If nothing repairs it, one that shows the warnings or adds fault tolerance. Reactive. */
-  forStrip(verdict: Verdict): readonly Omit<Repair, 'remedy'>[] {
-    const { live, recipe } = this.lab;
-    const isFine = verdict.mark === 'ok' || verdict.mark === 'run';
-    if (live === null || live.runId !== null || isFine) return [];
-    const isSaving = this.shell.stores.savingOf(live.name) !== undefined;
-    const repairs = isSaving ? [] : stripRepairs(live, verdict, recipe).map((remedy) => this.of(remedy));
-    // An election ends by itself.
-    if (repairs.length > 0 || verdict.ground === 'none') return repairs.slice(0, 2);
-    return [{ id: 'cause', title: labWords.strip.why, run: () => Promise.resolve(this.#showCause(verdict)) }];
-  }
-
-  /** Selects what the first warning is about, or else the worst database. Beside a walkthrough, only a selection opens the side panel. */
-  #showCause({ cells }: Verdict): void {
-    while (this.lab.deselect());
-    const worst = cells.find(({ ground }) => ground === 'danger') ?? cells.find(({ ground }) => ground === 'warn');
-    const { database, node } = this.lab.live?.warnings[0] ?? { database: worst?.id, node: undefined };
-    if (database !== undefined) this.lab.selectDatabase(database);
-    else if (node !== undefined) this.lab.selectNode(node);
-    this.lab.resize({ sideShown: true });
+  /** What the incident card offers: the same, or for a lab that is only too small, another node. Reactive. */
+  offered(verdict: Verdict): readonly Repair[] {
+    const { live, recipe, name } = this.lab;
+    if (live === null || live.runId !== null || this.shell.stores.savingOf(name) !== undefined) return [];
+    // The headline can be green although a warning has a repair.
+    return verdict.mark === 'ok' ? this.all : stripRepairs(live, verdict, recipe).map((remedy) => this.of(remedy));
   }
 
   /** What brings back an old primary that is away. Null for any other node, and while the lab is being changed. Reactive. */
@@ -62,12 +48,12 @@ export class RepairTasks {
   }
 
   of(remedy: Remedy): Repair {
-    const { name, recipe } = this.lab;
+    const { name, recipe, live } = this.lab;
     return {
       id: commandOf(name, remedy),
       title: remedyTitle(remedy, recipe?.actions ?? []),
       remedy,
-      ...('caution' in remedy ? { isRisky: true } : {}),
+      cost: live === null ? null : costOf(live, remedy, recipe?.actions ?? []),
       run: () => {
         this.lab.past.live();
         return new Remedies(this.shell).apply(name, remedy);

@@ -5,7 +5,7 @@ export interface Repair {
   readonly id: string;
   readonly title: string;
   readonly remedy: Remedy;
-  /** It would make a second primary, so it is never a primary button. */
-  readonly isRisky?: true;
+  /** What it can lose or split in this lab. Null if it is safe: only then can it be a primary button. */
+  readonly cost: string | null;
   run(): Promise<void>;
 }

@@ -76,7 +76,6 @@ export class CanvasKeys {
         return true;
       case 'select':
         lab.selectNode(name);
-        lab.resize({ sideShown: true });
         return true;
       case 'zoom':
         doors.zoomBy(event.key === '-' ? 0.8 : 1.25);

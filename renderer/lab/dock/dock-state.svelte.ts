@@ -37,14 +37,14 @@ export class DockState {
 
   constructor(
     private readonly shell: Shell,
-    lab: Pick<LabState, 'client' | 'name' | 'recipe'>,
+    private readonly screen: Pick<LabState, 'client' | 'name' | 'recipe' | 'sizes' | 'isDockMaximised'>,
     captures: Pick<CaptureState, 'capture'>,
     private readonly storage: Storage,
     readonly options: TerminalOptions,
     private readonly onKey: (event: KeyboardEvent) => boolean,
   ) {
-    const { client, name } = lab;
-    const hasTrace = $derived(lab.recipe?.hasNetwork === true);
+    const { client, name } = screen;
+    const hasTrace = $derived(screen.recipe?.hasNetwork === true);
     const hasCapture = $derived(captures.capture !== null);
     this.tabs = $derived(withOptional(this.#tabs, { trace: hasTrace, capture: hasCapture }));
     this.client = client;
@@ -55,6 +55,13 @@ export class DockState {
 
   get broadcast(): boolean {
     return this.#broadcast;
+  }
+
+  /** Whether it shows only its tabs, or the recorder. Anything else needs room to work. */
+  get isLow(): boolean {
+    const { left, right } = this.tabs;
+    const isRecorder = left === 'recorder' && right === null && !this.#broadcast;
+    return !this.screen.sizes.dockShown || (isRecorder && !this.screen.isDockMaximised);
   }
 
   #keep(tabs: Tabs): void {

@@ -1,7 +1,7 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
   import SquareTerminal from '@lucide/svelte/icons/square-terminal';
-  import { tick } from 'svelte';
+  import { tick, type Snippet } from 'svelte';
   import Icon from '../../parts/icon.svelte';
   import Menu, { type MenuItem } from '../../parts/menu.svelte';
   import CaptureTab from '../capture/capture-tab.svelte';
@@ -20,8 +20,9 @@
 
   interface Props {
     dock: DockState;
+    recorder: Snippet;
   }
-  let { dock }: Props = $props();
+  let { dock, recorder }: Props = $props();
 
   const lab = getLab();
 
@@ -60,7 +61,7 @@
   <div class="tabs">
     <TabBar {dock} isShown={(id) => placeOf(id) !== null} onShow={show}>
       <Menu items={newShells} name={words.newTerminal} align="start">
-        {#snippet trigger()}<Icon icon={Plus} size={14} />{/snippet}
+        {#snippet trigger()}<Icon icon={Plus} size={14} />{words.terminal}{/snippet}
       </Menu>
     </TabBar>
     <DockTools {dock} />
@@ -72,6 +73,7 @@
       <div
         id="panel-{id}"
         class="pane {place ?? 'away'}"
+        class:fitted={id === 'recorder' && dock.isLow}
         class:broadcast={dock.broadcast && session !== undefined}
         role="tabpanel"
         aria-label={tabTitle(tabs, id)}
@@ -96,6 +98,7 @@
               }}
             />
           {/if}
+        {:else if place !== null && id === 'recorder'}{@render recorder()}
         {:else if place !== null && id === 'history'}<CommandHistory />
         {:else if place !== null && id === 'trace'}<TraceTab />
         {:else if place !== null && id === 'capture'}<CaptureTab />
@@ -146,11 +149,19 @@
     min-height: 0;
     overflow: hidden;
   }
+  /* The events under the recorder's cursor stand above it. */
+  .panes:has(.fitted) {
+    overflow: visible;
+  }
   .pane {
     position: absolute;
     inset: 0;
     min-width: 0;
     background: var(--term-bg);
+  }
+  /* Its lanes decide the height of the dock. */
+  .pane.fitted {
+    position: relative;
   }
   .pane.away {
     visibility: hidden;

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import ChartNoAxesGantt from '@lucide/svelte/icons/chart-no-axes-gantt';
   import FileText from '@lucide/svelte/icons/file-text';
   import List from '@lucide/svelte/icons/list';
   import Radar from '@lucide/svelte/icons/radar';
@@ -24,9 +25,14 @@
   }
   let { dock, isShown, onShow, children }: Props = $props();
 
-  /** CSS pixels that each part needs in a wide font. `named` and `icons` are for each of the fixed tabs, with and without its title. */
-  const needs = { shell: 112, named: 130, icons: 40, button: 28, more: 48 } as const;
-  const icons: Readonly<Record<string, typeof List>> = { history: List, trace: Route, capture: Radar };
+  /** CSS pixels that each part needs. `named` and `icons` are for each of the fixed tabs, with and without its title. */
+  const needs = { shell: 112, named: 112, icons: 40, button: 92, more: 48 } as const;
+  const icons: Readonly<Record<string, typeof List>> = {
+    recorder: ChartNoAxesGantt,
+    history: List,
+    trace: Route,
+    capture: Radar,
+  };
   let width = $state(Infinity);
 
   const tabs = $derived(dock.tabs);

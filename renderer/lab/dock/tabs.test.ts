@@ -15,9 +15,9 @@ import {
 const two = addShell(addShell(noTabs, 'a', 'node-1'), 'b', 'node-2');
 
 describe('tabs of the dock', () => {
-  it('shows a new shell, and keeps the command history and logs last', () => {
+  it('shows a new shell, and keeps the recorder, logs and command history last', () => {
     expect(two.left).toBe('b');
-    expect(tabIds(two)).toEqual(['a', 'b', 'history', 'logs']);
+    expect(tabIds(two)).toEqual(['a', 'b', 'recorder', 'logs', 'history']);
     expect(addShell(two, 'c', 'node-3', true).left).toBe('b');
   });
 
@@ -33,7 +33,7 @@ describe('tabs of the dock', () => {
 
   it('shows the neighbour of a closed shell, and never the same tab twice', () => {
     expect(closeShell(two, 'b').left).toBe('a');
-    expect(closeShell(closeShell(two, 'b'), 'a').left).toBe('history');
+    expect(closeShell(closeShell(two, 'b'), 'a').left).toBe('recorder');
     const split = toggleSplit(showTab(two, 'a'));
     expect(split.right).toBe('b');
     expect(showTab(split, 'b')).toBe(split);

@@ -6,7 +6,7 @@ import { dockWords } from './words.ts';
 export interface Tabs {
   /** Shells in the order of their tabs. */
   readonly shells: readonly { readonly key: string; readonly node: string }[];
-  /** Id of the tab shown at the left: a shell's key, `history`, `logs`, `trace` or `capture`. */
+  /** Id of the tab shown at the left: a shell's key, `recorder`, `logs`, `history`, `trace` or `capture`. */
   readonly left: string;
   /** Id of the tab shown at the right; null while the dock is not split. */
   readonly right: string | null;
@@ -14,22 +14,23 @@ export interface Tabs {
   readonly optional?: readonly OptionalTab[];
 }
 
+const lastingTabs = ['recorder', 'logs', 'history'] as const;
 /** `trace` needs a logical network, and `capture` a capture. */
 const optionalTabs = ['trace', 'capture'] as const;
 type OptionalTab = (typeof optionalTabs)[number];
 
 /** The tabs that are no shells. */
-export const fixedTabs = ({ optional = [] }: Tabs): readonly string[] => ['history', 'logs', ...optional];
+export const fixedTabs = ({ optional = [] }: Tabs): readonly string[] => [...lastingTabs, ...optional];
 
 /** The tabs that a lab has now. The stored ones can be those of an earlier lab with the same name. */
 export function withOptional(tabs: Tabs, has: Readonly<Record<OptionalTab, boolean>>): Tabs {
   const isGone = (id: string | null) => optionalTabs.some((tab) => tab === id && !has[tab]);
-  const left = isGone(tabs.left) ? 'history' : tabs.left;
+  const left = isGone(tabs.left) ? 'recorder' : tabs.left;
   const right = isGone(tabs.right) || tabs.right === left ? null : tabs.right;
   return { ...tabs, left, right, optional: optionalTabs.filter((tab) => has[tab]) };
 }
 
-export const noTabs: Tabs = { shells: [], left: 'history', right: null };
+export const noTabs: Tabs = { shells: [], left: 'recorder', right: null };
 
 export const tabsSchema = v.object({
   shells: v.array(v.object({ key: v.string(), node: v.string() })),
@@ -37,7 +38,7 @@ export const tabsSchema = v.object({
   right: v.nullable(v.string()),
 });
 
-/** Ids of all tabs in order: shells, then command history, logs, trace and capture. Ctrl+1 is the first. */
+/** Ids of all tabs in order: shells, then recorder, logs, command history, trace and capture. Ctrl+1 is the first. */
 export function tabIds(tabs: Tabs): readonly string[] {
   return [...tabs.shells.map((shell) => shell.key), ...fixedTabs(tabs)];
 }
@@ -45,8 +46,7 @@ export function tabIds(tabs: Tabs): readonly string[] {
 /** `node-1`, and `node-1 (2)` for a second shell on the same node. */
 export function tabTitle(tabs: Tabs, key: string): string {
   const shell = tabs.shells.find((one) => one.key === key);
-  if (shell === undefined)
-    return dockWords[optionalTabs.find((tab) => tab === key) ?? (key === 'history' ? key : 'logs')];
+  if (shell === undefined) return dockWords[[...lastingTabs, ...optionalTabs].find((tab) => tab === key) ?? 'logs'];
   const same = tabs.shells.filter((one) => one.node === shell.node);
   const index = same.indexOf(shell);
   return index === 0 ? shell.node : `${shell.node} (${String(index + 1)})`;
@@ -77,7 +77,7 @@ export function closeShell(tabs: Tabs, key: string): Tabs {
   const right = tabs.right === key ? null : tabs.right;
   if (tabs.left !== key) return { shells, left: tabs.left, right };
   const after = tabIds({ ...tabs, shells });
-  const left = after.filter((id) => id !== right)[Math.max(0, before.indexOf(key) - 1)] ?? 'history';
+  const left = after.filter((id) => id !== right)[Math.max(0, before.indexOf(key) - 1)] ?? 'recorder';
   return { shells, left, right };
 }
 

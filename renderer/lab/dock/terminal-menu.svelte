@@ -12,7 +12,7 @@
   import { keyLabel } from '../../lib/keys.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import type { MenuItem } from '../../parts/menu.svelte';
-  import PointMenu from '../breaking/point-menu.svelte';
+  import PointMenu from '../point-menu.svelte';
   import type { DockState } from './dock-state.svelte.ts';
   import { dockWords } from './words.ts';
 

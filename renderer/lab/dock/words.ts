@@ -4,7 +4,9 @@ import { count } from '../../lib/format.ts';
 
 /** Texts of the dock. */
 export const dockWords = {
-  name: 'Terminals, command history, logs',
+  name: 'Recorder, terminals, logs',
+  recorder: 'Recorder',
+  terminal: 'Terminal',
   history: 'Command history',
   logs: 'Logs',
   trace: 'Trace',

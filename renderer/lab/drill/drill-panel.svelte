@@ -11,6 +11,7 @@
   import Matrix from '../side/matrix.svelte';
   import PanelHead from '../side/panel-head.svelte';
   import Section from '../side/section.svelte';
+  import ResultLink from '../test/result-link.svelte';
   import { labWords } from '../words.ts';
   import type { DrillTasks } from './drill-tasks.svelte.ts';
   import { isMeasuring, lapRows, resultFacts, seconds, stopwatch, writesText } from './drill-text.ts';
@@ -30,8 +31,8 @@
   // Only reads the clock while it is running.
   const watch = $derived(stopwatch(drill, isMeasuring(drill) ? lab.nowFine : 0, !drills.isUnderWay));
   const result = $derived(resultFacts(drill));
-  /** After a promotion. Unlike the drill's own repair, it keeps clients away from the old primary, and compares the copies. */
-  const comeback = $derived(drills.remedy === null ? null : tasks.bringBack(drill.target.node));
+  /** After a promotion, the incident has a better one, which keeps clients away from the old primary and compares the copies. */
+  const remedy = $derived(tasks.bringBack(drill.target.node) === null ? drills.remedy : null);
   const back = $derived(
     drill.restoredAt === undefined || drill.at === null
       ? words.broughtBack(drill.target.node)
@@ -56,7 +57,7 @@
   >
     <p class="watch">
       <time class:c-danger={isMeasuring(drill) && writesText(drill).fails}>{watch.time}</time>
-      <span class="sub t12">{watch.note}</span>
+      <span class="sub t12"><Unbroken text={watch.note} /></span>
     </p>
     <ol aria-live="polite">
       {#each lapRows(drill) as row (row.id)}
@@ -89,6 +90,7 @@
           >{drill.outcome === null ? words.cancel : words.cancelRest}</Button
         >
       {/if}
+      {#if drills.run !== null && !drills.isUnderWay}<ResultLink run={drills.run} />{/if}
       {#if drills.canRetry}
         <Button
           small
@@ -97,21 +99,19 @@
           onclick={() => void drills.retry()}>{words.retry}</Button
         >
       {/if}
-      {#if comeback !== null}
-        <Button small kind="primary" onclick={() => void comeback.run()}>{comeback.title}</Button>
-      {:else if drills.remedy !== null}
-        <Button small icon={tasks.icon(drills.remedy.action)} onclick={() => void drills.repair()}>
-          {drills.remedy.title}
+      {#if remedy !== null}
+        <Button small icon={tasks.icon(remedy.action)} onclick={() => void drills.repair()}>
+          {remedy.title}
         </Button>
       {/if}
     </div>
-    {#if drills.remedy !== null && comeback === null}
-      {#if drills.remedy.lines.length <= 2}
-        {@render lines(drills.remedy.lines)}
+    {#if remedy !== null}
+      {#if remedy.lines.length <= 2}
+        {@render lines(remedy.lines)}
       {:else}
         <details>
-          <summary>{words.types(drills.remedy.lines.length)}</summary>
-          {@render lines(drills.remedy.lines)}
+          <summary>{words.types(remedy.lines.length)}</summary>
+          {@render lines(remedy.lines)}
         </details>
       {/if}
     {/if}
@@ -143,6 +143,7 @@
   }
   .watch time {
     font: var(--strong) 32px/40px var(--sans);
+    font-variant-numeric: tabular-nums;
     letter-spacing: -0.02em;
   }
   ol li {

@@ -1,15 +1,14 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
-import { drillLimit, faults, type DrillView, type Fault } from '../../../shared/model/drill.ts';
+import { drillLimit, type DrillView, type Fault } from '../../../shared/model/drill.ts';
 import type { WireError } from '../../../shared/errors.ts';
-import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import type { RunView } from '../../../shared/model/run.ts';
-import type { Action } from '../../lib/actions.svelte.ts';
 import type { WayBack } from '../../../shared/verdict/second-primary.ts';
 import { Remedies } from '../../lib/remedies.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import { harmQuestion } from '../breaking/question.ts';
 import type { LabState } from '../lab-state.svelte.ts';
+import { showTrial } from '../test/show-trial.ts';
 import { labWords } from '../words.ts';
 
 const words = labWords.drill;
@@ -25,6 +24,8 @@ const remedies: Readonly<Record<Fault, WayBack | null>> = {
 /** Starts and follows drills of one lab. */
 export class DrillTasks {
   #run = $state.raw<RunView | null>(null);
+  /** Whether the last drill of this page was to bring its node back. */
+  #restores = false;
 
   constructor(
     private readonly shell: Shell,
@@ -34,6 +35,10 @@ export class DrillTasks {
   /** The results of the drill that is shown. Null if there is none. Reactive. */
   get drill(): DrillView | null {
     return this.#run?.drill ?? null;
+  }
+
+  get run(): RunView | null {
+    return this.#run;
   }
 
   get isUnderWay(): boolean {
@@ -115,33 +120,18 @@ export class DrillTasks {
 
   /** Whether a drill can break this node now. Reactive. */
   can(fault: Fault, node: string): boolean {
-    const database = this.#database;
+    const database = this.database;
     const seen = this.lab.live?.nodes.find(({ name }) => name === node);
     if (database === undefined || this.lab.live?.runId !== null || seen?.state !== 'running' || seen.cut) return false;
     return fault !== 'process' || database.replicas.some((one) => one.node === node && one.kind !== 'none');
   }
 
-  /** For the palette: drills on the current leader. */
-  actions(): readonly Action[] {
-    const database = this.#database;
-    if (database === undefined) return [];
-    const leader = quorumOf(database).leader ?? database.replicas.find(({ leads, answers }) => leads && answers)?.node;
-    const why = this.lab.live?.runId !== null ? words.busy : leader === undefined ? words.noLeader : null;
-    return faults.map((fault): Action => ({
-      id: `drill:${fault}`,
-      title: words.title(fault, words.leaderOf(database.short)),
-      group: words.group,
-      ...(why === null ? {} : { unavailable: why }),
-      run: () => void (leader === undefined ? undefined : this.start(fault, leader)),
-    }));
-  }
-
-  /** Asks first, then breaks the node and shows the measurement. */
-  async start(fault: Fault, node: string): Promise<void> {
+  /** Asks first, then breaks the node, shows the measurement, and leaves the node broken. */
+  async ask(fault: Fault, node: string): Promise<void> {
     const view = this.lab.live;
     if (view === null) return;
     const question = harmQuestion(view, node, fault, { lines: this.lab.nodeLines, measured: true });
-    if (await this.shell.questions.ask(question)) await this.#begin(fault, node);
+    if (await this.shell.questions.ask(question)) await this.#begin(fault, node, false);
   }
 
   /** Whether the drill has failed before its fault, so that the lab is unchanged. Reactive. */
@@ -151,24 +141,27 @@ export class DrillTasks {
 
   /** Starts the same drill again. The user has already agreed to its fault. */
   async retry(): Promise<void> {
-    if (this.drill !== null) await this.#begin(this.drill.fault, this.drill.target.node);
+    if (this.drill !== null) await this.#begin(this.drill.fault, this.drill.target.node, this.#restores);
   }
 
-  async #begin(fault: Fault, node: string): Promise<void> {
-    this.lab.past.live();
-    const { name, client } = this.lab;
-    const started = await this.shell.attempt(
-      client.call('lab.drill', { lab: name, fault, target: node, restore: false, limit: drillLimit.usual }),
+  #begin(fault: Fault, node: string, restore: boolean): Promise<void> {
+    return this.shell.attempt(this.begin(fault, node, restore));
+  }
+
+  /** Starts a drill, and shows it beside the canvas. @throws the backend's refusal */
+  async begin(fault: Fault, target: string, restore: boolean): Promise<void> {
+    const { name: lab, client } = this.lab;
+    this.#restores = restore;
+    await showTrial(
+      this.shell,
+      this.lab,
+      'drill',
+      client.call('lab.drill', { lab, fault, target, restore, limit: drillLimit.usual }),
     );
-    if (started === undefined) return;
-    // A selection would hide the drill.
-    while (this.lab.deselect());
-    this.lab.resize({ sideShown: true });
-    this.shell.follow(name, started.runId, 'drill');
   }
 
   /** The database that drills write to. */
-  get #database(): DatabaseView | undefined {
+  get database(): DatabaseView | undefined {
     return this.lab.live?.databases.find(({ id }) => id === this.lab.recipe?.drills?.database);
   }
 }

@@ -1,7 +1,6 @@
 <script lang="ts">
   import type { ExperimentView } from '../../../shared/model/experiment.ts';
   import type { RunView } from '../../../shared/model/run.ts';
-  import Button from '../../parts/button.svelte';
   import Failure from '../../parts/failure.svelte';
   import ConductedPanel from '../../run/conducted-panel.svelte';
   import type { LabState } from '../lab-state.svelte.ts';
@@ -14,10 +13,9 @@
     run: RunView;
     view: ExperimentView;
     lab: LabState;
-    onReport: (id: string) => void;
     onClose: () => void;
   }
-  let { run, view, lab, onReport, onClose }: Props = $props();
+  let { run, view, lab, onClose }: Props = $props();
 
   const words = labWords.experiment.panel;
   /** While it runs, the time axis grows in steps of this many milliseconds, so that the dots stand still. */
@@ -49,9 +47,6 @@
       </dl>
     {/if}
     <Findings {view} />
-    {#if !isBusy && view.verdict !== null && view.at !== null}
-      <div><Button small onclick={() => onReport(view.id)}>{words.open}</Button></div>
-    {/if}
     {#if view.at !== null}
       <Plot {view} atLeast={isBusy ? (Math.floor(view.duration / stretch) + 1) * stretch : 1000} />
     {/if}

@@ -1,14 +1,10 @@
-import Cable from '@lucide/svelte/icons/cable';
-import Plug from '@lucide/svelte/icons/plug';
-import Split from '@lucide/svelte/icons/split';
 import { createContext } from 'svelte';
 import type { Partition } from '../../../shared/model/link.ts';
 import type { Action } from '../../lib/actions.svelte.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
-import type { MenuEntry } from '../../parts/kinds.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
-import { healCommand, linkCall, partitionCall } from './commands.ts';
+import { linkCall, partitionCall } from './commands.ts';
 import type { AskedLink, Scope } from './link-form.ts';
 
 const words = labWords.links;
@@ -98,7 +94,8 @@ export class LinkTasks {
     this.dialog = partition;
   }
 
-  #edit(from: string, to: string): void {
+  /** Selects a link, and gives its form the keyboard. */
+  edit(from: string, to: string): void {
     this.lab.past.live();
     this.lab.selectPair(from, to);
     // A menu first closes and returns the focus.
@@ -107,33 +104,6 @@ export class LinkTasks {
 
   get #names(): readonly string[] {
     return this.lab.live?.nodes.map(({ name }) => name) ?? [];
-  }
-
-  /** The end of the Break menu: for one node, or for the whole lab. */
-  items(node: string | null): readonly MenuEntry[] {
-    const others = this.#names.filter((name) => name !== node);
-    if (this.#names.length < 2) return [];
-    const partition: MenuEntry = {
-      id: 'partition',
-      title: words.partition.item,
-      icon: Split,
-      separator: true,
-      run: () => this.ask(node === null ? this.#usualPartition() : { shape: 'isolate', node }),
-    };
-    const link = (from: string): MenuEntry => ({
-      id: 'link',
-      title: words.to,
-      icon: Cable,
-      items: others.map((to) => ({ id: to, title: to, run: () => this.#edit(from, to) })),
-    });
-    const lines = [healCommand(this.lab.name)];
-    const heal: MenuEntry = { id: 'heal', title: words.healAll, icon: Plug, lines, run: () => void this.heal() };
-    return [partition, ...(node === null ? [] : [link(node)]), ...(this.canHeal ? [heal] : [])];
-  }
-
-  #usualPartition(): Partition {
-    const { nodes } = this.lab;
-    return nodes.length > 1 ? { shape: 'groups', groups: [[...nodes]] } : { shape: 'isolate' };
   }
 
   /** For the palette. */
@@ -169,7 +139,7 @@ export class LinkTasks {
         title: words.between(from, to),
         group,
         also: words.also,
-        run: () => this.#edit(from, to),
+        run: () => this.edit(from, to),
       })),
     ];
   }

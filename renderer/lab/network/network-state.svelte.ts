@@ -117,7 +117,6 @@ export class NetworkState {
   select(id: string): void {
     this.lab.showCanvas('network');
     this.lab.selectObject(id);
-    this.lab.resize({ sideShown: true });
   }
 
   /** Shows the tab of the trace, and the network above it. */

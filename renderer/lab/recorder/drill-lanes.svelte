@@ -59,9 +59,4 @@
       linear-gradient(45deg, transparent 42%, var(--danger) 42% 58%, transparent 58%),
       linear-gradient(-45deg, transparent 42%, var(--danger) 42% 58%, transparent 58%);
   }
-  @media (max-height: 760px) {
-    .track {
-      display: none;
-    }
-  }
 </style>

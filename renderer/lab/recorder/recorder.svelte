@@ -34,17 +34,17 @@
   const under = $derived(lab.past.cursor === null ? [] : eventsAt(lab.events, lab.past.cursor, view.reach / 150));
   const isQuiet = $derived(lab.events.every((event) => event.type === 'recorder'));
 
-  export function step(way: -1 | 1): void {
+  function step(way: -1 | 1): void {
     const to = stepEvent(lab.events, lab.past.cursor, way);
     if (to === null) lab.past.live();
     else lab.past.go(to, true);
   }
 </script>
 
-<section class="rec" data-region="recorder" aria-label={words.name}>
+<section class="rec" aria-label={words.name}>
   <div class="names">
     <div class="head">
-      {#if lab.past.cursor === null}<b>{words.title}</b> <span class="live">{words.live}</span>
+      {#if lab.past.cursor === null}<span class="live">{words.live}</span>
       {:else}<button class="back" onclick={() => lab.past.live()} title={past.backKey}
           >{past.backFrom(lab.past.cursor)}</button
         >{/if}
@@ -82,7 +82,6 @@
     display: grid;
     grid-template-columns: var(--names) minmax(0, 1fr) auto;
     background: var(--surface);
-    border-top: 1px solid var(--line);
     min-width: 0;
     /* Room for a line of text while there is no database. */
     min-height: 56px;
@@ -146,17 +145,6 @@
   @media (max-width: 1200px) {
     .names {
       padding-left: 12px;
-    }
-  }
-  @media (max-height: 760px) {
-    .rec {
-      height: 33px;
-      min-height: 0;
-      overflow: visible;
-    }
-    .lane,
-    .empty {
-      display: none;
     }
   }
 </style>

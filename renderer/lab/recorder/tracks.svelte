@@ -212,15 +212,4 @@
     right: auto;
     background: var(--ink);
   }
-  @media (max-height: 760px) {
-    .track,
-    .head,
-    .line,
-    .flag:not(.danger) {
-      display: none;
-    }
-    .flag {
-      top: 6px;
-    }
-  }
 </style>

@@ -7,7 +7,7 @@
   import Button from '../../parts/button.svelte';
   import Icon from '../../parts/icon.svelte';
   import Menu from '../../parts/menu.svelte';
-  import type { BreakList } from '../breaking/break-list.svelte.ts';
+  import type { BreakState } from '../breaking/break-state.svelte.ts';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
   import type { ActionTasks } from '../actions/action-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
@@ -18,7 +18,7 @@
     node: NodeView;
     tasks: NodeTasks;
     actions: ActionTasks;
-    breaks: BreakList;
+    breaks: BreakState;
     onOpenShell: (node: string) => void;
   }
   let { node, tasks, actions, breaks, onOpenShell }: Props = $props();
@@ -60,17 +60,11 @@
         >
       {/if}
       {#if breaks.has(node.name)}
-        <Menu
-          items={breaks.items(node.name, (name) => lab.selectNode(name))}
-          head={breaks.head(node.name)}
-          name={breaks.name(node.name)}
-          kind="plain"
-          align="start"
+        <Button small icon={Zap} aria-label={words.breakName(node.name)} onclick={() => breaks.open(node.name)}
+          >{labWords.break.item}</Button
         >
-          {#snippet trigger()}<Icon icon={Zap} size={14} /><span class="t12">{labWords.break.item}</span>{/snippet}
-        </Menu>
       {/if}
-      {#if actions.has('node', node.name)}
+      {#if actions.has(node.name)}
         {@const head = actions.head(node.name)}
         <Menu items={actions.items(node.name)} {head} name={head.title} kind="plain" align="start">
           {#snippet trigger()}<Icon icon={ListChecks} size={14} /><span class="t12">{labWords.actions.item}</span

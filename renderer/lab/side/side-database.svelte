@@ -14,7 +14,6 @@
   import Matrix from './matrix.svelte';
   import PanelHead from './panel-head.svelte';
   import Section from './section.svelte';
-  import Warnings from './warnings.svelte';
 
   interface Props {
     view: LabView;
@@ -65,7 +64,6 @@
 </script>
 
 <PanelHead title={database.title} note={databaseWords(database)} onClose={() => lab.deselect()} />
-<Warnings warnings={view.warnings.filter((warning) => warning.database === database.id)} />
 <Section title={database.traits.leaderless ? words.groupByNode : words.leaderByNode}
   ><Matrix databases={[database]} /></Section
 >

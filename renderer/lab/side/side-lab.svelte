@@ -23,7 +23,6 @@
   import Settings from './settings.svelte';
   import Tunnels from './tunnels.svelte';
   import Unformed from './unformed.svelte';
-  import Warnings from './warnings.svelte';
 
   interface Props {
     view: LabView;
@@ -58,7 +57,11 @@
   );
 </script>
 
-<PanelHead title={view.name} note={isUnformed(view) ? words.unformed : words.state[view.state]}>
+<PanelHead
+  title={view.name}
+  note={isUnformed(view) ? words.unformed : words.state[view.state]}
+  onClose={() => lab.selectWhole(false)}
+>
   {#if view.state === 'incomplete' && isFree && !made.asks}
     <div class="actions"><Button kind="primary" small onclick={() => onFinish()}>{words.finish}</Button></div>
   {/if}
@@ -67,7 +70,6 @@
   {/if}
 </PanelHead>
 
-<Warnings warnings={view.warnings} />
 <BadLinks />
 {#if isUnformed(view)}<Unformed />{/if}
 {#if lab.past.shown === null}<FollowUps {made} onContinue={isFree ? onFinish : null} />{/if}

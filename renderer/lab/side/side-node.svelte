@@ -1,6 +1,6 @@
 <script lang="ts">
-  import type { NodeView, Warning } from '../../../shared/model/lab.ts';
-  import type { BreakList } from '../breaking/break-list.svelte.ts';
+  import type { NodeView } from '../../../shared/model/lab.ts';
+  import type { BreakState } from '../breaking/break-state.svelte.ts';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
   import type { ActionTasks } from '../actions/action-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
@@ -18,13 +18,12 @@
   import ReplicationLinks from './replication-links.svelte';
   import Section from './section.svelte';
   import TryCommands from './try-commands.svelte';
-  import Warnings from './warnings.svelte';
 
   interface Props {
     node: NodeView;
     tasks: NodeTasks;
     actions: ActionTasks;
-    breaks: BreakList;
+    breaks: BreakState;
     onOpenShell: (node: string) => void;
     onTry: (node: string, command: string) => void;
     made: Made;
@@ -41,8 +40,6 @@
   const member = $derived(
     lab.view?.members.find(({ name, facts, message }) => name === node.name && (facts ?? message) !== undefined),
   );
-  /** A database that is split or takes no writes concerns each of its nodes. */
-  const isAboutAll = ({ code }: Warning): boolean => /^database\/(?:split|no-active|no-quorum)$/.test(code);
   const services = $derived(lab.view === null ? [] : serviceFacts(lab.view, node, rows));
   const own = $derived(
     node.auxiliary === undefined ? lab.recipe?.console : lab.recipe?.auxiliaryConsole?.[node.auxiliary],
@@ -59,9 +56,6 @@
 </script>
 
 <NodeHead {node} {tasks} {actions} {breaks} {onOpenShell} />
-<Warnings
-  warnings={(lab.view?.warnings ?? []).filter((warning) => warning.node === node.name || isAboutAll(warning))}
-/>
 
 <BadLinks node={node.name} />
 

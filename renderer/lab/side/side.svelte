@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { BreakList } from '../breaking/break-list.svelte.ts';
+  import type { BreakState } from '../breaking/break-state.svelte.ts';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
   import { entitiesByKey } from '../canvas/entities.ts';
   import { tunnelKey } from '../canvas/wires.ts';
@@ -19,15 +19,14 @@
   interface Props {
     tasks: NodeTasks;
     actions: ActionTasks;
-    breaks: BreakList;
+    breaks: BreakState;
     onOpenShell: (node: string) => void;
     onTry: (node: string, command: string) => void;
-    onBreak: (node: string) => void;
     onFinish: (from?: number) => void;
     made: Made;
     onDocument: (name: string) => void;
   }
-  let { tasks, actions, made, breaks, onOpenShell, onTry, onBreak, onFinish, onDocument }: Props = $props();
+  let { tasks, actions, made, breaks, onOpenShell, onTry, onFinish, onDocument }: Props = $props();
 
   const lab = getLab();
   const words = labWords.side;
@@ -47,7 +46,7 @@
   {#if view === null}
     <p class="wait">{at === null ? words.waiting : lab.past.why}</p>
   {:else if lab.object !== null}
-    {#key lab.object}<ObjectPanel id={lab.object} {actions} {onTry} {onBreak} />{/key}
+    {#key lab.object}<ObjectPanel id={lab.object} {actions} {onTry} onBreak={breaks.open} />{/key}
   {:else if node !== undefined}
     <SideNode {node} {tasks} {actions} {made} {breaks} {onOpenShell} {onTry} {onDocument} />
   {:else if at !== null && lab.node !== null}

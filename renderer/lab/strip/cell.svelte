@@ -3,7 +3,7 @@
   import Glyph from '../../parts/glyph.svelte';
   import Meter from '../../parts/meter.svelte';
   import { getLab } from '../lab-state.svelte.ts';
-  import Age from '../side/age.svelte';
+  import Unbroken from '../../parts/unbroken.svelte';
   import { labWords } from '../words.ts';
 
   interface Props {
@@ -14,14 +14,6 @@
   const lab = getLab();
   const words = labWords.strip;
   const isChosen = $derived(lab.database === cell.id && lab.nodes.length === 0);
-  const state = $derived(inTwo(cell.words));
-  const leader = $derived(inTwo(cell.leader));
-  const seenAt = $derived(
-    lab.view?.databases
-      .find((database) => database.id === cell.id)
-      ?.replicas.find((replica) => replica.node === cell.quorum.leader)?.observedAt ?? null,
-  );
-
   const isEmpty = $derived(
     lab.view?.databases
       .find(({ id }) => id === cell.id)
@@ -35,19 +27,22 @@
     return cell.quorum.state === 'unknown' ? 'unknown' : 'standby';
   });
 
-  function inTwo(text: string): readonly [string, string] {
-    const cut = text.indexOf(' · ');
-    return cut === -1 ? [text, ''] : [text.slice(0, cut), text.slice(cut + 3)];
-  }
+  const leader = $derived.by(() => {
+    if (cell.leader !== '') return cell.leader;
+    if (isEmpty) return words.nobodyHolds;
+    if (cell.traits.leaderless === true && cell.quorum.state !== 'unknown') return words.leaderless;
+    return cell.quorum.asking ? words.askingFor : words.noResponse;
+  });
+  /** The meter shows that there are enough votes, so the words are left for the leader. */
+  const isAboutLeader = $derived(cell.quorum.votes && cell.quorum.state !== 'lost' && cell.leader !== '');
+  const [said, implied] = $derived(isAboutLeader ? [leader, cell.words] : [cell.words, leader]);
 </script>
-
-{#snippet leads()}{leader[0]}{#if leader[1]}<span class="more">{` · ${leader[1]}`}</span>{/if}{/snippet}
 
 <button
   class="cell {cell.ground}"
   data-database={cell.id}
   aria-pressed={isChosen}
-  title={words.cell(cell.title)}
+  title={[`${cell.title} (${cell.traits.label})`, cell.words, leader].join('\n')}
   onclick={() => lab.selectDatabase(isChosen ? null : cell.id)}
 >
   {#if cell.quorum.votes && cell.quorum.voters > 0}
@@ -56,67 +51,35 @@
       answering={cell.quorum.answering}
       needed={cell.quorum.needed}
       led={cell.quorum.leader !== null}
-      tone={cell.ground === 'none' ? (cell.quorum.state === 'unknown' ? 'dimmed' : 'plain') : cell.ground}
+      tone={cell.ground === 'danger' ? 'danger' : cell.quorum.state === 'unknown' ? 'dimmed' : 'plain'}
     />
   {:else}
     <span class="copies"><Glyph kind={copies} size={28} /></span>
   {/if}
   <span class="words">
-    <span class="name" title={cell.title}><b>{cell.title}</b> <span class="protocol">{cell.traits.label}</span></span>
-    <span class="state">
-      <b>{state[0]}</b>
-      {#if state[1]}<span class={['more', { promotion: state[1] === cell.promotion }]}
-          >· <span class="lose">{state[1]}</span></span
-        >{/if}
-    </span>
-    <span class="leader">
-      {#if cell.quorum.leader !== null && cell.leader !== ''}<Glyph
-          kind={cell.quorum.votes ? 'leader' : 'active'}
-          size={14}
-        />
-        <span title={cell.leader}>{@render leads()}<span class="seen"><Age at={seenAt} dot /></span></span>
-      {:else if cell.leader !== ''}<Glyph kind={cell.quorum.votes ? 'candidate' : copies} size={14} /><span
-          title={cell.leader}>{@render leads()}</span
-        >
-      {:else if isEmpty}<Glyph kind="none" size={14} /><span>{words.nobodyHolds}</span>
-      {:else if cell.traits.leaderless && cell.quorum.state !== 'unknown'}<Glyph kind="voter" size={14} /><span
-          >{words.leaderless}</span
-        >
-      {:else}<Glyph kind="unknown" size={14} /><span>{cell.quorum.asking ? words.askingFor : words.noResponse}</span
-        >{/if}
-    </span>
+    <b>{cell.title}</b>
+    <span class="said"><Unbroken text={said} /></span>
+    <span class="unseen">{implied}</span>
   </span>
 </button>
 
 <style>
   .cell {
-    container: cell / inline-size;
+    position: relative;
     display: grid;
+    flex: 0 1 auto;
     grid-template-columns: auto minmax(0, 1fr);
-    column-gap: 16px;
+    column-gap: 12px;
     align-items: center;
-    padding: 8px 16px;
-    border: 0;
-    border-left: 1px solid var(--line);
-    background: none;
     min-width: 0;
+    padding: 4px 16px;
+    border: 0;
+    background: none;
     text-align: left;
     cursor: pointer;
   }
   .cell:hover {
     background: var(--hover);
-  }
-  .warn {
-    background: var(--warn-soft);
-  }
-  .danger {
-    background: var(--danger-soft);
-  }
-  .warn:hover {
-    background: color-mix(in srgb, var(--warn-soft) 88%, var(--ink));
-  }
-  .danger:hover {
-    background: color-mix(in srgb, var(--danger-soft) 88%, var(--ink));
   }
   .cell:focus-visible {
     outline-offset: -2px;
@@ -124,89 +87,26 @@
   .cell[aria-pressed='true'] {
     box-shadow: inset 0 -3px 0 var(--accent);
   }
-  /* These are also in the side panel. Another line here would move the canvas down. */
-  @container cell (max-width: 380px) {
-    .promotion {
-      display: none;
-    }
-  }
-  @container cell (max-width: 340px) {
-    .danger .more {
-      display: none;
-    }
-  }
-  @container cell (max-width: 300px) {
-    .seen {
-      display: none;
-    }
-  }
-  @container cell (max-width: 232px) {
-    .more {
-      display: none;
-    }
-  }
   .words {
     display: grid;
     min-width: 0;
+    font-size: 12px;
+    line-height: 18px;
     overflow-wrap: anywhere;
   }
-  .name {
-    color: var(--ink-2);
-    font-size: 12px;
-    line-height: 16px;
-  }
-  .name b {
-    color: var(--ink);
-    margin-right: 4px;
-  }
-  .state {
-    font-size: 15px;
-    line-height: 20px;
-  }
-  .leader {
-    display: flex;
-    align-items: flex-start;
-    gap: 4px;
-    min-width: 0;
-    color: var(--ink-3);
-    font-size: 12px;
-    line-height: 16px;
-  }
-  .leader :global(.glyph) {
-    margin-top: 1px;
-  }
-  .warn .leader,
-  .danger .leader {
+  .said {
     color: var(--ink-2);
   }
-  .warn .lose {
-    color: var(--warn);
-  }
-  .danger .lose,
-  .danger .leader {
-    color: var(--danger);
-  }
-  .danger .leader {
-    font-weight: var(--strong);
-  }
-  .danger .copies :global(.glyph),
-  .danger .leader :global(.glyph) {
+  .danger .copies :global(.glyph) {
     color: var(--danger);
   }
   @media (max-width: 1200px) {
-    .seen,
-    .protocol {
-      display: none;
-    }
     .cell {
-      padding: 6px 8px;
+      padding: 2px 8px;
       column-gap: 8px;
     }
-    .state {
-      font-size: 13px;
-    }
-    .danger .leader {
-      font-weight: var(--regular);
+    .words {
+      line-height: 15px;
     }
   }
 </style>

@@ -1,27 +1,19 @@
 <script lang="ts">
-  import { innerWidth } from 'svelte/reactivity/window';
   import { isBroken, starting } from '../../../shared/verdict/half-formed.ts';
   import type { StripCell } from '../../../shared/verdict/strip-cell.ts';
-  import { severityOf, verdictOf } from '../../../shared/verdict/verdict.ts';
+  import { verdictOf } from '../../../shared/verdict/verdict.ts';
   import type { Verdict as LabVerdict } from '../../../shared/verdict/judged.ts';
   import { words } from '../../lib/words.ts';
-  import Button from '../../parts/button.svelte';
-  import type { RepairTasks } from '../actions/repair-tasks.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
-  import type { ProofTasks } from '../proof/proof-tasks.svelte.ts';
   import { labWords } from '../words.ts';
   import Cell from './cell.svelte';
-  import Repairs from './repairs.svelte';
   import Verdict from './verdict.svelte';
 
   interface Props {
     /** Progress of a deploy, e.g. `Step 3 of 11`, which is the verdict until a database has formed. */
     step?: string;
-    /** Missing beside the steps of a run. */
-    repairs?: RepairTasks;
-    proofs?: ProofTasks;
   }
-  let { step, repairs, proofs }: Props = $props();
+  let { step }: Props = $props();
 
   const lab = getLab();
   const view = $derived(lab.view);
@@ -34,20 +26,6 @@
     return starting(words.run.starting, step, current?.cells ?? []);
   });
   const isPast = $derived(lab.past.shown !== null);
-
-  const buttons = $derived(repairs === undefined || verdict === null || isPast ? [] : repairs.forStrip(verdict));
-
-  const isWide = $derived((innerWidth.current ?? 1440) > 1200);
-  const hasRoom = $derived(
-    proofs?.isOffered === true && (buttons.length === 0 || (isWide && verdict?.cells.length === 1)),
-  );
-  // A headline that promises nothing needs no proof. The palette always has it.
-  const canProve = $derived(
-    hasRoom &&
-      !isPast &&
-      view?.state !== 'incomplete' &&
-      (verdict?.mark === 'ok' ? (view?.nodes.length ?? 0) > 1 : verdict?.ground === 'warn'),
-  );
 
   const rank = { danger: 0, warn: 1, none: 2 } as const;
   const shown = $derived.by((): readonly StripCell[] => {
@@ -65,30 +43,14 @@
 <section
   class="strip"
   class:past={isPast}
-  class:proves={hasRoom}
-  class:single={shown.length === 1}
-  class:troubled={verdict !== null && severityOf(verdict) !== 'none'}
   data-region="strip"
   aria-label={lab.past.shown === null ? labWords.strip.name : labWords.strip.nameAt(lab.past.shown)}
-  style="--cells:{shown.length + (hidden.length > 0 ? 1 : 0)}"
 >
-  <Verdict {verdict}>
-    {#if canProve && proofs !== undefined}
-      <Button
-        small
-        class="prove"
-        title={labWords.proof.tip}
-        disabled={!proofs.isPossible}
-        aria-busy={proofs.isAsking}
-        onclick={() => void proofs.start()}>{labWords.proof.button}</Button
-      >
-    {/if}
-  </Verdict>
-  {#each shown as cell (cell.id)}<Cell {cell} />{/each}
-  {#if hidden.length > 0}<p class="more">{labWords.strip.more(hidden.length, hiddenBad)}</p>{/if}
-  {#if verdict !== null && buttons.length > 0}
-    <Repairs repairs={buttons} ground={severityOf(verdict)} stacked={shown.length > 1} narrow={shown.length > 2} />
-  {/if}
+  <Verdict {verdict} />
+  <div class="cells">
+    {#each shown as cell (cell.id)}<Cell {cell} />{/each}
+    {#if hidden.length > 0}<p class="more">{labWords.strip.more(hidden.length, hiddenBad)}</p>{/if}
+  </div>
   <p class="unseen" aria-live="polite">{announced === null || announced.ground === 'danger' ? '' : announced.text}</p>
   <p class="unseen" aria-live="assertive">
     {announced?.ground === 'danger' ? `${announced.text}. ${announced.detail}` : ''}
@@ -98,18 +60,17 @@
 <style>
   .strip {
     position: relative;
-    display: grid;
-    grid-template-columns: minmax(272px, 27%) repeat(var(--cells), minmax(0, 1fr));
-    grid-auto-flow: column;
-    min-height: 72px;
+    display: flex;
+    min-height: 68px;
     background: var(--surface);
     border-bottom: 1px solid var(--line);
   }
-  .proves {
-    grid-template-columns: minmax(400px, 32%) repeat(var(--cells), minmax(0, 1fr));
-  }
-  .strip :global(.prove) {
-    flex: none;
+  .cells {
+    display: flex;
+    flex: 1;
+    min-width: 0;
+    padding-left: 8px;
+    border-left: 1px solid var(--line);
   }
   .past::after {
     content: '';
@@ -124,22 +85,8 @@
     color: var(--ink-2);
   }
   @media (max-width: 1200px) {
-    .strip {
-      grid-template-columns: 252px repeat(var(--cells), minmax(0, 1fr));
-      min-height: 66px;
-    }
-    /* The headlines of trouble are longer. */
-    .troubled {
-      grid-template-columns: 280px repeat(var(--cells), minmax(0, 1fr));
-    }
-    .proves {
-      grid-template-columns: 320px repeat(var(--cells), minmax(0, 1fr));
-    }
-    .single {
-      grid-template-columns: 344px minmax(0, 1fr);
-    }
-    .single.proves {
-      grid-template-columns: 420px minmax(0, 1fr);
+    .cells {
+      padding-left: 0;
     }
   }
 </style>

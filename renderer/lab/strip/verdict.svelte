@@ -1,9 +1,9 @@
 <script lang="ts">
-  import type { Snippet } from 'svelte';
   import { isOwn } from '../../../shared/model/recipe-folder.ts';
   import { severityOf } from '../../../shared/verdict/verdict.ts';
   import type { Verdict } from '../../../shared/verdict/judged.ts';
   import Mark from '../../parts/mark.svelte';
+  import Unbroken from '../../parts/unbroken.svelte';
   import TestLine from '../../recipes/test-line.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
@@ -11,10 +11,8 @@
   interface Props {
     /** Null before the first view, and for a time that was not recorded. */
     verdict: Verdict | null;
-    /** A button beside the text. */
-    children?: Snippet;
   }
-  let { verdict, children }: Props = $props();
+  let { verdict }: Props = $props();
 
   const lab = getLab();
   const words = labWords.strip;
@@ -39,10 +37,10 @@
   const first = $derived(at === null || verdict === null ? '' : labWords.past.at(at));
 </script>
 
-<div data-verdict class="verdict {ground}" class:long={title.length > 26}>
+<div data-verdict class="verdict {ground}" class:long={title.length > 30}>
   <span class="mark {mark}"><Mark kind={mark} size={ground === 'none' ? 20 : 28} /></span>
   <div class="grow">
-    <h1>{title}</h1>
+    <h1><Unbroken text={title} /></h1>
     <p class="sub t12">
       {first}{#if isShort}<span class="far">: {detail}{where}</span>
       {:else if first !== ''}: {detail}
@@ -52,7 +50,6 @@
       <p class="sub t11 test"><TestLine version={lab.recipe.version} /></p>
     {/if}
   </div>
-  {@render children?.()}
 </div>
 
 <style>
@@ -60,8 +57,9 @@
     display: flex;
     gap: 12px;
     align-items: center;
+    flex: none;
+    width: 400px;
     padding: 7px 16px;
-    min-width: 0;
   }
   .verdict.warn {
     background: var(--warn-soft);
@@ -105,6 +103,7 @@
       display: none;
     }
     .verdict {
+      width: 280px;
       padding: 4px 12px;
       gap: 8px;
     }

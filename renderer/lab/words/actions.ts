@@ -3,8 +3,6 @@ export const actionWords = {
   actions: {
     actionsFor: (name: string) => `Actions on ${name}`,
     item: 'Actions',
-    chooseNode: 'Select a node to see its actions',
-    wholeLab: 'Whole lab',
     busyNow: 'Another run is changing the lab',
     noneNow: 'No action is available in this state',
     /** A title that is a question needs no ellipsis. */
@@ -22,6 +20,5 @@ export const actionWords = {
     cancel: 'Cancel',
     notStarted: 'Not started',
     close: 'Close the steps',
-    width: 'Width of the steps',
   },
 } as const;

@@ -2,12 +2,6 @@ import type { Fault, Outcome, ReadState } from '../../../shared/model/drill.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { clockTime, count } from '../../lib/format.ts';
 
-const does: Readonly<Record<Fault, string>> = {
-  kill: 'kill',
-  pause: 'pause',
-  cut: 'disconnect',
-  process: 'kill the database server',
-};
 const was: Readonly<Record<Fault, (node: string) => string>> = {
   kill: (node) => `since ${node} was killed`,
   pause: (node) => `since ${node} was paused`,
@@ -28,11 +22,6 @@ const ended: Readonly<Record<Outcome, string>> = {
 /** Drills: a node is broken while a canary writes, and the failover is measured. */
 export const drillWords = {
   drill: {
-    group: 'Drills',
-    title: (fault: Fault, what: string) => `Drill on ${what}: ${does[fault]}…`,
-    leaderOf: (short: string) => `the ${short} leader`,
-    noLeader: 'no leader now',
-    busy: 'another run is changing the lab',
     close: 'Close the drill',
     cancel: 'Cancel the drill',
     cancelRest: 'Cancel',

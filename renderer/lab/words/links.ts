@@ -26,7 +26,6 @@ export const linkWords = {
     /** @param ms until it ends by itself */
     endsIn: (ms: number) => (ms > 0 ? `ends in ${left(ms)}` : 'ending…'),
     someEndIn: (ms: number) => (ms > 0 ? `next ends in ${left(ms)}` : 'ending…'),
-    heal: 'Heal',
     healAll: 'Heal all links',
     healOne: 'Heal this link',
     applying: 'Changing the links…',
@@ -36,7 +35,6 @@ export const linkWords = {
     asking: 'Loading…',
     noChange: 'Nothing: the links are already like this.',
     buildingShort: 'Building quorate/net…',
-    to: 'Bad link to',
     between: (from: string, to: string) => `Delay or cut the link between ${from} and ${to}`,
     /** Further words that find a link in the palette. */
     also: 'latency, jitter, loss, rate',

@@ -1,12 +1,7 @@
 /** Proving the headline. The sentences that the command line also prints are in `shared/text/proof-words.ts`. */
 export const proofWords = {
   proof: {
-    button: 'Prove it…',
-    tip: 'Kills each node while a client writes, and compares the result with this headline',
-    palette: 'Prove the headline…',
-    ask: (headline: string) => `Prove "${headline}"?`,
-    go: (lab: string) => `Prove ${lab}`,
-    skipped: 'Not tried',
+    ask: (headline: string) => `Is "${headline}" true?`,
     claim: (headline: string) => `Headline: ${headline}`,
     table: 'Result for each node',
     columns: { node: 'Node', predicted: 'Predicted', happened: 'Happened', seconds: 'Without writes' },

@@ -28,11 +28,8 @@ export const screenWords = {
     answering: (answering: number, all: number) =>
       `${String(answering)} of ${count(all, 'node')} ${answering === 1 ? 'responds' : 'respond'}`,
     inDatabases: (number: number) => `, in ${String(number)} databases`,
-    cell: (title: string) => `${title}: leader according to each node`,
     askingFor: 'checking',
     noResponse: 'no response yet',
-    repairs: 'Repairs',
-    why: 'Show the cause',
     leaderless: 'needs no leader',
     nobodyHolds: 'no node has a copy',
     more: (number: number, bad: number) =>
@@ -41,7 +38,6 @@ export const screenWords = {
 
   recorder: {
     name: 'Flight recorder',
-    title: 'Recorder',
     slider: 'Time: left and right for the previous and next event, End for live',
     live: 'live',
     noEvents: 'No events yet.',
@@ -115,6 +111,7 @@ export const screenWords = {
     leaderByNode: (database: string) => `Show the leader of ${database} according to each node`,
     groups: { databases: 'Databases', canvas: 'Canvas', dock: 'Dock' },
     dock: 'the dock',
+    recorder: 'the recorder',
     split: 'Split the dock',
     join: 'Unsplit the dock',
     typeAll: 'Type in all terminals',

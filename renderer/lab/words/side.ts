@@ -120,6 +120,8 @@ export const sideWords = {
       unknown: '',
     } satisfies Record<LabView['state'], string>,
     unformed: 'not formed yet',
+    about: (lab: string) => `Show the recipe, settings and connections of ${lab}`,
+    results: 'Results',
     finish: 'Finish deploy',
     members: 'Members',
     membersAll: 'All:',

@@ -3,6 +3,9 @@ import { count } from '../format.ts';
 /** The top bar, the palette, and other parts of every page. */
 export const pageWords = {
   top: {
+    /** Beside the name of a lab, e.g. `MicroOVN · 3 nodes`. */
+    chip: (recipe: string, nodes: number, place?: string) =>
+      [recipe, count(nodes, 'node'), ...(place === undefined ? [] : [`on ${place}`])].join(' · '),
     find: 'Search, or run a command',
     theme: { system: 'Theme: system', light: 'Theme: light', dark: 'Theme: dark' },
     about: 'About Quorate',

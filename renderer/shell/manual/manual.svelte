@@ -12,9 +12,10 @@
     /** A heading of that page to scroll to. It is `''` again afterwards. */
     anchor: string;
     onKeys: () => void;
+    onAbout: () => void;
     onClose: () => void;
   }
-  let { page = $bindable(), anchor = $bindable(), onKeys, onClose }: Props = $props();
+  let { page = $bindable(), anchor = $bindable(), onKeys, onAbout, onClose }: Props = $props();
 
   let pages = $state<HTMLElement | null>(null);
   let text = $state<HTMLElement | null>(null);
@@ -55,6 +56,7 @@
     </article>
   </div>
   {#snippet actions()}
+    <Button onclick={onAbout}>{words.top.about}</Button>
     <Button onclick={onKeys}>{words.manual.keys}</Button>
     <Button onclick={onClose}>{words.common.close}</Button>
   {/snippet}

@@ -9,6 +9,7 @@ import { lxdView, type LxdShape } from './lxd-views.ts';
 import { addressEvents, pacemakerView } from './pacemaker-view.ts';
 import { record } from './record.ts';
 import { labView, type Shape } from './views.ts';
+import { LabPage } from '../lab-page.ts';
 
 /** Takes screenshots of the lab's screen: `node test/e2e/lab/shots.ts PAGE-FOLDER OUT-FOLDER [state…]`, with Node 22.18 or later. */
 const [, , folder = '', out = '', ...only] = process.argv;
@@ -115,10 +116,7 @@ async function showAction(page: Page, door: Door, action: string): Promise<void>
       .getByRole('complementary')
       .getByRole('button', { name: /^Actions/ })
       .click();
-  await page
-    .getByRole('banner')
-    .getByRole('button', { name: /^Actions/ })
-    .click();
+  await new LabPage(page).openActions();
   if (action === 'menu') return;
   const isRun = action === 'run';
   await page.getByRole('menuitem', { name: isRun ? 'Create a storage pool…' : action }).click();
@@ -126,7 +124,7 @@ async function showAction(page: Page, door: Door, action: string): Promise<void>
   door.run(poolRun('done'));
   door.answers['lab.action'] = () => ({ runId: 'run-7' });
   await page.getByRole('dialog').getByRole('button', { name: 'Create a storage pool' }).click();
-  await page.getByText('PENDING').first().waitFor();
+  await page.getByRole('button', { name: 'Close the steps' }).waitFor();
 }
 
 async function showDocuments(page: Page, which: string): Promise<void> {

@@ -243,7 +243,15 @@ export const homeScreens: readonly Screen[] = [
     },
     says: 'No results for "zzz"',
   },
-  { name: 'about', scene: { labs }, act: button('About Quorate'), says: 'Licence' },
+  {
+    name: 'about',
+    scene: { labs },
+    act: async (page) => {
+      await button('Manual')(page);
+      await button('About Quorate')(page);
+    },
+    says: 'Licence',
+  },
   { name: 'keys', scene: { labs }, act: (page) => page.keyboard.press('?'), says: 'F6, Shift+F6' },
   { name: 'manual', scene: { labs }, act: button('Manual'), says: 'Home lists your labs first' },
   { name: 'script', scene: { labs }, act: fromMenu('Show as script…'), says: 'docker network create a-mgmt' },

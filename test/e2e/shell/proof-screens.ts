@@ -2,6 +2,7 @@ import type { Page } from '@playwright/test';
 import { labView } from '../lab/views.ts';
 import { proofRun, proofScene, refuted, trial } from './proofs.ts';
 import { button, type Screen } from './screen.ts';
+import { LabPage } from '../lab-page.ts';
 
 const hash = '#/lab/a';
 const ended = proofScene(proofRun('done', refuted));
@@ -10,14 +11,16 @@ const error = {
   message: 'The engine could not start node-2: no space left on device.',
 } as const;
 
+const ask = async (page: Page) => void (await new LabPage(page).test('Proof'));
+
 async function prove(page: Page): Promise<void> {
-  await button('Prove it…')(page);
-  await button('Prove a')(page);
+  await ask(page);
+  await button('Run the proof')(page);
 }
 
 /** Everything about proofs. */
 export const proofScreens: readonly Screen[] = [
-  { name: 'proof-question', scene: ended, hash, act: button('Prove it…'), says: 'ovn-northd is stopped on node-3' },
+  { name: 'proof-question', scene: ended, hash, act: ask, says: 'ovn-northd is stopped on node-3' },
   {
     name: 'proof-beside-repairs',
     scene: { ...ended, view: labView({ name: 'a', nodes: 3, fate: { 3: 'killed' } }) },

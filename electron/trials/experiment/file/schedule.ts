@@ -53,6 +53,14 @@ export function partitionOf({ shape, sizes, nodes }: Extract<ScheduleStep, { kin
   return shape === 'groups' ? { shape, groups: sizes.map((size) => rest.splice(0, size)) } : { shape, node: nodes[0] };
 }
 
+/** The directions of a step that sets links. @param all the nodes that are meant if it names none */
+export function linksOf(step: Extract<ScheduleStep, { kind: 'link' }>, all: readonly string[]): LinkInput[] {
+  const ends = step.nodes.length > 0 ? step.nodes : all;
+  return (step.oneWay ? ends.slice(0, 1) : ends).flatMap((from) =>
+    ends.flatMap((to) => (to === from ? [] : [{ ...step.fault, from, to }])),
+  );
+}
+
 /** E.g. `Isolate the leader`, or `Isolate node-1` if its nodes are names. @param actions of the recipe */
 export function stepWords(step: ScheduleStep, actions: readonly Pick<ActionInfo, 'id' | 'title'>[]): string {
   const nodes = step.nodes.map(nodeOrRole);

@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Quote } from '../../../shared/model/quote.ts';
   import { quoteSource } from '../../../shared/text/quote-words.ts';
+  import Unbroken from '../../parts/unbroken.svelte';
   import { getLogs } from '../dock/logs-state.svelte.ts';
   import { labWords } from '../words.ts';
 
@@ -13,18 +14,21 @@
 </script>
 
 <figure>
+  <blockquote><Unbroken text={quote.text} /></blockquote>
   <figcaption>
-    {quoteSource(quote)}:
+    {quoteSource(quote)}
     {#if quote.log !== undefined}
       <button type="button" onclick={() => logs.openAt(quote)}>{labWords.side.showInLogs}</button>
     {/if}
   </figcaption>
-  <blockquote>{quote.text}</blockquote>
 </figure>
 
 <style>
   figure {
-    margin: 2px 0 4px;
+    padding: 8px 10px 4px;
+    border: 1px solid var(--line);
+    border-radius: var(--r-4);
+    background: var(--sunken);
   }
   figcaption {
     display: flex;
@@ -32,13 +36,12 @@
     align-items: center;
     justify-content: space-between;
     column-gap: 8px;
-    color: var(--ink-2);
+    min-height: 24px;
+    color: var(--ink-3);
+    font: var(--t-12) var(--sans);
   }
   blockquote {
     margin: 0;
-    padding: 4px 8px;
-    border-radius: var(--r-4);
-    background: var(--surface);
     font: 12px/16px var(--mono);
     overflow-wrap: anywhere;
     user-select: text;
@@ -48,9 +51,8 @@
     padding: 0;
     border: 0;
     background: none;
-    color: var(--ink);
+    color: var(--accent);
     font: inherit;
-    text-decoration: underline;
     cursor: pointer;
   }
 </style>

@@ -1,6 +1,6 @@
 <script lang="ts">
-  import type { MenuEntry, MenuHead } from '../../parts/kinds.ts';
-  import Menu from '../../parts/menu.svelte';
+  import type { MenuEntry, MenuHead } from '../parts/kinds.ts';
+  import Menu from '../parts/menu.svelte';
 
   interface Props {
     /** Where the menu opens, in CSS pixels of the window; null while it is closed. */

@@ -1,0 +1,161 @@
+<script lang="ts">
+  import ChevronDown from '@lucide/svelte/icons/chevron-down';
+  import ChevronRight from '@lucide/svelte/icons/chevron-right';
+  import Zap from '@lucide/svelte/icons/zap';
+  import { DropdownMenu } from 'bits-ui';
+  import { isLetter } from '../../lib/letter.ts';
+  import Icon from '../../parts/icon.svelte';
+  import Mark from '../../parts/mark.svelte';
+  import MenuLines from '../../parts/menu-lines.svelte';
+  import Unbroken from '../../parts/unbroken.svelte';
+  import { labWords } from '../words.ts';
+  import BreakNodes from './break-nodes.svelte';
+  import type { BreakRow, BreakState } from './break-state.svelte.ts';
+
+  interface Props {
+    breaks: BreakState;
+  }
+  let { breaks }: Props = $props();
+
+  const words = labWords.break;
+  const id = $props.id();
+  let pointed = $state<string | null>(null);
+  const rows = $derived(breaks.isOpen ? breaks.rows : { node: [], links: [] });
+  const all = $derived([...rows.node, ...rows.links]);
+  const explained = $derived(all.find((row) => row.id === pointed) ?? all[0]);
+
+  function onkeydowncapture(event: KeyboardEvent): void {
+    const way = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+    const opensMenu = event.target instanceof Element && event.target.hasAttribute('aria-haspopup');
+    // One letter opens this menu, so the user may be typing a text that was meant for a terminal.
+    if (isLetter(event) || event.key === ' ') breaks.close();
+    else if (way === undefined || opensMenu) return;
+    else breaks.choose(breaks.nodes.at((breaks.nodes.indexOf(breaks.node ?? '') + way) % breaks.nodes.length) ?? '');
+    event.preventDefault();
+    event.stopPropagation();
+  }
+</script>
+
+{#snippet cells({ id: row, title, icon, outlook }: BreakRow)}
+  <span class="icon"><Icon {icon} /></span>
+  <span class="words"><span id="{id}-{row}">{title}</span></span>
+  <span class="outlook" id="{id}-{row}-outlook">
+    {#if outlook.mark === undefined}<Icon icon={ChevronRight} size={14} />{:else}<Mark
+        kind={outlook.mark}
+        size={14}
+      />{/if}
+    {outlook.text}
+  </span>
+{/snippet}
+
+{#snippet group(title: string, of: readonly BreakRow[], hasHeads: boolean)}
+  {#if of.length > 0}
+    <DropdownMenu.Group aria-label={title}>
+      <div class="heads" aria-hidden="true">
+        <span>{title}</span>{#if hasHeads}<span>{words.forecast}</span>{/if}
+      </div>
+      {#each of as row (row.id)}
+        {@const shared = {
+          class: 'menu-item',
+          'aria-labelledby': `${id}-${row.id}`,
+          'aria-describedby': `${id}-${row.id}-outlook ${id}-details`,
+          onfocus: () => (pointed = row.id),
+        }}
+        {#if 'items' in row}
+          <DropdownMenu.Sub>
+            <DropdownMenu.SubTrigger {...shared}>{@render cells(row)}</DropdownMenu.SubTrigger>
+            <DropdownMenu.Portal>
+              <DropdownMenu.SubContent class="menu" sideOffset={4} collisionPadding={8} aria-label={row.title}>
+                <MenuLines items={row.items} />
+              </DropdownMenu.SubContent>
+            </DropdownMenu.Portal>
+          </DropdownMenu.Sub>
+        {:else}
+          <DropdownMenu.Item {...shared} onSelect={() => row.run()}>{@render cells(row)}</DropdownMenu.Item>
+        {/if}
+      {/each}
+    </DropdownMenu.Group>
+  {/if}
+{/snippet}
+
+<DropdownMenu.Root bind:open={() => breaks.isOpen, (isOpen) => (isOpen ? breaks.open() : breaks.close())}>
+  <DropdownMenu.Trigger class="menu-button plain" title="{words.name} (B)" disabled={breaks.node === null}>
+    <Icon icon={Zap} />{words.name}<Icon icon={ChevronDown} size={14} />
+  </DropdownMenu.Trigger>
+  <DropdownMenu.Portal>
+    <DropdownMenu.Content
+      class="menu break"
+      align="end"
+      sideOffset={6}
+      collisionPadding={8}
+      preventScroll={false}
+      {onkeydowncapture}
+      aria-label={labWords.node.breakName(breaks.node ?? '')}
+    >
+      <div class="head"><b aria-hidden="true">{words.name}</b><BreakNodes {breaks} /></div>
+      {@render group(words.node, rows.node, true)}
+      {@render group(words.links, rows.links, rows.node.length === 0)}
+      <p class="details" id="{id}-details" aria-hidden="true">
+        <Unbroken text={(explained?.details() ?? []).map((sentence) => `${sentence}.`).join(' ')} />
+      </p>
+    </DropdownMenu.Content>
+  </DropdownMenu.Portal>
+</DropdownMenu.Root>
+
+<style>
+  :global(.menu.break) {
+    width: 476px;
+    max-width: calc(100vw - 16px);
+    padding: 0 6px;
+    box-shadow: var(--e-3);
+  }
+  :global(.menu.break .menu-item) {
+    padding: 5px 10px;
+  }
+  .head {
+    display: flex;
+    justify-content: space-between;
+    align-items: center;
+    gap: 12px;
+    margin: 0 -6px;
+    padding: 10px 16px;
+    border-bottom: 1px solid var(--line);
+  }
+  .heads {
+    display: flex;
+    justify-content: space-between;
+    padding: 12px 10px 4px;
+    color: var(--ink-3);
+    font: var(--t-12) var(--sans);
+  }
+  .icon {
+    padding-top: 2px;
+    color: var(--ink-2);
+  }
+  .words {
+    flex: 1;
+  }
+  .heads span + span,
+  .outlook {
+    flex: none;
+    width: 228px;
+  }
+  .outlook {
+    display: flex;
+    align-items: center;
+    gap: 6px;
+    color: var(--ink-2);
+    font-size: 12px;
+  }
+  .details {
+    /* Four lines, so that the menu keeps its size while the pointer moves. */
+    min-height: 97px;
+    margin: 8px -6px 0;
+    padding: 12px 16px;
+    border-top: 1px solid var(--line);
+    background: var(--sunken);
+    color: var(--ink-2);
+    font-size: 12px;
+    line-height: 18px;
+  }
+</style>

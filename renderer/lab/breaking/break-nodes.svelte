@@ -1,0 +1,97 @@
+<script lang="ts">
+  import ChevronRight from '@lucide/svelte/icons/chevron-right';
+  import { DropdownMenu } from 'bits-ui';
+  import Glyph from '../../parts/glyph.svelte';
+  import Icon from '../../parts/icon.svelte';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { labWords } from '../words.ts';
+  import type { BreakState } from './break-state.svelte.ts';
+  import { leaderNote } from './expect.ts';
+
+  interface Props {
+    breaks: BreakState;
+  }
+  let { breaks }: Props = $props();
+
+  const lab = getLab();
+  const words = labWords.break;
+  /** Letters of the names that fit side by side. */
+  const room = 30;
+  const noteOf = (node: string) => (lab.live === null ? null : leaderNote(lab.live, node));
+  const nameOf = (node: string) => [node, noteOf(node) ?? []].flat().join(', ');
+</script>
+
+{#snippet content(node: string)}
+  {#if noteOf(node) !== null}<Glyph kind="leader" size={14} />{/if}{node}
+{/snippet}
+
+<!-- The node that the Break menu is about. The keys left and right also choose it. -->
+{#if breaks.nodes.join('').length <= room}
+  <div class="nodes" role="group" aria-label={words.node}>
+    {#each breaks.nodes as node (node)}
+      <button
+        role="menuitemradio"
+        tabindex="-1"
+        aria-checked={node === breaks.node}
+        aria-label={nameOf(node)}
+        title={nameOf(node)}
+        onclick={() => breaks.choose(node)}>{@render content(node)}</button
+      >
+    {/each}
+  </div>
+{:else}
+  <DropdownMenu.Sub>
+    <DropdownMenu.SubTrigger class="menu-button plain" aria-label={words.otherNode(nameOf(breaks.node ?? ''))}>
+      {@render content(breaks.node ?? '')}<Icon icon={ChevronRight} size={14} />
+    </DropdownMenu.SubTrigger>
+    <DropdownMenu.Portal>
+      <DropdownMenu.SubContent class="menu" sideOffset={4} collisionPadding={8} aria-label={words.node}>
+        <DropdownMenu.RadioGroup value={breaks.node ?? ''} onValueChange={(node) => breaks.choose(node)}>
+          {#each breaks.nodes as node (node)}
+            <DropdownMenu.RadioItem class="menu-item" value={node} closeOnSelect={false} aria-label={nameOf(node)}>
+              <span class:chosen={node === breaks.node}>{node}</span><span class="dim t12 note"
+                >{noteOf(node) ?? ''}</span
+              >
+            </DropdownMenu.RadioItem>
+          {/each}
+        </DropdownMenu.RadioGroup>
+      </DropdownMenu.SubContent>
+    </DropdownMenu.Portal>
+  </DropdownMenu.Sub>
+{/if}
+
+<style>
+  .nodes {
+    display: flex;
+    padding: 1px;
+    border-radius: 5px;
+    background: var(--hover);
+  }
+  button {
+    display: flex;
+    align-items: center;
+    gap: 4px;
+    height: 26px;
+    padding: 0 8px;
+    border: 1px solid transparent;
+    border-radius: var(--r-4);
+    background: none;
+    color: var(--ink-2);
+    font-size: 12px;
+    white-space: nowrap;
+    cursor: pointer;
+  }
+  button[aria-checked='true'] {
+    border-color: var(--edge);
+    background: var(--surface);
+    color: var(--ink);
+  }
+  .chosen {
+    color: var(--accent);
+    font-weight: var(--strong);
+  }
+  .note {
+    margin-left: auto;
+    padding-top: 2px;
+  }
+</style>

@@ -1,0 +1,26 @@
+<script lang="ts">
+  import { labWords } from '../words.ts';
+
+  interface Props {
+    /** Counted from 1. */
+    number: number;
+  }
+  let { number }: Props = $props();
+</script>
+
+<span class="figures" role="img" aria-label={labWords.incident.fault(number)}>{number}</span>
+
+<style>
+  span {
+    display: inline-grid;
+    flex: none;
+    place-items: center;
+    min-width: 16px;
+    height: 16px;
+    padding: 0 3px;
+    border-radius: 8px;
+    background: var(--ink);
+    color: var(--surface);
+    font: var(--strong) 11px/16px var(--sans);
+  }
+</style>

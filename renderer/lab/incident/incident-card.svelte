@@ -1,0 +1,181 @@
+<script lang="ts">
+  import CornerDownRight from '@lucide/svelte/icons/corner-down-right';
+  import { clockTime } from '../../lib/format.ts';
+  import Icon from '../../parts/icon.svelte';
+  import Mark from '../../parts/mark.svelte';
+  import RichText from '../../parts/rich-text.svelte';
+  import Unbroken from '../../parts/unbroken.svelte';
+  import type { Repair } from '../actions/repair.ts';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { labWords } from '../words.ts';
+  import FaultNumber from './fault-number.svelte';
+  import Fold from './fold.svelte';
+  import IncidentHead from './incident-head.svelte';
+  import { getIncident, type Incident } from './incident-state.svelte.ts';
+  import RepairButton from './repair-button.svelte';
+  import WarningText from './warning-text.svelte';
+
+  interface Props {
+    incident: Incident;
+  }
+  let { incident }: Props = $props();
+
+  const lab = getLab();
+  const card = getIncident();
+  const words = labWords.incident;
+  const { faults, verdict, risks, risky } = $derived(incident);
+  const [repair, ...others] = $derived(incident.safe);
+  const offered = $derived([...incident.safe, ...risky].map(({ id }) => id));
+  const causes = $derived(faults.flatMap(({ kind, causes: all }) => (kind === 'links' ? [] : all)));
+  /** A kill or a cut needs no reason. What the software makes of it is told instead, if possible in its own words. */
+  const told = $derived(
+    causes.length > 0 ? undefined : (incident.effects.find(({ quote }) => quote !== undefined) ?? incident.effects[0]),
+  );
+  /** Beside the button that ends the fault, advice about its effect would be a second story. */
+  const hasAdvice = $derived(told === undefined || repair === undefined);
+  const why = $derived(told === undefined ? causes : [told]);
+  const effects = $derived(incident.effects.filter((one) => one !== told || (!hasAdvice && one.fix !== undefined)));
+  const linksEnd = $derived(Math.min(...lab.faults.all.map(({ until }) => until ?? Infinity)));
+  const allEnd = $derived(lab.faults.all.every(({ until }) => until === linksEnd));
+</script>
+
+{#snippet command({ remedy }: Repair)}
+  {#if remedy.do === 'type'}<code class="sub"><Unbroken text={remedy.command} /></code>{/if}
+{/snippet}
+
+<section class="card" class:open={!card.isFolded} data-region="incident" aria-label={words.name}>
+  <IncidentHead {incident} />
+  {#if !card.isFolded}
+    <!-- It can be focused, so that the keyboard can scroll it. -->
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+    <div class="story" tabindex="0" role="group" aria-label={incident.title}>
+      {#if faults.length > 0}
+        <h3>{words.happened}</h3>
+        <ol>
+          {#each faults as { key, happened, at }, index (key)}
+            <li>
+              <FaultNumber number={index + 1} />
+              <span><Unbroken text={happened} /></span>
+              {#if at !== null}<time>{clockTime(at)}</time>{/if}
+            </li>
+          {/each}
+          <li>
+            <span class="dim"><Icon icon={CornerDownRight} /></span>
+            <span><Unbroken text={verdict.text} /></span>
+            <time>{words.now}</time>
+          </li>
+        </ol>
+        {#if linksEnd !== Infinity}
+          <p class="sub t12 figures" role="timer">
+            {labWords.links.bad}: {(allEnd ? labWords.links.endsIn : labWords.links.someEndIn)(linksEnd - lab.now)}
+          </p>
+        {/if}
+      {/if}
+      {#if why.length > 0}
+        <h3>{words.why}</h3>
+        <div class="why">
+          {#each why as warning, index (index)}<WarningText {warning} {offered} {hasAdvice} />{/each}
+        </div>
+      {/if}
+      {#if risks.length > 0}
+        <h3>{words.atRisk}</h3>
+        <ul>
+          {#each risks as risk (risk)}<li><Mark kind="warn" /><span><Unbroken text={risk} /></span></li>{/each}
+        </ul>
+      {/if}
+    </div>
+    <div class="ways">
+      {#if repair !== undefined}
+        <div class="repair" role="group" aria-label={words.repairs}>
+          <RepairButton {repair} isPrimary />
+          {@render command(repair)}
+        </div>
+      {:else if risky.length > 0}<p class="repair sub">{words.noSafeWay}</p>{/if}
+      <Fold title={words.otherWays} count={others.length}>
+        {#each others as other (other.id)}
+          <li class="way"><RepairButton repair={other} small />{@render command(other)}</li>
+        {/each}
+      </Fold>
+      <Fold title={words.riskyWays} count={risky.length} open={repair === undefined}>
+        {#each risky as way (way.id)}
+          <li class="way">
+            <p class="t12"><RichText text={way.cost ?? ''} /></p>
+            <RepairButton repair={way} small />
+          </li>
+        {/each}
+      </Fold>
+      <Fold title={words.effects} count={effects.length}>
+        {#each effects as warning, index (index)}<li><WarningText {warning} {offered} /></li>{/each}
+      </Fold>
+    </div>
+  {/if}
+</section>
+
+<style>
+  .card {
+    display: flex;
+    flex-direction: column;
+  }
+  .story {
+    flex: 1 1 auto;
+    min-height: 72px;
+    padding: 0 20px 16px;
+    overflow-y: auto;
+    scrollbar-width: thin;
+    outline-offset: -2px;
+  }
+  .ways {
+    flex: 0 0 auto;
+    max-height: 60%;
+    overflow-y: auto;
+    scrollbar-width: thin;
+  }
+  h3 {
+    margin: 18px 0 6px;
+    color: var(--ink-3);
+    font: var(--regular) var(--t-12) var(--sans);
+  }
+  h3:first-child {
+    margin-top: 0;
+  }
+  .story li {
+    display: grid;
+    grid-template-columns: 16px minmax(0, 1fr) auto;
+    gap: 8px;
+    margin-bottom: 2px;
+    overflow-wrap: anywhere;
+  }
+  .story li > :global(:first-child) {
+    margin-top: 2px;
+  }
+  time {
+    color: var(--ink-3);
+    font-size: 12px;
+  }
+  .why {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 12px;
+  }
+  .repair {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 8px;
+    padding: 16px 20px;
+    border-top: 1px solid var(--line);
+  }
+  .repair > :global(button) {
+    height: 32px;
+  }
+  code {
+    line-height: 16px;
+    overflow-wrap: anywhere;
+  }
+  .way {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    justify-items: start;
+    gap: 6px;
+    overflow-wrap: anywhere;
+  }
+</style>

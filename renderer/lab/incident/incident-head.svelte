@@ -1,0 +1,80 @@
+<script lang="ts">
+  import ChevronDown from '@lucide/svelte/icons/chevron-down';
+  import ChevronUp from '@lucide/svelte/icons/chevron-up';
+  import { tick } from 'svelte';
+  import Button from '../../parts/button.svelte';
+  import Unbroken from '../../parts/unbroken.svelte';
+  import { labWords } from '../words.ts';
+  import { getIncident, type Incident } from './incident-state.svelte.ts';
+  import RepairButton from './repair-button.svelte';
+
+  interface Props {
+    incident: Incident;
+    /** All in one line, for the top of the canvas. */
+    isLine?: boolean;
+  }
+  let { incident, isLine = false }: Props = $props();
+
+  const card = getIncident();
+  const words = labWords.incident;
+  const [repair] = $derived(incident.safe);
+
+  /** The card can move between the canvas and the column, and the keyboard goes with it. */
+  async function toggle(): Promise<void> {
+    card.fold(!card.isFolded);
+    await tick();
+    document.getElementById('incident-toggle')?.focus();
+  }
+</script>
+
+<div class="head" class:line={isLine}>
+  <h2 class:cut={isLine} title={incident.title}><Unbroken text={incident.title} /></h2>
+  {#if card.isFolded && repair !== undefined}
+    <div class="repair" role="group" aria-label={words.repairs}><RepairButton {repair} isPrimary small={isLine} /></div>
+  {/if}
+  <Button
+    id="incident-toggle"
+    kind="quiet"
+    small
+    icon={card.isFolded ? ChevronDown : ChevronUp}
+    name={card.isFolded ? words.unfold : words.fold}
+    aria-expanded={!card.isFolded}
+    onclick={() => void toggle()}
+  />
+</div>
+
+<style>
+  .head {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
+    gap: 8px;
+    align-items: start;
+    padding: 14px 14px 12px 20px;
+  }
+  h2 {
+    padding-top: 2px;
+    overflow-wrap: anywhere;
+  }
+  .repair {
+    display: grid;
+    grid-area: 2 / 1 / auto / -1;
+    grid-template-columns: minmax(0, 1fr);
+    margin-right: 6px;
+  }
+  .line {
+    display: flex;
+    align-items: center;
+    padding: 3px 3px 3px 12px;
+  }
+  .line h2 {
+    padding: 0;
+    font-size: 13px;
+  }
+  .line .repair {
+    flex: none;
+    margin: 0;
+  }
+  .line > :global(button) {
+    flex: none;
+  }
+</style>

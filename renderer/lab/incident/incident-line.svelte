@@ -1,0 +1,25 @@
+<script lang="ts">
+  import { labWords } from '../words.ts';
+  import IncidentHead from './incident-head.svelte';
+  import type { Incident } from './incident-state.svelte.ts';
+
+  interface Props {
+    incident: Incident;
+  }
+  let { incident }: Props = $props();
+</script>
+
+<!-- The folded card, on a canvas that has nothing beside it. -->
+<section data-region="incident" aria-label={labWords.incident.name}><IncidentHead {incident} isLine /></section>
+
+<style>
+  section {
+    min-width: 0;
+    margin-left: auto;
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-8);
+    background: var(--surface);
+    box-shadow: var(--e-1);
+    pointer-events: auto;
+  }
+</style>

@@ -1,0 +1,37 @@
+<script lang="ts">
+  import type { Warning } from '../../../shared/model/lab.ts';
+  import RichText from '../../parts/rich-text.svelte';
+  import { getLab } from '../lab-state.svelte.ts';
+  import Quote from './quote.svelte';
+
+  interface Props {
+    warning: Warning;
+    /** The commands of the repairs that have a button in the card. */
+    offered: readonly string[];
+    hasAdvice?: boolean;
+  }
+  let { warning, offered, hasAdvice = true }: Props = $props();
+
+  const lab = getLab();
+  /** There are no actions for a past view. */
+  const advice = $derived(lab.past.shown === null);
+</script>
+
+<div class="warning" role="note">
+  <p><RichText {advice} {offered} text={warning.message} /></p>
+  {#if warning.quote !== undefined}<Quote quote={warning.quote} />{/if}
+  {#if hasAdvice && warning.fix}<p class="sub fix"><RichText {advice} {offered} text={warning.fix} /></p>{/if}
+</div>
+
+<style>
+  .warning {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 6px;
+    overflow-wrap: anywhere;
+  }
+  .fix {
+    font-size: 12px;
+    line-height: 18px;
+  }
+</style>

@@ -1,0 +1,28 @@
+<script lang="ts">
+  import Mark from '../../parts/mark.svelte';
+  import { labWords } from '../words.ts';
+  import { getLinks } from './link-tasks.svelte.ts';
+
+  const links = getLinks();
+  const words = labWords.links;
+</script>
+
+<!-- On the canvas, because the form that began the change can be closed meanwhile. -->
+{#if links.isChanging}
+  <p><Mark kind="run" size={14} />{links.buildLine === null ? words.applying : words.buildingShort}</p>
+{/if}
+
+<style>
+  p {
+    display: flex;
+    gap: 8px;
+    align-items: center;
+    height: 30px;
+    padding: 0 8px;
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-4);
+    background: var(--surface);
+    font: var(--t-12) var(--sans);
+    white-space: nowrap;
+  }
+</style>

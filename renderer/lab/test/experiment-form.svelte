@@ -1,0 +1,167 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { largestFile } from '../../../shared/model/checked-file.ts';
+  import { maxSeed, type ExperimentSource, type FirstFault } from '../../../shared/model/experiment.ts';
+  import type { LabView } from '../../../shared/model/lab.ts';
+  import { linkForecast } from '../../../shared/verdict/link-forecast.ts';
+  import { toBase64 } from '../../lib/base64.ts';
+  import { chooseFile } from '../../lib/chosen-file.ts';
+  import { latestAnswer } from '../../lib/latest-answer.svelte.ts';
+  import { OwnFailure } from '../../lib/own-failure.svelte.ts';
+  import { words as pageWords } from '../../lib/words.ts';
+  import Button from '../../parts/button.svelte';
+  import Choice from '../../parts/choice.svelte';
+  import Failure from '../../parts/failure.svelte';
+  import Unbroken from '../../parts/unbroken.svelte';
+  import Problems from '../../walkthrough/problems.svelte';
+  import { forecast } from '../breaking/expect.ts';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { labWords } from '../words.ts';
+  import TestFrame from './test-frame.svelte';
+  import type { AskedTest, TestState } from './test-state.svelte.ts';
+
+  interface Props {
+    view: LabView;
+    asked: AskedTest;
+    tests: TestState;
+  }
+  let { view, asked, tests }: Props = $props();
+
+  const { name: lab, client } = getLab();
+  const { test } = labWords;
+  const words = test.experiment;
+  /** Short, so that it is easy to pass on. */
+  const newSeed = () => Math.floor(Math.random() * 100_000);
+  /** It answers the sheet's question best. */
+  const usual = 'split-brain';
+
+  const shipped = latestAnswer(() => client.call('experiment.list', { lab }));
+  const reading = new OwnFailure();
+  let picked = $state.raw<{ readonly shipped: string } | 'seed' | 'file' | null>(
+    untrack(() => (asked.seed === undefined ? null : 'seed')),
+  );
+  let seed = $state<number | null>(untrack(() => asked.seed ?? newSeed()));
+  let file = $state.raw<{ readonly content: string; readonly fileName: string } | null>(null);
+  /** The source that the user has allowed to erase data, so that another one begins without. */
+  let forced = $state.raw<ExperimentSource | null>(null);
+
+  const cards = $derived(shipped.value?.toSorted((a, b) => Number(b.name === usual) - Number(a.name === usual)) ?? []);
+  const chosen = $derived.by(() => {
+    if (picked !== null || shipped.value === null) return picked;
+    const first = cards.find(({ name }) => name === asked.shipped) ?? cards[0];
+    return first === undefined ? 'seed' : { shipped: first.name };
+  });
+  const source = $derived.by((): ExperimentSource | null => {
+    if (chosen !== 'seed') return chosen === 'file' ? file : chosen;
+    return seed !== null && Number.isInteger(seed) && seed >= 0 && seed <= maxSeed ? { seed } : null;
+  });
+  const preview = latestAnswer(() => (source === null ? null : client.call('experiment.preview', { lab, source })));
+  const force = $derived(source !== null && forced === source);
+  const error = $derived((chosen === 'file' ? reading.error : null) ?? preview.error ?? shipped.error);
+  const command = $derived.by(() => {
+    if (source === null || preview.value?.problems.length !== 0) return null;
+    const which =
+      'seed' in source
+        ? ['--seed', String(source.seed)]
+        : ['shipped' in source ? source.shipped : `./${source.fileName}`];
+    return ['experiment', lab, ...which, ...(force ? ['--force'] : [])];
+  });
+
+  function forecastOf(fault: FirstFault): string {
+    const sentences = 'lost' in fault ? forecast(view, fault.lost) : linkForecast(view, fault.links, fault.how);
+    return (sentences.length === 0 ? [labWords.break.noVote] : sentences).map((one) => `${one}.`).join(' ');
+  }
+
+  async function readFile(): Promise<void> {
+    const next = (await chooseFile('application/yaml', ['.yaml', '.yml', '.json'], false))?.file;
+    if (next === undefined) return;
+    file = null;
+    if (next.size > largestFile) throw new Error(pageWords.home.fileTooLarge(largestFile / 1024));
+    file = { content: toBase64(new Uint8Array(await next.arrayBuffer())), fileName: next.name };
+  }
+
+  async function start(): Promise<void> {
+    if (source !== null) await tests.follow('experiment', client.call('lab.experiment', { lab, source, force }));
+  }
+</script>
+
+<TestFrame {tests} {start} {command} {error} go={words.go}>
+  {#snippet choices()}
+    <div role="radiogroup" aria-label={words.source}>
+      <h3>{words.source}</h3>
+      {#each cards as { name, title } (name)}
+        <Choice
+          group="experiment"
+          {title}
+          checked={typeof chosen === 'object' && chosen?.shipped === name}
+          onChoose={() => (picked = { shipped: name })}
+        />
+      {/each}
+      <Choice group="experiment" title={words.seed} checked={chosen === 'seed'} onChoose={() => (picked = 'seed')}>
+        <div class="row">
+          <input type="number" min="0" max={maxSeed} aria-label={words.seedField} bind:value={seed} />
+          <Button small onclick={() => (seed = newSeed())}>{words.draw}</Button>
+        </div>
+      </Choice>
+      <Choice
+        group="experiment"
+        title={words.file}
+        note={file?.fileName ?? ''}
+        checked={chosen === 'file'}
+        onChoose={() => (picked = 'file')}
+      >
+        <Button small onclick={() => void reading.attempt(readFile())}>{words.choose}</Button>
+      </Choice>
+    </div>
+  {/snippet}
+  {#if preview.value !== null && source !== null}
+    {@const { title, description, steps, waits, problems, mayErase, firstFault } = preview.value}
+    {#if problems.length > 0}
+      <Problems title={words.mistakes(problems.length)} {problems} />
+    {:else}
+      <div>
+        <h2>{title}</h2>
+        <p class="sub">{description} {words.lasts(waits)}</p>
+      </div>
+      <dl>
+        {#if firstFault !== null}
+          <dt>{test.forecast}</dt>
+          <dd><b>{words.first(firstFault.title)}</b> <Unbroken text={forecastOf(firstFault)} /></dd>
+        {/if}
+        <dt>{test.data}</dt>
+        <dd>
+          {#if !force}<p>{words.data}</p>{/if}
+          {#if mayErase}
+            <label>
+              <input type="checkbox" checked={force} onchange={() => (forced = force ? null : source)} />
+              <span>{words.force}. <span class="sub">{words.forceNote}</span></span>
+            </label>
+          {/if}
+        </dd>
+        <dt>{test.afterwards}</dt>
+        <dd>{words.afterwards}</dd>
+        <dt>{test.plan}</dt>
+        <dd>
+          <ol>
+            {#each steps as step, index (index)}<li>{step}</li>{/each}
+          </ol>
+        </dd>
+      </dl>
+    {/if}
+  {:else if chosen === 'seed' && source === null}
+    <Failure error={{ message: words.badSeed(maxSeed) }} />
+  {:else if error === null}
+    <p class="dim">{chosen === 'file' && file === null ? words.noFile : test.loading}</p>
+  {/if}
+</TestFrame>
+
+<style>
+  input[type='number'] {
+    width: 112px;
+    height: 24px;
+    padding: 0 8px;
+    border: 1px solid var(--edge);
+    border-radius: var(--r-4);
+    background: var(--surface);
+  }
+</style>

@@ -1,0 +1,69 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import type { LabView } from '../../../shared/model/lab.ts';
+  import { proofLimit } from '../../../shared/model/proof.ts';
+  import { proofNotice } from '../../../shared/text/proof-words.ts';
+  import { latestAnswer } from '../../lib/latest-answer.svelte.ts';
+  import Mark from '../../parts/mark.svelte';
+  import Unbroken from '../../parts/unbroken.svelte';
+  import { lossOutlook } from '../breaking/outlook.ts';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { labWords } from '../words.ts';
+  import TestFrame from './test-frame.svelte';
+  import type { TestState } from './test-state.svelte.ts';
+
+  interface Props {
+    view: LabView;
+    tests: TestState;
+  }
+  let { view, tests }: Props = $props();
+
+  const { name: lab, client } = getLab();
+  const { test } = labWords;
+  const words = test.proof;
+  const preview = latestAnswer(() => untrack(() => client.call('proof.preview', { lab, nodes: [] })));
+  const start = () => tests.follow('prove', client.call('lab.prove', { lab, nodes: [], limit: proofLimit.usual }));
+</script>
+
+<TestFrame {tests} {start} go={words.go} command={preview.value === null ? null : ['prove', lab]} error={preview.error}>
+  {#snippet choices()}
+    {#if preview.value !== null}
+      <h3>{words.nodes}</h3>
+      <!-- It can be focused, so that the keyboard can scroll many nodes. -->
+      <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+      <ul tabindex="0" aria-label={test.forecast}>
+        {#each preview.value.nodes as node (node)}
+          {@const { mark, text } = lossOutlook(view, node)}
+          <li><Mark kind={mark} /><b>{node}</b><span class="sub t12">{text}</span></li>
+        {/each}
+        {#each preview.value.skipped as { node, why } (node)}
+          <li><Mark kind="todo" /><b>{node}</b><span class="sub t12">{words.skipped(why)}</span></li>
+        {/each}
+      </ul>
+    {/if}
+  {/snippet}
+  {#if preview.value !== null}
+    {@const [plan = '', ...afterwards] = proofNotice(preview.value)}
+    <h2><Unbroken text={labWords.proof.ask(preview.value.headline)} /></h2>
+    <dl>
+      <dt>{test.plan}</dt>
+      <dd><Unbroken text={plan} /></dd>
+      <dt>{test.afterwards}</dt>
+      <dd><Unbroken text={afterwards.join(' ')} /></dd>
+    </dl>
+  {:else if preview.error === null}<p class="dim">{test.loading}</p>{/if}
+</TestFrame>
+
+<style>
+  li {
+    display: grid;
+    grid-template-columns: 16px minmax(0, 1fr);
+    align-items: center;
+    column-gap: 8px;
+    padding: 6px 8px;
+    overflow-wrap: anywhere;
+  }
+  li span {
+    grid-column: 2;
+  }
+</style>

@@ -1,0 +1,18 @@
+<script lang="ts">
+  import type { RunView } from '../../../shared/model/run.ts';
+  import { getShell } from '../../lib/shell.svelte.ts';
+  import Button from '../../parts/button.svelte';
+  import { routeOfResult, storedResultOf } from '../../results/links.ts';
+  import { labWords } from '../words.ts';
+
+  interface Props {
+    /** A drill, a proof or an experiment. */
+    run: RunView;
+  }
+  let { run }: Props = $props();
+
+  const shell = getShell();
+  const route = $derived(storedResultOf(shell, run) === undefined ? null : routeOfResult(run));
+</script>
+
+{#if route !== null}<Button small onclick={() => shell.router.go(route)}>{labWords.test.result}</Button>{/if}

@@ -1,0 +1,138 @@
+<script lang="ts">
+  import Play from '@lucide/svelte/icons/play';
+  import type { Snippet } from 'svelte';
+  import type { WireError } from '../../../shared/errors.ts';
+  import { shellLine } from '../../../shared/text/shell-line.ts';
+  import { OwnFailure } from '../../lib/own-failure.svelte.ts';
+  import { words as pageWords } from '../../lib/words.ts';
+  import Button from '../../parts/button.svelte';
+  import Failure from '../../parts/failure.svelte';
+  import TypedCommand from '../../parts/typed-command.svelte';
+  import { labWords } from '../words.ts';
+  import type { TestState } from './test-state.svelte.ts';
+
+  interface Props {
+    tests: TestState;
+    /** The words after `quorate` that start the same test. Null while it cannot be started. */
+    command: readonly string[] | null;
+    /** Title of the button that starts it. */
+    go: string;
+    /** @throws the backend's refusal */
+    start: () => Promise<void>;
+    /** Why there is no plan. */
+    error?: WireError | null;
+    /** At the left: what can be chosen. */
+    choices: Snippet;
+    /** The plan and the forecast. */
+    children: Snippet;
+  }
+  let { tests, command, go, start, error = null, choices, children }: Props = $props();
+
+  const failure = new OwnFailure();
+  let isStarting = $state(false);
+  /** The command that `failure` is about. */
+  let tried = $state('');
+  const line = $derived(command === null ? '' : shellLine(['quorate', ...command]));
+  const shown = $derived((tried === line ? failure.error : null) ?? error);
+
+  async function run(): Promise<void> {
+    tried = line;
+    isStarting = true;
+    if (await failure.attempt(start())) tests.close();
+    isStarting = false;
+  }
+</script>
+
+<div class="columns">
+  <div class="choices">{@render choices()}</div>
+  <!-- It can be focused, so that the keyboard can scroll a long plan. -->
+  <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+  <section tabindex="0" aria-label={labWords.test.plan}>
+    {#if shown !== null}<Failure error={shown} />
+    {:else if tests.obstacle !== null && !isStarting}<p class="sub">{tests.obstacle}.</p>{/if}
+    {@render children()}
+  </section>
+</div>
+<div class="foot">
+  <div class="grow">
+    {#if line !== ''}<TypedCommand lines={[line]} />{/if}
+  </div>
+  <Button onclick={tests.close}>{pageWords.common.cancel}</Button>
+  <Button
+    kind="primary"
+    icon={Play}
+    disabled={command === null || tests.obstacle !== null}
+    busy={isStarting}
+    onclick={() => void run()}>{go}</Button
+  >
+</div>
+
+<style>
+  /* A fixed height, so that the choices stay under the pointer when the plan changes. */
+  .columns {
+    display: grid;
+    grid-template: clamp(160px, 100vh - 330px, 392px) / 300px minmax(0, 1fr);
+    margin: 0 -24px;
+    border: solid var(--line);
+    border-width: 1px 0;
+  }
+  .columns > * {
+    overflow-y: auto;
+    scrollbar-width: thin;
+  }
+  .choices {
+    padding: 12px 12px 12px 16px;
+    border-right: 1px solid var(--line);
+  }
+  .choices :global(h3) {
+    padding: 4px 8px;
+    color: var(--ink-3);
+    font: var(--regular) var(--t-12) var(--sans);
+  }
+  section {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    align-content: start;
+    gap: 12px;
+    padding: 16px 24px;
+    outline-offset: -2px;
+    overflow-wrap: anywhere;
+  }
+  section :global(dl) {
+    display: grid;
+    grid-template-columns: 84px minmax(0, 1fr);
+    gap: 12px;
+  }
+  section :global(dt) {
+    color: var(--ink-3);
+    font-size: 12px;
+  }
+  section :global(ol) {
+    padding-left: 24px;
+    list-style: decimal;
+  }
+  section :global(li::marker) {
+    color: var(--ink-3);
+  }
+  section :global(label) {
+    display: flex;
+    gap: 8px;
+    cursor: pointer;
+  }
+  section :global([type='checkbox']) {
+    flex: none;
+    width: 16px;
+    height: 16px;
+    margin: 2px 0 0;
+    accent-color: var(--accent);
+  }
+  .foot {
+    display: flex;
+    align-items: center;
+    gap: 8px;
+    padding-top: 16px;
+  }
+  .foot > :global(button) {
+    flex: none;
+  }
+</style>

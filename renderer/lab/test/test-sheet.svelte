@@ -1,0 +1,106 @@
+<script lang="ts">
+  import FlaskConical from '@lucide/svelte/icons/flask-conical';
+  import ShieldCheck from '@lucide/svelte/icons/shield-check';
+  import Timer from '@lucide/svelte/icons/timer';
+  import type { LabView } from '../../../shared/model/lab.ts';
+  import Dialog from '../../parts/dialog.svelte';
+  import Icon from '../../parts/icon.svelte';
+  import type { DrillTasks } from '../drill/drill-tasks.svelte.ts';
+  import { labWords } from '../words.ts';
+  import DrillForm from './drill-form.svelte';
+  import ExperimentForm from './experiment-form.svelte';
+  import ProofForm from './proof-form.svelte';
+  import { testKinds, type AskedTest, type TestState } from './test-state.svelte.ts';
+
+  interface Props {
+    view: LabView;
+    asked: AskedTest;
+    tests: TestState;
+    drills: DrillTasks;
+  }
+  let { view, asked, tests, drills }: Props = $props();
+
+  const words = labWords.test;
+  const icons = { drill: Timer, proof: ShieldCheck, experiment: FlaskConical };
+  const id = $props.id();
+  let kinds = $state<HTMLElement | null>(null);
+</script>
+
+<Dialog
+  open
+  title={words.title(view.name)}
+  width={1000}
+  onClose={tests.close}
+  focus={() => kinds?.querySelector<HTMLElement>(':checked') ?? null}
+>
+  <div class="kinds" role="radiogroup" aria-label={words.kind} bind:this={kinds}>
+    {#each testKinds as kind (kind)}
+      {@const { name, question, does } = words.kinds[kind]}
+      <label>
+        <input
+          type="radio"
+          name="{id}-kind"
+          checked={asked.kind === kind}
+          aria-label="{name}: {question}"
+          aria-describedby="{id}-{kind}"
+          onchange={() => tests.open({ ...asked, kind })}
+        />
+        <span class="name"><Icon icon={icons[kind]} size={14} />{name}</span>
+        <b>{question}</b>
+        <span class="sub t12" id="{id}-{kind}">{does}</span>
+      </label>
+    {/each}
+  </div>
+  {#if asked.kind === 'drill'}<DrillForm {view} {asked} {tests} {drills} />
+  {:else if asked.kind === 'proof'}<ProofForm {view} {tests} />
+  {:else}<ExperimentForm {view} {asked} {tests} />{/if}
+</Dialog>
+
+<style>
+  .kinds {
+    display: grid;
+    grid-template-columns: repeat(3, minmax(0, 1fr));
+    gap: 12px;
+    margin-bottom: 16px;
+  }
+  label {
+    position: relative;
+    display: grid;
+    align-content: start;
+    gap: 4px;
+    padding: 12px 14px;
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-8);
+    cursor: pointer;
+  }
+  label:hover {
+    background: var(--hover);
+  }
+  label:has(:checked) {
+    border-color: var(--accent);
+    background: color-mix(in srgb, var(--accent-soft) 45%, var(--surface));
+    box-shadow: 0 0 0 1px var(--accent);
+  }
+  input {
+    position: absolute;
+    top: 12px;
+    right: 12px;
+    width: 16px;
+    height: 16px;
+    margin: 0;
+    accent-color: var(--accent);
+  }
+  .name {
+    display: flex;
+    align-items: center;
+    gap: 6px;
+    color: var(--ink-2);
+    font: var(--strong) var(--t-12) var(--sans);
+  }
+  :checked + .name {
+    color: var(--accent);
+  }
+  b {
+    font-size: 15px;
+  }
+</style>

@@ -1,0 +1,60 @@
+<script lang="ts">
+  import { resultsRoute } from '../lib/route.svelte.ts';
+  import { getShell } from '../lib/shell.svelte.ts';
+  import { resultCount } from '../results/links.ts';
+  import { getLab, type CanvasView } from './lab-state.svelte.ts';
+  import { networkWords } from './network/words.ts';
+  import { labWords } from './words.ts';
+
+  const shell = getShell();
+  const lab = getLab();
+  const words = networkWords.views;
+  const views = $derived<readonly CanvasView[]>(lab.recipe?.hasNetwork === true ? ['cluster', 'network'] : ['cluster']);
+  const isResults = $derived('view' in shell.router.route);
+  const results = $derived(resultCount(shell, lab.name));
+
+  function show(view: CanvasView): void {
+    lab.showCanvas(view);
+    shell.router.go({ page: 'lab', lab: lab.name });
+  }
+</script>
+
+<div role="group" aria-label={words.name}>
+  {#each views as view (view)}
+    <button aria-pressed={!isResults && lab.canvas === view} onclick={() => show(view)}>{words[view]}</button>
+  {/each}
+  <button aria-pressed={isResults} onclick={() => shell.router.go(resultsRoute(lab.name))}>
+    {labWords.lab.results}
+    {#if results > 0}<span class="dim figures">{results}</span>{/if}
+  </button>
+</div>
+
+<style>
+  div {
+    display: flex;
+    flex: none;
+    gap: 2px;
+    margin-left: 8px;
+  }
+  button {
+    height: 28px;
+    padding: 0 10px;
+    border: 0;
+    border-radius: var(--r-4);
+    background: none;
+    color: var(--ink-2);
+    cursor: pointer;
+  }
+  button:hover,
+  button[aria-pressed='true'] {
+    background: var(--hover);
+    color: var(--ink);
+  }
+  button[aria-pressed='true'] {
+    font-weight: var(--strong);
+  }
+  span {
+    margin-left: 2px;
+    font-weight: var(--regular);
+  }
+</style>

@@ -1,0 +1,19 @@
+/** The card of a lab in trouble. */
+export const incidentWords = {
+  incident: {
+    name: 'Incident',
+    fold: 'Fold the incident',
+    unfold: 'Show the incident',
+    happened: 'What happened',
+    now: 'now',
+    why: 'Why',
+    atRisk: 'At risk',
+    repairs: 'Repairs',
+    typeOn: (node: string | undefined) => (node === undefined ? 'Type the command' : `Type the command on ${node}`),
+    noSafeWay: 'Every known repair has a cost.',
+    otherWays: 'Other ways',
+    riskyWays: 'Risky ways',
+    effects: 'Warnings that follow from this',
+    fault: (number: number) => `Fault ${String(number)}`,
+  },
+} as const;

@@ -1,0 +1,112 @@
+<script lang="ts">
+  import ChevronRight from '@lucide/svelte/icons/chevron-right';
+  import { DropdownMenu } from 'bits-ui';
+  import Icon from './icon.svelte';
+  import type { MenuEntry } from './kinds.ts';
+  import Unbroken from './unbroken.svelte';
+
+  interface Props {
+    items: readonly MenuEntry[];
+  }
+  let { items }: Props = $props();
+
+  /** If one item has an icon, all leave room for one, so that their titles line up. */
+  const hasIcons = (of: readonly MenuEntry[]): boolean => of.some((item) => 'icon' in item);
+</script>
+
+{#snippet lines(of: readonly MenuEntry[])}
+  {#each of as item (item.id)}
+    {#if item.separator}<DropdownMenu.Separator class="menu-line" />{/if}
+    {#if 'items' in item}
+      <DropdownMenu.Sub>
+        <DropdownMenu.SubTrigger class="menu-item" textValue={item.title}>
+          {#if item.icon}<span class="at"><Icon icon={item.icon} /></span>{/if}
+          <span class="words">{item.title}</span>
+          <Icon icon={ChevronRight} size={14} />
+        </DropdownMenu.SubTrigger>
+        <DropdownMenu.Portal>
+          <DropdownMenu.SubContent class="menu" sideOffset={4} collisionPadding={8} aria-label={item.title}>
+            {@render lines(item.items)}
+          </DropdownMenu.SubContent>
+        </DropdownMenu.Portal>
+      </DropdownMenu.Sub>
+    {:else if item.checked !== undefined}
+      <DropdownMenu.CheckboxItem
+        class="menu-item"
+        checked={item.checked}
+        closeOnSelect={false}
+        onCheckedChange={() => item.run()}
+      >
+        <span class="words">{item.title}</span><i class="switch" class:on={item.checked}></i>
+      </DropdownMenu.CheckboxItem>
+    {:else}
+      <DropdownMenu.Item
+        class="menu-item {item.danger ? 'danger' : ''}"
+        disabled={item.disabled ?? false}
+        textValue={item.title}
+        onSelect={() => item.run()}
+      >
+        {#if hasIcons(of)}
+          <span class="at"
+            >{#if item.icon}<Icon icon={item.icon} />{/if}</span
+          >
+        {/if}
+        <span class="words">
+          <span>{item.title}</span>
+          {#if item.note}<small>{item.note}</small>{/if}
+          {#each item.lines ?? [] as line (line)}<code><Unbroken text={line} /></code>{/each}
+        </span>
+        {#if item.keys}<kbd>{item.keys}</kbd>{/if}
+      </DropdownMenu.Item>
+    {/if}
+  {/each}
+{/snippet}
+
+{@render lines(items)}
+
+<style>
+  .switch {
+    position: relative;
+    flex: none;
+    width: 28px;
+    height: 16px;
+    margin-top: 2px;
+    border: 1px solid var(--edge);
+    border-radius: 8px;
+  }
+  .switch::after {
+    content: '';
+    position: absolute;
+    inset: 3px auto 3px 3px;
+    width: 8px;
+    border-radius: 50%;
+    background: var(--edge);
+    transition: transform var(--m-fast);
+  }
+  .switch.on {
+    border-color: var(--accent);
+    background: var(--accent);
+  }
+  .switch.on::after {
+    background: var(--on-accent);
+    transform: translateX(12px);
+  }
+  .at {
+    width: 16px;
+    padding-top: 2px;
+  }
+  .words {
+    flex: 1;
+    min-width: 0;
+    display: grid;
+  }
+  small {
+    color: var(--ink-3);
+    font: var(--regular) var(--t-12) var(--sans);
+  }
+  code {
+    color: var(--ink-3);
+    font: var(--regular) var(--t-11) var(--mono);
+    overflow-wrap: anywhere;
+  }
+</style>

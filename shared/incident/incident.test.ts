@@ -1,0 +1,145 @@
+import { describe, expect, test } from 'vitest';
+import { labOf, notReplicating, withCopies } from '../../test/fakes/shared/judged.ts';
+import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
+import type { LabEvent } from '../model/event.ts';
+import type { NodeView, Warning } from '../model/lab.ts';
+import type { ActionInfo } from '../model/recipe.ts';
+import type { Judged } from '../verdict/judged.ts';
+import type { Remedy } from '../verdict/remedy.ts';
+import { verdictOf } from '../verdict/verdict.ts';
+import { costOf } from './cost.ts';
+import { faultsOf, faultsTitle } from './faults.ts';
+import { risksOf } from './risks.ts';
+
+describe('faults', () => {
+  const killed = (since: number) => ({ state: 'stopped', ended: 'killed', since }) as const;
+  const warning = (code: Warning['code'], node?: string, more: Partial<Warning> = {}): Warning => ({
+    code,
+    message: `${code}.`,
+    ...(node === undefined ? {} : { node }),
+    ...more,
+  });
+  const lab = (nodes: readonly Partial<NodeView>[], ...warnings: Warning[]) => ({
+    nodes: nodes.map((node, at) => ({ name: `node-${at + 1}`, state: 'running', cut: false, ...node }) as NodeView),
+    databases: [cluster(['up', 'up', 'up'])],
+    warnings,
+    at: 100_000,
+  });
+  const event = (type: LabEvent['type'], action: string, name: string, at: number): LabEvent => ({
+    timestamp: new Date(at).toISOString(),
+    type,
+    action,
+    actor_id: name,
+    actor_name: name,
+    attributes: {},
+  });
+  const told = (of: Parameters<typeof faultsOf>[0], events: readonly LabEvent[] = []) => {
+    const { faults, effects } = faultsOf(of, events);
+    return [faults.map(({ happened, at }) => `${happened} ${at ?? '?'}`), effects.map(({ code }) => code)];
+  };
+
+  test('a kill and a full disk are two faults, and the rest follows from them', () => {
+    const broken = lab(
+      [killed(5000), {}, {}],
+      warning('database/no-quorum'),
+      warning('node/away', 'node-1'),
+      warning('replica/offline', 'node-1'),
+      warning('replica/cannot-write', 'node-3', { database: 'nb' }),
+      warning('replica/cannot-write', 'node-3', { database: 'sb' }),
+      warning('replica/unreachable', 'node-2'),
+    );
+    expect(told(broken)).toEqual([
+      ['node-1 was killed 5000', 'node-3 cannot write ?'],
+      ['database/no-quorum', 'replica/offline', 'replica/unreachable'],
+    ]);
+    expect(faultsTitle(faultsOf(broken, []).faults)).toBe('node-1 is down · node-3 cannot write');
+  });
+
+  test('a server that hangs is not hidden behind bad links', () => {
+    const warnings = [warning('link/slow'), warning('replica/behind', 'node-1'), warning('replica/stopped', 'node-3')];
+    expect(told(lab([{}, {}, {}], ...warnings), [event('link', 'change', 'links', 7000)])).toEqual([
+      ['link/slow 7000', 'node-3 has a server that does not respond ?'],
+      ['replica/behind'],
+    ]);
+  });
+
+  test('faults are numbered by their time, and a past view does not know later events', () => {
+    const events = [event('node', 'cut', 'node-3', 2000), event('node', 'cut', 'node-3', 200_000)];
+    expect(told(lab([killed(9000), { state: 'paused', since: 4000 }, { cut: true }]), events)[0]).toEqual([
+      'node-3 was disconnected 2000',
+      'node-2 was paused 4000',
+      'node-1 was killed 9000',
+    ]);
+  });
+
+  test('a symptom or an effect that nothing explains is the fault', () => {
+    expect(told(lab([{}, {}], warning('lab/at-risk'), warning('replica/not-in-sync', 'node-2')))).toEqual([
+      ['node-2 does not replicate ?'],
+      ['lab/at-risk'],
+    ]);
+    expect(told(lab([{}], warning('database/no-active', undefined, { database: 'nb' })))[0]).toEqual([
+      'OVN NB takes no writes ?',
+    ]);
+  });
+
+  test('a split stays a fault of its own beside a cut', () => {
+    const split = warning('database/split', undefined, { database: 'nb' });
+    expect(told(lab([{ cut: true }, {}], split))).toEqual([['node-1 was disconnected ?', 'OVN NB is split ?'], []]);
+  });
+
+  test('many nodes in one state are one fault, and a removed one is none', () => {
+    const nodes = [...Array.from({ length: 9 }, () => killed(1000)), { ...killed(1), outside: true } as const];
+    expect(told(lab(nodes))[0]).toEqual(['node-1, node-2, node-3 and 6 others were killed 1000']);
+  });
+
+  test('the pause of a snapshot is no fault, but what was wrong before stays', () => {
+    const { nodes, databases } = lab([killed(1000), {}]);
+    const saving = { before: { state: 'complete', nodes, databases } } as const;
+    expect(told({ ...lab([killed(1000), { state: 'paused' }]), saving })[0]).toEqual(['node-1 was killed 1000']);
+  });
+});
+
+test('what is at risk: the next loss, writes without a copy, and the sides of a split', () => {
+  const risks = (lab: Judged) => risksOf(lab, verdictOf(lab, 0));
+  expect(risks(labOf([cluster(['up', 'up', 'up'])]))).toEqual([]);
+  expect(risks(labOf([cluster(['up', 'up', 'silent'])], ['node-3']))).toEqual([
+    'Writes can stop if node-1 or node-2 fails.',
+  ]);
+  expect(risks(labOf([withCopies(activeBackup(['active', 'backup']), { 'node-2': notReplicating })]))[0]).toBe(
+    'No other copy gets the writes of node-1. If it is replaced now, they are lost.',
+  );
+  expect(risks(labOf([activeBackup(['active', 'active'])]))).toEqual([
+    'node-1 and node-2 each take writes. Only those of one can be kept.',
+  ]);
+});
+
+test('a repair has a cost if it can lose writes or split the lab', () => {
+  const actions = [
+    { id: 'promote', promotes: { ends: ['responding'] } },
+    { id: 'rejoin' },
+    { id: 'recover', loses: 'What only the others have.' },
+  ] as unknown as ActionInfo[];
+  const dead = labOf([activeBackup(['dead', 'backup'])], ['node-1']);
+  const cost = (remedy: Remedy, lab = dead) => costOf(lab, remedy, actions);
+  const promote = { do: 'action', action: 'promote', node: 'node-2' } as const;
+  const rejoin = { do: 'action', action: 'rejoin', node: 'node-1', backAs: 'standby' } as const;
+  expect([
+    cost({ do: 'start', nodes: ['node-1'] }),
+    cost(rejoin),
+    cost(promote, labOf([activeBackup(['active', 'backup'])])),
+    cost({ do: 'remove-member', node: 'node-1' }),
+  ]).toEqual([null, null, null, null]);
+  expect([
+    cost({ do: 'start', nodes: ['node-1'], caution: 'Split brain.' }),
+    cost(promote),
+    cost({ ...rejoin, settings: { force: 'true' } }),
+    cost({ do: 'action', action: 'recover' }),
+    cost({ do: 'remove-member', node: 'node-1', force: true }),
+  ]).toEqual([
+    'Split brain.',
+    'Writes that node-1 has not replicated stay on it, and will be missing on node-2.',
+    'It goes on even if that erases acknowledged writes.',
+    'What only the others have.',
+    'Removes node-1 with its data, also if no other node has it.',
+  ]);
+});

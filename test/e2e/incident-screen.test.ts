@@ -1,0 +1,101 @@
+import { expect, type Page } from '@playwright/test';
+import type { LabView, Warning } from '../../shared/model/lab.ts';
+import { expectAccessible } from './axe.ts';
+import { LabPage } from './lab-page.ts';
+import { drillRun } from './lab/drill-run.ts';
+import { healthy, nodeOn, openView } from './lab/screen.ts';
+import { labView } from './lab/views.ts';
+import { walkthroughAt } from './lab/walkthrough.ts';
+import { test } from './layout/test.ts';
+
+const quote = { node: 'node-3', text: 'ovnnb_db.db: write failed (No space left on device)' };
+const warnings: readonly Warning[] = [
+  { code: 'node/away', node: 'node-1', message: 'node-1 is not running.' },
+  { code: 'replica/offline', node: 'node-1', message: 'The leader gets no heartbeat from node-1.' },
+  { code: 'replica/cannot-write', node: 'node-3', message: 'The disk of node-3 is full.', quote },
+];
+const broken = (nodes = 3): LabView => ({
+  ...labView({ nodes, fate: { 1: 'killed' }, leaders: { cluster: 2, nb: 2, sb: 2 } }),
+  warnings,
+});
+
+/** The part of the window that the canvas has. */
+async function canvasShare(page: Page): Promise<number> {
+  const box = await page.locator('[data-region="canvas"]').boundingBox();
+  return ((box?.width ?? 0) * (box?.height ?? 0)) / (1440 * 900);
+}
+
+test('two faults are one story with one button, and what follows from them is folded', async ({ page }) => {
+  const door = await openView(page, broken());
+  const { incident } = new LabPage(page);
+  await expect(incident.getByRole('heading', { level: 2 })).toHaveText('node-1 is down · node-3 cannot write');
+  await expect(incident.locator('ol li')).toHaveText([/1\s*node-1 was killed/, /2\s*node-3 cannot write/, /now/]);
+  await expect(incident.getByRole('blockquote')).toHaveText(quote.text);
+  await expect(incident).toContainText('Writes can stop if node-2 or node-3 fails.');
+  await expect(page.locator('.primary')).toHaveText(['Start node-1']);
+  await expect(incident.getByText('no heartbeat')).toBeHidden();
+  await incident.getByText('Warnings that follow from this').click();
+  await expect(incident.getByText('no heartbeat')).toBeVisible();
+  door.push(labView(healthy));
+  await expect(incident).toHaveCount(0);
+  expect(door.complaints).toEqual([]);
+});
+
+for (const nodes of [3, 50])
+  test(`the canvas has half of the window beside the incident, and above a terminal: ${nodes} nodes`, async ({
+    page,
+  }) => {
+    await openView(page, broken(nodes));
+    const lab = new LabPage(page);
+    await expect(lab.incident).toContainText('What happened');
+    expect(await canvasShare(page)).toBeGreaterThanOrEqual(0.5);
+    const shell = await lab.openShell('node-2');
+    await expect(lab.side).toHaveCount(0);
+    await expect(lab.incident).toHaveText(/^node-1 is down · node-3 cannot write\s*Start node-1\s*$/);
+    expect(await canvasShare(page)).toBeGreaterThanOrEqual(0.5);
+    expect(await shell.rows.locator('> div').count()).toBeGreaterThanOrEqual(16);
+  });
+
+test('a slow double-click opens the shell although the side panel has moved the node', async ({ page }) => {
+  await openView(page, labView(healthy));
+  const lab = new LabPage(page);
+  expect(await canvasShare(page)).toBeGreaterThan(0.7);
+  const box = await nodeOn(page, 'node-3').boundingBox();
+  await page.mouse.click((box?.x ?? 0) + (box?.width ?? 0) - 8, (box?.y ?? 0) + 8);
+  await expect(lab.side).toBeVisible();
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
+  await lab.shell('node-3').says('root@node-3');
+  await expect(lab.side).toHaveCount(0);
+});
+
+test('the keyboard folds the incident and keeps its place', async ({ page }) => {
+  await openView(page, broken());
+  await page.getByRole('button', { name: 'Fold the incident' }).press('Enter');
+  await expect(page.getByRole('button', { name: 'Show the incident' })).toBeFocused();
+  await page.keyboard.press('Enter');
+  await expect(page.getByRole('button', { name: 'Fold the incident' })).toBeFocused();
+});
+
+test('a drill stays in view beside a walkthrough and a selected node', async ({ page }) => {
+  const door = await openView(page, broken());
+  door.walkthrough(walkthroughAt('microovn-1', 1));
+  door.listRun(drillRun(3400, true));
+  await nodeOn(page, 'node-2').click({ position: { x: 4, y: 4 } });
+  await expect(page.getByRole('complementary', { name: 'node-2' })).toBeInViewport();
+  await expect(page.locator('.watch time')).toBeInViewport({ ratio: 1 });
+  await expect(page.getByRole('region', { name: 'Walkthrough', exact: true })).toBeVisible();
+});
+
+for (const colorScheme of ['light', 'dark'] as const)
+  test(`axe finds nothing in the incident, the Break menu and the Test sheet, ${colorScheme}`, async ({ page }) => {
+    await page.emulateMedia({ colorScheme });
+    await openView(page, broken());
+    const lab = new LabPage(page);
+    await expectAccessible(page, 'the incident');
+    await lab.openBreak();
+    await expectAccessible(page, 'the Break menu');
+    await page.keyboard.press('Escape');
+    await lab.test('Drill');
+    await expectAccessible(page, 'the Test sheet');
+  });
