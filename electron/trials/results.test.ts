@@ -11,6 +11,8 @@ import { experimentFigures } from '../../shared/model/experiment.ts';
 import type { ProofView } from '../../shared/model/proof.ts';
 import { maxResults } from '../../shared/model/result.ts';
 import { report } from '../../test/fakes/experiments/report.ts';
+import { spawnSync } from 'node:child_process';
+import { thisProcess } from '../lib/is-alive.ts';
 
 let folder = '';
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'quorate-kept-'))));
@@ -130,4 +132,30 @@ test('removes the report of an experiment together with its line', async () => {
   writeFileSync(resultsFile(folder), lines.join(''), { flag: 'a' });
   await results.keepExperiment(report());
   expect(readdirSync(join(folder, 'experiments'))).toEqual(['e1.json']);
+});
+
+test('a damaged report hides no result, and a new lab does not inherit those of its name', async () => {
+  const results = new Results(folder);
+  await results.keepDrill(drill('a', 1));
+  await results.keepDrill(drill('b', 2));
+  writeFileSync(join(folder, 'results', 'drill', 'drill-a-1.json'), '{"drill":');
+  await results.deployed('a', 5);
+  expect(await results.report('drill', 'drill-a-1')).toBeNull();
+  expect(results.list().map(({ id, ofEarlierLab }) => [id, ofEarlierLab])).toEqual([
+    ['drill-b-2', undefined],
+    ['drill-a-1', true],
+  ]);
+});
+
+test('a run without an answer is listed with its cause once it has failed, or its process is gone', async () => {
+  const results = new Results(folder);
+  const run = { of: 'drill', lab: 'a', at: 1, title: 'Drill', cause: null, process: thisProcess() } as const;
+  const gone = { ...run.process, pid: spawnSync('true').pid };
+  await results.unfinished.add({ ...run, run: 'r1', result: 'r1', state: 'running' });
+  await results.unfinished.add({ ...run, run: 'r2', result: 'r2', at: 2, state: 'running', process: gone });
+  await results.unfinished.add({ ...run, run: 'r3', result: 'r3', at: 3, state: 'failed', cause: 'No leader.' });
+  expect(results.list().map(({ id, stop }) => [id, stop?.how, stop?.cause])).toEqual([
+    ['r3', 'failed', 'No leader.'],
+    ['r2', 'interrupted', null],
+  ]);
 });

@@ -1,10 +1,13 @@
 <script lang="ts">
+  import ListChecks from '@lucide/svelte/icons/list-checks';
   import type { CheckedFile } from '../../shared/model/checked-file.ts';
   import { toWireError, type WireError } from '../../shared/errors.ts';
   import type { LabRequest } from '../../shared/model/request.ts';
   import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+  import { resultsRoute } from '../lib/route.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
+  import Button from '../parts/button.svelte';
   import WalkthroughCards from '../walkthrough/cards.svelte';
   import { SnapshotList } from '../snapshots/snapshot-list.svelte.ts';
   import DamagedNote from './damaged-note.svelte';
@@ -90,6 +93,9 @@
     >
       {#snippet actions()}
         {#if hasFilter}<FilterField name={words.home.filterLabs} bind:value={typed} />{/if}
+        <Button small kind="quiet" icon={ListChecks} onclick={() => shell.router.go(resultsRoute(null))}
+          >{words.home.results}</Button
+        >
         <ImportFile bind:this={importFile} {onOptions} {attempt} onRefused={(file) => (refused = file)} />
       {/snippet}
       {#if featured === undefined}

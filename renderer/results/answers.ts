@@ -30,7 +30,7 @@ export function describe(result: Result): Described {
   if (result.figures === null) {
     const { how, title } = result.stop;
     const mark = how === 'cancelled' ? 'stopped' : 'warn';
-    const subject = result.kind === 'proof' ? '' : title.slice(title.indexOf(':') + 1).trim();
+    const subject = result.kind === 'proof' ? '' : title;
     return { mark, title: words.stop.title(words.kinds[result.kind][0], how), subject, figures: [], test: null };
   }
   const whole = answered(result);

@@ -14,7 +14,7 @@
   import Compare from './compare.svelte';
   import DrillReport from './drill/report.svelte';
   import ExperimentReport from './experiment/report.svelte';
-  import Fold from './fold.svelte';
+  import Fold from '../parts/fold.svelte';
   import Part from './part.svelte';
   import ProofReport from './proof/report.svelte';
   import type { Row } from './rows.ts';

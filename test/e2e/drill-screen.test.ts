@@ -48,7 +48,7 @@ async function startDrill(page: Page) {
   return door;
 }
 
-test('a drill is started from the Break menu, and shown beside the lab until it is closed', async ({ page }) => {
+test('a drill is started from the Test sheet, and shown beside the lab until it is closed', async ({ page }) => {
   const door = await startDrill(page);
   door.push(labView(electing));
   await expect(panel(page)).toContainText('since node-1 was killed');

@@ -1,35 +1,44 @@
 import { expect, type Page } from '@playwright/test';
-import { type ExperimentPreview } from '../../shared/model/experiment.ts';
+import type { ExperimentPreview } from '../../shared/model/experiment.ts';
 import { expectAccessible } from './axe.ts';
 import { test } from './layout/test.ts';
 import { experimentRun, splitBrain } from './lab/experiment-run.ts';
 import { healthy, openView } from './lab/screen.ts';
 import { labView } from './lab/views.ts';
+import { LabPage } from './lab-page.ts';
 
 const lossy = splitBrain('a1', true);
 const { lab, name, title, description } = lossy;
 const steps = ['Isolate the leader', 'Wait 10 s'];
-const preview: ExperimentPreview = { name, title, description, steps, waits: 10_000, mayErase: true, problems: [] };
+const preview: ExperimentPreview = {
+  name,
+  title,
+  description,
+  steps,
+  waits: 10_000,
+  mayErase: true,
+  firstFault: { title: 'Kill node-1', lost: ['node-1'] },
+  problems: [],
+};
 const mistake = { line: 3, column: 1, message: 'There is no node-7.' };
 
-async function open(page: Page, item: string) {
+async function open(page: Page) {
   const door = await openView(page, labView(healthy), {
     'experiment.list': () => [{ name, title, description }],
     'experiment.preview': (input) =>
       JSON.stringify(input).includes('fileName') ? { ...preview, problems: [mistake] } : preview,
     'lab.experiment': () => ({ runId: 'run-5' }),
   });
-  await page.getByRole('button', { name: `More about ${lab}` }).click();
-  await page.getByRole('menuitem', { name: item }).click();
-  return { door, dialog: page.getByRole('dialog') };
+  return { door, dialog: await new LabPage(page).test('Experiment') };
 }
 
 test('an experiment starts once, shows its progress, can be cancelled, and ends with what was lost', async ({
   page,
 }) => {
-  const { door, dialog } = await open(page, 'Run an experiment…');
+  const { door, dialog } = await open(page);
   const go = dialog.getByRole('button', { name: 'Run the experiment' });
   await expect(dialog.getByRole('listitem')).toHaveText(steps);
+  await expect(dialog).toContainText(/Kill node-1: .*OVN NB keeps quorum/);
   await dialog.getByLabel('Allow it to erase').check();
   await expect(dialog).toContainText(`quorate experiment ${lab} split-brain --force`);
   await dialog.getByRole('radio', { name: 'From a file' }).check();
@@ -46,7 +55,7 @@ test('an experiment starts once, shows its progress, can be cancelled, and ends 
   await expect(panel.getByRole('img', { name: /latency/ })).toContainText('Isolate node-1');
   await expect(panel.getByRole('definition').last()).toHaveText('?');
   await panel.getByRole('button', { name: 'Cancel…' }).click();
-  await dialog.getByRole('button', { name: 'Cancel the experiment' }).click();
+  await page.getByRole('button', { name: 'Cancel the experiment' }).click();
   await expect
     .poll(() => door.calls.filter(({ name: call }) => /^(lab.experiment|run.cancel)$/.test(call)))
     .toEqual([
@@ -57,8 +66,8 @@ test('an experiment starts once, shows its progress, can be cancelled, and ends 
   await expect(panel).toContainText('80 of 185 acknowledged writes were lost');
 });
 
-test('axe finds nothing in the dialog that starts an experiment', async ({ page }) => {
-  const { dialog } = await open(page, 'Run an experiment…');
+test('axe finds nothing in the form of an experiment', async ({ page }) => {
+  const { dialog } = await open(page);
   await expect(dialog.getByRole('listitem')).toHaveCount(2);
   await expectAccessible(page, 'the start of an experiment');
 });

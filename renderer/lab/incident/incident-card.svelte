@@ -9,7 +9,7 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import FaultNumber from './fault-number.svelte';
-  import Fold from './fold.svelte';
+  import Fold from '../../parts/fold.svelte';
   import IncidentHead from './incident-head.svelte';
   import { getIncident, type Incident } from './incident-state.svelte.ts';
   import RepairButton from './repair-button.svelte';
@@ -93,19 +93,19 @@
       {:else if risky.length > 0}<p class="repair sub">{words.noSafeWay}</p>{/if}
       <Fold title={words.otherWays} count={others.length}>
         {#each others as other (other.id)}
-          <li class="way"><RepairButton repair={other} small />{@render command(other)}</li>
+          <div class="way"><RepairButton repair={other} small />{@render command(other)}</div>
         {/each}
       </Fold>
       <Fold title={words.riskyWays} count={risky.length} open={repair === undefined}>
         {#each risky as way (way.id)}
-          <li class="way">
+          <div class="way">
             <p class="t12"><RichText text={way.cost ?? ''} /></p>
             <RepairButton repair={way} small />
-          </li>
+          </div>
         {/each}
       </Fold>
       <Fold title={words.effects} count={effects.length}>
-        {#each effects as warning, index (index)}<li><WarningText {warning} {offered} /></li>{/each}
+        {#each effects as warning, index (index)}<WarningText {warning} {offered} />{/each}
       </Fold>
     </div>
   {/if}
@@ -129,6 +129,13 @@
     max-height: 60%;
     overflow-y: auto;
     scrollbar-width: thin;
+  }
+  .ways > :global(details) {
+    padding: 0 20px;
+  }
+  .ways > :global(details[open] > div) {
+    gap: 14px;
+    padding-left: 0;
   }
   h3 {
     margin: 18px 0 6px;

@@ -43,6 +43,7 @@ export const homeWords = {
     needsAttention: (number: number) => `${number} ${number === 1 ? 'needs' : 'need'} attention`,
     stopped: (number: number) => `${number} stopped`,
     changing: (number: number) => `${number} changing`,
+    results: 'Results and snapshots',
     importFile: 'Import…',
     noLabs: 'No labs yet',
     noLabsText: (recipe: string | null) =>

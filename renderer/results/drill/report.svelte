@@ -5,7 +5,7 @@
   import { drillWords } from '../../lab/words/drill.ts';
   import Unbroken from '../../parts/unbroken.svelte';
   import FigureTable from '../figure-table.svelte';
-  import Fold from '../fold.svelte';
+  import Fold from '../../parts/fold.svelte';
   import Part from '../part.svelte';
   import type { ReportProps } from '../report-props.ts';
   import { resultWords } from '../words.ts';

@@ -2,7 +2,7 @@
   import { clientTable, faultTable, findings } from '../../../shared/experiment/report-words.ts';
   import type { ExperimentView } from '../../../shared/model/experiment.ts';
   import FigureTable from '../figure-table.svelte';
-  import Fold from '../fold.svelte';
+  import Fold from '../../parts/fold.svelte';
   import Part from '../part.svelte';
   import type { ReportProps } from '../report-props.ts';
   import { resultWords } from '../words.ts';

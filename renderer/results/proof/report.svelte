@@ -2,7 +2,7 @@
   import type { ProofView } from '../../../shared/model/proof.ts';
   import { putBackWords } from '../../../shared/text/proof-words.ts';
   import RichText from '../../parts/rich-text.svelte';
-  import Fold from '../fold.svelte';
+  import Fold from '../../parts/fold.svelte';
   import type { ReportProps } from '../report-props.ts';
   import { resultWords } from '../words.ts';
   import ProofTable from './proof-table.svelte';

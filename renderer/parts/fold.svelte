@@ -1,11 +1,11 @@
 <script lang="ts">
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import type { Snippet } from 'svelte';
-  import Icon from '../../parts/icon.svelte';
+  import Icon from './icon.svelte';
 
   interface Props {
     title: string;
-    /** How many things it holds. It is left out if there are none. */
+    /** How many things it has. */
     count: number;
     open?: boolean;
     children: Snippet;
@@ -15,8 +15,8 @@
 
 {#if count > 0}
   <details {open}>
-    <summary><Icon icon={ChevronRight} size={14} />{title} <span class="dim figures">{count}</span></summary>
-    <ul>{@render children()}</ul>
+    <summary class="sub t12"><Icon icon={ChevronRight} size={14} />{title} <span class="dim">{count}</span></summary>
+    <div>{@render children()}</div>
   </details>
 {/if}
 
@@ -26,23 +26,18 @@
   }
   summary {
     display: flex;
-    align-items: center;
     gap: 6px;
-    padding: 8px 20px;
-    color: var(--ink-2);
-    outline-offset: -2px;
+    align-items: center;
+    height: 36px;
     cursor: pointer;
   }
-  summary:hover {
-    background: var(--hover);
-  }
-  details[open] > summary > :global(svg) {
+  [open] > summary > :global(svg) {
     transform: rotate(90deg);
   }
-  ul {
+  [open] > div {
     display: grid;
     grid-template-columns: minmax(0, 1fr);
-    gap: 12px;
-    padding: 0 20px 14px;
+    gap: 6px;
+    padding: 0 0 16px 20px;
   }
 </style>
