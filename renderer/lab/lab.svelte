@@ -153,7 +153,11 @@
 {/snippet}
 {#snippet firstSteps()}<FirstSteps steps={first} {tasks} />{/snippet}
 {#snippet canvas()}
-  <Stage onOpenShell={parts.openShell} onMenu={(node, at) => menus.openNode(node, at)}>
+  <Stage
+    onAddNode={() => void tasks.addMember()}
+    onOpenShell={parts.openShell}
+    onMenu={(node, at) => menus.openNode(node, at)}
+  >
     {#if incident !== null && !hasCards}<IncidentLine {incident} />{/if}
   </Stage>
 {/snippet}

@@ -12,10 +12,11 @@
   interface Props {
     onOpenShell: (node: string) => void;
     onMenu: (node: string, at: { x: number; y: number }) => void;
+    onAddNode: () => void;
     /** At the upper right. */
     children: Snippet;
   }
-  let { onOpenShell, onMenu, children }: Props = $props();
+  let { onOpenShell, onMenu, onAddNode, children }: Props = $props();
 
   const words = labWords.lab;
   const lab = getLab();
@@ -30,7 +31,7 @@
 <!-- The canvas, with what is shown on top of it. -->
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
 <main id="main" tabindex="-1" data-region="canvas" aria-label={words.canvas} {onkeydown}>
-  {#if lab.canvas === 'network'}<NetworkView />{:else}<Canvas {onOpenShell} {onMenu} />{/if}
+  {#if lab.canvas === 'network'}<NetworkView />{:else}<Canvas {onOpenShell} {onMenu} {onAddNode} />{/if}
   <PastBanner />
   <div class="notices" class:below={lab.canvas === 'network'}>
     <PastLabel />

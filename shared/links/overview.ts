@@ -2,6 +2,7 @@ import type { NetworkView, NodeView } from '../model/lab.ts';
 import type { LabLink, LinkState } from '../model/link.ts';
 import { compareNames } from '../text/name-order.ts';
 import { listed, plural } from '../text/sentences.ts';
+import { ring } from './partition.ts';
 import { isWholeCut, labLinks, sidesOf } from './reach.ts';
 
 /** What an overview needs to know of a lab. A `LabView` has it. */
@@ -35,6 +36,8 @@ export interface LinkOverview {
   readonly all: readonly BadLink[];
   /** Null if there is no partition. */
   readonly sides: Sides | null;
+  /** The members, if the cuts are those of a ring. They are among the `others`. */
+  readonly ring?: readonly string[];
   /** Those that the sides do not explain. */
   readonly others: readonly BadLink[];
 }
@@ -49,12 +52,26 @@ export function overviewOf(lab: LinkedLab): LinkOverview {
   for (const where of new Set(walls.map(({ only }) => only.join()))) {
     const cuts = walls.filter(({ only }) => only.join() === where);
     const sides = sidesBetween(cuts, lab.nodes);
-    if (sides === null) continue;
+    if (sides === null || (sides.bridges.length > 0 && cuts.length <= fewCuts)) continue;
     const sideOf = (node: string) => sides.groups.findIndex((group) => group.includes(node));
     const explained = new Set(cuts.filter(({ from, to }) => sideOf(from) !== sideOf(to)));
     return { all, sides, others: all.filter((link) => !explained.has(link)) };
   }
-  return { all, sides: null, others: all };
+  const members = lab.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
+  return { all, sides: null, others: all, ...(isRing(all.filter(isWholeCut), members) ? { ring: members } : {}) };
+}
+
+function isRing(cuts: readonly BadLink[], members: readonly string[]): boolean {
+  if (cuts.length === 0 || members.length < 4 || cuts.some(({ isBothWays }) => !isBothWays)) return false;
+  const wanted = new Set(ring(members).links.map(({ from, to }) => `${from} ${to}`));
+  return wanted.size === 2 * cuts.length && cuts.every(({ from, to }) => wanted.has(`${from} ${to}`));
+}
+
+/** The sides around a single bridge, in a lab so small that its overview lists the cuts one by one. */
+export function bridgeOf({ nodes }: LinkedLab, { others }: LinkOverview): Sides | null {
+  if (!others.every((link) => isWholeCut(link) && link.isBothWays && link.only.length === 0)) return null;
+  const sides = sidesBetween(others, nodes);
+  return sides?.bridges.length === 1 ? sides : null;
 }
 
 function sidesBetween(cuts: readonly BadLink[], nodes: LinkedLab['nodes']): Sides | null {
@@ -66,7 +83,7 @@ function sidesBetween(cuts: readonly BadLink[], nodes: LinkedLab['nodes']): Side
   );
   const untouched = nodes.filter(({ name, auxiliary }) => !ends.has(name) && auxiliary === undefined);
   const bridges = untouched.map(({ name }) => name);
-  if (groups.length < 2 || (bridges.length > 0 && cuts.length <= fewCuts)) return null;
+  if (groups.length < 2) return null;
   return { groups, bridges, only: cuts[0]?.only ?? [] };
 }
 

@@ -100,7 +100,8 @@ function splitOneWay(groups: readonly (readonly string[])[]): PlannedPartition {
   };
 }
 
-function ring(members: readonly string[]): PlannedPartition {
+/** The cuts that leave each member only its neighbours. */
+export function ring(members: readonly string[]): PlannedPartition {
   const count = members.length;
   if (count < 4) throw tooFew('A ring', 4);
   const reach = Math.ceil(Math.floor(count / 2) / 2);

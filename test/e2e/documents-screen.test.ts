@@ -6,7 +6,7 @@ import { expectAccessible } from './axe.ts';
 import type { Door } from './lab/door.ts';
 import { documentsFor, followUps } from './lab/lxd-documents.ts';
 import { lxdView } from './lab/lxd-views.ts';
-import { nodeOn, openView } from './lab/screen.ts';
+import { nodeOn, openView, toggleLayer } from './lab/screen.ts';
 
 const side = (page: Page) => page.getByRole('complementary');
 const dialog = (page: Page) => page.getByRole('dialog', { name: 'Preseeds of lxd-1' });
@@ -172,7 +172,7 @@ test('small node tiles show how many objects each node has, also in their access
     .locator('.canvas .tile b')
     .evaluateAll((all) => all.filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.textContent));
   expect(clipped).toEqual([]);
-  await page.getByRole('button', { name: 'Objects' }).click();
+  await toggleLayer(page, 'Objects');
   await expect(page.locator('.canvas .holds, .canvas .entity')).toHaveCount(0);
 });
 

@@ -43,7 +43,7 @@ for (const [width, height] of [
           [...document.querySelectorAll(selector)].map((one) => one.getBoundingClientRect());
         const [canvas] = boxes('.canvas');
         const drawn = boxes('.canvas .node, .canvas .label');
-        const floating = boxes('.canvas .float, .canvas .svelte-flow__attribution').filter((box) => box.width > 0);
+        const floating = boxes('.canvas > .corner, .canvas .svelte-flow__attribution').filter((box) => box.width > 0);
         const meets = (one: DOMRect, other: DOMRect) =>
           one.left < other.right && other.left < one.right && one.top < other.bottom && other.top < one.bottom;
         return {

@@ -3,7 +3,7 @@ import { test } from './layout/test.ts';
 import type { EntityView } from '../../shared/model/lab.ts';
 import { expectAccessible } from './axe.ts';
 import { lxdView } from './lab/lxd-views.ts';
-import { nodeOn, openView, typed } from './lab/screen.ts';
+import { nodeOn, openView, typed, toggleLayer } from './lab/screen.ts';
 
 const side = (page: Page) => page.getByRole('complementary');
 
@@ -22,7 +22,7 @@ test('pools, networks and instances are shown on their nodes, with their state, 
   await openView(page, lxdView({ nodes: 3 }));
   await expect(page.locator('.canvas .entity.pending')).toHaveText(/data\s*storage pool · Pending · node-1 and node-2/);
   await expect(page.locator('.canvas .entity').filter({ hasText: 'c1' })).toContainText('Running');
-  await page.getByRole('button', { name: 'Objects' }).click();
+  await toggleLayer(page, 'Objects');
   await expect(page.locator('.canvas .entity')).toHaveCount(0);
   await nodeOn(page, 'node-1').click({ position: { x: 4, y: 4 } });
   await expect(side(page).getByRole('region', { name: 'On node-1', exact: true })).toContainText('c1');

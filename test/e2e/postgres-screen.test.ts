@@ -4,7 +4,7 @@ import { primary, server, standby } from '../fakes/products/postgres-servers.ts'
 import type { EntityView } from '../../shared/model/lab.ts';
 import { expectAccessible } from './axe.ts';
 import { postgresView } from './lab/postgres-view.ts';
-import { nodeOn, openView, typed } from './lab/screen.ts';
+import { nodeOn, openView, typed, toggleLayer } from './lab/screen.ts';
 
 const side = (page: Page) => page.getByRole('complementary');
 const strip = (page: Page) => page.getByRole('region', { name: 'Quorum' });
@@ -78,7 +78,7 @@ test('a cascade is drawn with modes and lags, and mouse and keyboard select its 
     .click();
   await expect.poll(() => typed(door).join('')).toContain('node-3: psql -xc "TABLE pg_stat_wal_receiver"');
 
-  await page.getByRole('button', { name: 'Management' }).click();
+  await toggleLayer(page, 'Management');
   await expect(page.locator('.link.beside')).toHaveCount(3);
   expect(door.complaints).toEqual([]);
 });

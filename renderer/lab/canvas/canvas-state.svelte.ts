@@ -1,5 +1,5 @@
 import { createContext } from 'svelte';
-import type { BadLink } from '../../../shared/links/overview.ts';
+import type { BadLink, LinkOverview } from '../../../shared/links/overview.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { keepStored, placesSchema, readStored } from '../stored.ts';
 import { boardOf, boardRoom, heightOf, type Board } from './entities.ts';
@@ -14,6 +14,8 @@ import { hasLogical, logicalHeight } from './logical/logical.ts';
 import { layoutLinked } from './replication/arrange.ts';
 import { arrowsOf, type Arrow } from './replication/arrows.ts';
 import type { Ends, ReplicationLink } from './replication/links.ts';
+import { layoutShape } from './sides/arrange.ts';
+import { shapeOf, withoutCuts, type Shape } from './sides/shape.ts';
 import { busNetworks } from './wires.ts';
 
 /** The objects below the nodes, with their edges in world units. */
@@ -36,6 +38,10 @@ export class CanvasState {
   hovered = $state<string | null>(null);
 
   readonly layout: Layout;
+  /** The partition that the layout shows. Null if the nodes are in their usual places. */
+  readonly shape: Shape | null;
+  /** The faults that get lines and tags. */
+  readonly faults: LinkOverview;
   readonly places: ReadonlyMap<string, Point>;
   /** The upper edge and the middle of the area below the nodes, in world units. */
   readonly floor: number;
@@ -77,19 +83,28 @@ export class CanvasState {
     const arcs = $derived(lab.view === null || layersOf(lab.view).some(([layer]) => layer === 'tunnels'));
     const shownArcs = $derived(arcs && lab.layers.tunnels);
     const frames = $derived([...lab.cards.values()].some(({ host }) => host !== ''));
+    const wanted = $derived(JSON.stringify(lab.view === null ? null : shapeOf(lab.view, lab.faults)));
+    const parted = $derived.by(() => {
+      const shape = JSON.parse(wanted) as Shape | null;
+      const layout = shape === null ? null : layoutShape(shape, this.#usable);
+      return layout === null ? null : { shape, layout };
+    });
+    this.shape = $derived(parted?.shape ?? null);
+    this.faults = $derived(this.shape !== null && lab.faults.sides === null ? withoutCuts(lab.faults) : lab.faults);
     this.layout = $derived.by(() => {
+      if (parted !== null) return parted.layout;
       const all = names === '' ? [] : names.split('\n');
       const linked = JSON.parse(ends) as readonly Ends[];
       return linked.length === 0
         ? layoutNodes(all, this.#usable, below, { buses, arcs, belowTiles })
         : layoutLinked(all, linked, this.#usable, { buses: shownBuses, arcs: shownArcs, below, belowTiles, frames });
     });
-    this.places = $derived(withChosen(this.layout, this.#chosen));
+    this.places = $derived(withChosen(this.layout, parted === null ? this.#chosen : {}));
     // Not for the present zoom, because the zoom that shows everything depends on this.
     this.#depth = $derived.by(() => {
       const { layout, places } = this;
       const drawn = drawnLinks(lab.faults, layout, [lab.faults.others[0]?.from ?? '']);
-      if (drawn.length === 0 || layout.base === 'cell') return 0;
+      if (drawn.length === 0 || parted !== null || layout.base === 'cell') return 0;
       const depthAt = (zoom: number): number => {
         const drawnBox = { width: layout.box.width, height: layout.box.height / zoom };
         const arrows = layout.links === undefined ? [] : arrowsOf(links, places, drawnBox, layout.links);
@@ -115,7 +130,7 @@ export class CanvasState {
     );
     this.routes = $derived.by(() => {
       if (this.form === 'cell' || lab.faults.others.length === 0) return [];
-      const drawn = drawnLinks(lab.faults, this.layout, lab.nodes.length > 0 ? lab.nodes : [this.hovered ?? '']);
+      const drawn = drawnLinks(this.faults, this.layout, lab.nodes.length > 0 ? lab.nodes : [this.hovered ?? '']);
       return routesOf(drawn, this.places, roomOf(this, frames), textsOf(this));
     });
     this.board = $derived(hasBoard && objects > 0 && this.layout.beneath ? this.#placeBoard() : null);
@@ -146,7 +161,7 @@ export class CanvasState {
   get #usable(): Size {
     if (this.screen.width === 0) return { width: 1096, height: 430 };
     const { width, height } = this.screen;
-    return { width, height: height - this.#aboveIn(width) };
+    return { width, height: height - this.#above };
   }
 
   /** Stores the positions of nodes that the user moved. */
@@ -195,7 +210,8 @@ export class CanvasState {
       ...ys.map((y) => y + half.y),
     );
     const { width, height } = this.#usable;
-    const above = this.#aboveIn(width);
+    const above = this.#above;
+    if (this.shape !== null) return { zoom: 1, x: 0, y: above };
     const whole = Math.max(0.1, Math.min(1, width / (right - left), height / (bottom - top)));
     // Use smaller margins instead, because text is sharpest at 100 %.
     const zoom = whole > 0.985 ? 1 : whole;
@@ -206,10 +222,10 @@ export class CanvasState {
     };
   }
 
-  /** CSS pixels at the top for the switch between the views, for the notice of bad links, or for the legend if the canvas is narrow (see controls.svelte). */
-  #aboveIn(width: number): number {
+  /** CSS pixels at the top for the switch between the views, or for a folded incident. */
+  get #above(): number {
     const hasBar = this.lab.recipe?.hasNetwork === true || this.lab.faults.all.length > 0;
-    return hasBar || (width <= 800 && window.innerWidth > 1200) ? 32 : 0;
+    return hasBar ? 32 : 0;
   }
 }
 

@@ -7,12 +7,14 @@
   interface Props {
     onOpenShell: (node: string) => void;
     onMenu: (node: string, at: { x: number; y: number }) => void;
+    /** Without it, the corner has no button for that. */
+    onAddNode?: () => void;
   }
-  let { onOpenShell, onMenu }: Props = $props();
+  let { onOpenShell, onMenu, onAddNode }: Props = $props();
 
   setCanvas(new CanvasState(getLab(), localStorage));
 </script>
 
 <SvelteFlowProvider>
-  <Flow {onOpenShell} {onMenu} />
+  <Flow {onOpenShell} {onMenu} {onAddNode} />
 </SvelteFlowProvider>

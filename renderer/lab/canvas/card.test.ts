@@ -53,9 +53,9 @@ describe('cardsOf', () => {
     expect(statusOf(4, [])).toBe('no response yet');
   });
 
-  it('shows roles as the product names them, services and resource usage', () => {
+  it('shows roles as the product names them, and services', () => {
     const card = cardsOf(view([node(1)])).get('node-1');
-    expect(card).toMatchObject({ address: '172.28.31.11', footer: 'central · switch', footerEnd: '0.4 % · 29 MiB' });
+    expect(card).toMatchObject({ address: '172.28.31.11', footer: 'central · switch', footerEnd: '' });
     expect(card?.roles[0]).toMatchObject({ word: 'leader', tone: 'lead', label: 'OVN NB on node-1: leader, term 3' });
   });
 

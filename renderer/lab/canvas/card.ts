@@ -207,7 +207,6 @@ function cardOf(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit
   const incident = incidentOf(node, state);
   const ended = state === 'dead' || state === 'stopped';
   const seen = node.answers.observedAt;
-  const usage = node.usage;
   const holds = holdsOf(view.entities, node.name, view.nodes.length);
   const routes = node.auxiliary === undefined ? [] : routesOf(view);
   return {
@@ -229,13 +228,7 @@ function cardOf(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit
           ? ''
           : `last seen ${clockTime(seen)}`
         : node.services.join(' · '),
-    footerEnd: ended
-      ? node.exitCode === null
-        ? ''
-        : `exit ${String(node.exitCode)}`
-      : usage === null || state === 'paused'
-        ? ''
-        : `${usage.cpuPercent.toFixed(1)} % · ${usage.memoryMiB.toFixed(0)} MiB`,
+    footerEnd: ended && node.exitCode !== null ? `exit ${String(node.exitCode)}` : '',
     label: [
       node.name,
       ...(node.host === undefined ? [] : [`on ${node.host}`]),

@@ -1,7 +1,11 @@
 <script lang="ts">
+  import Layers from '@lucide/svelte/icons/layers';
+  import Plus from '@lucide/svelte/icons/plus';
+  import { Popover } from 'bits-ui';
   import { hasVotes } from '../../../shared/model/database.ts';
   import type { GlyphKind } from '../../parts/glyph.svelte';
   import Glyph from '../../parts/glyph.svelte';
+  import Icon from '../../parts/icon.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { layersOf } from './layers.ts';
@@ -13,11 +17,13 @@
     zoom: number;
     zoomBy: (factor: number) => void;
     fit: () => void;
+    onAddNode: (() => void) | undefined;
   }
-  let { zoom, zoomBy, fit }: Props = $props();
+  let { zoom, zoomBy, fit, onAddNode }: Props = $props();
 
   const lab = getLab();
   const canvas = getCanvas();
+  const words = labWords.layers;
   /** Only the layers that this lab has. */
   const layers = $derived(layersOf(lab.view, lab.recipe));
   const legend = $derived.by((): readonly (readonly [GlyphKind, string])[] => {
@@ -36,86 +42,93 @@
   });
 </script>
 
-<div class="float left">
+<div class="corner">
   <ZoomButtons {zoom} {zoomBy} {fit}>
-    {#if canvas.arranged}<button title="Reset the positions of all nodes" onclick={() => canvas.rearrange()}
-        >Arrange</button
+    {#if canvas.arranged && canvas.shape === null}<button
+        title="Reset the positions of all nodes"
+        onclick={() => canvas.rearrange()}>Arrange</button
       >{/if}
   </ZoomButtons>
-  <Segments name="Layers">
-    {#each layers as [layer, title] (layer)}
-      <button aria-pressed={lab.layers[layer]} onclick={() => lab.toggleLayer(layer)}>
-        <span class="box"
-          >{#if lab.layers[layer]}<svg width="10" height="10" viewBox="0 0 16 16" aria-hidden="true"
-              ><use href="#m-ok" /></svg
-            >{/if}</span
-        >{title}
-      </button>
-    {/each}
-  </Segments>
-</div>
-<div
-  class="float right legend"
-  class:crowded={layers.length > 3}
-  class:yields={lab.faults.all.length > 0}
-  aria-hidden="true"
->
-  {#if canvas.layout.links?.shape === 'tree'}
-    {#each Object.entries(labWords.replication.legend) as [kind, word] (kind)}
-      <span><i class={kind}></i>{word}</span>
-    {/each}
-  {:else}
-    {#each legend as [kind, word] (kind)}
-      <span><Glyph {kind} size={14} />{word}</span>
-    {/each}
+  <Popover.Root>
+    <Segments name={words.title}>
+      <Popover.Trigger><Icon icon={Layers} size={14} />{words.title}</Popover.Trigger>
+    </Segments>
+    <Popover.Portal>
+      <Popover.Content
+        class="menu"
+        role="dialog"
+        aria-label={words.title}
+        side="top"
+        align="start"
+        sideOffset={6}
+        collisionPadding={8}
+      >
+        <div class="lists">
+          <div>
+            <b>{words.layers}</b>
+            {#each layers as [layer, title] (layer)}
+              <label
+                ><input
+                  type="checkbox"
+                  checked={lab.layers[layer]}
+                  onchange={() => lab.toggleLayer(layer)}
+                />{title}</label
+              >
+            {/each}
+          </div>
+          <div>
+            <b>{words.legend}</b>
+            {#each legend as [kind, word] (kind)}<span><Glyph {kind} size={14} />{word}</span>{/each}
+            {#if canvas.layout.links !== undefined}
+              {#each Object.entries(labWords.replication.legend) as [kind, word] (kind)}<span
+                  ><i class={kind}></i>{word}</span
+                >{/each}
+            {/if}
+          </div>
+        </div>
+      </Popover.Content>
+    </Popover.Portal>
+  </Popover.Root>
+  {#if onAddNode !== undefined && lab.recipe?.canResize === true}
+    <Segments name={labWords.lab.addNode}>
+      <button title={labWords.lab.addNodeKey} disabled={lab.live?.runId !== null} onclick={onAddNode}
+        ><Icon icon={Plus} size={14} />{labWords.lab.addNode}</button
+      >
+    </Segments>
   {/if}
 </div>
 
 <style>
-  .float {
+  .corner {
     position: absolute;
     z-index: 6;
     bottom: 12px;
+    left: 16px;
+    display: flex;
+    gap: 8px;
+  }
+  button:disabled {
+    opacity: 0.5;
+  }
+  .lists {
+    display: flex;
+    gap: 32px;
+    padding: 8px 12px;
+  }
+  label,
+  span {
     display: flex;
     gap: 8px;
     align-items: center;
-  }
-  .left {
-    left: 16px;
-  }
-  .right {
-    right: 16px;
-  }
-  .box {
-    width: 12px;
-    height: 12px;
-    border: 1.5px solid var(--edge);
-    border-radius: 3px;
-    display: grid;
-    place-items: center;
-  }
-  [aria-pressed='true'] .box {
-    background: var(--accent);
-    border-color: var(--accent);
-    color: var(--on-accent);
-  }
-  .legend {
-    gap: 14px;
-    padding: 5px 10px;
-    border: 1px solid var(--line-2);
-    border-radius: var(--r-4);
-    background: var(--surface);
+    min-height: 24px;
     color: var(--ink-2);
-    font-size: 12px;
-    line-height: 16px;
   }
-  .legend span {
-    display: flex;
-    gap: 5px;
-    align-items: center;
+  input {
+    margin: 0;
+    accent-color: var(--accent);
   }
   i {
-    width: 20px;
+    width: 14px;
     border-top: 1.5px solid var(--edge);
   }
   i.sync {
@@ -123,32 +136,5 @@
   }
   i.down {
     border-top: 1.5px dashed var(--danger-line);
-  }
-  /* Next to the steps of a run, there is no room for both in one row. */
-  @container canvas (max-width: 800px) {
-    .legend {
-      top: 8px;
-      right: 40px;
-      bottom: auto;
-    }
-    /* The notice of bad links is there. */
-    .legend.yields {
-      display: none;
-    }
-  }
-  @container canvas (max-width: 1040px) {
-    .crowded {
-      top: 8px;
-      right: 40px;
-      bottom: auto;
-    }
-    .crowded.yields {
-      display: none;
-    }
-  }
-  @media (max-width: 1200px) {
-    .legend {
-      display: none;
-    }
   }
 </style>

@@ -11,7 +11,6 @@
   import Entities from './entities.svelte';
   import FaultLabels from './faults/fault-labels.svelte';
   import FaultLines from './faults/fault-lines.svelte';
-  import SideFrames from './faults/side-frames.svelte';
   import Hosts from './hosts.svelte';
   import { drawsEntities } from './layers.ts';
   import { hasLogical } from './logical/logical.ts';
@@ -19,13 +18,16 @@
   import NodeView from './node.svelte';
   import ArrowLabels from './replication/arrow-labels.svelte';
   import ArrowLines from './replication/arrow-lines.svelte';
+  import Ring from './sides/ring.svelte';
+  import Sides from './sides/sides.svelte';
   import Wires from './wires.svelte';
 
   interface Props {
     onOpenShell: (node: string) => void;
     onMenu: (node: string, at: { x: number; y: number }) => void;
+    onAddNode: (() => void) | undefined;
   }
-  let { onOpenShell, onMenu }: Props = $props();
+  let { onOpenShell, onMenu, onAddNode }: Props = $props();
 
   const lab = getLab();
   const canvas = getCanvas();
@@ -55,6 +57,13 @@
 
   $effect(() => {
     canvas.zoom = viewport.zoom;
+  });
+
+  // A partition and its heal move all nodes, so the earlier pan and zoom mean nothing.
+  const isParted = $derived(canvas.shape !== null);
+  $effect(() => {
+    void isParted;
+    touched = false;
   });
 
   // Shows everything until the user pans or zooms.
@@ -175,6 +184,7 @@
     minZoom={0.1}
     maxZoom={3}
     snapGrid={[gridStep, gridStep]}
+    nodesDraggable={canvas.shape === null}
     nodesConnectable={false}
     nodesFocusable={false}
     edgesFocusable={false}
@@ -207,9 +217,11 @@
     onselectionend={() => lab.selectNodes(nodes.filter((node) => node.selected === true).map((node) => node.id))}
   >
     <ViewportPortal target="back">
-      <Hosts />
-      <SideFrames />
-      <Wires />
+      {#if canvas.shape === null}
+        <Hosts />
+        <Wires />
+      {:else if canvas.shape.is === 'ring'}<Ring members={canvas.shape.members} />
+      {:else}<Sides zones={canvas.layout.zones ?? []} />{/if}
       <ArrowLines />
       <FaultLines />
       {#if beneath !== null && hasLogical(beneath)}<Logical />{/if}
@@ -221,7 +233,7 @@
       {#if beneath !== null && drawsEntities(beneath, lab.recipe)}<Entities />{/if}
     </ViewportPortal>
   </SvelteFlow>
-  <Controls zoom={viewport.zoom} {zoomBy} {fit} />
+  <Controls zoom={viewport.zoom} {zoomBy} {fit} {onAddNode} />
 </div>
 
 <style>

@@ -30,7 +30,22 @@ export interface Linked {
   readonly dropAt: number;
 }
 
+/** The area of a side of a partition, or of the nodes between the sides. */
+export interface Zone {
+  readonly left: number;
+  readonly top: number;
+  readonly right: number;
+  readonly bottom: number;
+  /** Index of its side. Null for the nodes between them. */
+  readonly side: number | null;
+  readonly nodes: readonly string[];
+  /** The height at its lower edge that says what a client can do. */
+  readonly footer: number;
+}
+
 export interface Layout {
+  /** Only in the picture of a partition. A ring has none. */
+  readonly zones?: readonly Zone[];
   /** The form that the spacing is for. */
   readonly base: Form;
   /** Size of a node at a zoom of 100 %. */
@@ -65,8 +80,8 @@ export function busRise(base: Form, bus = 0, row = 0): number {
 
 /**
  * Arranges the nodes in rows, in the given order, with as much detail as the screen allows: it takes the first form, and the best number of
- * columns, for which everything fits without changing to a smaller form. One row of small cards is better than several rows of cards,
- * because tunnels can then connect neighbours, and ports can be under their nodes.
+ * columns, for which everything fits without changing to a smaller form. Up to three nodes stay in one row, where tunnels can
+ * connect neighbours. More take a second row if they can then remain cards, which name their roles.
  * @param below height of the logical layer in world units, without the arcs
  */
 export function layoutNodes(names: readonly string[], screen: Size, below = 0, around: Around = oneBus): Layout {
@@ -76,6 +91,9 @@ export function layoutNodes(names: readonly string[], screen: Size, below = 0, a
     const rooms = { above, below, arcs: around.arcs };
     if (formAt(formPitch[base], zoomOf(extent(names.length, base, names.length, rooms), screen)) === base)
       return place(names, base, Math.max(1, names.length), rooms);
+    if (base !== 'card' || names.length <= 3) continue;
+    const columns = Math.ceil(names.length / 2);
+    if (zoomOf(extent(names.length, base, columns, rooms), screen) >= 0.9) return place(names, base, columns, rooms);
   }
   for (const base of allowed) {
     for (const room of roomsBeneath(base, below, around.belowTiles ?? 0)) {

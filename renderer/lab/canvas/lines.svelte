@@ -33,6 +33,6 @@
     stroke-dasharray: 2 4;
   }
   .dotted :global(.off) {
-    stroke: var(--danger-line);
+    opacity: 0.5;
   }
 </style>

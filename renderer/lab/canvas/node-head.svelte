@@ -3,6 +3,7 @@
   import Mark from '../../parts/mark.svelte';
   import { domainLabel } from '../../lib/members.ts';
   import { span } from '../../lib/format.ts';
+  import FaultNumber from '../incident/fault-number.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { age } from '../words.ts';
   import type { Card } from './card.ts';
@@ -12,10 +13,12 @@
   interface Props {
     card: Card;
     tag: FaultTag;
+    /** The number of its fault in the incident. */
+    fault: number | null;
     /** Whether there is room for the whole address and for times. */
     whole: boolean;
   }
-  let { card, tag, whole }: Props = $props();
+  let { card, tag, fault, whole }: Props = $props();
 
   const lab = getLab();
   // A healthy card does not read the clock, so that it is not drawn again every second.
@@ -32,7 +35,8 @@
 </script>
 
 <header class:whole>
-  {#if card.state === 'dead'}<Mark kind="danger" size={14} />
+  {#if fault !== null}<FaultNumber number={fault} />
+  {:else if card.state === 'dead'}<Mark kind="danger" size={14} />
   {:else if card.state === 'stopped'}<Mark kind="stopped" size={14} />
   {:else if card.state === 'paused'}<Glyph kind="frozen" size={14} />
   {:else if card.state === 'cut'}<Mark kind="warn" size={14} />
@@ -52,8 +56,9 @@
       >{name}{#if whole}&nbsp;<code>{address}</code>{/if}</span
     >
   {/each}
-  {#if card.incident !== null && (whole || card.state !== 'waiting')}<span class="incident cut"
-      >{whole ? incident : card.incident.words}</span
+  {#if card.incident !== null && (whole || card.state !== 'waiting')}<span
+      class="incident cut"
+      class:cause={card.state === 'dead'}>{whole ? incident : card.incident.words}</span
     >
   {:else if whole}<code class="cut">{card.address}</code>
   {:else}<code>{octetOf(card.address)}</code>{/if}
@@ -107,5 +112,9 @@
     font-size: 12px;
     line-height: 16px;
     flex: 0 100 auto;
+  }
+  .incident.cause {
+    color: var(--danger);
+    font-weight: var(--strong);
   }
 </style>

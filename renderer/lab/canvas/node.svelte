@@ -1,6 +1,8 @@
 <script lang="ts">
   import Glyph from '../../parts/glyph.svelte';
   import Mark from '../../parts/mark.svelte';
+  import FaultNumber from '../incident/fault-number.svelte';
+  import { getIncident, hasIncident } from '../incident/incident-state.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
@@ -23,6 +25,9 @@
 
   const lab = getLab();
   const canvas = getCanvas();
+  // Beside the steps of a run, there is none.
+  const incident = hasIncident() ? getIncident() : null;
+  const fault = $derived(incident?.numberOf(id) ?? null);
 
   const card = $derived(data.card);
   const form = $derived(canvas.form);
@@ -33,11 +38,13 @@
       ? card.footer
       : `${card.history.name} ${card.history.term} · ${card.footer}`,
   );
-  const tag = $derived(tagOf(lab.faults, canvas.layout, id));
+  const named = $derived(tagOf(canvas.faults, canvas.layout, id, canvas.shape));
+  /** The frame of a side already has its letter. */
+  const tag = $derived(canvas.shape === null ? named : { ...named, side: null });
   const label = $derived(
     [
       card.label,
-      ...(tag.side === null ? [] : [labWords.links.side(tag.side)]),
+      ...(named.side === null ? [] : [labWords.links.side(named.side)]),
       ...(tag.hidden === 0 ? [] : [labWords.links.badOf(tag.hidden)]),
     ].join('; '),
   );
@@ -67,10 +74,12 @@
         disagrees={card.weakest.tone === 'warn'}
       />{/if}
     <b class="cut" class:lead={card.weakest?.tone === 'lead'}>{id}</b>
-    <span class="corner"><NodeTag {tag} whole={false} /></span>
+    <span class="corner"
+      >{#if fault !== null}<FaultNumber number={fault} />{/if}<NodeTag {tag} whole={false} /></span
+    >
     {#if card.holds !== null && lab.layers.logical}<NodeHolds holds={card.holds} />{/if}
   {:else}
-    <NodeHead {card} {tag} whole={form === 'card'} />
+    <NodeHead {card} {tag} {fault} whole={form === 'card'} />
     <div class="roles" class:beside={card.member !== null} class:counted={history !== null}>
       {#each card.roles as role (role.id)}<NodeRole
           node={id}

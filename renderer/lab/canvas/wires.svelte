@@ -68,7 +68,7 @@
 </script>
 
 {#snippet tunnelCount()}
-  {type}, {count(tunnels.length, 'tunnel')}{#if down > 0}, <b class="c-danger">{down} down</b>{/if}
+  {type}, {count(tunnels.length, 'tunnel')}{#if down > 0}, <b>{down} down</b>{/if}
 {/snippet}
 
 <Lines>
@@ -151,13 +151,11 @@
   .drop.cut,
   .drop.stopped,
   .drop.unknown {
-    stroke: var(--danger-line);
     stroke-dasharray: 4 4;
   }
   .ring.dead,
   .ring.cut,
   .ring.stopped {
-    stroke: var(--danger-line);
     stroke-dasharray: 2 2;
   }
   .drop.cut {
@@ -193,7 +191,6 @@
     stroke-width: 1.5;
   }
   .down .outer {
-    stroke: var(--danger-line);
     stroke-width: 1.5;
     stroke-dasharray: 4 4;
   }
@@ -240,9 +237,6 @@
   .label b {
     color: var(--ink);
   }
-  .label .c-danger {
-    color: var(--danger);
-  }
   .label.start {
     transform: scale(var(--inverse)) translate(0, -24px);
     transform-origin: 0 0;
@@ -259,6 +253,6 @@
     color: var(--ink-3);
   }
   .wire.down {
-    color: var(--danger);
+    color: var(--ink-2);
   }
 </style>

@@ -72,4 +72,4 @@ export class IncidentState {
 }
 
 /** lab.svelte sets it, and the components below it call `getIncident()`. */
-export const [getIncident, setIncident] = createContext<IncidentState>();
+export const [getIncident, setIncident, hasIncident] = createContext<IncidentState>();

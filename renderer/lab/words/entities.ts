@@ -2,7 +2,15 @@ import { clockTime } from '../../lib/format.ts';
 
 /** Objects of the product on its members, e.g. instances and storage pools: their layer on the canvas and sections of the side panel. */
 export const entityWords = {
-  layers: { management: 'Management', networks: 'Networks', tunnels: 'Tunnels', logical: 'Logical' },
+  layers: {
+    title: 'Layers and legend',
+    layers: 'Layers',
+    legend: 'Legend',
+    management: 'Management',
+    networks: 'Networks',
+    tunnels: 'Tunnels',
+    logical: 'Logical',
+  },
   entities: {
     layer: 'Objects',
     title: 'Objects',

@@ -35,5 +35,12 @@ export function typed(door: Door): readonly string[] {
   });
 }
 
+/** Shows or hides a layer of the canvas. */
+export async function toggleLayer(page: Page, name: string): Promise<void> {
+  await page.getByRole('button', { name: 'Layers and legend' }).click();
+  await page.getByRole('checkbox', { name }).click();
+  await page.keyboard.press('Escape');
+}
+
 /** The card of a node on the canvas. */
 export const nodeOn = (page: Page, name: string): Locator => page.locator(`[data-node="${name}"]`);

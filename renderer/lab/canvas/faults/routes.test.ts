@@ -5,7 +5,6 @@ import { arrowsOf } from '../replication/arrows.ts';
 import { around, overlap, spanning } from './rects.ts';
 import { roomOf, textsOf } from './room.ts';
 import { labelSize, routesOf } from './routes.ts';
-import { framesAround } from './side-frames.ts';
 
 const screen = { width: 1096, height: 400 };
 const names = (count: number) => Array.from({ length: count }, (_, index) => `node-${index + 1}`);
@@ -57,17 +56,4 @@ it.each(Object.entries(layouts))('keeps the labels of several links in %s apart'
   ]);
   const labels = routes.flatMap(({ label }) => (label ? [around(label, labelSize(label.hasText ? '50 ms' : ''))] : []));
   expect(labels.map((one) => labels.filter((other) => overlap(one, other)).length)).toEqual([1, 1, 1, 1]);
-});
-
-it('frames neighbours of a side together, but never with a node of another side', () => {
-  const places = new Map(names(6).map((name, at) => [name, { x: (at % 3) * 100, y: Math.floor(at / 3) * 100 }]));
-  const frames = (...side: number[]) =>
-    framesAround(
-      side.map((number) => `node-${number}`),
-      places,
-      { width: 80, height: 40 },
-      4,
-    ).map(({ left, top, right, bottom }) => [left, top, right, bottom].join(' '));
-  expect(frames(1, 2, 4, 5)).toEqual(['-44 -24 144 124']);
-  expect(frames(1, 3, 5, 6)).toEqual(['-44 -24 44 24', '156 -24 244 24', '56 76 244 124']);
 });

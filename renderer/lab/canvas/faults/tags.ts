@@ -1,6 +1,7 @@
 import type { BadLink, LinkOverview } from '../../../../shared/links/overview.ts';
 import { sideOf } from '../../links/sides.ts';
 import type { Layout } from '../layout.ts';
+import type { Shape } from '../sides/shape.ts';
 
 /** With more bad links than this, only those of one node are drawn, and each node shows how many it has. Between rows there is little room. */
 const mostLines = ({ rows, links }: Layout): number => (rows.length > 1 && links === undefined ? 2 : 5);
@@ -26,7 +27,8 @@ export interface FaultTag {
 }
 
 /** The tag of a node. */
-export function tagOf({ sides, others }: LinkOverview, layout: Layout, node: string): FaultTag {
+export function tagOf({ sides, others }: LinkOverview, layout: Layout, node: string, shape: Shape | null): FaultTag {
   const hidden = others.length <= mostLines(layout) ? 0 : others.filter((link) => touches(link, node)).length;
-  return { side: sideOf(sides, node), hidden };
+  const drawn = shape?.is === 'sides' ? { groups: shape.groups, bridges: shape.between, only: [] } : sides;
+  return { side: sideOf(drawn, node), hidden };
 }

@@ -56,7 +56,6 @@
   }
   .off {
     border-style: dashed;
-    border-color: var(--danger-line);
   }
   .off b {
     color: var(--ink-2);

@@ -1,0 +1,78 @@
+<script lang="ts">
+  import { isWholeCut } from '../../../../shared/links/reach.ts';
+  import { someNodes } from '../../../../shared/text/link-summary.ts';
+  import { databaseOfClients, sideForecast } from '../../../../shared/verdict/side-forecast.ts';
+  import { getLab } from '../../lab-state.svelte.ts';
+  import { getCanvas } from '../canvas-state.svelte.ts';
+  import Lines from '../lines.svelte';
+  import { sideWords as words } from './words.ts';
+
+  interface Props {
+    members: readonly string[];
+  }
+  let { members }: Props = $props();
+  const lab = getLab();
+  const canvas = getCanvas();
+
+  const working = $derived.by(() => {
+    const cuts = new Set(
+      lab.faults.all.filter(isWholeCut).flatMap(({ from, to }) => [`${from} ${to}`, `${to} ${from}`]),
+    );
+    return members.flatMap((a, at) => members.slice(0, at).flatMap((b) => (cuts.has(`${a} ${b}`) ? [] : [[a, b]])));
+  });
+  const pathOf = (pairs: readonly (readonly string[])[]): string =>
+    pairs
+      .map(
+        (pair) =>
+          `M${pair
+            .flatMap((node) => canvas.places.get(node) ?? [])
+            .map(({ x, y }) => `${x} ${y}`)
+            .join('L')}`,
+      )
+      .join('');
+  const focus = $derived(canvas.hovered ?? lab.node ?? '');
+  const note = $derived(words.ringNote((2 * working.length) / members.length));
+  /** A forecast for each node of a large ring would take too long for each new view. */
+  const mostForecasts = 9;
+  const forecast = $derived.by(() => {
+    const { view } = lab;
+    const database = view === null ? undefined : databaseOfClients(view, lab.recipe?.drills?.database);
+    if (view === null || database === undefined || members.length > mostForecasts) return '';
+    const marks = members.map((node) => sideForecast(view, database, [node]).writes);
+    if (marks.some(({ mark }) => mark === 'todo')) return '';
+    const writers = members.filter((_node, at) => marks[at]?.mark !== 'danger' && marks[at]?.isLater !== true);
+    return `${words.forecast(database.short)}: ${writers.length === 0 ? words.ringNoWrites : words.ringWrites(someNodes(writers))}`;
+  });
+</script>
+
+<Lines>
+  <path class="links" class:many={working.length > 40} d={pathOf(working)} />
+  <path class="own" d={pathOf(working.filter((pair) => pair.includes(focus)))} />
+</Lines>
+<div class="title" role="group" aria-label={words.ring} style:width="{canvas.layout.bounds.width - 32}px">
+  <p class="cut dim" title="{words.ring} {note}"><b>{words.ring}</b> {note}</p>
+  <p class="cut sub t12" title={forecast}>{forecast}</p>
+</div>
+
+<style>
+  .links {
+    stroke-width: 2;
+  }
+  .many {
+    stroke-width: 0.5;
+  }
+  .own {
+    stroke: var(--accent);
+    stroke-width: 2;
+  }
+  .title {
+    position: absolute;
+    left: 16px;
+    top: 16px;
+  }
+  b {
+    margin-right: 4px;
+    color: var(--ink);
+    font-size: 15px;
+  }
+</style>

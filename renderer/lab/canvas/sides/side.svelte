@@ -1,0 +1,92 @@
+<script lang="ts">
+  import type { WritingClient } from '../../../../shared/model/writing.ts';
+  import { databaseOfClients, sideForecast } from '../../../../shared/verdict/side-forecast.ts';
+  import Mark from '../../../parts/mark.svelte';
+  import { getLab } from '../../lab-state.svelte.ts';
+  import { letterOf } from '../../links/sides.ts';
+  import { labWords } from '../../words.ts';
+  import type { Zone } from '../layout.ts';
+  import { footers } from './arrange.ts';
+  import { triedBy } from './tried.ts';
+  import { sideWords as words } from './words.ts';
+
+  interface Props {
+    zone: Zone;
+    index: number;
+    /** The client of Keep writing on this side. */
+    client: WritingClient | null;
+  }
+  let { zone, index, client }: Props = $props();
+  const lab = getLab();
+
+  const title = $derived(labWords.links.sideTitle(letterOf(index)));
+  const database = $derived(lab.view === null ? undefined : databaseOfClients(lab.view, lab.recipe?.drills?.database));
+  const forecast = $derived(
+    lab.view === null || database === undefined ? null : sideForecast(lab.view, database, zone.nodes),
+  );
+  const tried = $derived(client === null ? null : triedBy(client));
+  const shown = $derived(tried ?? forecast);
+  const source = $derived(tried === null ? words.forecast(database?.short ?? '') : words.tried(client?.node ?? ''));
+</script>
+
+<div
+  class="frame"
+  role="group"
+  aria-label={title}
+  style="left:{zone.left}px;top:{zone.top}px;width:{zone.right - zone.left}px;height:{zone.bottom - zone.top}px"
+>
+  <p class="title"><b>{title}</b><span class="dim cut" title={forecast?.has}>{forecast?.has}</span></p>
+  {#if shown !== null}
+    <div class="client" style:height="{zone.footer}px">
+      <p class="dim t12 cut" title={source}>{source}</p>
+      {#each [shown.writes, shown.reads] as { mark, text, why }, at (at)}
+        <div class="ability" title={why === '' ? text : `${text}. ${why}`}>
+          <Mark kind={mark} size={14} /><b class="cut">{text}</b>
+          {#if why !== '' && zone.footer === footers.whole}<span class="sub t12 cut">{why}</span>{/if}
+        </div>
+      {/each}
+    </div>
+  {/if}
+</div>
+
+<style>
+  .frame {
+    position: absolute;
+    display: flex;
+    flex-direction: column;
+    justify-content: space-between;
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-12);
+    background: color-mix(in srgb, var(--surface) 55%, var(--sunken));
+    pointer-events: none;
+  }
+  .title {
+    display: flex;
+    align-items: baseline;
+    gap: 8px;
+    padding: 12px 16px 0;
+  }
+  .title b {
+    flex: none;
+    font-size: 15px;
+  }
+  .client {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    align-content: space-evenly;
+    padding: 2px 16px;
+    border-top: 1px solid var(--line);
+  }
+  .ability {
+    display: grid;
+    grid-template-columns: auto minmax(0, 1fr);
+    column-gap: 8px;
+    align-items: center;
+  }
+  .ability span {
+    grid-column: 2;
+  }
+  [title] {
+    pointer-events: auto;
+  }
+</style>

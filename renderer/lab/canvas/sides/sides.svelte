@@ -1,0 +1,79 @@
+<script lang="ts">
+  import { getLab } from '../../lab-state.svelte.ts';
+  import { getWriting } from '../../writing/writing-state.svelte.ts';
+  import { getCanvas } from '../canvas-state.svelte.ts';
+  import Lines from '../lines.svelte';
+  import type { Zone } from '../layout.ts';
+  import Side from './side.svelte';
+  import { arrowBetween, networkOf } from './lines.ts';
+  import { sideWords as words } from './words.ts';
+
+  interface Props {
+    zones: readonly Zone[];
+  }
+  let { zones }: Props = $props();
+  const lab = getLab();
+  const writing = getWriting();
+  const canvas = getCanvas();
+
+  /** A cut is between two sides, and passes behind the nodes that reach both. */
+  const cuts = $derived(
+    zones.flatMap((zone, at) => {
+      const before = zones[at - 1];
+      if (zone.side === null) return [{ zone, x: (zone.left + zone.right) / 2 }];
+      return before === undefined || before.side === null ? [] : [{ zone, x: (before.right + zone.left) / 2 }];
+    }),
+  );
+  const arrows = $derived(
+    (lab.layers.replication ? lab.links : []).flatMap((link) => {
+      const [from, to] = [canvas.places.get(link.from ?? ''), canvas.places.get(link.to)];
+      return from === undefined || to === undefined ? [] : [{ link, path: arrowBetween(from, to, canvas.drawnBox) }];
+    }),
+  );
+  const hasNetwork = $derived(lab.layers.management && arrows.length === 0);
+</script>
+
+{#each zones as zone, at (at)}
+  {#if zone.side !== null}
+    <Side {zone} index={zone.side} client={lab.past.shown === null ? writing.clientOn(zone.nodes) : null} />
+  {/if}
+{/each}
+<Lines>
+  {#each cuts as { zone, x }, at (at)}<path class="gap" d="M{x} {zone.top + 36}V{zone.bottom}" />{/each}
+  {#if hasNetwork}<path class="network" d={networkOf(zones, canvas.places)} />{/if}
+  {#each arrows as { link, path } (link.key)}<path class={['copy', link.state]} d={path} />{/each}
+</Lines>
+{#each cuts as { zone, x }, at (at)}
+  <b class="label t12" style="left:{x}px;top:{zone.top + 15}px">{words.cut}</b>
+  {#if zone.side === null && zone.right - zone.left > 140}
+    {@const y = Math.min(...zone.nodes.map((node) => canvas.places.get(node)?.y ?? 0)) - canvas.drawnBox.height / 2}
+    {#if y > zone.top + 60}<span class="label between t12" style="left:{x}px;top:{y - 22}px">{words.between}</span>{/if}
+  {/if}
+{/each}
+
+<style>
+  .gap {
+    stroke: var(--danger-line);
+    stroke-dasharray: 4 4;
+  }
+  .network {
+    stroke-width: 2;
+    stroke-linecap: round;
+  }
+  .copy:not(.up) {
+    stroke-dasharray: 5 4;
+  }
+  .label {
+    position: absolute;
+    color: var(--danger);
+    font-weight: var(--strong);
+    white-space: nowrap;
+    transform: translateX(-50%);
+  }
+  .between {
+    padding: 2px 6px;
+    background: var(--sunken);
+    color: var(--ink-2);
+    font-weight: var(--regular);
+  }
+</style>

@@ -1,0 +1,20 @@
+import type { WritingClient } from '../../../../shared/model/writing.ts';
+import type { Ability, SideForecast } from '../../../../shared/verdict/side-forecast.ts';
+import { sideWords as words } from './words.ts';
+
+const readMarks = { current: 'ok', stale: 'warn', failed: 'danger' } as const;
+
+/** What the client of Keep writing on a side got. Null while it has no result. */
+export function triedBy(client: WritingClient): Omit<SideForecast, 'has'> | null {
+  if (client.writes === null) return null;
+  const counts = words.counts(client.acknowledged, client.failed);
+  const writes: Ability =
+    client.writes === 'failed'
+      ? { mark: 'danger', text: words.cannotWrite, why: client.error ?? counts }
+      : (client.atRisk ?? 0) > 0
+        ? { mark: 'warn', text: words.atRisk, why: counts }
+        : { mark: 'ok', text: words.canWrite, why: counts };
+  if (client.reads === null) return { writes, reads: { mark: 'todo', text: words.noRead, why: '' } };
+  const why = client.reads === 'failed' ? (client.readError ?? '') : '';
+  return { writes, reads: { mark: readMarks[client.reads], text: words.reads[client.reads], why } };
+}
