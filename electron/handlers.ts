@@ -10,6 +10,7 @@ import type { Engines } from './engines/engine.ts';
 import type { EngineTargets } from './engines/routing/engine-targets.ts';
 import { netImage, type Images } from './images/images.ts';
 import type { Trials } from './trials/trials.ts';
+import type { Writings } from './trials/writing/writings.ts';
 import { watchImages } from './recipes/node-images.ts';
 import { readText } from './files/read-text-file.ts';
 import { fullCheck } from './lib/all-errors.ts';
@@ -51,6 +52,7 @@ export interface HandlerParts {
   readonly terminals: Terminals;
   readonly captures: Captures;
   readonly trials: Trials;
+  readonly writings: Writings;
   readonly results: Results;
   readonly history: Pick<History, 'keep' | 'watch'>;
   readonly damaged: DamagedFiles;
@@ -96,6 +98,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
         const started = await runs.deploy(validated(input));
         // That of an earlier lab with this name.
         await captures.discard(started.lab);
+        parts.writings.discard(started.lab);
         // The deploy is running by now, so a file of progress that cannot be written must not hide it.
         const warning = await walkthroughs.deployed(started.lab);
         return warning === null ? started : { ...started, warning };
@@ -157,6 +160,8 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'result.report': ({ kind, id }) => results.report(kind, id),
       'proof.preview': ({ lab, ...asked }) => trials.previewProof(lab, asked),
       'lab.prove': ({ lab, ...asked }) => trials.prove(lab, asked),
+      'writing.start': ({ lab }) => parts.writings.start(lab),
+      'writing.stop': ({ lab }) => parts.writings.stop(lab),
       'snapshot.list': ({ lab }) => runs.snapshots(lab),
       'snapshot.take': ({ lab, name, force }) => runs.takeSnapshot(lab, name, force),
       'snapshot.restore': ({ lab, name }) => runs.restoreSnapshot(lab, name),
@@ -198,10 +203,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       events: ({ lab }, push) => labs.watchEvents(lab, push),
       logs: (input, push, end) => watchLogs(parts, input, push, end),
       capture: ({ lab }, push) => captures.watch(lab, push),
-      writing: (_input, push) => {
-        push(null);
-        return () => undefined;
-      },
+      writing: ({ lab }, push) => parts.writings.watch(lab, push),
       run: ({ runId }, push) => runs.watch(runId, push),
       runs: (_input, push) => runs.watchAll(push),
       history: ({ lab }, push) => parts.history.watch(lab, push),

@@ -32,6 +32,8 @@ import { OpenTrials, recordFiles } from './trials/open-trials.ts';
 import { Results } from './trials/results.ts';
 import { RunResults } from './trials/run-results.ts';
 import { Trials } from './trials/trials.ts';
+import { turnsIn } from './trials/writing/turns.ts';
+import { Writings } from './trials/writing/writings.ts';
 import { beingTaken } from './runs/snapshots/being-taken.ts';
 
 export interface WorkbenchOptions {
@@ -80,6 +82,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   });
   const openTrials = new OpenTrials(recordFiles(stateFolder(thisHost())));
   const results = new Results(stateFolder(thisHost()));
+  const turns = turnsIn(stateFolder(thisHost()));
   const history = new History(join(stateFolder(thisHost()), 'history'));
   const labs = new Labs({
     engine,
@@ -106,7 +109,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     recipes,
     closeTerminals,
     holdTerminals,
-    trials: trialRules(openTrials),
+    trials: trialRules(openTrials, turns),
     onRun,
     warningsOf: (lab) => labs.productWarnings(lab),
     // The engine of a caller is not shared with other processes.
@@ -114,6 +117,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   });
   const open: OpenCapture = (...asked) => openCapture({ engine, labs, images, recipes }, ...asked);
   const captures = new Captures(open);
+  const writings = new Writings(runs, turns, () => Promise.resolve());
   const health = {
     look: () => targets.look(),
     watch: (onHealth: Parameters<EngineTargets['onChange']>[0]) => {
@@ -147,6 +151,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     runs,
     terminals,
     captures,
+    writings,
     trials: new Trials(runs, { open: openTrials, results }),
     results,
     history,
@@ -165,6 +170,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
       await walkthroughs.close();
       await terminals.dispose();
       await captures.close();
+      await writings.close();
       await history.written();
       await runResults.written();
       labs.close();

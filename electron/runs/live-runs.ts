@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { LabError } from '../../shared/errors.ts';
-import type { RunView } from '../../shared/model/run.ts';
+import type { RunKind, RunView } from '../../shared/model/run.ts';
 import type { Engine, Engines } from '../engines/engine.ts';
 import type { RunsDeps } from './deps.ts';
 import { observeDuringRun } from './hold-for-waits.ts';
@@ -29,6 +29,10 @@ export interface TrialRules {
   refuseWhileRunning(deps: RunsDeps, lab: string): Promise<void>;
   /** Is called before a run changes the lab. */
   changed(deps: RunsDeps, lab: string): Promise<void>;
+  /** Returns when clients that keep writing are ready for a run. */
+  announce(deps: RunsDeps, lab: string, kind: RunKind): Promise<void>;
+  /** The step that removes the rows which such clients have left. Null if there are none. */
+  leftRows(deps: RunsDeps, lab: string): Promise<Step | null>;
   /** Is called when the lab was destroyed. */
   destroyed(lab: string): Promise<void>;
 }
@@ -196,6 +200,14 @@ export class LiveRuns {
       );
       labs.setRun(run.lab, null, run.kind === 'remove-node' ? removed : []);
     });
+  }
+
+  /** Whether a run of any process has a lab, or is being planned. */
+  async isChanging(lab: string, engine: Engine): Promise<boolean> {
+    if (this.busyLabs().includes(lab)) return true;
+    const unlock = await this.deps.lockLab?.(engine, lab);
+    unlock?.();
+    return unlock === null;
   }
 
   /** @throws LabError 'lab/busy' while a run of this backend changes the lab */

@@ -61,11 +61,17 @@ export class Runs extends LiveRuns {
     if ((await this.deps.trials?.isAbandoned(lab)) === true) return this.destroy(lab);
     const runId = await this.begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab, 'running');
+      await this.deps.trials?.announce(deps, lab, 'finish');
+      const run = { kind: 'finish', lab, title: `Finish ${lab}` } as const;
+      const afterRows = async (): Promise<RunPlan> => {
+        const step = (await this.deps.trials?.leftRows(deps, lab)) ?? null;
+        const becomes = () => plans.finish(lab, from);
+        if (step === null) return becomes();
+        return { ...run, steps: [step], replan: () => Promise.resolve(null), becomes, closeTerminals: () => 0 };
+      };
       const plan = async () =>
-        (await this.deps.trials?.planEnd(deps, plans, lab)) ??
-        (await planWayBack(deps, lab)) ??
-        plans.finish(lab, from);
-      const planned = await planWhenIdle(deps, { kind: 'finish', lab, title: `Finish ${lab}` }, plan);
+        (await this.deps.trials?.planEnd(deps, plans, lab)) ?? (await planWayBack(deps, lab)) ?? afterRows();
+      const planned = await planWhenIdle(deps, run, plan);
       return { ...planned, asRemedy: { do: 'finish' } };
     });
     return { runId };
@@ -117,7 +123,10 @@ export class Runs extends LiveRuns {
   /** Removes everything with the lab's label. */
   async destroy(lab: string, keepSnapshots = false): Promise<{ readonly runId: string }> {
     const ended = async () => this.deps.trials?.destroyed(lab);
-    const plan = async (plans: Plans) => ({ ...(await plans.destroy(lab, keepSnapshots)), ended });
+    const plan: Prepare = async (plans, deps) => {
+      await this.deps.trials?.announce(deps, lab, 'destroy');
+      return { ...(await plans.destroy(lab, keepSnapshots)), ended };
+    };
     return { runId: await this.begin(lab, plan, { always: true }) };
   }
 
@@ -146,7 +155,12 @@ export class Runs extends LiveRuns {
 
   /** Replaces a lab by a snapshot, or creates it again if it was destroyed. @throws LabError 'input/*' | 'engine/*' before anything is changed */
   async restoreSnapshot(lab: string, name: string): Promise<{ readonly runId: string }> {
-    return { runId: await this.begin(lab, (_plans, deps) => planRestore(deps, lab, name)) };
+    const plan: Prepare = async (_plans, deps) => {
+      const planned = await planRestore(deps, lab, name);
+      await this.deps.trials?.announce(deps, lab, 'restore-snapshot');
+      return planned;
+    };
+    return { runId: await this.begin(lab, plan) };
   }
 
   /** @throws LabError 'input/unknown', 'lab/busy' */
@@ -183,6 +197,7 @@ export class Runs extends LiveRuns {
     return this.begin(lab, async (plans, deps) => {
       await refuseDuringProof(deps.engine, lab);
       await this.deps.trials?.refuseWhileRunning(deps, lab);
+      await this.deps.trials?.announce(deps, lab, run.kind);
       const planned = await planWhenIdle(deps, run, () => plan(plans, deps));
       await forgetRestore(deps.engine, lab);
       await this.deps.trials?.changed(deps, lab);

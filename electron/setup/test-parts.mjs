@@ -91,6 +91,11 @@ export const parts = [
   { name: 'prove', files: 'engine/prove', images: 'postgres' },
   { name: 'capture', files: 'engine/capture*', images: 'ovn postgres net', packages: keyring },
   { name: 'experiments', files: 'engine/experiments', images: 'postgres ovn-active-backup ovn lxd net' },
+  {
+    name: 'keep-writing',
+    files: 'engine/keep-writing',
+    images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic etcd patroni valkey net',
+  },
   { name: 'etcd', files: 'endurance/recipe-test-etcd', images: 'etcd net' },
   {
     name: 'recipe-folders',

@@ -4,14 +4,17 @@ import { openProofWords } from '../../shared/text/proof-words.ts';
 import type { Engines } from '../engines/engine.ts';
 import type { Found } from '../engines/found.ts';
 import type { TrialRules } from '../runs/live-runs.ts';
+import { inspectTimeout } from '../runs/read-lab.ts';
 import { openProofOf } from '../runs/snapshots/of-proofs.ts';
 import { planEnd } from './end-trial.ts';
 import { busyError, givesWay, openWords, type OpenTrial, type OpenTrials } from './open-trials.ts';
+import { hasLeftRows, leftRowsStep } from './writing/left-rows.ts';
+import type { Turns } from './writing/turns.ts';
 
 const remedies = [{ do: 'finish' }] as const;
 
 /** What the other runs of a lab have to do about its trial. */
-export const trialRules = (open: OpenTrials): TrialRules => ({
+export const trialRules = (open: OpenTrials, writing: Turns): TrialRules => ({
   isAbandoned: async (lab) => {
     const trial = await open.of(lab, () => Promise.resolve({ nodes: [] }));
     return trial?.record.kind === 'recipe-test' && !trial.runs;
@@ -26,7 +29,16 @@ export const trialRules = (open: OpenTrials): TrialRules => ({
     const trial = await open.of(lab, () => labs.find(lab));
     if (trial !== null && givesWay(trial)) await open.forget(lab, trial.record.id);
   },
-  destroyed: (lab) => open.forget(lab),
+  announce: ({ engine }, lab, kind) => writing.announce(lab, kind, () => engine.list(lab)),
+  leftRows: async (deps, lab) => {
+    if (!(await hasLeftRows(deps, writing.open, lab))) return null;
+    // A lab that is not complete may accept no removal, and has to be finished all the same.
+    const { state } = await deps.labs.inspect(lab, { timeout: inspectTimeout });
+    return state === 'incomplete' ? null : leftRowsStep(deps, writing.open, lab);
+  },
+  destroyed: async (lab) => {
+    for (const records of [open, writing.open]) await records.forget(lab);
+  },
 });
 
 /** The warning about a trial that has not ended. Only for a lab without a run in this process. */

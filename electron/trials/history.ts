@@ -22,12 +22,18 @@ export type Acknowledged = Write & { readonly endedAt: Millis };
 /** The writes of one client, in the order in which they were sent. All checks of all trials read this. */
 export class History {
   readonly #writes: Write[] = [];
+  #forgotten = 0;
 
   /** @param pace milliseconds that the client leaves between two writes */
   constructor(public pace: number = usualPace) {}
 
   get writes(): readonly Write[] {
     return this.#writes;
+  }
+
+  /** How many writes were sent, including those that are forgotten. */
+  get sent(): number {
+    return this.#forgotten + this.#writes.length;
   }
 
   /** The writes that have no result yet. */
@@ -60,7 +66,15 @@ export class History {
 
   /** Adds a write that is being sent. @returns a function that records its result */
   send(n: number, sentAt: Millis): (result: WriteResult, endedAt: Millis, why?: string) => void {
-    const at = this.#writes.push({ n, sentAt, endedAt: null, result: null, why: null }) - 1;
-    return (result, endedAt, why) => void (this.#writes[at] = { n, sentAt, endedAt, result, why: why ?? null });
+    const at = this.sent;
+    this.#writes.push({ n, sentAt, endedAt: null, result: null, why: null });
+    return (result, endedAt, why) => {
+      if (at >= this.#forgotten) this.#writes[at - this.#forgotten] = { n, sentAt, endedAt, result, why: why ?? null };
+    };
+  }
+
+  /** Forgets the first writes, for a client that never ends. @param count how many since the beginning */
+  forgetUpTo(count: number): void {
+    this.#forgotten += this.#writes.splice(0, Math.max(0, count - this.#forgotten)).length;
   }
 }

@@ -24,7 +24,7 @@ const link = v.object({
 
 const record = v.object({
   /** Released versions only had records of experiments. */
-  kind: v.optional(v.picklist(['drill', 'experiment', 'proof', 'recipe-test']), 'experiment'),
+  kind: v.optional(v.picklist(['drill', 'experiment', 'proof', 'recipe-test', 'writing']), 'experiment'),
   /** It is in each row of its clients. */
   id: v.string(),
   /** The process that runs it, and since when. Null if that has given up. */
@@ -86,12 +86,17 @@ export class OpenTrials {
   constructor(private readonly files: RecordFiles) {}
 
   /** The trial of a lab that runs or was interrupted, or null. @param find is only called if there is a record */
-  async of(lab: string, find: () => Promise<Pick<Found, 'nodes'>>): Promise<OpenTrial | null> {
+  async of(lab: string, find: () => Promise<{ readonly nodes: readonly { readonly id: string }[] }>): Promise<OpenTrial | null> {
     const read = v.safeParse(record, await this.files.read(lab));
     if (!read.success) return null;
     const { containers, process: owner } = read.output;
     if (containers !== null && !(await find()).nodes.some(({ id }) => containers.includes(id))) return null;
     return { record: read.output, runs: owner !== null && isRunning(owner) };
+  }
+
+  /** Whether there is a record with this name, which can be that of an earlier lab. Asks no engine. */
+  async has(lab: string): Promise<boolean> {
+    return (await this.files.read(lab)) !== undefined;
   }
 
   /** @throws LabError 'lab/busy' if another trial is in the way */
@@ -121,10 +126,10 @@ export class OpenTrials {
 
 /**
  * Drills and proofs break one node, which users also bring back by hand. So an interrupted one does not stand in the way of the next change. The
- * snapshot of a proof does, until it is removed.
+ * snapshot of a proof does, until it is removed. Keep writing breaks nothing.
  */
 export const givesWay = ({ record: { kind }, runs }: OpenTrial): boolean =>
-  (kind === 'drill' || kind === 'proof') && !runs;
+  (kind === 'drill' || kind === 'proof' || kind === 'writing') && !runs;
 
 /** The records as files in the state folder. Released versions had theirs in `experiments/open/`. */
 export function recordFiles(state: string): RecordFiles {
@@ -155,6 +160,7 @@ const titles: Readonly<Record<TrialRecord['kind'], string>> = {
   experiment: 'An experiment',
   proof: 'A proof',
   'recipe-test': 'A recipe test',
+  writing: 'Keep writing of another Quorate process',
 };
 
 /** What users are told about a lab with such a trial. */

@@ -21,6 +21,8 @@ export interface TrialPlan {
   mayLeaveRows?(): boolean;
   /** False if there are no rows to remove, e.g. because the data of the lab is about to be replaced. */
   hasRows?(): boolean;
+  /** Removes the rows of other clients than `Trial.clients`. @throws LabError if some may be left */
+  removeRows?(): Promise<void>;
 }
 
 /**
@@ -56,6 +58,7 @@ async function putBack(stage: Stage, trial: Trial, plan: TrialPlan, isComplete: 
     );
   const removeRows = () =>
     stage.work('remove', 'Remove the rows of the clients', async (task) => {
+      if (plan.removeRows !== undefined) return plan.removeRows();
       const why = await rows.remove(task);
       if (why !== null) throw new LabError('source/silent', why);
     });

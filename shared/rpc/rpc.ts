@@ -225,6 +225,10 @@ export const callSchemas = {
   'proof.preview': v.strictObject({ lab: v.string(), nodes: proofInput.nodes, force: proofInput.force }),
   /** Kills one node after the other while a client writes, and puts the lab back. The run's `proof` has the result. */
   'lab.prove': v.strictObject({ lab: v.string(), ...proofInput }),
+  /** Switches Keep writing on. It goes on without its caller; the topic `writing` has its counts. */
+  'writing.start': labName,
+  /** Returns when its rows are removed, or the topic says why they are not. */
+  'writing.stop': labName,
   /** The snapshots of one lab or of all, newest first, including those of destroyed labs. */
   'snapshot.list': v.strictObject({ lab: v.optional(v.string()) }),
   /** Saves all nodes of a lab at the same moment. The default name is the next free one, e.g. `snapshot-2`. */
@@ -368,6 +372,8 @@ interface Outputs {
   'result.report': ResultReport | null;
   'proof.preview': ProofPreview;
   'lab.prove': { readonly runId: string };
+  'writing.start': void;
+  'writing.stop': void;
   'snapshot.list': readonly Snapshot[];
   'snapshot.take': { readonly runId: string; readonly name: string };
   'snapshot.restore': { readonly runId: string };

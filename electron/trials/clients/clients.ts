@@ -61,6 +61,11 @@ export class Clients {
     return this.#all.some(({ history }) => history.waiting.length > 0);
   }
 
+  /** Milliseconds between two writes of a writer. Writes that follow each other faster than a round trip would queue up. */
+  get pace(): number {
+    return usualPace + (this.parts.factors.links - 1) * 3 * usualPace;
+  }
+
   /** A limit in ms for this lab. */
   limit(ms: number): number {
     return ms * this.parts.factors.engine * this.parts.factors.links;
@@ -68,13 +73,12 @@ export class Clients {
 
   /** Adds a writer that has not connected yet. */
   addWriter(node: string, onServer: WriterOptions['onServer'] = () => undefined): Writer {
-    const { id, on, factors } = this.parts;
+    const { id, on } = this.parts;
     const writer = new Writer({
       node,
       series: this.#writers.length === 0 ? id : `${id}.w${this.#writers.length}`,
       client: on(node),
-      // Writes that follow each other faster than a round trip would queue up.
-      pace: usualPace + (factors.links - 1) * 3 * usualPace,
+      pace: this.pace,
       onChange: () => this.changes.notify(),
       onServer,
     });

@@ -15,6 +15,8 @@ export interface WriterOptions {
   readonly client: TestClient;
   /** Milliseconds between two writes. */
   readonly pace: number;
+  /** False if it does not read its rows back. */
+  readonly reads?: false;
   /** Called after each response, failure, and change of a server. */
   readonly onChange: () => void;
   /**
@@ -102,7 +104,7 @@ export class Writer {
     this.#connections.connect();
     if (!this.#writing) return;
     if (!this.#isBacklogged()) void this.#attempt();
-    for (const session of this.#connections.all()) void this.#read(session);
+    if (this.options.reads !== false) for (const session of this.#connections.all()) void this.#read(session);
   }
 
   /** On a busy machine, processes that start faster than they end would slow each other down until none ends in time. */
@@ -115,7 +117,7 @@ export class Writer {
   }
 
   async #attempt(): Promise<void> {
-    const [n, sentAt] = [this.history.writes.length + 1, Date.now()];
+    const [n, sentAt] = [this.history.sent + 1, Date.now()];
     const end = this.history.send(n, sentAt);
     let isInDoubt = false;
     const write = (connection: Connection) =>

@@ -3,6 +3,7 @@ import { Runs } from '../../../electron/runs/runs.ts';
 import { trialRules } from '../../../electron/trials/beside-trials.ts';
 import { OpenTrials, type RecordFiles, type TrialRecord } from '../../../electron/trials/open-trials.ts';
 import { Trials, type TrialStores } from '../../../electron/trials/trials.ts';
+import { Turns } from '../../../electron/trials/writing/turns.ts';
 import type { DrillView } from '../../../shared/model/drill.ts';
 import type { ExperimentReport } from '../../../shared/model/experiment.ts';
 import type { ProofView } from '../../../shared/model/proof.ts';
@@ -26,6 +27,13 @@ export class RecordsInMemory implements RecordFiles {
 export class StoresInMemory implements TrialStores {
   readonly records = new RecordsInMemory();
   readonly open = new OpenTrials(this.records);
+  readonly writingRecords = new RecordsInMemory();
+  readonly #notices = new Map<string, unknown>();
+  readonly turns = new Turns(this.writingRecords, {
+    read: async (lab) => this.#notices.get(lab),
+    write: async (lab, kind) => void this.#notices.set(lab, { kind }),
+    remove: async (lab) => void this.#notices.delete(lab),
+  });
   readonly drills: DrillView[] = [];
   readonly reports: ExperimentReport[] = [];
   readonly proofs: ProofView[] = [];
@@ -38,6 +46,6 @@ export class StoresInMemory implements TrialStores {
 
 /** Runs and trials, as the workbench connects them. */
 export function runsWithTrials(parts: RunsParts, stores = new StoresInMemory()): { runs: Runs; trials: Trials } {
-  const runs = new Runs({ ...parts, trials: trialRules(stores.open) });
+  const runs = new Runs({ ...parts, trials: trialRules(stores.open, stores.turns) });
   return { runs, trials: new Trials(runs, stores) };
 }
