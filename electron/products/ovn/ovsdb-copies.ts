@@ -142,9 +142,15 @@ export const withoutTestRows = (rows: Rows): Rows =>
     ),
   );
 
-/** When the last transaction was written. Null if a compaction has rewritten the file since (ovsdb(5): its record has such a comment). */
+/** Lines of a database file that change more than rows of test clients: another table, or a row of `DNS` that is not deleted and not theirs. */
+const ownRecord = String.raw`"(?!DNS")[A-Z]\w*":\{|^(?!.*"quorate-canary").*-[0-9a-f]{12}":\{`;
+
+/**
+ * When the last transaction was written, in ms. Those of test clients do not count: a copy on which one keeps writing would always seem the newer.
+ * Null if a compaction has rewritten the file since (ovsdb(5): its record has such a comment).
+ */
 async function writtenAt(operator: Operator, { id }: Database, node: string): Promise<number | null> {
-  const script = `tail -n 1 "$0" | grep -q '"_comment":"compact' || stat --format=%.3Y "$0"`;
-  const printed = await operator.run(on(node, 'sh', '-c', script, `/var/lib/ovn/ovn${id}_db.db`));
+  const script = `grep -P "$1" "$0" | tail -n 1 | grep -v '"_comment":"compact' | grep -oP '"_date":\\K\\d+' || true`;
+  const printed = await operator.run(on(node, 'sh', '-c', script, `/var/lib/ovn/ovn${id}_db.db`, ownRecord));
   return printed === '' ? null : Number(printed);
 }

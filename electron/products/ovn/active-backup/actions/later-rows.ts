@@ -3,7 +3,7 @@ import { on } from '../../../../recipes/commands.ts';
 import type { Copies } from '../../../../recipes/guard/copies.ts';
 import { rowWords } from '../../observe/sync/behind.ts';
 import type { KnownRow, Rows } from '../../observe/sync/rows.ts';
-import { rowsOn } from '../../ovsdb-copies.ts';
+import { rowsOn, withoutTestRows } from '../../ovsdb-copies.ts';
 import { databaseFile } from '../commands.ts';
 
 /** A copy, and when its rows were written. */
@@ -50,7 +50,7 @@ export function laterRows(old: DatedCopy, other: DatedCopy): readonly KnownRow[]
 export const oldActiveCopies: Copies = {
   async lacks(operator, { database, source, keeper }) {
     const read = async (node: string): Promise<DatedCopy> => ({
-      rows: await rowsOn(operator, node, database),
+      rows: withoutTestRows(await rowsOn(operator, node, database)),
       log: await operator.read(on(node, 'cat', databaseFile(database))),
     });
     const rows = laterRows(await read(source), await read(keeper));
