@@ -86,7 +86,10 @@ export class OpenTrials {
   constructor(private readonly files: RecordFiles) {}
 
   /** The trial of a lab that runs or was interrupted, or null. @param find is only called if there is a record */
-  async of(lab: string, find: () => Promise<{ readonly nodes: readonly { readonly id: string }[] }>): Promise<OpenTrial | null> {
+  async of(
+    lab: string,
+    find: () => Promise<{ readonly nodes: readonly { readonly id: string }[] }>,
+  ): Promise<OpenTrial | null> {
     const read = v.safeParse(record, await this.files.read(lab));
     if (!read.success) return null;
     const { containers, process: owner } = read.output;

@@ -130,6 +130,7 @@
         ...parts.links.actions(),
         ...parts.network.actions(),
         ...parts.captures.actions(),
+        ...parts.writing.actions(shell),
         ...tests.actions(),
         ...(lab.live === null ? [] : walkthroughTasks.labActions(lab.live)),
       ],

@@ -38,7 +38,10 @@ function labOf(recipe: keyof typeof rowCommands) {
   const name = `writing-${recipe.split('-').at(-1)}-${process.pid}`;
   let backend: Backend;
   let view: WritingView | null = null;
-  const connect = async () => (backend = await startBackend({}));
+  const connect = async () => {
+    backend = await startBackend({});
+    await backend.client.call('engine.look', {});
+  };
   const watch = () => backend.client.subscribe('writing', { lab: name }, (next) => (view = next));
   beforeAll(async () => {
     await output('deploy', recipe, '--name', name);

@@ -66,8 +66,7 @@ export class Checker {
     if (readers !== this.#readers) return;
     const wasRead = ({ node }: Replica) => this.#readers.get(node)?.why === null;
     const primaries = copies.filter(mayTakeWrites);
-    if (primaries.every(wasRead))
-      ledger.lose(missing.filter(({ on }) => !primaries.some(({ node }) => on.has(node))));
+    if (primaries.every(wasRead)) ledger.lose(missing.filter(({ on }) => !primaries.some(({ node }) => on.has(node))));
     // Where a majority decides, a server that accepts no writes can be behind, and no other copy is asked.
     const isOpen = hasVotes(database) && missing.length === 0 && writes.some(({ isListed }) => !isListed);
     if (lists.length > 0 && !isOpen) checkedAt.lost = startedAt;

@@ -45,13 +45,15 @@ export class Ledger {
   readonly #sent = new Spans();
   readonly #lost = new Spans();
 
+  constructor(private readonly most: number = mostWatched) {}
+
   /** Oldest first. */
   get watched(): readonly Watched[] {
     return this.#watched;
   }
 
   get isFull(): boolean {
-    return this.#watched.length >= mostWatched;
+    return this.#watched.length >= this.most;
   }
 
   get risks(): readonly Risk[] {
@@ -92,7 +94,7 @@ export class Ledger {
   /** Stops watching old writes that all these copies have. To make room, also those that are not at risk. */
   settle(copies: readonly string[], now: Millis): void {
     const old = this.#watched.filter(({ at, isListed, isAtRisk }) => now - at >= watchedFor && isListed && !isAtRisk);
-    const surplus = this.#watched.length - 0.9 * mostWatched;
+    const surplus = this.#watched.length - 0.9 * this.most;
     this.#forget(old.filter(({ on }, index) => index < surplus || copies.every((node) => on.has(node))));
   }
 

@@ -31,7 +31,8 @@ export async function removeRows({ engine }: Pick<RunsDeps, 'engine'>, lab: Tria
   if (why !== null) throw new LabError('source/silent', why);
   const away = copies.filter((one) => !hasVotes(database) && !one.answers && wasPrimary(database, one));
   const names = listed(away.map(({ node }) => node));
-  if (away.length > 0) throw new LabError('source/silent', `${names} ${plural(away.length, 'does', 'do')} not respond.`);
+  if (away.length > 0)
+    throw new LabError('source/silent', `${names} ${plural(away.length, 'does', 'do')} not respond.`);
 }
 
 /** Runs a trial of Keep writing. It is no run, since users go on changing the lab. @returns why rows are left, or null @throws LabError */

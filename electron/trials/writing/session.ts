@@ -30,6 +30,8 @@ export interface SessionParts {
   readonly turns: Turns;
   /** Whether a run of any process has the lab. */
   readonly isChanging: () => Promise<boolean>;
+  /** The most writes that it watches. */
+  readonly most: number;
   /** Is called several times a second. */
   readonly onTick: () => void;
 }
@@ -37,7 +39,7 @@ export interface SessionParts {
 /** Keep writing in one lab, from the switch to its end. */
 export class Session {
   readonly #startedAt = Date.now();
-  readonly #ledger = new Ledger();
+  readonly #ledger: Ledger;
   readonly #changes = new Changes(times.tick);
   #writers: Writers | null = null;
   #id: string | null = null;
@@ -50,7 +52,9 @@ export class Session {
   #lastRisks: Pick<WritingView, 'atRisk' | 'risks'> = { atRisk: null, risks: [] };
   #end: { readonly at: number; readonly problem: string | null } | null = null;
 
-  constructor(private readonly parts: SessionParts) {}
+  constructor(private readonly parts: SessionParts) {
+    this.#ledger = new Ledger(parts.most);
+  }
 
   view(): WritingView {
     const { total, pauses, unchecked, spans, risks, watched } = this.#ledger;

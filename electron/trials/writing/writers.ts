@@ -83,7 +83,12 @@ export class Writers {
     const holders = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
     // After the end of a partition, clients go to the new primary.
     const avoided = leaders.length > 1 && places[0]?.side === null ? this.#leader : null;
-    const shape = JSON.stringify([view.nodes.map(({ id }) => id), holders, timeoutFactorOf(new KnownLinks(view)), avoided]);
+    const shape = JSON.stringify([
+      view.nodes.map(({ id }) => id),
+      holders,
+      timeoutFactorOf(new KnownLinks(view)),
+      avoided,
+    ]);
     const isNew = shape !== this.#shape;
     const clients = isNew || this.#clients === null ? await this.open(view) : this.#clients;
     const before = this.#sides;

@@ -4,6 +4,7 @@ import { nodeTimers } from '../../lib/node-timers.ts';
 import type { Runs } from '../../runs/runs.ts';
 import { busyError } from '../open-trials.ts';
 import { readTrialLab, writtenIn } from '../trial-lab.ts';
+import { mostWatched } from './ledger.ts';
 import { hasLeftRows, removeLeftRows } from './left-rows.ts';
 import { Session } from './session.ts';
 import type { Turns } from './turns.ts';
@@ -32,6 +33,7 @@ export class Writings {
     private readonly runs: Pick<Runs, 'depsOf' | 'isChanging'>,
     private readonly turns: Turns,
     private readonly keep: (lab: { name: string; recipe: string }, view: WritingView) => Promise<void>,
+    private readonly most: number = mostWatched,
   ) {}
 
   /** Does nothing if it is on. @throws LabError 'input/*' if the lab has no database or test client, 'lab/busy' if another process writes */
@@ -52,7 +54,7 @@ export class Writings {
         this.#push(entry, session.view());
       };
       const isChanging = () => this.runs.isChanging(name, deps.engine);
-      const session: Session = new Session({ deps, lab: name, turns: this.turns, isChanging, onTick });
+      const session: Session = new Session({ deps, lab: name, turns: this.turns, most: this.most, isChanging, onTick });
       entry.running = { session, ended: this.#run(entry, session, { name, recipe: lab.request.recipe }) };
       onTick();
     });

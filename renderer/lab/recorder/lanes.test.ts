@@ -3,6 +3,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { lanesOf, subjectsOf } from './lanes.ts';
 import { eventSentence } from './marks.ts';
 import { event, nb, record, start } from '../../../test/fakes/renderer/record.ts';
+import { activeBackup } from '../../../test/fakes/shared/replicas.ts';
 
 const databases = [
   { id: 'nb', title: nb },
@@ -34,7 +35,25 @@ it('shows the active server of a database without votes', () => {
     ['lead', 'node-1'],
     ['gap', 'none active'],
   ]);
-  expect(events.map(eventSentence)).toEqual([`${nb}: node-1 is active`, `${nb}: none active`]);
+  expect(events.map((one) => eventSentence(one))).toEqual([`${nb}: node-1 is active`, `${nb}: none active`]);
+});
+
+it('uses the words of the product while no copy takes writes', () => {
+  const postgres = [activeBackup(['dead'], 1, { title: nb, protocol: 'postgres-stream' })];
+  const events = [event(1, 'database', 'active', nb, { node: 'node-1' }), event(60, 'database', 'none-active', nb)];
+  const subjects = subjectsOf({ databases: postgres, entities: null, logical: {} } as unknown as LabView, events);
+  expect(lanesOf(events, subjects)[0]?.bars.at(-1)?.label).toBe('no primary');
+  expect(events.map((one) => eventSentence(one, postgres))).toEqual([
+    `${nb}: node-1 is the primary`,
+    `${nb}: no primary`,
+  ]);
+});
+
+it('draws no outage while the servers resume after a snapshot', () => {
+  const run = (at: number, action: string) => event(at, 'run', action, 'Take', { kind: 'take-snapshot' });
+  const events = [run(10, 'start'), event(11, 'database', 'none-active', nb), run(20, 'end')];
+  const kinds = [true, false].map((isSaving) => lanesOf(events, databases, isSaving)[0]?.bars[0]?.kind);
+  expect(kinds).toEqual(['held', 'gap']);
 });
 
 it('ends every bar when the recorder stops', () => {
@@ -66,7 +85,7 @@ it('shows which node has the address that moves, and when none or two have it', 
     ['gap', 5, 'on no node'],
     ['lead', 6, 'node-3'],
   ]);
-  expect(events.filter(({ action }) => action === 'on').map(eventSentence)).toEqual([
+  expect(events.filter(({ action }) => action === 'on').map((one) => eventSentence(one))).toEqual([
     'address VirtualIP is on node-1',
     'address VirtualIP is on no node',
     'address VirtualIP is on node-2, node-3',

@@ -1,12 +1,13 @@
 import type { LabEvent } from '../../../shared/model/event.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
+import { copyWords } from '../../../shared/verdict/copy-words.ts';
 import { labWords } from '../words.ts';
 import { snapshotRuns } from './snapshot-runs.ts';
 
 const words = labWords.recorder;
 
-/** Milliseconds after a snapshot in which observers see that its nodes run again. */
-const resuming = 5000;
+/** Milliseconds after a snapshot in which its servers respond again. The headline waits just as long. */
+const resuming = 15_000;
 
 /** A time during which a database had the same leader, or an address the same node. `gap`: it had none, or several. `held`: only because of a snapshot. `fault`: the same links were bad. */
 export interface Bar {
@@ -24,6 +25,8 @@ export interface Subject {
   /** The `actor_id` of its events. */
   readonly id: string;
   readonly title: string;
+  /** What a database without votes says while no copy takes writes, e.g. `no primary`. */
+  readonly none?: string;
 }
 
 export interface Lane extends Subject {
@@ -38,7 +41,7 @@ export function subjectsOf(
   const { databases, entities, logical } = view;
   const addresses = (entities?.entities ?? []).filter(({ kind }) => kind === 'address');
   return [
-    ...databases.map(({ id, title }) => ({ id, title })),
+    ...databases.map(({ id, title, traits }) => ({ id, title, none: copyWords({ traits }).none })),
     ...addresses.map(({ kind, name }) => ({ id: `${kind} ${name}`, title: name })),
     ...gatewaysOf(logical, events),
     ...(hasLinkLane(events) ? [{ id: 'links', title: labWords.links.lane }] : []),
@@ -60,13 +63,18 @@ function gatewaysOf({ gateways = [] }: LabView['logical'], events: readonly LabE
   return all.filter((one) => chosen.includes(one));
 }
 
-/** A lane is empty until the first event of its subject. Every bar ends when the recorder stops or starts, because nothing is observed in between. */
-export function lanesOf(events: readonly LabEvent[], subjects: readonly Subject[]): readonly Lane[] {
+/**
+ * A lane is empty until the first event of its subject. Every bar ends when the recorder stops or starts, because nothing is observed in between.
+ * @param isSaving the servers have not responded again since a snapshot paused them
+ */
+export function lanesOf(events: readonly LabEvent[], subjects: readonly Subject[], isSaving = false): readonly Lane[] {
   const snapshots = snapshotRuns(events);
   const isHeld = (bar: Bar) =>
     bar.kind === 'gap' &&
-    snapshots.some(({ from, to }) => bar.from >= from && bar.from <= to && (bar.to ?? Infinity) <= to + resuming);
-  return subjects.map(({ id, title }) => {
+    snapshots.some(
+      ({ from, to }) => bar.from >= from && bar.from <= to && (bar.to ?? (isSaving ? to : Infinity)) <= to + resuming,
+    );
+  return subjects.map(({ id, title, none }) => {
     const bars: Bar[] = [];
     const close = (at: number): void => {
       const last = bars.at(-1);
@@ -82,6 +90,7 @@ export function lanesOf(events: readonly LabEvent[], subjects: readonly Subject[
       const isReelected = event.action === 'term' && last?.to === null && last.kind === 'lead' && leader !== '';
       const next = barOf(
         isReelected ? { ...event, action: 'leader', attributes: { ...event.attributes, node: leader } } : event,
+        none,
       );
       if (next === null || (last?.to === null && last.kind === next.kind && last.label === next.label)) continue;
       close(next.from);
@@ -92,7 +101,7 @@ export function lanesOf(events: readonly LabEvent[], subjects: readonly Subject[
 }
 
 /** Null for events that do not change who leads, where an address is, or which links are bad. */
-function barOf(event: LabEvent): Bar | null {
+function barOf(event: LabEvent, none: string | undefined): Bar | null {
   const { type, action, attributes } = event;
   const bar = (kind: Bar['kind'], label: string): Bar => ({ kind, from: Date.parse(event.timestamp), to: null, label });
   if (type === 'link') return action === 'heal' ? null : bar('fault', event.actor_name);
@@ -110,6 +119,6 @@ function barOf(event: LabEvent): Bar | null {
   }
   if (action === 'quorum') return bar('lead', words.quorum);
   if (action === 'split') return bar('gap', words.split(attributes['nodes'] ?? ''));
-  const label = words.nobody[action];
+  const label = (action === 'none-active' ? none : undefined) ?? words.nobody[action];
   return label === undefined ? null : bar('gap', label);
 }

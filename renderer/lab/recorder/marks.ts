@@ -1,4 +1,6 @@
+import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
+import { copyWords } from '../../../shared/verdict/copy-words.ts';
 import { labWords } from '../words.ts';
 import type { Mark } from './axis.ts';
 import { partsOfSnapshotRuns, snapshotWords } from './snapshot-runs.ts';
@@ -35,8 +37,8 @@ function eventWords(event: LabEvent): string | null {
 /** The beginning of a command. The list at the cursor has all of it. */
 const shortened = (command: string): string => (command.length > 24 ? `${command.slice(0, 23)}…` : command);
 
-/** An event as a sentence, for the list at the cursor. */
-export function eventSentence(event: LabEvent): string {
+/** An event as a sentence, for the list at the cursor. @param databases for the words of their products */
+export function eventSentence(event: LabEvent, databases: readonly Pick<DatabaseView, 'id' | 'traits'>[] = []): string {
   const { type, action, actor_name: name, attributes } = event;
   const of = (key: string): string => attributes[key] ?? '';
   const term = of('term') === '' ? '' : words.sentenceTerm(of('term'));
@@ -44,6 +46,9 @@ export function eventSentence(event: LabEvent): string {
   if (type === 'terminal') return words.entered(name, of('command'));
   if (type === 'database' && action === 'leader') return words.leads(name, of('node'), term);
   if (type === 'database' && action === 'split') return words.splits(name, of('nodes'));
+  const database = type === 'database' ? databases.find(({ id }) => id === event.actor_id) : undefined;
+  if (database !== undefined && action === 'active') return `${name}: ${copyWords(database).areActive([of('node')])}`;
+  if (database !== undefined && action === 'none-active') return words.leaderless(name, copyWords(database).none, term);
   if (type === 'database' && action === 'active') return words.isActive(name, of('node'));
   const state = action === 'quorum' ? words.quorum : words.nobody[action];
   if (type === 'database' && state !== undefined) return words.leaderless(name, state, term);

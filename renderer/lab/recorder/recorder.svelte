@@ -5,11 +5,14 @@
   import Button from '../../parts/button.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
+  import { writingWords } from '../writing/words.ts';
+  import { getWriting } from '../writing/writing-state.svelte.ts';
   import { lanesOf, subjectsOf } from './lanes.ts';
   import { eventsAt, marksOf, stepEvent } from './marks.ts';
   import Tracks from './tracks.svelte';
   import Under from './under.svelte';
   import { RecordWindow } from './window.svelte.ts';
+  import { writeLanes } from './write-ticks.ts';
 
   interface Props {
     /** The writes of its canary are shown below the databases. */
@@ -18,10 +21,13 @@
   let { drill = null }: Props = $props();
 
   const lab = getLab();
+  const writing = getWriting();
   const words = labWords.recorder;
   const past = labWords.past;
 
-  const lanes = $derived(lab.live === null ? [] : lanesOf(lab.events, subjectsOf(lab.live, lab.events)));
+  const lanes = $derived(
+    lab.live === null ? [] : lanesOf(lab.events, subjectsOf(lab.live, lab.events), lab.live.saving !== undefined),
+  );
   const marks = $derived(marksOf(lab.events));
   const first = $derived(lab.events[0] === undefined ? null : Date.parse(lab.events[0].timestamp));
   /** A drill is shown in seconds instead of minutes, so that single writes are visible. */
@@ -31,8 +37,16 @@
   /** The clock is read once for all parts. Otherwise a bar that is drawn between two ticks would not line up with the marks. */
   const shown = $derived({ present: lab.present, cursor: lab.past.cursor, marks, ...range });
   const view = new RecordWindow(() => shown);
+  const writes = $derived.by(() => {
+    const spans = writing.view?.spans ?? [];
+    if (!writing.isOn && !spans.some(({ to }) => to >= view.from)) return [];
+    return writeLanes(spans, view).map((lane, _index, all) => ({
+      title: all.length === 1 ? writingWords.lane : writingWords.sideLane(lane),
+      spans: spans.filter((span) => span.lane === lane),
+    }));
+  });
   const under = $derived(lab.past.cursor === null ? [] : eventsAt(lab.events, lab.past.cursor, view.reach / 150));
-  const isQuiet = $derived(lab.events.every((event) => event.type === 'recorder'));
+  const isQuiet = $derived(writes.length === 0 && lab.events.every((event) => event.type === 'recorder'));
 
   function step(way: -1 | 1): void {
     const to = stepEvent(lab.events, lab.past.cursor, way);
@@ -50,6 +64,7 @@
         >{/if}
     </div>
     {#each lanes as lane (lane.id)}<span class="cut lane" title={lane.title}>{lane.title}</span>{/each}
+    {#each writes as { title } (title)}<span class="cut lane">{title}</span>{/each}
     {#if drill !== null}
       {@const name = labWords.drill.lane(drill.database)}
       <span class="cut lane" title={name}>{name}</span>
@@ -59,7 +74,7 @@
       {/if}
     {/if}
   </div>
-  <Tracks {view} {lanes} {drill} {marks} {under} {step} start={first}>
+  <Tracks {view} {lanes} {writes} {drill} {marks} {under} {step} start={first}>
     {#if isQuiet}
       <p class="empty">
         {words.noEvents}

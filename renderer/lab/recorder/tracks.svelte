@@ -2,6 +2,7 @@
   import type { Snippet } from 'svelte';
   import type { DrillView } from '../../../shared/model/drill.ts';
   import type { LabEvent } from '../../../shared/model/event.ts';
+  import type { WriteSpan } from '../../../shared/model/writing.ts';
   import { clockTime } from '../../lib/format.ts';
   import { keyOf } from '../../lib/keys.ts';
   import { getLab } from '../lab-state.svelte.ts';
@@ -11,10 +12,13 @@
   import type { Lane } from './lanes.ts';
   import { eventSentence } from './marks.ts';
   import type { RecordWindow } from './window.svelte.ts';
+  import WriteLane from './write-lane.svelte';
 
   interface Props {
     view: RecordWindow;
     lanes: readonly Lane[];
+    /** A lane for each side of Keep writing. */
+    writes: readonly { readonly title: string; readonly spans: readonly WriteSpan[] }[];
     /** The writes and pings of a drill have their own lanes. */
     drill: DrillView | null;
     marks: readonly Mark[];
@@ -27,7 +31,7 @@
     /** A text for an empty recording. */
     children?: Snippet;
   }
-  let { view, lanes, drill, marks, under, start, step, children }: Props = $props();
+  let { view, lanes, writes, drill, marks, under, start, step, children }: Props = $props();
 
   const lab = getLab();
   const words = labWords.recorder;
@@ -76,7 +80,9 @@
   aria-valuemin={Math.round((start ?? view.from) / 1000)}
   aria-valuemax={Math.round(lab.present / 1000)}
   aria-valuenow={Math.round((cursor ?? lab.present) / 1000)}
-  aria-valuetext={cursor === null ? words.live : `${clockTime(cursor)}: ${under.map(eventSentence).join('; ')}`}
+  aria-valuetext={cursor === null
+    ? words.live
+    : `${clockTime(cursor)}: ${under.map((event) => eventSentence(event, lab.live?.databases)).join('; ')}`}
   {onpointerdown}
   {onpointermove}
   {onwheel}
@@ -107,6 +113,7 @@
       {/each}
     </div>
   {/each}
+  {#each writes as { title, spans } (title)}<WriteLane {view} {spans} />{/each}
   {#if drill !== null}<DrillLanes {view} {drill} />{/if}
   {#if view.endsNow}<i class="head"></i>{/if}
   {#if cursor !== null}<i class="cursor" style="left:{view.percent(cursor)}"></i>{/if}

@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { LabEvent } from '../../../shared/model/event.ts';
   import { clockTime } from '../../lib/format.ts';
+  import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { eventSentence } from './marks.ts';
 
@@ -12,6 +13,7 @@
   }
   let { at, x, events }: Props = $props();
 
+  const lab = getLab();
   const words = labWords.recorder;
   const most = 6;
 </script>
@@ -25,7 +27,7 @@
 >
   <b>{clockTime(at)}</b>
   {#each events.slice(0, most) as event, index (index)}
-    <span><time>{clockTime(Date.parse(event.timestamp))}</time> {eventSentence(event)}</span>
+    <span><time>{clockTime(Date.parse(event.timestamp))}</time> {eventSentence(event, lab.live?.databases)}</span>
   {:else}<span class="dim">{words.nothingBefore}</span>{/each}
   {#if events.length > most}<span class="dim">{words.more(events.length - most)}</span>{/if}
 </div>

@@ -111,6 +111,15 @@ export class ExperimentLab {
     return server;
   }
 
+  /** Cuts all links of a node, without a run. Null heals them. */
+  async isolate(node: string | null): Promise<void> {
+    const roles = (await this.engine.list('a')).networks.map(({ name }) => name.slice(2));
+    const pairs = names.flatMap((from) => names.map((to) => ({ from, to })));
+    const cut = pairs.filter(({ from, to }) => (from === node) !== (to === node));
+    const links = roles.flatMap((network) => cut.map((pair) => ({ ...pair, network, delayMs: 0, loss: 100 })));
+    await this.engine.links.change('a', () => links, { signal: new AbortController().signal });
+  }
+
   /** All that an experiment can leave behind. */
   async state() {
     const { nodes, networks } = await this.engine.list('a');
@@ -232,6 +241,7 @@ export class ExperimentLab {
       ...view,
       nodes: view.nodes.map((node) => ({
         ...node,
+        id: nodes.find((one) => one.node === node.name)?.id ?? node.id,
         state: stateOf(node.name),
         cut: nodes.some((one) => one.node === node.name && one.attached.length === 0),
       })),

@@ -1,0 +1,31 @@
+import type { WriteSpan } from '../../../shared/model/writing.ts';
+
+/** The kind that is drawn where several fall into one place comes first. */
+export const tickKinds = ['lost', 'failed', 'at-risk', 'acknowledged'] as const satisfies WriteSpan['kind'][];
+
+/** A part of the time, in milliseconds since 1970. */
+interface Range {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The sides that have writes in this time, and always the first. */
+export function writeLanes(spans: readonly WriteSpan[], { from, to }: Range): readonly number[] {
+  const shown = spans.filter((span) => span.to >= from && span.from <= to).map(({ lane }) => lane);
+  return [...new Set([0, ...shown])].toSorted((a, b) => a - b);
+}
+
+/** Cuts a time into equal places, and says what to draw in each. Null where no write was tried. */
+export function ticksOf(
+  spans: readonly WriteSpan[],
+  { from, to }: Range,
+  places: number,
+): readonly (WriteSpan['kind'] | null)[] {
+  const ticks = new Array<WriteSpan['kind'] | null>(places).fill(null);
+  const placeOf = (at: number) => Math.floor(((at - from) / (to - from)) * places);
+  for (const kind of tickKinds.toReversed())
+    for (const span of spans)
+      if (span.kind === kind && span.to >= from)
+        ticks.fill(kind, Math.max(0, placeOf(span.from)), placeOf(span.to) + 1);
+  return ticks;
+}

@@ -1,0 +1,35 @@
+import type { WritingWait } from '../../../shared/model/writing.ts';
+import { span, took } from '../../lib/format.ts';
+
+/** The texts of Keep writing. Durations are in ms. */
+export const writingWords = {
+  name: 'Keep writing',
+  tip: 'Runs a client that writes until you switch it off, and then removes its rows',
+  start: 'Keep writing',
+  stop: 'Stop writing',
+  also: 'keep writing client canary load lost writes measure',
+  counts: {
+    acknowledged: { label: 'acknowledged', tip: 'A server said that they are committed' },
+    atRisk: { label: 'at risk', tip: 'Acknowledged, but only one side or one copy has them' },
+    failed: { label: 'failed', tip: 'Refused, or without an answer' },
+    lost: { label: 'lost', tip: 'Acknowledged, then missing on every server that accepts writes' },
+  },
+  unknown: 'unknown',
+  unknownTip: 'Unknown: the rows have not been checked in the last seconds',
+  starting: 'Connecting',
+  stopping: 'Removing rows',
+  waiting: 'Waiting',
+  waits: {
+    trial: 'Waiting for the test',
+    snapshot: 'Waiting for the snapshot',
+    change: 'Waiting for the change',
+    copies: 'Too many writes at risk',
+  } satisfies Record<WritingWait, string>,
+  failing: (ms: number) => `Failing for ${span(ms)}`,
+  stopped: (ms: number) => `Stopped for ${ms < 60_000 ? took(ms) : span(ms)}`,
+  stoppedTip: 'The last time without an acknowledged write. In a partition, that of the largest side',
+  problem: 'Not ended cleanly',
+  lane: 'Writes',
+  sideLane: (lane: number) => `Writes, side ${String.fromCharCode(65 + lane)}`,
+  laneTip: 'Line: acknowledged. Ring: at risk. Cross: failed. Square: lost',
+} as const;

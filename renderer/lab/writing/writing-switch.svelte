@@ -1,0 +1,174 @@
+<script lang="ts">
+  import { innerWidth } from 'svelte/reactivity/window';
+  import { getShell } from '../../lib/shell.svelte.ts';
+  import { getLab } from '../lab-state.svelte.ts';
+  import { writingWords as words } from './words.ts';
+  import { getWriting } from './writing-state.svelte.ts';
+
+  const shell = getShell();
+  const lab = getLab();
+  const writing = getWriting();
+  const view = $derived(writing.view?.state === 'ended' ? null : writing.view);
+  const problem = $derived(writing.view?.problem ?? null);
+  const isWide = $derived((innerWidth.current ?? 1440) > 1200);
+
+  const note = $derived.by((): { text: string; tip?: string; isBad?: true } | null => {
+    if (view === null) return null;
+    const { state, waitsFor, pause } = view;
+    if (state === 'starting' || state === 'stopping') return { text: words[state] };
+    if (waitsFor !== null) return { text: isWide ? words.waits[waitsFor] : words.waiting, tip: words.waits[waitsFor] };
+    if (pause === null) return null;
+    if (pause.to !== null) return { text: words.stopped(pause.to - pause.from), tip: words.stoppedTip };
+    return { text: words.failing(Math.max(0, lab.present - pause.from)), tip: words.stoppedTip, isBad: true };
+  });
+  const counts = $derived(
+    view === null
+      ? []
+      : (['acknowledged', 'atRisk', 'failed', 'lost'] as const)
+          .map((id) => ({ id, value: view[id], ...words.counts[id] }))
+          .filter(({ id, value }) => id !== 'atRisk' || (value !== 0 && view.state === 'writing')),
+  );
+</script>
+
+{#if writing.isOffered}
+  <div class="writing" class:counting={view !== null} role="group" aria-label={words.name}>
+    <div class="head">
+      <button
+        role="switch"
+        aria-checked={writing.isOn}
+        aria-busy={writing.isBusy}
+        title={words.tip}
+        onclick={() => void writing.toggle(shell)}><i></i>{words.name}</button
+      >
+      {#if note !== null}<span class="note" class:bad={note.isBad} title={note.tip}>{note.text}</span>{/if}
+    </div>
+    {#if view !== null}
+      <dl>
+        {#each counts as { id, value, label, tip } (id)}
+          <div class={id} class:some={(value ?? 0) > 0} title={value === null ? words.unknownTip : tip}>
+            <dt>{label}</dt>
+            <dd>
+              {#if value === null}<span aria-hidden="true">?</span><span class="unseen">{words.unknown}</span>
+              {:else}{value.toLocaleString('en-US')}{/if}
+            </dd>
+          </div>
+        {/each}
+      </dl>
+    {:else if problem !== null}
+      <button class="problem" onclick={() => shell.fail({ code: 'engine/refused', message: problem })}
+        >{words.problem}</button
+      >
+    {/if}
+  </div>
+{/if}
+
+<style>
+  .writing {
+    display: flex;
+    flex: none;
+    flex-direction: column;
+    justify-content: center;
+    gap: 3px;
+    padding: 4px 20px;
+    border-left: 1px solid var(--line);
+    white-space: nowrap;
+  }
+  .counting {
+    width: 312px;
+  }
+  .head {
+    display: flex;
+    align-items: center;
+    justify-content: space-between;
+    gap: 8px;
+  }
+  button {
+    display: flex;
+    align-items: center;
+    gap: 8px;
+    padding: 0;
+    border: 0;
+    background: none;
+    color: var(--ink);
+    font: var(--strong) 13px/24px var(--sans);
+    cursor: pointer;
+  }
+  button[aria-busy='true'] {
+    cursor: progress;
+  }
+  i {
+    width: 28px;
+    height: 16px;
+    padding: 2px;
+    border-radius: 8px;
+    background: var(--edge);
+  }
+  i::after {
+    content: '';
+    display: block;
+    width: 12px;
+    height: 12px;
+    border-radius: 50%;
+    background: var(--surface);
+  }
+  [aria-checked='true'] i {
+    background: var(--accent);
+  }
+  [aria-checked='true'] i::after {
+    margin-left: 12px;
+  }
+  .note {
+    color: var(--ink-2);
+    font: var(--t-12) var(--sans);
+    font-variant-numeric: tabular-nums;
+  }
+  .problem {
+    color: var(--warn);
+    font: 12px/24px var(--sans);
+    text-decoration: underline;
+  }
+  dl {
+    display: flex;
+    justify-content: space-between;
+    gap: 8px;
+    margin: -2px 0 0;
+  }
+  dl div {
+    display: flex;
+    flex-direction: column-reverse;
+  }
+  dt {
+    color: var(--ink-3);
+    font: 11px/14px var(--sans);
+  }
+  dd {
+    margin: 0;
+    font: var(--strong) 15px/18px var(--sans);
+    font-variant-numeric: tabular-nums;
+  }
+  .some.atRisk dd {
+    color: var(--warn);
+  }
+  .bad,
+  .some.failed dd,
+  .some.lost dd {
+    color: var(--danger);
+  }
+  @media (max-width: 1200px) {
+    .writing {
+      padding-inline: 10px;
+    }
+    .counting {
+      width: 240px;
+    }
+    button {
+      gap: 6px;
+    }
+    .note {
+      font-size: 11px;
+    }
+    dd {
+      font-size: 13px;
+    }
+  }
+</style>
