@@ -57,7 +57,8 @@ export default defineConfig({
     outDir: fileURLToPath(new URL('../dist/renderer', import.meta.url)),
     emptyOutDir: true,
     target: 'chrome120',
-    assetsInlineLimit: 0,
+    // Fonts are part of the style sheet, which is loaded again if its request is cancelled (lib/styles.ts).
+    assetsInlineLimit: (file) => file.endsWith('.woff2'),
     chunkSizeWarningLimit: 3000,
     rolldownOptions: {
       // How long plugins take is nobody's news at a start.

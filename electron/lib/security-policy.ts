@@ -7,7 +7,7 @@ export const contentSecurityPolicy = [
   "script-src 'self' 'sha256-x2DPuMMdh2tSTnMqK5Ptf95W7V9n+cg483vHG9NiGic='",
   "style-src 'self' 'unsafe-inline'",
   "img-src 'self' data:",
-  "font-src 'self'",
+  'font-src data:',
   "connect-src 'self'",
   "worker-src 'self'",
   "base-uri 'none'",

@@ -36,10 +36,7 @@ function hasLoaded({ sheet }: HTMLLinkElement): boolean {
   }
 }
 
-/**
- * Resolves when the bundled fonts are there, since a terminal measures its letters only once. If a request was cancelled, the page uses the
- * fonts of the system.
- */
+/** Resolves when the bundled fonts are decoded, since a terminal measures its letters only once. */
 export async function loadFonts({ fonts }: Document): Promise<void> {
   await Promise.allSettled([...fonts].map((font) => font.load()));
 }
