@@ -4,6 +4,8 @@ import type { RequestInput } from '../shared/model/request.ts';
 import { withBoundPorts } from '../shared/network/bound-ports.ts';
 import type { TopicValue } from '../shared/rpc/rpc.ts';
 import type { Captures } from './captures/captures.ts';
+import type { KeptCaptures } from './captures/kept-captures.ts';
+import type { Incidents } from './labs/incidents.ts';
 import { labDocuments } from './labs/documents.ts';
 import type { Results } from './trials/results.ts';
 import type { Engines } from './engines/engine.ts';
@@ -51,6 +53,9 @@ export interface HandlerParts {
   readonly runs: Runs;
   readonly terminals: Terminals;
   readonly captures: Captures;
+  readonly keptCaptures: KeptCaptures;
+  /** Only the app has them. */
+  readonly incidents?: Incidents;
   readonly trials: Trials;
   readonly writings: Writings;
   readonly results: Results;
@@ -158,6 +163,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'lab.experiment': ({ lab, ...asked }) => trials.experiment(lab, asked),
       'experiment.report': ({ id }) => results.experiment(id),
       'result.report': ({ kind, id }) => results.report(kind, id),
+      'result.file': ({ id, from }) => parts.keptCaptures.file(id, from),
       'proof.preview': ({ lab, ...asked }) => trials.previewProof(lab, asked),
       'lab.prove': ({ lab, ...asked }) => trials.prove(lab, asked),
       'writing.start': ({ lab }) => parts.writings.start(lab),
@@ -197,8 +203,14 @@ export function createHandlers(parts: HandlerParts): Handlers {
       images: (_input, push) => watchImages(images, recipes, onEngineOrRecipes, push),
       netImage: (_input, push) => images.watchLine(netImage, push),
       labs: (_input, push) => labs.watchList(push),
-      lab: ({ lab, boundPortsOnly }, push, end) =>
-        labs.watch(lab, boundPortsOnly ? (view) => push(withBoundPorts(view)) : push, end),
+      lab: ({ lab, boundPortsOnly }, push, end) => {
+        const stop = labs.watch(lab, boundPortsOnly ? (view) => push(withBoundPorts(view)) : push, end);
+        const leave = parts.incidents?.follow(lab);
+        return () => {
+          leave?.();
+          stop();
+        };
+      },
       network: ({ lab }, push, end) => labs.watchNetwork(lab, push, end),
       events: ({ lab }, push) => labs.watchEvents(lab, push),
       logs: (input, push, end) => watchLogs(parts, input, push, end),

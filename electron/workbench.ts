@@ -29,10 +29,12 @@ import { Terminals } from './terminals/terminals.ts';
 import { createWalkthroughs } from './walkthroughs/create-walkthroughs.ts';
 import { trialRules, trialWarning } from './trials/beside-trials.ts';
 import { OpenTrials, recordFiles } from './trials/open-trials.ts';
-import { Results } from './trials/results.ts';
+import { Results, sayNotStored } from './trials/results.ts';
 import { RunResults } from './trials/run-results.ts';
 import { Trials } from './trials/trials.ts';
 import { turnsIn } from './trials/writing/turns.ts';
+import { KeptCaptures } from './captures/kept-captures.ts';
+import { Incidents } from './labs/incidents.ts';
 import { Writings } from './trials/writing/writings.ts';
 import { beingTaken } from './runs/snapshots/being-taken.ts';
 
@@ -45,10 +47,15 @@ export interface WorkbenchOptions {
   readonly resources?: string;
   /** Builds missing node images in the background, so that the first deploy is faster. */
   readonly makesImages?: boolean;
+  /** Stores the incidents of the labs that are watched. */
+  readonly keepsIncidents?: boolean;
 }
 
-/** The options that `npm start` passes in the environment. */
-export const startOptions = (): WorkbenchOptions => ({ makesImages: process.env['QUORATE_MAKE_IMAGES'] === 'yes' });
+/** The options of the app, with those that `npm start` passes in the environment. */
+export const startOptions = (): WorkbenchOptions => ({
+  makesImages: process.env['QUORATE_MAKE_IMAGES'] === 'yes',
+  keepsIncidents: true,
+});
 
 /** The whole backend, as the browser, the desktop app and the command line use it. */
 export interface Workbench {
@@ -116,8 +123,10 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     ...(options.watch === undefined ? { lockLab } : {}),
   });
   const open: OpenCapture = (...asked) => openCapture({ engine, labs, images, recipes }, ...asked);
-  const captures = new Captures(open);
-  const writings = new Writings(runs, turns, () => Promise.resolve());
+  const keptCaptures = new KeptCaptures(stateFolder(thisHost()), results);
+  const captures = new Captures(open, (lab, capture) => keptCaptures.keep(lab, capture).catch(sayNotStored));
+  const incidents = new Incidents(labs, (incident) => results.lines.incident.add(incident).catch(sayNotStored));
+  const writings = new Writings(runs, turns, (counts) => results.lines.writing.add(counts));
   const health = {
     look: () => targets.look(),
     watch: (onHealth: Parameters<EngineTargets['onChange']>[0]) => {
@@ -151,6 +160,8 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     runs,
     terminals,
     captures,
+    keptCaptures,
+    ...(options.keepsIncidents === true && { incidents }),
     writings,
     trials: new Trials(runs, { open: openTrials, results }),
     results,
@@ -173,6 +184,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
       await writings.close();
       await history.written();
       await runResults.written();
+      await incidents.written();
       labs.close();
       await targets.close();
     },

@@ -1,6 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { toWireError } from '../../shared/errors.ts';
-import type { CaptureEnd, CaptureRequest, CaptureView, PacketRow, Sequence } from '../../shared/model/capture.ts';
+import type {
+  CaptureEnd,
+  CaptureRequest,
+  CaptureView,
+  FilePart,
+  PacketRow,
+  Sequence,
+} from '../../shared/model/capture.ts';
 import { pcapHeader, pcapRecords } from '../lib/pcap.ts';
 import type { Capture } from './capture.ts';
 import { Decoder } from './decode/decoder.ts';
@@ -15,6 +22,7 @@ const mostMessages = 400_000;
 /** A capture in memory, with its packets decoded. Pages fetch only the rows that they show. */
 export class CaptureStore {
   readonly id = randomUUID();
+  readonly startedAt = Date.now();
   /** Resolves when all packets are in. */
   readonly ended: Promise<void>;
   readonly #file: Buffer[] = [pcapHeader()];
@@ -89,12 +97,16 @@ export class CaptureStore {
     return sequenceOf(this.#messages.get(service) ?? [], this.capture.cuts, shown);
   }
 
-  /** The file in parts, each of which ends with a packet. `next` is null after the last one. */
-  file(from: number): { readonly base64: string; readonly next: number | null } {
+  /** The file in parts, each of which ends with a packet. */
+  file(from: number): FilePart {
     let [to, size] = [from, 0];
     while (to < this.#file.length && size < partSize) size += this.#file[to++]?.length ?? 0;
     const base64 = Buffer.concat(this.#file.slice(from, to)).toString('base64');
     return { base64, next: to < this.#file.length ? to : null };
+  }
+
+  get wholeFile(): Buffer {
+    return Buffer.concat(this.#file);
   }
 
   async stop(): Promise<void> {

@@ -16,8 +16,13 @@ export class Captures {
   readonly #listeners = new Set<{ readonly lab: string; readonly push: (state: CaptureState) => void }>();
   readonly #timers = new Map<string, NodeJS.Timeout>();
   readonly #closing = new AbortController();
+  #keeping: Promise<unknown> = Promise.resolve();
 
-  constructor(private readonly open: OpenCapture) {}
+  /** @param keep stores one that has ended with packets. It does not throw */
+  constructor(
+    private readonly open: OpenCapture,
+    private readonly keep: (lab: string, capture: CaptureStore) => Promise<void> = () => Promise.resolve(),
+  ) {}
 
   /** Replaces the capture of a lab once the new one listens. @throws LabError 'lab/busy', and as `openCapture` */
   async start(lab: string, asked: CaptureRequest, signal: AbortSignal): Promise<void> {
@@ -44,7 +49,10 @@ export class Captures {
       const capture = await this.open(lab, request, work);
       const old = this.#kept.get(lab);
       this.#kept.delete(lab);
-      this.#kept.set(lab, new CaptureStore(capture, { request, notes }, changed));
+      const store = new CaptureStore(capture, { request, notes }, changed);
+      this.#kept.set(lab, store);
+      const kept = store.ended.then(() => (store.view.packets > 0 ? this.keep(lab, store) : undefined));
+      this.#keeping = Promise.all([this.#keeping, kept]).then(() => undefined);
       this.#forgetOld();
       await old?.stop();
     } finally {
@@ -107,5 +115,6 @@ export class Captures {
   async close(): Promise<void> {
     this.#closing.abort();
     await Promise.all([...this.#kept.keys()].map((lab) => this.discard(lab)));
+    await this.#keeping;
   }
 }

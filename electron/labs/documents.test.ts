@@ -47,7 +47,7 @@ it('derives the preseeds of a lab from its labels, even if the lab is stopped', 
 it('fails if the recipe uses no files, or if the networks are gone', async () => {
   await expect(ask(found('microovn'))).rejects.toMatchObject({
     code: 'input/invalid',
-    fix: '"Copy as script" in the app, in the menu of the lab, shows them, and so does `quorate script a`.',
+    fix: '"Show as script" in the app, in the menu of the lab, shows them, and so does `quorate script a`.',
   });
   await expect(ask(found('lxd', []))).rejects.toMatchObject({ code: 'engine/not-found', fix: 'Finish or destroy a.' });
 });

@@ -24,7 +24,7 @@ export async function labDocuments(
       `${lab} was not deployed with files: ${recipe.info.title} only uses commands.`,
       {
         field: 'lab',
-        fix: `"Copy as script" in the app, in the menu of the lab, shows them, and so does \`quorate script ${lab}\`.`,
+        fix: `"Show as script" in the app, in the menu of the lab, shows them, and so does \`quorate script ${lab}\`.`,
       },
     );
   }

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { LabError, type WireError } from '../../shared/errors.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
-import { terminalCredit } from '../../shared/rpc/rpc.ts';
+import { terminalCredit } from '../../shared/rpc/terminal-stream.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { Transport } from '../../shared/rpc/transport.ts';
 import { deferred } from '../lib/deferred.ts';

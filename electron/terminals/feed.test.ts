@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { terminalCredit } from '../../shared/rpc/rpc.ts';
+import { terminalCredit } from '../../shared/rpc/terminal-stream.ts';
 import { Feed } from './feed.ts';
 
 function feed() {

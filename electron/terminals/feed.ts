@@ -1,5 +1,5 @@
 import type { WireError } from '../../shared/errors.ts';
-import { terminalCredit } from '../../shared/rpc/rpc.ts';
+import { terminalCredit } from '../../shared/rpc/terminal-stream.ts';
 import type { TerminalSink } from '../rpc/door.ts';
 
 /** Sends terminal output to one attached page, as far as its credit allows, and queues the rest. */

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { terminalCredit } from '../../shared/rpc/rpc.ts';
+import { terminalCredit } from '../../shared/rpc/terminal-stream.ts';
 import { Screen } from './screen.ts';
 import { Terminal } from './terminal.ts';
 

@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { join, parse } from 'node:path';
 import * as v from 'valibot';
-import { LabError } from '../../shared/errors.ts';
+import { LabError, toWireError } from '../../shared/errors.ts';
 import { storedResult, type DrillView } from '../../shared/model/drill.ts';
 import {
   experimentFigures,
@@ -195,7 +195,7 @@ export class Results {
 }
 
 /** No id leads out of its folder. */
-const fileName = (id: string): string => id.replaceAll(/[^\w-]/g, '_');
+export const fileName = (id: string): string => id.replaceAll(/[^\w-]/g, '_');
 
 /** Null while it runs, and if it has reached its end. */
 function stopOf(run: UnfinishedRun | undefined): Stop | null {
@@ -204,8 +204,13 @@ function stopOf(run: UnfinishedRun | undefined): Stop | null {
 }
 
 /** @param kept the names without their extension. Asked after the folder was read, since a line is written before its file */
-async function removeOthers(folder: string, kept: () => readonly string[]): Promise<void> {
-  const files = (await readdir(folder)).filter((file) => file.endsWith('.json'));
+export async function removeOthers(folder: string, kept: () => readonly string[], extension = '.json'): Promise<void> {
+  const files = (await readdir(folder)).filter((file) => file.endsWith(extension));
   const names = new Set(kept());
   for (const file of files) if (!names.has(parse(file).name)) await new StateFile(join(folder, file)).remove();
+}
+
+/** For work that must not fail because its result cannot be written. */
+export function sayNotStored(error: unknown): void {
+  process.stderr.write(`A result was not stored: ${toWireError(error).message}\n`);
 }

@@ -1,10 +1,9 @@
-import { toWireError } from '../../shared/errors.ts';
 import type { ReportedStep } from '../../shared/model/result-report.ts';
 import { resultOfRun, type TrialKind } from '../../shared/model/result.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { thisProcess } from '../lib/is-alive.ts';
 import type { LiveRun } from '../runs/live-run.ts';
-import type { Results, UnfinishedRun } from './results.ts';
+import { sayNotStored, type Results, type UnfinishedRun } from './results.ts';
 
 /** Keeps how the runs of trials have ended, and their steps. A trial stores its figures itself, as soon as it has them. */
 export class RunResults {
@@ -74,9 +73,7 @@ export class RunResults {
 
   /** A run does not fail because its result cannot be written. */
   #queue(work: () => Promise<void>): void {
-    this.#writing = this.#writing.then(work).catch((error: unknown) => {
-      process.stderr.write(`A result was not stored: ${toWireError(error).message}\n`);
-    });
+    this.#writing = this.#writing.then(work).catch(sayNotStored);
   }
 }
 

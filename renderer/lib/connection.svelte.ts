@@ -5,11 +5,11 @@ import type {
   CallOutput,
   CancelSignal,
   Client,
-  TerminalStream,
   TopicInput,
   TopicName,
   TopicValue,
 } from '../../shared/rpc/rpc.ts';
+import type { TerminalStream } from '../../shared/rpc/terminal-stream.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { Transport } from '../../shared/rpc/transport.ts';
 

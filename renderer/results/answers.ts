@@ -1,20 +1,27 @@
 import type { Answered, Figures, Result, ResultKind } from '../../shared/model/result.ts';
+import { captureText } from './capture/text.ts';
 import { drillText } from './drill/text.ts';
 import { experimentText } from './experiment/text.ts';
+import { incidentText } from './incident/text.ts';
 import type { Answer, Figure, KindText } from './kind.ts';
 import { proofText } from './proof/text.ts';
 import { resultWords as words } from './words.ts';
+import { writingText } from './writing/text.ts';
 
 const texts: { readonly [K in ResultKind]: KindText<Figures<K>> } = {
   drill: drillText,
   proof: proofText,
   experiment: experimentText,
+  writing: writingText,
+  incident: incidentText,
+  capture: captureText,
 };
 
 /** A result in words. */
 export interface Described extends Answer {
   /** What was tried, e.g. `Split brain`. Can be empty. */
   readonly subject: string;
+  readonly lead?: string | undefined;
   readonly figures: readonly Figure[];
   readonly test: { readonly key: string; readonly traits: readonly string[] } | null;
 }
@@ -22,7 +29,13 @@ export interface Described extends Answer {
 function answered<K extends ResultKind>({ kind, figures }: Answered<K>): Described {
   const text: KindText<Figures<K>> = texts[kind];
   const test = text.test?.(figures) ?? null;
-  return { ...text.answer(figures), subject: text.subject(figures), figures: text.figures(figures), test };
+  return {
+    ...text.answer(figures),
+    subject: text.subject(figures),
+    lead: text.lead?.(figures),
+    figures: text.figures(figures),
+    test,
+  };
 }
 
 /** Its title is its answer, or else how its run has ended. A run that ended early never has a check mark. */

@@ -1,8 +1,11 @@
 import type { LucideIcon } from '@lucide/svelte';
+import Activity from '@lucide/svelte/icons/activity';
 import Camera from '@lucide/svelte/icons/camera';
 import FlaskConical from '@lucide/svelte/icons/flask-conical';
+import Pencil from '@lucide/svelte/icons/pencil';
 import ShieldCheck from '@lucide/svelte/icons/shield-check';
 import Timer from '@lucide/svelte/icons/timer';
+import Zap from '@lucide/svelte/icons/zap';
 import type { RowKind } from './rows.ts';
 
 /** The icon of each kind. */
@@ -10,5 +13,8 @@ export const kindIcons: Readonly<Record<RowKind, LucideIcon>> = {
   drill: Timer,
   proof: ShieldCheck,
   experiment: FlaskConical,
+  writing: Pencil,
+  incident: Zap,
+  capture: Activity,
   snapshot: Camera,
 };

@@ -20,6 +20,8 @@ export interface KindText<F> {
   answer(figures: F): Answer;
   /** What was tried, e.g. `Split brain`. Can be empty. */
   subject(figures: F): string;
+  /** The sentences below the answer, if the figures have all that they need. */
+  lead?(figures: F): string;
   /** At most four, always the same ones. */
   figures(figures: F): readonly Figure[];
   /** For "The same test before": `key` is equal for runs of one test, and `traits` are what can differ apart from the lab. */

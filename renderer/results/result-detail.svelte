@@ -4,17 +4,19 @@
   import RotateCw from '@lucide/svelte/icons/rotate-cw';
   import { untrack } from 'svelte';
   import { trialKinds, type Result } from '../../shared/model/result.ts';
+  import TrafficTable from '../lab/capture/traffic-table.svelte';
   import { latestAnswer } from '../lib/latest-answer.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import Button from '../parts/button.svelte';
   import Failure from '../parts/failure.svelte';
+  import Fold from '../parts/fold.svelte';
   import Icon from '../parts/icon.svelte';
   import Menu from '../parts/menu.svelte';
   import { describe, differences, runsBefore } from './answers.ts';
   import Compare from './compare.svelte';
   import DrillReport from './drill/report.svelte';
   import ExperimentReport from './experiment/report.svelte';
-  import Fold from '../parts/fold.svelte';
+  import IncidentReport from './incident/report.svelte';
   import Part from './part.svelte';
   import ProofReport from './proof/report.svelte';
   import type { Row } from './rows.ts';
@@ -39,7 +41,8 @@
 
   /** Compare… has all of them. */
   const mostBefore = 5;
-  const { client, stores } = getShell();
+  const shell = getShell();
+  const { client, stores } = shell;
   let compares = $state(false);
 
   /** Its report grows until its run ends, and when the node of a drill is brought back. */
@@ -85,11 +88,11 @@
 <Sheet
   {row}
   title={compared?.title}
-  lead={compared?.lead ?? leadOf(result, whole)}
+  lead={compared?.lead ?? describe(result).lead ?? leadOf(result, whole)}
   figures={compared === null ? describe(result).figures : []}
 >
   {#snippet actions()}
-    <Menu name={words.save.menu} kind="plain" items={whole === null ? [] : saveItems(result, whole, drills)}>
+    <Menu name={words.save.menu} kind="plain" items={whole === null ? [] : saveItems(shell, result, whole, drills)}>
       {#snippet trigger()}<Icon icon={Download} />{words.save.menu}<Icon icon={ChevronDown} size={14} />{/snippet}
     </Menu>
     {#if comparison !== null}
@@ -104,5 +107,9 @@
   {:else if whole?.drill?.at != null}<DrillReport drill={whole.drill} {before} {steps} />
   {:else if whole?.proof !== undefined}<ProofReport proof={whole.proof} {before} {steps} />
   {:else if whole?.experiment !== undefined}<ExperimentReport view={whole.experiment} {before} {steps} />
+  {:else if result.kind === 'incident'}<IncidentReport incident={result.figures} />
+  {:else if whole?.traffic !== undefined}<Part title={words.capture.traffic}
+      ><TrafficTable conversations={whole.traffic} /></Part
+    >
   {:else if whole !== null}{@render before()}{@render steps()}{/if}
 </Sheet>

@@ -1,7 +1,9 @@
 import { reportHtml } from '../../shared/experiment/report-html.ts';
 import type { StoredDrill } from '../../shared/model/drill.ts';
 import type { Result } from '../../shared/model/result.ts';
+import { savePcap } from '../lib/save-pcap.ts';
 import { saveText } from '../lib/save-text.ts';
+import type { Shell } from '../lib/shell.svelte.ts';
 import type { MenuItem } from '../parts/kinds.ts';
 import { csvOf } from './drill/result-table.ts';
 import type { Whole } from './whole.ts';
@@ -10,12 +12,20 @@ import { resultWords } from './words.ts';
 const words = resultWords.save;
 
 /** The files that a result can be saved as. @param drills those of all labs, which make the rows of a CSV file */
-export function saveItems(result: Result, whole: Whole, drills: readonly StoredDrill[]): readonly MenuItem[] {
+export function saveItems(
+  shell: Shell,
+  result: Result,
+  whole: Whole,
+  drills: readonly StoredDrill[],
+): readonly MenuItem[] {
   const { experiment } = whole;
   const name = experiment === undefined ? result.id : `${experiment.lab}-${experiment.name}-${experiment.id}`;
   const json = () => `${JSON.stringify(experiment ?? { ...result, ...whole })}\n`;
   const csv = () => saveText('drills.csv', csvOf(drills), 'text/csv');
+  const pcap = () =>
+    void shell.attempt(savePcap(name, (from) => shell.client.call('result.file', { id: result.id, from })));
   return [
+    ...(result.kind === 'capture' ? [{ id: 'pcap', title: words.pcap, run: pcap }] : []),
     ...(result.kind === 'drill' && result.figures !== null
       ? [{ id: 'csv', title: words.csv, note: words.allDrills, run: csv }]
       : []),

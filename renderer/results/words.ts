@@ -22,6 +22,9 @@ export const resultWords = {
     drill: ['Drill', 'Drills'],
     proof: ['Proof', 'Proofs'],
     experiment: ['Experiment', 'Experiments'],
+    writing: ['Keep writing', 'Keep writing'],
+    incident: ['Incident', 'Incidents'],
+    capture: ['Capture', 'Captures'],
     snapshot: ['Snapshot', 'Snapshots'],
   } satisfies Record<ResultKind | 'snapshot', readonly [one: string, many: string]>,
 
@@ -41,7 +44,7 @@ export const resultWords = {
   loading: 'Loading…',
   none: {
     title: (kinds = 'results') => `No ${kinds.toLowerCase()} yet`,
-    text: 'Every drill, proof and experiment leaves its result here, also from the command line. It stays when its lab is destroyed.',
+    text: 'Tests, incidents and captures leave their results here, and stay when their lab is destroyed.',
   },
   unknown: {
     title: 'This result is not here',
@@ -52,6 +55,7 @@ export const resultWords = {
     menu: 'Save',
     csv: 'Save as CSV',
     allDrills: 'The figures of all drills',
+    pcap: 'Save as pcap',
     json: 'Save as JSON',
     html: 'Save as HTML',
   },
@@ -140,6 +144,33 @@ export const resultWords = {
         gap: 'no lasting write',
       },
     },
+  },
+
+  writing: {
+    soFar: (title: string) => `${title} so far`,
+    none: 'No write was acknowledged',
+    atRisk: (writes: number) => `${count(writes, 'write')} at risk`,
+    lead: (time: string) => `A client wrote for ${time}.`,
+    running: (at: string) => `It was still writing at ${at}, when these counts were stored.`,
+    unchecked: (writes: number) => `${count(writes, 'acknowledged write')} could not be checked.`,
+    figures: { acknowledged: 'Acknowledged', failed: 'Failed', lost: 'Lost writes', pause: 'Longest without writes' },
+  },
+
+  incident: {
+    title: (headline: string, time: string) => `${headline}, for ${time}`,
+    repaired: (at: string) => `The lab was well again at ${at}.`,
+    open: (at: string) => `It still had a fault at ${at}, when it was last seen.`,
+    figures: { faults: 'Faults', observed: 'Observed for', red: 'Headline was red' },
+    never: 'never',
+    happened: 'What happened',
+    headlines: 'Headlines',
+    columns: ['Headline', 'Shown for'],
+  },
+
+  capture: {
+    figures: { packets: 'Packets', size: 'Size' },
+    traffic: 'Who sent how much',
+    lead: (most: number) => `The last ${most} captures can be saved with their packets.`,
   },
 
   snapshot: {

@@ -13,13 +13,14 @@ export function costOf(lab: Judged, remedy: Remedy, actions: readonly ActionInfo
     return remedy.force === true ? `Removes ${remedy.node} with its data, also if no other node has it.` : null;
   if (remedy.do !== 'action') return null;
   const { node, settings = {} } = remedy;
-  const { promotes, loses } = actions.find(({ id }) => id === remedy.action) ?? {};
+  const { promotes, loses, repairs } = actions.find(({ id }) => id === remedy.action) ?? {};
   if (promotes !== undefined && node !== undefined) {
     const far = lab.databases.flatMap(({ replicas }) => replicas.find((one) => one.node === node)?.cutFrom ?? []);
     const forecast = promotionForecast(lab.databases, { node, promotes, settings, far });
     if (forecast !== null && forecast.leftBehind.length > 0) return forecast.leftBehind.join(' ');
   }
-  if (String(settings['force']) === 'true') return loses ?? 'It goes on even if that erases acknowledged writes.';
+  const lost = loses === undefined ? null : `What is lost: ${loses}`;
+  if (String(settings['force']) === 'true') return lost ?? 'It goes on even if that erases acknowledged writes.';
   // An old primary is compared first, and comes back only if nothing is lost.
-  return remedy.backAs === undefined ? (loses ?? null) : null;
+  return remedy.backAs !== undefined || repairs === 'old primary' ? null : lost;
 }

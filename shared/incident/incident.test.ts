@@ -116,7 +116,7 @@ test('what is at risk: the next loss, writes without a copy, and the sides of a 
 test('a repair has a cost if it can lose writes or split the lab', () => {
   const actions = [
     { id: 'promote', promotes: { ends: ['responding'] } },
-    { id: 'rejoin' },
+    { id: 'rejoin', repairs: 'old primary', loses: 'With Force, its own writes.' },
     { id: 'recover', loses: 'What only the others have.' },
   ] as unknown as ActionInfo[];
   const dead = labOf([activeBackup(['dead', 'backup'])], ['node-1']);
@@ -125,7 +125,7 @@ test('a repair has a cost if it can lose writes or split the lab', () => {
   const rejoin = { do: 'action', action: 'rejoin', node: 'node-1', backAs: 'standby' } as const;
   expect([
     cost({ do: 'start', nodes: ['node-1'] }),
-    cost(rejoin),
+    cost({ do: 'action', action: 'rejoin', node: 'node-1' }),
     cost(promote, labOf([activeBackup(['active', 'backup'])])),
     cost({ do: 'remove-member', node: 'node-1' }),
   ]).toEqual([null, null, null, null]);
@@ -138,8 +138,8 @@ test('a repair has a cost if it can lose writes or split the lab', () => {
   ]).toEqual([
     'Split brain.',
     'Writes that node-1 has not replicated stay on it, and will be missing on node-2.',
-    'It goes on even if that erases acknowledged writes.',
-    'What only the others have.',
+    'What is lost: With Force, its own writes.',
+    'What is lost: What only the others have.',
     'Removes node-1 with its data, also if no other node has it.',
   ]);
 });

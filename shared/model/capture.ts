@@ -6,6 +6,8 @@ export const captureLimits = {
   bytes: { usual: 100e6, least: 1000, most: 1e12 },
   /** The app keeps its packets in memory. */
   kept: { bytes: 50e6, packets: 200_000 },
+  /** Results keeps the packets of this many captures, the newest. */
+  files: 5,
   /** Each interface has its own tcpdump. */
   interfaces: 32,
 } as const;
@@ -142,3 +144,23 @@ export interface Sequence {
 
 /** The whole text of a packet that only acknowledges. */
 export const ackText = 'ACK';
+
+/** A part of a pcap file. `next` asks for the following one, and is null after the last. */
+export interface FilePart {
+  readonly base64: string;
+  readonly next: number | null;
+}
+
+/** A capture of the app that has ended. */
+export const storedCapture = v.object({
+  lab: v.string(),
+  at: v.number(),
+  /** E.g. `on node-1: not arp`. */
+  place: v.string(),
+  packets: v.number(),
+  bytes: v.number(),
+  hasFailed: v.boolean(),
+  /** Why it has ended by itself, and what is missing. Can be empty. */
+  notes: v.string(),
+});
+export type StoredCapture = v.InferOutput<typeof storedCapture>;

@@ -72,6 +72,15 @@ const proof: v.GenericSchema<unknown, ProofView> = v.object({
   changes: v.nullable(list(text)),
 });
 
+const conversation = v.object({
+  from: text,
+  to: text,
+  service: text,
+  encrypted: v.boolean(),
+  packets: number,
+  bytes: number,
+});
+
 /** A step of a run that has begun, with its commands as a user would type them. Secrets are masked. */
 const step = v.object({ title: text, hasFailed: v.boolean(), commands });
 export type ReportedStep = v.InferOutput<typeof step>;
@@ -81,5 +90,7 @@ export const resultReport = v.object({
   drill: v.exactOptional(drill),
   proof: v.exactOptional(proof),
   steps: v.exactOptional(list(step)),
+  /** Of a capture, most bytes first. */
+  traffic: v.exactOptional(list(conversation)),
 });
 export type ResultReport = v.InferOutput<typeof resultReport>;

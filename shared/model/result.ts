@@ -1,14 +1,24 @@
 import * as v from 'valibot';
+import { storedCapture } from './capture.ts';
 import { storedDrill } from './drill.ts';
 import { storedExperiment } from './experiment.ts';
+import { storedIncident } from './incident.ts';
 import type { Millis } from './lab.ts';
 import { storedProof } from './proof.ts';
 import type { RunView } from './run.ts';
+import { storedWriting } from './writing.ts';
 
 /** How many results of each kind are kept. The oldest are removed first. */
 export const maxResults = 60;
 
-const schemas = { drill: storedDrill, proof: storedProof, experiment: storedExperiment } as const;
+const schemas = {
+  drill: storedDrill,
+  proof: storedProof,
+  experiment: storedExperiment,
+  writing: storedWriting,
+  incident: storedIncident,
+  capture: storedCapture,
+} as const;
 
 export type ResultKind = keyof typeof schemas;
 export const resultKind = v.picklist(Object.keys(schemas) as ResultKind[]);
@@ -31,6 +41,9 @@ export const resultKinds: {
   drill: { schema: schemas.drill, idOf: idAt('drill') },
   proof: { schema: schemas.proof, idOf: idAt('proof') },
   experiment: { schema: schemas.experiment, idOf: ({ id }) => id },
+  writing: { schema: schemas.writing, idOf: idAt('writing') },
+  incident: { schema: schemas.incident, idOf: idAt('incident') },
+  capture: { schema: schemas.capture, idOf: idAt('capture') },
 };
 
 /** The kinds of results that runs have. */

@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import type { Millis } from './observed.ts';
 
 /**
@@ -96,3 +97,29 @@ export interface WritingView extends WriteCounts {
 /** Whether the switch is on. */
 export const isWritingOn = (view: Pick<WritingView, 'state'> | null): boolean =>
   view !== null && view.state !== 'ended' && view.state !== 'stopping';
+
+/** The counts of Keep writing in Results. They are also stored while it runs, since its process can be killed. */
+export const storedWriting = v.object({
+  lab: v.string(),
+  at: v.number(),
+  /** When they were counted. */
+  until: v.number(),
+  hasEnded: v.boolean(),
+  acknowledged: v.number(),
+  failed: v.number(),
+  atRisk: v.nullable(v.number()),
+  lost: v.nullable(v.number()),
+  unchecked: v.number(),
+  /** In ms, also of one that lasted at `until`. */
+  longestPause: v.nullable(v.number()),
+  problem: v.nullable(v.string()),
+});
+export type StoredWriting = v.InferOutput<typeof storedWriting>;
+
+export function writingFigures(lab: string, view: WritingView, now: Millis): StoredWriting {
+  const { startedAt: at, endedAt, acknowledged, failed, atRisk, lost, unchecked, pause, problem } = view;
+  const until = endedAt ?? now;
+  const longestPause = pause?.to === null ? Math.max(until - pause.from, view.longestPause ?? 0) : view.longestPause;
+  const counts = { acknowledged, failed, atRisk, lost, unchecked };
+  return { lab, at, until, hasEnded: endedAt !== null, ...counts, longestPause, problem };
+}

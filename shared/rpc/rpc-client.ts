@@ -1,17 +1,16 @@
 import { fromWireError, LabError, toWireError, type WireError } from '../errors.ts';
 import { binaryHeaderBytes, type ClientFrame, type ServerFrame } from './frames.ts';
-import {
-  terminalCredit,
-  type CallInput,
-  type CallName,
-  type CallOutput,
-  type CancelSignal,
-  type Client,
-  type TerminalStream,
-  type TopicInput,
-  type TopicName,
-  type TopicValue,
+import type {
+  CallInput,
+  CallName,
+  CallOutput,
+  CancelSignal,
+  Client,
+  TopicInput,
+  TopicName,
+  TopicValue,
 } from './rpc.ts';
+import { terminalCredit, type TerminalStream } from './terminal-stream.ts';
 import type { Frame, Transport } from './transport.ts';
 
 /**

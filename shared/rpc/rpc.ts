@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { captureInput, type CaptureState, type PacketRow, type Sequence } from '../model/capture.ts';
+import { captureInput, type CaptureState, type FilePart, type PacketRow, type Sequence } from '../model/capture.ts';
 import type { CheckedFile } from '../model/checked-file.ts';
 import type { DamagedFile } from '../model/damaged-file.ts';
 import { drillInput } from '../model/drill.ts';
@@ -49,6 +49,7 @@ import type { WalkthroughView } from '../walkthrough/view.ts';
 import type { WalkthroughCard, WalkthroughDraft, WalkthroughFile } from '../walkthrough/walkthrough.ts';
 import { nodeActions } from '../model/node-action.ts';
 import type { Resolved } from '../verdict/roles.ts';
+import type { TerminalStream } from './terminal-stream.ts';
 
 /**
  * The RPC contract between the backend and its clients: browser, desktop app and command line. A *call* takes
@@ -189,6 +190,8 @@ export const callSchemas = {
   }),
   /** A part of the pcap file: first that `from` 0, then that from `next`. */
   'capture.file': v.strictObject({ id: v.string(), from: index }),
+  /** The same for a capture in Results, by the id of its result. */
+  'result.file': v.strictObject({ id: v.string(), from: index }),
   'member.add': labName,
   'member.remove': v.strictObject({ lab: v.string(), node: v.string(), force: v.optional(v.boolean()) }),
   /** Runs an action of the recipe (`RecipeInfo.actions`). */
@@ -357,7 +360,8 @@ interface Outputs {
   'capture.discard': void;
   'capture.packets': readonly PacketRow[];
   'capture.sequence': Sequence;
-  'capture.file': { readonly base64: string; readonly next: number | null };
+  'capture.file': FilePart;
+  'result.file': FilePart;
   'member.add': { readonly runId: string; readonly node: string };
   'member.remove': { readonly runId: string };
   'lab.action': { readonly runId: string };
@@ -513,12 +517,6 @@ export type TopicInput<N extends TopicName> = v.InferOutput<(typeof topicSchemas
 export type TopicValue<N extends TopicName> = TopicValues[N];
 
 /**
- * Flow control of terminals: the backend sends at most `windowBytes` that are not acknowledged. A new stream
- * starts with the current screen and up to 10,000 lines of scrollback.
- */
-export const terminalCredit = { windowBytes: 128 * 1024, ackBytes: 16 * 1024 } as const;
-
-/**
  * The parts of an `AbortSignal` that a call needs. Declared here, because `shared/` cannot use the types of
  * Node or the DOM.
  */
@@ -548,11 +546,4 @@ export interface Client {
     onEnd: (error: WireError | null) => void,
   ): TerminalStream;
   close(): void;
-}
-
-export interface TerminalStream {
-  write(bytes: Uint8Array): void;
-  /** Acknowledges bytes that were received and processed. */
-  ack(byteCount: number): void;
-  detach(): void;
 }

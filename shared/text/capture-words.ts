@@ -1,4 +1,4 @@
-import { captureLimits, type CaptureEnd, type CaptureRequest } from '../model/capture.ts';
+import { captureLimits, type CaptureEnd, type CaptureRequest, type CaptureView } from '../model/capture.ts';
 import { diskSize } from './disk-size.ts';
 import { listed, plural } from './sentences.ts';
 
@@ -23,6 +23,16 @@ export function droppedWords({ dropped }: CaptureEnd): string | null {
   if (dropped === 0) return null;
   if (dropped === null) return 'It is not known whether packets are missing.';
   return `${packetCount(dropped)} ${plural(dropped, 'is', 'are')} missing: they came faster than they were read.`;
+}
+
+/** Where it listens, and for what, e.g. `on node-1: not arp`. */
+export const placeAndFilter = (request: CaptureRequest): string =>
+  [capturePlace(request), request.filter ?? []].flat().join(': ');
+
+/** Why it has ended by itself, and what is missing, in whole sentences. Can be empty. */
+export function captureNotes({ notes, end }: CaptureView): string {
+  const cause = end === null || end.reason === 'stopped' ? [] : [end.text];
+  return [...cause, (end && droppedWords(end)) ?? '', ...notes].join(' ').trim();
 }
 
 /** The words of the command that does the same. */

@@ -87,8 +87,6 @@ test('draws only the packets in view, follows the newest until the user scrolls,
   await tab.getByRole('button', { name: 'Go to the newest' }).click();
   await expect(numbered(200_000)).toBeInViewport();
 
-  await tab.getByRole('button', { name: 'Close the capture' }).click();
-  await page.getByRole('dialog').getByRole('button', { name: 'Cancel' }).click();
   const [download] = await Promise.all([
     page.waitForEvent('download'),
     tab.getByRole('button', { name: 'Save' }).click(),

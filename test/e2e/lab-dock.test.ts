@@ -1,6 +1,6 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
-import { terminalCredit } from '../../shared/rpc/rpc.ts';
+import { terminalCredit } from '../../shared/rpc/terminal-stream.ts';
 import { history } from './lab/history.ts';
 import { healthy, nodeOn, openScreen, typed } from './lab/screen.ts';
 import { lab } from './shell/stage.ts';
@@ -22,7 +22,7 @@ test('shells survive tab switches and a reload, and input goes to one or to all 
   await expect(page.locator('.pane.left')).toContainText('while away');
 
   await page.reload();
-  await expect(page.getByRole('tab')).toHaveCount(4);
+  await expect(page.getByRole('tab')).toHaveCount(5);
   await expect(page.locator('.pane.left')).toContainText('while away');
   expect(door.terminals.size).toBe(2);
 
@@ -158,6 +158,7 @@ test('in a narrow dock every tab is whole, and the other terminals are in a menu
 
 test('the command history shows the newest change, and each command has its own time', async ({ page }) => {
   const door = await openScreen(page);
+  await page.getByRole('tab', { name: 'Command history' }).click();
   await expect(page.getByRole('tabpanel')).toContainText('No changes were recorded');
   door.history = history;
   await page.reload();

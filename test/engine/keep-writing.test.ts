@@ -171,32 +171,42 @@ describe.each(['ovn-raft', 'etcd'] as const)('%s', (recipe) => {
     await lab.expectNoRows();
   });
 
-  it('measures the loss of the leader, does not know what is lost without a quorum, and ends with its lab', long, async () => {
-    await lab.start();
-    await output('kill', name, 'leader');
-    const { pause } = await lab.when((view) => view.pause?.to != null);
-    expect((pause?.to ?? 0) - (pause?.from ?? 0)).toBeGreaterThan(200);
-    expect(await lab.writesOn()).toMatchObject({ lost: 0, atRisk: 0 });
-    await output('kill', name, 'leader');
-    await lab.when((view) => view.lost === null && view.pause?.to === null);
-    await output('start', name);
-    expect(await lab.writesOn()).toMatchObject({ lost: 0 });
-    await output('destroy', name);
-    expect(await lab.when(({ state }) => state === 'ended')).toMatchObject({ lost: 0 });
-  });
+  it(
+    'measures the loss of the leader, does not know what is lost without a quorum, and ends with its lab',
+    long,
+    async () => {
+      await lab.start();
+      await output('kill', name, 'leader');
+      const { pause } = await lab.when((view) => view.pause?.to != null);
+      expect((pause?.to ?? 0) - (pause?.from ?? 0)).toBeGreaterThan(200);
+      expect(await lab.writesOn()).toMatchObject({ lost: 0, atRisk: 0 });
+      await output('kill', name, 'leader');
+      await lab.when((view) => view.lost === null && view.pause?.to === null);
+      await output('start', name);
+      expect(await lab.writesOn()).toMatchObject({ lost: 0 });
+      await output('destroy', name);
+      expect(await lab.when(({ state }) => state === 'ended')).toMatchObject({ lost: 0 });
+    },
+  );
 });
 
-describe.each(['ovn-active-backup', 'ovn-pacemaker', 'microovn', 'lxd', 'incus', 'openattic', 'patroni', 'valkey'] as const)(
-  '%s',
-  (recipe) => {
-    const lab = labOf(recipe);
+describe.each([
+  'ovn-active-backup',
+  'ovn-pacemaker',
+  'microovn',
+  'lxd',
+  'incus',
+  'openattic',
+  'patroni',
+  'valkey',
+] as const)('%s', (recipe) => {
+  const lab = labOf(recipe);
 
-    it('writes, reads, and removes its rows', long, async () => {
-      await lab.start();
-      const view = await lab.when(({ atRisk, clients }) => atRisk === 0 && clients[0]?.reads === 'current');
-      expect([view.lost, await lab.hasRows()]).toEqual([0, true]);
-      expect(await lab.stop()).toMatchObject({ lost: 0, unchecked: 0, problem: null });
-      await lab.expectNoRows(['node-1', 'node-2']);
-    });
-  },
-);
+  it('writes, reads, and removes its rows', long, async () => {
+    await lab.start();
+    const view = await lab.when(({ atRisk, clients }) => atRisk === 0 && clients[0]?.reads === 'current');
+    expect([view.lost, await lab.hasRows()]).toEqual([0, true]);
+    expect(await lab.stop()).toMatchObject({ lost: 0, unchecked: 0, problem: null });
+    await lab.expectNoRows(['node-1', 'node-2']);
+  });
+});

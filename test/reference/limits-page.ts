@@ -65,7 +65,7 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   Trials: {
     '`--limit`': `From ${drillLimit.min} to ${drillLimit.max} s.`,
-    results: `The last ${maxResults} of each kind are kept with their reports, and the last ${maxResults} runs that ended early. Earlier versions kept only the figures of drills and proofs.`,
+    results: `The last ${maxResults} of each kind are kept with their reports, and the last ${maxResults} runs that ended early. The last ${captureLimits.files} captures keep their packets. Earlier versions kept only the figures of drills and proofs.`,
     'a write': 'It is unknown after 2 s, or longer on slow links. A slow script of a recipe folder gets up to 8 s.',
     'clients of an experiment':
       "Each writes with pauses of 200 ms, and reads all rows every 400 ms, less often as they grow. In a recipe folder, the pauses are 500 ms and 1 s, and a failed write is only refused if its output has one of the recipe's `refused` texts. Such a client cannot choose its server, so the result is unknown if the lab stays split.",

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { WritingView } from '../../../shared/model/writing.ts';
+import type { StoredWriting, WritingView } from '../../../shared/model/writing.ts';
 import { ExperimentLab } from '../../../test/fakes/trials/experiment-lab.ts';
 import { newSeries } from '../../recipes/series.ts';
 import { Writings } from './writings.ts';
@@ -9,11 +9,11 @@ const seconds = (count: number) => vi.advanceTimersByTimeAsync(count * 1000);
 let lab: ExperimentLab;
 let writings: Writings;
 let view: WritingView;
-let kept: WritingView[];
+let kept: StoredWriting[];
 let unwatch: () => void;
 
 function openBackend(most?: number): void {
-  writings = new Writings(lab.runs, lab.stores.turns, async (_lab, result) => void kept.push(result), most);
+  writings = new Writings(lab.runs, lab.stores.turns, async (result) => void kept.push(result), most);
   unwatch = writings.watch('a', (next) => void (next !== null && (view = next)));
 }
 
@@ -44,7 +44,8 @@ it('knows no count before a check, then counts, and removes only its own rows', 
   expect(view.clients).toMatchObject([{ node: 'node-3', server: 'node-1', writes: 'acknowledged', reads: 'current' }]);
   expect(view.acknowledged).toBeGreaterThan(480);
   await stop();
-  expect(kept).toMatchObject([{ state: 'ended', lost: 0, atRisk: 0, unchecked: 0, problem: null }]);
+  expect(kept.at(-2)).toMatchObject({ hasEnded: false });
+  expect(kept.at(-1)).toMatchObject({ hasEnded: true, lost: 0, atRisk: 0, unchecked: 0, problem: null });
   expect(await rows()).toEqual(Array(3).fill(`mine,${other},users/1`));
   expect(lab.stores.writingRecords.byLab.size).toBe(0);
 });

@@ -1,16 +1,17 @@
 import { LabError, toWireError } from '../../../shared/errors.ts';
-import type { WritingView } from '../../../shared/model/writing.ts';
+import { writingFigures, type StoredWriting, type WritingView } from '../../../shared/model/writing.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 import type { Runs } from '../../runs/runs.ts';
 import { busyError } from '../open-trials.ts';
+import { sayNotStored } from '../results.ts';
 import { readTrialLab, writtenIn } from '../trial-lab.ts';
 import { mostWatched } from './ledger.ts';
 import { hasLeftRows, removeLeftRows } from './left-rows.ts';
 import { Session } from './session.ts';
 import type { Turns } from './turns.ts';
 
-/** In ms. `push`: between two views. `tidy`: between two attempts to remove rows that are left. */
-const times = { push: 450, tidy: 10_000 } as const;
+/** In ms. `push`: between two views. `tidy`: between two attempts to remove rows that are left. `keep`: between two stored counts. */
+const times = { push: 450, tidy: 10_000, keep: 15_000 } as const;
 
 type Listener = (view: WritingView | null) => void;
 
@@ -28,11 +29,11 @@ export class Writings {
   readonly #labs = new Map<string, Entry>();
   #isClosed = false;
 
-  /** @param keep stores the result of one that has ended */
+  /** @param keep stores the counts so far */
   constructor(
     private readonly runs: Pick<Runs, 'depsOf' | 'isChanging'>,
     private readonly turns: Turns,
-    private readonly keep: (lab: { name: string; recipe: string }, view: WritingView) => Promise<void>,
+    private readonly keep: (counts: StoredWriting) => Promise<void>,
     private readonly most: number = mostWatched,
   ) {}
 
@@ -55,7 +56,7 @@ export class Writings {
       };
       const isChanging = () => this.runs.isChanging(name, deps.engine);
       const session: Session = new Session({ deps, lab: name, turns: this.turns, most: this.most, isChanging, onTick });
-      entry.running = { session, ended: this.#run(entry, session, { name, recipe: lab.request.recipe }) };
+      entry.running = { session, ended: this.#run(entry, session, name) };
       onTick();
     });
   }
@@ -93,15 +94,20 @@ export class Writings {
     await Promise.all([...this.#labs.keys()].map((name) => this.stop(name)));
   }
 
-  async #run(entry: Entry, session: Session, lab: { name: string; recipe: string }): Promise<void> {
+  async #run(entry: Entry, session: Session, lab: string): Promise<void> {
+    const keep = (view: WritingView) => this.keep(writingFigures(lab, view, Date.now()));
+    let kept = Promise.resolve();
+    const timer = setInterval(() => (kept = kept.then(() => keep(session.view())).catch(sayNotStored)), times.keep);
     await session.run();
+    clearInterval(timer);
+    await kept;
     let view = session.view();
-    await this.keep(lab, view).catch((error: unknown) => {
+    await keep(view).catch((error: unknown) => {
       view = { ...view, problem: view.problem ?? `The result was not stored: ${toWireError(error).message}` };
     });
     entry.running = null;
     this.#push(entry, view);
-    this.#tidyAfter(times.tidy, lab.name, entry);
+    this.#tidyAfter(times.tidy, lab, entry);
   }
 
   #tidyAfter(ms: number, name: string, entry: Entry): void {

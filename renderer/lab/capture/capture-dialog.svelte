@@ -113,7 +113,7 @@
       {:else if error !== null && error.field !== 'filter'}
         <p class="c-danger"><RichText advice text={[error.message, error.fix ?? ''].join(' ').trim()} /></p>
         {#if error.detail}<pre class="listing">{error.detail}</pre>{/if}
-      {:else if replaced > 0}<p class="sub">{words.replaces(replaced)}</p>{/if}
+      {:else if replaced > 0}<p class="sub">{words.replaces}</p>{/if}
     </div>
   </form>
   {#snippet actions()}

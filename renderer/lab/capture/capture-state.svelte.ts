@@ -1,8 +1,7 @@
 import { createContext, untrack } from 'svelte';
 import type { CaptureRequest, CaptureView } from '../../../shared/model/capture.ts';
 import type { Action } from '../../lib/actions.svelte.ts';
-import { fromBase64 } from '../../lib/base64.ts';
-import { saveText } from '../../lib/save-text.ts';
+import { savePcap } from '../../lib/save-pcap.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { captureWords as words } from './words.ts';
@@ -14,8 +13,6 @@ export class CaptureState {
   #capture = $state.raw<CaptureView | null>(null);
   #starting = $state.raw<string | null>(null);
   #isSaving = $state(false);
-  /** The last capture that was saved, with its number of packets then. */
-  #saved = '';
   /** What the open dialog began with. Null while it is closed. */
   asked = $state.raw<CaptureRequest | null>(null);
   view = $state<(typeof captureViews)[number]>('packets');
@@ -57,13 +54,9 @@ export class CaptureState {
     await this.shell.attempt(this.lab.client.call('capture.stop', { lab: this.lab.name }));
   }
 
-  /** Asks first if packets would be lost. */
+  /** Results keeps it. */
   async discard(): Promise<void> {
-    const { id = '', packets = 0 } = this.#capture ?? {};
-    const isKept = packets === 0 || this.#saved === `${id} ${packets}`;
-    const question = { ...words.closing, lead: words.closing.lead(packets), danger: true };
-    if (isKept || (await this.shell.questions.ask(question)))
-      await this.shell.attempt(this.lab.client.call('capture.discard', { lab: this.lab.name }));
+    await this.shell.attempt(this.lab.client.call('capture.discard', { lab: this.lab.name }));
   }
 
   /** Saves the packets so far. */
@@ -74,16 +67,9 @@ export class CaptureState {
     this.#isSaving = false;
   }
 
-  async #save({ id, packets, request }: CaptureView): Promise<void> {
-    const parts: Uint8Array<ArrayBuffer>[] = [];
-    for (let from: number | null = 0; from !== null;) {
-      const part: { base64: string; next: number | null } = await this.lab.client.call('capture.file', { id, from });
-      parts.push(fromBase64(part.base64));
-      from = part.next;
-    }
+  #save({ id, request }: CaptureView): Promise<void> {
     const name = [this.lab.name, ...(request.nodes.length <= 2 ? request.nodes : [])].join('-');
-    saveText(`${name}.pcap`, new Blob(parts), 'application/vnd.tcpdump.pcap');
-    this.#saved = `${id} ${packets}`;
+    return savePcap(name, (from) => this.lab.client.call('capture.file', { id, from }));
   }
 
   /** For the palette. */

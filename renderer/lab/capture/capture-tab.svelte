@@ -1,8 +1,7 @@
 <script lang="ts">
   import Download from '@lucide/svelte/icons/download';
   import X from '@lucide/svelte/icons/x';
-  import type { CaptureView } from '../../../shared/model/capture.ts';
-  import { capturePlace, droppedWords } from '../../../shared/text/capture-words.ts';
+  import { captureNotes, placeAndFilter } from '../../../shared/text/capture-words.ts';
   import Button from '../../parts/button.svelte';
   import Mark from '../../parts/mark.svelte';
   import { captureViews, getCapture } from './capture-state.svelte.ts';
@@ -13,17 +12,12 @@
 
   const captures = getCapture();
   const capture = $derived(captures.capture);
-
-  function notesOf({ notes, end }: CaptureView): string {
-    const cause = end === null || end.reason === 'stopped' ? [] : [end.text];
-    return [...cause, (end && droppedWords(end)) ?? '', ...notes].join(' ').trim();
-  }
 </script>
 
 {#if capture !== null}
   {@const { request, end } = capture}
-  {@const notes = notesOf(capture)}
-  {@const place = [capturePlace(request), request.filter ?? []].flat().join(': ')}
+  {@const notes = captureNotes(capture)}
+  {@const place = placeAndFilter(request)}
   <div class="capture">
     <header>
       <div class="row views" role="group" aria-label={words.views.name}>

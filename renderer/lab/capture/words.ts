@@ -40,7 +40,7 @@ export const captureWords = {
       [3600, '1 hour'],
     ],
     limits: `It also stops at ${byteSize(captureLimits.kept.bytes)} or ${packetCount(captureLimits.kept.packets)}.`,
-    replaces: (packets: number) => `This replaces the last capture and its ${packetCount(packets)}.`,
+    replaces: 'The last capture stays in Results.',
     cancel: 'Cancel',
     start: 'Start capture',
   },
@@ -53,12 +53,6 @@ export const captureWords = {
   save: 'Save',
   saveHelp: 'Save as a pcap file, e.g. for Wireshark',
   close: 'Close the capture',
-  closing: {
-    title: 'Close the capture?',
-    lead: (packets: number) => `This discards ${packetCount(packets)} that you have not saved.`,
-    keep: 'Cancel',
-    go: 'Close capture',
-  },
   none: (isRunning: boolean) => (isRunning ? 'No packets yet.' : 'No packets were captured.'),
   columns: {
     number: 'No.',

@@ -4,7 +4,8 @@ import { Unicode11Addon } from '@xterm/addon-unicode11';
 import { WebLinksAddon } from '@xterm/addon-web-links';
 import { Terminal, type ITheme } from '@xterm/xterm';
 import { toWireError, type WireError } from '../../../shared/errors.ts';
-import type { Client, TerminalInfo, TerminalStream } from '../../../shared/rpc/rpc.ts';
+import type { Client, TerminalInfo } from '../../../shared/rpc/rpc.ts';
+import type { TerminalStream } from '../../../shared/rpc/terminal-stream.ts';
 import type { TerminalChoices } from './terminal-options.svelte.ts';
 import { isGpu, isTyped } from './typed.ts';
 
@@ -59,7 +60,7 @@ export class Session {
       allowProposedApi: true,
       scrollback,
       fontSize: 12.5,
-      lineHeight: 1.1,
+      lineHeight: 1,
       fontFamily: getComputedStyle(document.documentElement).getPropertyValue('--mono') || 'monospace',
       minimumContrastRatio: 4.5,
       cursorBlink: false,

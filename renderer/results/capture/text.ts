@@ -1,0 +1,17 @@
+import { captureLimits, type StoredCapture } from '../../../shared/model/capture.ts';
+import { byteSize, packetCount } from '../../../shared/text/capture-words.ts';
+import type { KindText } from '../kind.ts';
+import { resultWords } from '../words.ts';
+
+const words = resultWords.capture;
+
+/** Captures in words. */
+export const captureText: KindText<StoredCapture> = {
+  answer: ({ packets, hasFailed }) => ({ mark: hasFailed ? 'warn' : null, title: packetCount(packets) }),
+  subject: ({ place }) => place,
+  lead: ({ notes }) => `${notes} ${words.lead(captureLimits.files)}`.trim(),
+  figures: ({ packets, bytes }) => [
+    { name: words.figures.packets, value: packets.toLocaleString('en-US') },
+    { name: words.figures.size, value: byteSize(bytes) },
+  ],
+};

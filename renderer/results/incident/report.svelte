@@ -1,0 +1,45 @@
+<script lang="ts">
+  import type { StoredIncident } from '../../../shared/model/incident.ts';
+  import { clockTime, span } from '../../lib/format.ts';
+  import Unbroken from '../../parts/unbroken.svelte';
+  import FigureTable from '../figure-table.svelte';
+  import Part from '../part.svelte';
+  import { resultWords } from '../words.ts';
+
+  interface Props {
+    incident: StoredIncident;
+  }
+  let { incident }: Props = $props();
+
+  const words = resultWords.incident;
+</script>
+
+<Part title={words.happened}>
+  <ol>
+    {#each incident.faults as { happened, at, quote } (happened)}
+      <li>
+        <time class="dim">{clockTime(at)}</time>
+        <span><Unbroken text={happened} /></span>
+        {#if quote !== null}<code class="sub"><Unbroken text={quote} /></code>{/if}
+      </li>
+    {/each}
+  </ol>
+</Part>
+<Part title={words.headlines}>
+  <FigureTable
+    name={words.headlines}
+    rows={[words.columns, ...incident.headlines.map(({ text, ms }) => [text, span(ms)])]}
+  />
+</Part>
+
+<style>
+  li {
+    display: grid;
+    grid-template-columns: 72px minmax(0, 1fr);
+    margin-bottom: 6px;
+    overflow-wrap: anywhere;
+  }
+  code {
+    grid-column: 2;
+  }
+</style>

@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { writingText } from './text.ts';
+
+const counts = { acknowledged: 120, failed: 4, atRisk: 0, lost: 0, unchecked: 0, longestPause: null };
+const clean = { lab: 'a', at: 0, until: 1, hasEnded: true, problem: null, ...counts };
+
+it.each([
+  [{}, 'ok', 'No write lost'],
+  [{ hasEnded: false }, null, 'No write lost so far'],
+  [{ lost: 3, atRisk: 2 }, 'danger', '3 of 120 writes lost'],
+  [{ atRisk: 2 }, 'warn', '2 writes at risk'],
+  [{ lost: null }, 'warn', 'Unknown whether writes were lost'],
+  [{ unchecked: 1 }, 'warn', 'Unknown whether writes were lost'],
+  [{ acknowledged: 0 }, 'warn', 'No write was acknowledged'],
+])('only has a check mark if all writes were found: %o', (more, mark, title) => {
+  expect(writingText.answer({ ...clean, ...more })).toEqual({ mark, title });
+});

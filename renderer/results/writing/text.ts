@@ -1,0 +1,37 @@
+import type { StoredWriting } from '../../../shared/model/writing.ts';
+import { clockTime, span, took } from '../../lib/format.ts';
+import type { Answer, KindText } from '../kind.ts';
+import { resultWords } from '../words.ts';
+
+const { writing: words, experiment, drill } = resultWords;
+
+function answerOf({ acknowledged, lost, atRisk, unchecked }: StoredWriting): Answer {
+  if (acknowledged === 0) return { mark: 'warn', title: words.none };
+  if (lost !== null && lost > 0) return { mark: 'danger', title: experiment.lost(lost, acknowledged) };
+  if (atRisk !== null && atRisk > 0) return { mark: 'warn', title: words.atRisk(atRisk) };
+  if (lost === null || unchecked > 0) return { mark: 'warn', title: experiment.unknown };
+  return { mark: 'ok', title: experiment.kept(0) };
+}
+
+/** Keep writing in words. */
+export const writingText: KindText<StoredWriting> = {
+  answer: (counts) => {
+    const { mark, title } = answerOf(counts);
+    return counts.hasEnded ? { mark, title } : { mark: mark === 'ok' ? null : mark, title: words.soFar(title) };
+  },
+  subject: () => '',
+  lead: ({ at, until, hasEnded, unchecked, problem }) =>
+    [
+      hasEnded ? words.lead(span(until - at)) : words.running(clockTime(until)),
+      unchecked > 0 ? words.unchecked(unchecked) : [],
+      problem ?? [],
+    ]
+      .flat()
+      .join(' '),
+  figures: ({ acknowledged, failed, lost, longestPause }) => [
+    { name: words.figures.acknowledged, value: acknowledged.toLocaleString('en-US') },
+    { name: words.figures.failed, value: failed.toLocaleString('en-US') },
+    { name: words.figures.lost, value: lost?.toLocaleString('en-US') ?? drill.unchecked, isBad: (lost ?? 0) > 0 },
+    { name: words.figures.pause, value: longestPause === null ? resultWords.noValue : took(longestPause) },
+  ],
+};
