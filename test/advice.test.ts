@@ -16,7 +16,7 @@ const withAnotherWay: Readonly<Record<string, RegExp>> = {
   'quorate doctor': /Home and |Podman is installed/,
   'quorate doctor --clean': /Free some space/,
   'quorate list': /Home lists the labs/,
-  'quorate script x': /"Copy as script" in the app/,
+  'quorate script x': /"Show as script" in the app/,
   'quorate deploy … --set-file x=FILE': /Write its lines below/,
   'quorate remote remove x': /Choose another name/,
   // The error first says how to keep the data, which also lets the app's proof run.

@@ -96,7 +96,7 @@ export function labActions(
         dock.show('recorder');
       },
     },
-    { id: 'about', title: labWords.lab.about(view.name), group: view.name, run: () => lab.selectWhole(true) },
+    { id: 'select:lab', title: labWords.lab.about(view.name), group: view.name, run: () => lab.selectWhole(true) },
     {
       id: 'dock:history',
       title: dockWords.showHistory,

@@ -39,6 +39,7 @@
   import NodeDrop from './upload/node-drop.svelte';
   import UploadDialog from './upload/upload-dialog.svelte';
   import { setWriting } from './writing/writing-state.svelte.ts';
+  import WritingSwitch from './writing/writing-switch.svelte';
 
   interface Props {
     /** Name of the lab. Another lab needs a new instance of this component. */
@@ -194,7 +195,7 @@
       {...tests.isOffered && lab.end === null ? { onRunAgain: (result) => tests.open(askedAgain(result)) } : {}}
     />
   {:else if lab.end === null || lab.live !== null}
-    <Strip />
+    <Strip><WritingSwitch /></Strip>
     <LabLayout
       walkthrough={walkthrough.view === null ? null : pane}
       above={first.isShown && walkthrough.view === null ? firstSteps : null}

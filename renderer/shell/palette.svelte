@@ -75,7 +75,7 @@
       />
     </div>
     <ul id="{id}-list" role="listbox" aria-label={words.palette.title}>
-      {#each found as { action, at }, index (action.id)}
+      {#each found as { action, at }, index (index)}
         <!-- The focus stays in the field, which handles all keys. -->
         <!-- svelte-ignore a11y_click_events_have_key_events -->
         <li

@@ -53,6 +53,7 @@ test('an action can be found, filled in and started with the keyboard, and its s
   await expect(steps.getByRole('button', { name: 'Close the steps' })).toHaveCount(0);
 
   door.run(poolRun('done'));
+  await steps.getByRole('button', { name: 'lxc storage create data dir 1' }).click();
   await expect(steps).toContainText('failed as expected, exit 1');
   await steps.getByRole('button', { name: /failed as expected/ }).click();
   await expect(steps.getByText('Error: Pool not defined on nodes: node-3')).toBeVisible();

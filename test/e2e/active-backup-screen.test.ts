@@ -55,6 +55,7 @@ test('two active servers are shown as a split, in the headline and on both cards
   await expect(strip(page)).toContainText('node-1 and node-2 both take writes');
   for (const node of ['node-1', 'node-2']) await expect(nodeOn(page, node).locator('.role.warn')).toHaveCount(2);
   await expect(nodeOn(page, 'node-3').locator('.role.warn')).toHaveCount(0);
-  await page.getByRole('button', { name: /OVN Northbound/ }).click();
-  await expect(side(page)).toContainText('Only on node-1: 1 row: Logical_Switch a.');
+  await expect(page.getByRole('region', { name: 'Incident' })).toContainText(
+    'Only on node-1: 1 row: Logical_Switch a.',
+  );
 });

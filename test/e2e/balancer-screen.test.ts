@@ -98,8 +98,8 @@ test('if the load balancer is down, the databases are shown as unreachable altho
   const card = nodeOn(page, 'balancer');
   await expect(card).toContainText('killed');
   await expect(card.locator('.route.off em')).toHaveText(['unknown', 'unknown']);
+  await expect(page.getByRole('region', { name: 'Incident' })).toContainText(message);
   await card.click({ position: { x: 40, y: 10 } });
-  await expect(side(page)).toContainText(message);
   await expect(side(page)).not.toContainText('since 12:03:04');
   await expect(side(page).getByRole('button', { name: 'Start' })).toBeVisible();
 });

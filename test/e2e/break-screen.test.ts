@@ -86,7 +86,7 @@ test('the forecast follows the lab while the menu is open', async ({ page }) => 
   await openList(page);
   door.push(labView({ ...healthy, fate: { 3: 'killed' }, leaders: { cluster: 2, nb: 1, sb: 2 } }));
   await expect(list(page).getByRole('menuitem', { name: 'Kill…' })).toContainText('Writes stop');
-  await expect(list(page).getByRole('menuitemradio')).toHaveText(['node-1', 'node-2']);
+  await expect(list(page).getByRole('menuitemradio')).toHaveText([/node-1$/, /node-2$/]);
 });
 
 test('the palette and the menu of the lab ask as well', async ({ page }) => {

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, type Page } from '@playwright/test';
+import { LabPage } from './lab-page.ts';
 import { test } from './layout/test.ts';
 import type { FollowUp } from '../../shared/model/request.ts';
 import { expectAccessible } from './axe.ts';
@@ -91,6 +92,7 @@ test('another lab can be deployed with the same preseeds and settings, which are
 
 test('preseeds can be opened from a node, from the lab and from the command palette', async ({ page }) => {
   await open(page);
+  await new LabPage(page).showRecipe();
   await side(page)
     .getByRole('region', { name: 'Preseeds' })
     .getByRole('button', { name: /^join\.yaml/ })
@@ -106,7 +108,7 @@ test('a lab without preseeds does not offer to show them', async ({ page }) => {
   const view = lxdView({ nodes: 3 });
   const door = await openView(page, { ...view, request: { ...view.request, recipe: 'microovn' } });
   await page.getByRole('banner').getByRole('button', { name: 'More about lxd-1' }).click();
-  await expect(page.getByRole('menuitem', { name: 'Copy as script…' })).toBeVisible();
+  await expect(page.getByRole('menuitem', { name: 'Show as script…' })).toBeVisible();
   await expect(page.getByRole('menuitem', { name: 'Preseeds…' })).toHaveCount(0);
   expect(inputsOf(door, 'lab.documents')).toEqual([]);
   expect(inputsOf(door, 'lab.followUps')).toEqual([]);
@@ -133,6 +135,7 @@ test('the remaining actions can be skipped, and are then no longer shown', async
   const done = followUps.map((action) => ({ ...action, state: 'done' as const }));
   const other = await open(page, 3, done);
   await expect.poll(() => inputsOf(other, 'lab.followUps')).toHaveLength(1);
+  await new LabPage(page).showRecipe();
   await expect(side(page).getByRole('region', { name: 'Preseeds' })).toBeVisible();
   await expect(side(page).getByRole('region', { name: 'After the deploy' })).toHaveCount(0);
 });
@@ -157,6 +160,7 @@ test('one button finishes an incomplete lab, unless the user has to choose where
 test('small node tiles show how many objects each node has, also in their accessible name', async ({ page }) => {
   await page.setViewportSize({ width: 1024, height: 700 });
   await open(page, 9);
+  await new LabPage(page).showRecipe();
   const holds = (node: string) => nodeOn(page, node).locator('.holds');
   await expect(holds('node-1')).toHaveText('4');
   await expect(holds('node-1')).toHaveClass(/pending/);

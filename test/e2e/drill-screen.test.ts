@@ -68,7 +68,7 @@ test('a drill is started from the Test sheet, and shown beside the lab until it 
   door.run(drillRun(3400, true));
   await expect(panel(page)).toContainText('without an acknowledged write');
   await expect(panel(page).getByRole('region', { name: 'What still worked' })).toContainText(
-    /until 3\.40 s after the fault.*none of.*at 3\.60 s/,
+    /until 3\.40 s after the fault.*none.*at 3\.60 s/,
   );
   await expect(panel(page)).toContainText('vm2 → vm3: 17 of 17 pings');
 

@@ -24,7 +24,7 @@ test('a drill that kills the leader shows the election, the failed writes and th
   const next = await leaderOf(app.client, name, 'nb');
   await expect(panel.locator('li').filter({ hasText: `${next} leads` })).toBeVisible();
   await expect(panel.locator('li').filter({ hasText: 'First good write' })).toBeVisible();
-  await expect(panel).toContainText(/none of \d+ acknowledged/);
+  await expect(panel).toContainText(/Lost\s*none/);
   await expect(panel.getByRole('button', { name: 'Show in Results' })).toBeVisible();
   await expect(lab.node(leader)).toHaveAccessibleName(new RegExp(`^${leader}, killed`));
   await expect(lab.recorder).toContainText('OVN Northbound writes');

@@ -108,7 +108,8 @@ test('Ctrl+Z undoes the move of a node, except in a terminal, where the shell ge
   await expect(page.locator('.xterm-helper-textarea')).toBeFocused();
   await page.keyboard.press('Control+z');
   await expect.poll(() => typed(door)).toEqual(['node-1: \x1a']);
-  expect(await top()).toBe(once);
+  await page.getByRole('tab', { name: 'Recorder' }).click();
+  await expect.poll(top).toBe(once);
   await nodeOn(page, 'node-1').focus();
   await page.keyboard.press('Control+z');
   await expect.poll(top).toBe(before);

@@ -52,8 +52,10 @@ test('ends where the recorder is, and shows no line twice after a reconnect', as
   const at = Date.now() - 240_000;
   door.log(logBatch([{ at, text: 'early' }]));
   await expect(lines).toHaveCount(4);
+  await page.getByRole('tab', { name: 'Recorder' }).click();
   const tracks = await page.getByRole('slider').boundingBox();
   await page.getByRole('slider').click({ position: { x: (tracks?.width ?? 0) / 2, y: (tracks?.height ?? 0) / 2 } });
+  await page.getByRole('tab', { name: 'Logs' }).click();
   await expect(lines).toHaveText([/early/]);
   await expect(page.getByText(/^Until \d\d:/)).toBeVisible();
   await page.getByRole('button', { name: 'Back to live', exact: true }).click();
@@ -92,6 +94,7 @@ test('a warning quotes its error, and leads to that line even if it is old and f
   await page.getByRole('searchbox', { name: 'Filter' }).fill('elected');
   await page.locator('[data-region="strip"]').getByRole('button', { name: /OVN N/ }).click();
   await expect(page.getByText('ssl:172.28.31.11:6641')).toBeVisible();
+  await page.getByRole('button', { name: 'Show the incident' }).click();
   await expect(page.getByRole('note').getByRole('blockquote')).toHaveText(text);
   await page.getByRole('button', { name: 'Show in Logs' }).click();
   const marked = lines.and(page.locator('[aria-current]'));

@@ -1,4 +1,5 @@
 import { expect, type Page } from '@playwright/test';
+import { LabPage } from './lab-page.ts';
 import { test } from './layout/test.ts';
 import type { EntityView } from '../../shared/model/lab.ts';
 import { expectAccessible } from './axe.ts';
@@ -11,6 +12,7 @@ test('a member that LXD calls Offline although it responds is shown as both', as
   await openView(page, lxdView({ nodes: 3, called: { 2: 'Offline' } }));
   await expect(page.getByRole('heading', { name: 'Can lose any 1 node' })).toBeVisible();
   await expect(nodeOn(page, 'node-2')).toContainText('Offline, responds');
+  await new LabPage(page).showRecipe();
   await expect(side(page).getByRole('row', { name: /^node-2/ })).toContainText(/Offline\s*yes/);
   await expect(side(page).getByRole('row', { name: /^No heartbeat/ })).toHaveCount(1);
   await expect(side(page)).toContainText('Failure domain default · Groups default');

@@ -1,4 +1,5 @@
 import { expect, type Page } from '@playwright/test';
+import { LabPage } from './lab-page.ts';
 import { test } from './layout/test.ts';
 import { primary, server, standby } from '../fakes/products/postgres-servers.ts';
 import type { EntityView } from '../../shared/model/lab.ts';
@@ -20,10 +21,7 @@ test('a primary and its standbys have their own names, a timeline, and a lag in 
   await expect(strip(page)).toContainText('1 primary, 2 standbys · promotion by hand');
   await expect(strip(page)).toContainText('node-1 is the primary');
   await expect(nodeOn(page, 'node-2')).toContainText('standby');
-  await page
-    .getByRole('button', { name: /^PostgreSQL/ })
-    .first()
-    .click();
+  await new LabPage(page).cell('PostgreSQL').click();
   await expect(side(page)).toContainText('from node-1, 200 bytes, 0.5 s behind');
   await expect(side(page)).toContainText('timeline 2');
   await expect(side(page)).not.toContainText(/row by row|\bterm\b/);
@@ -63,6 +61,7 @@ test('a cascade is drawn with modes and lags, and mouse and keyboard select its 
   await expect(page.locator('.arrow.synchronous')).toHaveCount(1);
   await expect(nodeOn(page, 'node-4')).toContainText(/timeline 1\s*0\/3000060/);
   await expect(page.getByRole('main')).not.toContainText('shop');
+  await new LabPage(page).showRecipe();
   await side(page).getByRole('button', { name: 'shop' }).click();
   await expect(side(page)).toContainText(/Owner\s*app.*psql -l/s);
 

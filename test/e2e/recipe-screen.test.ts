@@ -7,6 +7,7 @@ import { dragOver } from './drag.ts';
 import type { Door } from './lab/door.ts';
 import { healthy, openView } from './lab/screen.ts';
 import { labView, recipe } from './lab/views.ts';
+import { LabPage } from './lab-page.ts';
 import { test } from './layout/test.ts';
 import { failedTest, hash, looked, mistaken, ownCard } from './shell/recipe-folders.ts';
 
@@ -119,6 +120,7 @@ test('a lab has its own version of a recipe, and says whether that was tested or
   const changed = 'The recipe has changed. This lab keeps its version.';
   door.send('labRecipe', { card: { ...card, version: { ...card.version, test: failedTest } }, changed });
   await expect(strip).toContainText('Failed recipe test');
+  await new LabPage(page).showRecipe();
   const section = page.getByRole('region', { name: 'Recipe' });
   for (const text of [changed, 'The leader is paused']) await expect(section.getByText(text)).toBeVisible();
 });
@@ -135,8 +137,9 @@ test('a group without a leader is healthy, and the error of a status script is q
   const door = await openView(page, { ...view, databases, warnings });
   door.send('labRecipe', { card: { ...recipe, objects: false } });
   await expect(page.locator('[data-database]')).toContainText(/3 of 3 voting.*needs no leader/s);
-  await expect(page.getByRole('checkbox', { name: 'Objects' })).toBeHidden();
-  await expect(page.getByRole('complementary').getByRole('blockquote')).toHaveText(quote.text);
+  await expect(page.getByRole('region', { name: 'Incident' }).getByRole('blockquote')).toHaveText(quote.text);
+  await page.getByRole('button', { name: 'Layers and legend' }).click();
+  await expect(page.getByRole('dialog')).not.toContainText('Objects');
 });
 
 test('axe finds no problem in the review of a recipe', async ({ page }, info) => {

@@ -166,6 +166,7 @@ test('a warning has buttons instead of commands, with their values', async ({ pa
   await expect(warning).not.toContainText('quorate');
   await warning.getByRole('button').last().click();
   await expect.poll(() => typed(door)).toEqual(['node-2: sv up x']);
+  await page.getByRole('button', { name: 'Show the incident' }).click();
   await warning.getByRole('button').first().click();
   await page.getByRole('dialog').getByRole('button', { name: 'Make node-2 a standby' }).click();
   await expect.poll(() => inputsOf(door, 'lab.action')).toMatchObject([{ settings: { how: 'copy', force: true } }]);

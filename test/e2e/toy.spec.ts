@@ -41,7 +41,7 @@ test('a product in one folder gets deploy, verdict, canvas, logs and a drill @br
 
   await lab.drill('node-1', false);
   const panel = page.getByRole('complementary', { name: 'Drill: kill node-1' });
-  await expect(panel).toContainText(/none of \d+ acknowledged/, { timeout: 60_000 });
+  await expect(panel).toContainText(/Lost\s*none/, { timeout: 60_000 });
   await expect(panel).toContainText('without an acknowledged write');
   await expect(panel.locator('li').filter({ hasText: 'node-2 leads' })).toBeVisible();
   await expect(lab.verdict).toHaveText('Cannot lose another node');

@@ -78,7 +78,7 @@ test('network, drill, walkthrough', async ({ page }) => {
   const leader = await leaderOf(app.client, name, 'nb');
   await lab.drill(leader, false);
   const drill = page.getByRole('complementary', { name: `Drill: kill ${leader}` });
-  await expect(drill).toContainText(/none of \d+ acknowledged/);
+  await expect(drill).toContainText(/Lost\s*none/);
   await expect(lab.verdict).toHaveText('Cannot lose another node');
   await save('drill', await capture(page));
   await drill.getByRole('button', { name: `Start ${leader}` }).click();

@@ -36,10 +36,10 @@
   }
 </script>
 
-{#snippet cells({ id: row, title, icon, outlook }: BreakRow)}
+{#snippet cells({ title, icon, outlook }: BreakRow)}
   <span class="icon"><Icon {icon} /></span>
-  <span class="words"><span id="{id}-{row}">{title}</span></span>
-  <span class="outlook" id="{id}-{row}-outlook">
+  <span class="words">{title}</span>
+  <span class="outlook">
     {#if outlook.mark === undefined}<Icon icon={ChevronRight} size={14} />{:else}<Mark
         kind={outlook.mark}
         size={14}
@@ -57,8 +57,7 @@
       {#each of as row (row.id)}
         {@const shared = {
           class: 'menu-item',
-          'aria-labelledby': `${id}-${row.id}`,
-          'aria-describedby': `${id}-${row.id}-outlook ${id}-details`,
+          'aria-describedby': `${id}-details`,
           onfocus: () => (pointed = row.id),
         }}
         {#if 'items' in row}

@@ -19,6 +19,14 @@
   const room = 30;
   const noteOf = (node: string) => (lab.live === null ? null : leaderNote(lab.live, node));
   const nameOf = (node: string) => [node, noteOf(node) ?? []].flat().join(', ');
+  let isListOpen = $state(false);
+  let trigger = $state<HTMLElement | null>(null);
+
+  /** The list can cover the faults. */
+  function closeList(): void {
+    isListOpen = false;
+    trigger?.focus();
+  }
 </script>
 
 {#snippet content(node: string)}
@@ -40,15 +48,25 @@
     {/each}
   </div>
 {:else}
-  <DropdownMenu.Sub>
-    <DropdownMenu.SubTrigger class="menu-button plain" aria-label={words.otherNode(nameOf(breaks.node ?? ''))}>
+  <DropdownMenu.Sub bind:open={isListOpen}>
+    <DropdownMenu.SubTrigger
+      bind:ref={trigger}
+      class="menu-button plain"
+      aria-label={words.otherNode(nameOf(breaks.node ?? ''))}
+    >
       {@render content(breaks.node ?? '')}<Icon icon={ChevronRight} size={14} />
     </DropdownMenu.SubTrigger>
     <DropdownMenu.Portal>
       <DropdownMenu.SubContent class="menu" sideOffset={4} collisionPadding={8} aria-label={words.node}>
         <DropdownMenu.RadioGroup value={breaks.node ?? ''} onValueChange={(node) => breaks.choose(node)}>
           {#each breaks.nodes as node (node)}
-            <DropdownMenu.RadioItem class="menu-item" value={node} closeOnSelect={false} aria-label={nameOf(node)}>
+            <DropdownMenu.RadioItem
+              class="menu-item"
+              value={node}
+              closeOnSelect={false}
+              onSelect={closeList}
+              aria-label={nameOf(node)}
+            >
               <span class:chosen={node === breaks.node}>{node}</span><span class="dim t12 note"
                 >{noteOf(node) ?? ''}</span
               >

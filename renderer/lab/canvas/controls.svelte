@@ -105,6 +105,8 @@
     bottom: 12px;
     left: 16px;
     display: flex;
+    flex-wrap: wrap-reverse;
+    max-width: calc(100% - 24px);
     gap: 8px;
   }
   button:disabled {

@@ -1,4 +1,4 @@
-import { acknowledgedIn, lapOf, type DrillView, type ReadState, type Tick } from '../../../shared/model/drill.ts';
+import { lapOf, type DrillView, type ReadState, type Tick } from '../../../shared/model/drill.ts';
 import type { MarkKind } from '../../parts/kinds.ts';
 import { took } from '../../lib/format.ts';
 import type { Fact } from '../side/facts.svelte';
@@ -130,7 +130,7 @@ export function writesText(drill: DrillView): { readonly text: string; readonly 
 }
 
 function lostText(drill: DrillView): string {
-  const [{ lost }, acknowledged] = [drill.writes, acknowledgedIn(drill)];
+  const { lost } = drill.writes;
   if (lost === null) return words.notLooked;
-  return lost.length === 0 ? words.noneLost(acknowledged) : words.someLost(lost.length, acknowledged);
+  return lost.length === 0 ? words.noneLost : words.someLost(lost.length);
 }

@@ -85,7 +85,7 @@ test('the results say which servers respond to reads, since when writes fail, an
   expect(writesText(drill(recovered))).toEqual({ fails: false, text: '1 of 3 acknowledged' });
   const lost = [{ n: 1, ms: -20 }];
   expect(results({ writes: { ...drill().writes, lost, checkedAt: at + 4100 } })['Lost']).toBe(
-    '1 of 1 acknowledged at 4.10 s',
+    '1 acknowledged write at 4.10 s',
   );
 });
 

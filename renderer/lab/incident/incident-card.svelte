@@ -1,6 +1,7 @@
 <script lang="ts">
   import CornerDownRight from '@lucide/svelte/icons/corner-down-right';
   import { clockTime } from '../../lib/format.ts';
+  import Fold from '../../parts/fold.svelte';
   import Icon from '../../parts/icon.svelte';
   import Mark from '../../parts/mark.svelte';
   import RichText from '../../parts/rich-text.svelte';
@@ -8,11 +9,12 @@
   import type { Repair } from '../actions/repair.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
+  import { getWriting } from '../writing/writing-state.svelte.ts';
   import FaultNumber from './fault-number.svelte';
-  import Fold from '../../parts/fold.svelte';
   import IncidentHead from './incident-head.svelte';
   import { getIncident, type Incident } from './incident-state.svelte.ts';
   import RepairButton from './repair-button.svelte';
+  import { riskLines } from './risk-lines.ts';
   import WarningText from './warning-text.svelte';
 
   interface Props {
@@ -23,7 +25,9 @@
   const lab = getLab();
   const card = getIncident();
   const words = labWords.incident;
-  const { faults, verdict, risks, risky } = $derived(incident);
+  const writing = getWriting();
+  const { faults, verdict, risky } = $derived(incident);
+  const risks = $derived(riskLines(incident.risks, lab.past.shown === null ? writing.live : null));
   const [repair, ...others] = $derived(incident.safe);
   const offered = $derived([...incident.safe, ...risky].map(({ id }) => id));
   const causes = $derived(faults.flatMap(({ kind, causes: all }) => (kind === 'links' ? [] : all)));
@@ -80,7 +84,9 @@
       {#if risks.length > 0}
         <h3>{words.atRisk}</h3>
         <ul>
-          {#each risks as risk (risk)}<li><Mark kind="warn" /><span><Unbroken text={risk} /></span></li>{/each}
+          {#each risks as { mark, text }, index (index)}<li>
+              <Mark kind={mark} /><span><Unbroken {text} /></span>
+            </li>{/each}
         </ul>
       {/if}
     </div>

@@ -3,6 +3,8 @@ export interface Mark {
   readonly at: number;
   readonly words: string;
   readonly danger: boolean;
+  /** That of its fault in the incident card, while that lasts. */
+  readonly number?: number;
 }
 
 const minute = 60_000;
@@ -37,7 +39,8 @@ export function axisWords(times: readonly number[], clock: (at: number) => strin
 }
 
 /** Half the width of a label in CSS pixels, estimated for wide fonts. */
-export const halfOf = (mark: { readonly words: string }): number => mark.words.length * 3.3 + 6;
+export const halfOf = (mark: Pick<Mark, 'words' | 'number'>): number =>
+  mark.words.length * 3.3 + (mark.number === undefined ? 6 : 16);
 
 /** The middle of a label on an axis of this width, in CSS pixels. It is at the event, unless the label would leave the axis. */
 export function middleOf(mark: Mark, position: (at: number) => number, width: number): number {

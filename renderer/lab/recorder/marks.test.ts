@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { LabEvent } from '../../../shared/model/event.ts';
-import { eventsAt, marksOf, stepEvent } from './marks.ts';
+import { eventsAt, marksOf, numbered, stepEvent } from './marks.ts';
 import { event, record, start } from '../../../test/fakes/renderer/record.ts';
 
 it('labels the end of a node once, although the engine reports several events', () => {
@@ -96,4 +96,10 @@ it('labels a partition once, although its links change one after the other', () 
     { at: start + 1000, words: 'Partition node-1 | node-2', danger: true },
     { at: start + 9200, words: 'Links healed', danger: false },
   ]);
+});
+
+it('numbers the label of each fault that lasts, and no other', () => {
+  const marks = marksOf([1, 60, 60.2].map((at, index) => event(at, 'node', 'kill', `node-${index === 2 ? 2 : 1}`)));
+  const faults = [2, 1].map((node) => ({ at: start + 60_100, nodes: [`node-${node}`] }));
+  expect(numbered(marks, faults).map(({ number }) => number)).toEqual([undefined, 2, 1]);
 });

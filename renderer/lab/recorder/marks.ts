@@ -1,3 +1,4 @@
+import type { Fault } from '../../../shared/incident/faults.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import { copyWords } from '../../../shared/verdict/copy-words.ts';
@@ -106,6 +107,20 @@ export function marksOf(events: readonly LabEvent[]): readonly Mark[] {
     marks.push({ at, words: label, danger: bad.has(event.action) });
   }
   return marks;
+}
+
+/** Gives each fault's number to the red label at its time that names its node. */
+export function numbered(marks: readonly Mark[], faults: readonly Pick<Fault, 'at' | 'nodes'>[]): readonly Mark[] {
+  const own = faults.map(({ at, nodes }) =>
+    marks.findLast(
+      (mark) =>
+        mark.danger &&
+        at !== null &&
+        Math.abs(mark.at - at) < settling &&
+        (nodes.length === 0 || nodes.some((node) => mark.words.startsWith(`${node} `))),
+    ),
+  );
+  return marks.map((mark) => (own.includes(mark) ? { ...mark, number: own.indexOf(mark) + 1 } : mark));
 }
 
 function isStop(events: readonly LabEvent[], index: number): boolean {

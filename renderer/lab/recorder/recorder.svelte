@@ -3,12 +3,13 @@
   import ZoomOut from '@lucide/svelte/icons/zoom-out';
   import type { DrillView } from '../../../shared/model/drill.ts';
   import Button from '../../parts/button.svelte';
+  import { getIncident } from '../incident/incident-state.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { writingWords } from '../writing/words.ts';
   import { getWriting } from '../writing/writing-state.svelte.ts';
   import { lanesOf, subjectsOf } from './lanes.ts';
-  import { eventsAt, marksOf, stepEvent } from './marks.ts';
+  import { eventsAt, marksOf, numbered, stepEvent } from './marks.ts';
   import Tracks from './tracks.svelte';
   import Under from './under.svelte';
   import { RecordWindow } from './window.svelte.ts';
@@ -28,7 +29,9 @@
   const lanes = $derived(
     lab.live === null ? [] : lanesOf(lab.events, subjectsOf(lab.live, lab.events), lab.live.saving !== undefined),
   );
-  const marks = $derived(marksOf(lab.events));
+  const card = getIncident();
+  const labels = $derived(marksOf(lab.events));
+  const marks = $derived(numbered(labels, card.incident?.faults ?? []));
   const first = $derived(lab.events[0] === undefined ? null : Date.parse(lab.events[0].timestamp));
   /** A drill is shown in seconds instead of minutes, so that single writes are visible. */
   const range = $derived(

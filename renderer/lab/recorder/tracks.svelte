@@ -5,6 +5,7 @@
   import type { WriteSpan } from '../../../shared/model/writing.ts';
   import { clockTime } from '../../lib/format.ts';
   import { keyOf } from '../../lib/keys.ts';
+  import FaultNumber from '../incident/fault-number.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import { axisWords, type Mark } from './axis.ts';
@@ -95,7 +96,9 @@
     {#if inView(mark.at)}<i class="line" class:danger={mark.danger} style="left:{view.percent(mark.at)}"></i>{/if}
   {/each}
   {#each view.named as mark (`${String(mark.at)} ${mark.words}`)}
-    <span class="flag" class:danger={mark.danger} style="left:{view.middle(mark)}px">{mark.words}</span>
+    <span class="flag" class:danger={mark.danger} style="left:{view.middle(mark)}px"
+      >{#if mark.number !== undefined}<FaultNumber number={mark.number} />{/if}{mark.words}</span
+    >
   {/each}
   {#each lanes as lane (lane.id)}
     <div class="track">
@@ -146,6 +149,8 @@
   }
   .flag {
     top: 8px;
+    display: flex;
+    gap: 4px;
     padding: 0 4px;
     background: var(--surface);
     color: var(--ink);

@@ -11,6 +11,7 @@
 
 <script lang="ts">
   import { words } from '../../lib/words.ts';
+  import Unbroken from '../../parts/unbroken.svelte';
   import WholeWords from '../../parts/whole-words.svelte';
 
   interface Props {
@@ -26,7 +27,7 @@
     {#each shown as fact, index (index)}
       <dt><WholeWords text={fact.name} /></dt>
       <dd class:plain={fact.plain}>
-        {#if fact.plain}{fact.value}{:else}<WholeWords text={fact.value} />{/if}
+        {#if fact.plain}<Unbroken text={fact.value} />{:else}<WholeWords text={fact.value} />{/if}
         {#if fact.aside}<span class="dim"><WholeWords text={fact.aside} /></span>{/if}
       </dd>
     {/each}

@@ -106,5 +106,9 @@
       padding-left: 12px;
       padding-right: 12px;
     }
+    summary {
+      margin-inline: -12px;
+      padding-inline: 12px;
+    }
   }
 </style>

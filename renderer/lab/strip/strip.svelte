@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { Snippet } from 'svelte';
   import { isBroken, starting } from '../../../shared/verdict/half-formed.ts';
   import type { StripCell } from '../../../shared/verdict/strip-cell.ts';
   import { verdictOf } from '../../../shared/verdict/verdict.ts';
@@ -12,8 +13,10 @@
   interface Props {
     /** Progress of a deploy, e.g. `Step 3 of 11`, which is the verdict until a database has formed. */
     step?: string;
+    /** At the right end. */
+    children?: Snippet;
   }
-  let { step }: Props = $props();
+  let { step, children }: Props = $props();
 
   const lab = getLab();
   const view = $derived(lab.view);
@@ -51,6 +54,7 @@
     {#each shown as cell (cell.id)}<Cell {cell} />{/each}
     {#if hidden.length > 0}<p class="more">{labWords.strip.more(hidden.length, hiddenBad)}</p>{/if}
   </div>
+  {@render children?.()}
   <p class="unseen" aria-live="polite">{announced === null || announced.ground === 'danger' ? '' : announced.text}</p>
   <p class="unseen" aria-live="assertive">
     {announced?.ground === 'danger' ? `${announced.text}. ${announced.detail}` : ''}

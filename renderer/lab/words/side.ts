@@ -166,7 +166,7 @@ export const sideWords = {
     more: (name: string) => `More about ${name}`,
     addNode: 'Add node',
     addNodeKey: 'Add node (A)',
-    script: 'Copy as script…',
+    script: 'Show as script…',
     startAll: 'Start all nodes',
     stopAll: 'Stop all nodes…',
     destroy: 'Destroy…',

@@ -1,5 +1,6 @@
 import type { WritingWait } from '../../../shared/model/writing.ts';
-import { span, took } from '../../lib/format.ts';
+import { someNodes } from '../../../shared/text/link-summary.ts';
+import { count, span, took } from '../../lib/format.ts';
 
 /** The texts of Keep writing. Durations are in ms. */
 export const writingWords = {
@@ -13,6 +14,12 @@ export const writingWords = {
     atRisk: { label: 'at risk', tip: 'Acknowledged, but only one side or one copy has them' },
     failed: { label: 'failed', tip: 'Refused, or without an answer' },
     lost: { label: 'lost', tip: 'Acknowledged, then missing on every server that accepts writes' },
+  },
+  risks: {
+    noneLost: 'No acknowledged write is lost.',
+    lost: (writes: number) => `${count(writes, 'acknowledged write is', 'acknowledged writes are')} lost.`,
+    only: (writes: number, nodes: readonly string[]) =>
+      `${count(writes, 'acknowledged write is', 'acknowledged writes are')} only on ${nodes.length === 0 ? 'one node' : someNodes(nodes)}.`,
   },
   unknown: 'unknown',
   unknownTip: 'Unknown: the rows have not been checked in the last seconds',

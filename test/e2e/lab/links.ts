@@ -1,3 +1,5 @@
+import { KnownLinks } from '../../../shared/verdict/known-links.ts';
+import { withLinkWarnings } from '../../../shared/verdict/link-warnings.ts';
 import { viewWithLinks } from '../../../shared/links/change.ts';
 import { planPartition } from '../../../shared/links/partition.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
@@ -12,7 +14,8 @@ export function withFaults(view: LabView, faults: readonly Fault[]): LabView {
   const links = faults.flatMap((fault) =>
     (fault.network === undefined ? roles : [fault.network]).map((network) => ({ ...fault, network })),
   );
-  return viewWithLinks(view, links);
+  const linked = viewWithLinks(view, links);
+  return { ...linked, warnings: withLinkWarnings(linked, new KnownLinks(linked)) };
 }
 
 /** The faults of a partition. */
