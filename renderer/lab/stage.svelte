@@ -50,6 +50,11 @@
     overflow: hidden;
     outline: none;
   }
+  /* The folded incident stays for long, so it must not cover anything. */
+  main:has(.notices:not(.below) :global([data-region='incident'])) {
+    padding-top: 32px;
+    background: var(--sunken);
+  }
   .notices {
     position: absolute;
     inset: 7px 12px auto 16px;

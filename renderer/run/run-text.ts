@@ -104,7 +104,7 @@ export function footerText(run: RunView): string {
   if (kind === 'take-snapshot' && isOpen) return state === 'running' ? words.run.saving : words.run.notSaved;
   if (refusalOf(run) !== null) return title;
   const hasCreated = made.containers + made.networks > 0;
-  if (kind === 'action' && !hasCreated) return wentBack(run) ? title : words.run.actionChanges;
+  if (kind === 'action' && !hasCreated) return wentBack(run) || state === 'done' ? title : words.run.actionChanges;
   if (!isOpen) return title;
   if (!hasCreated) return words.run.createdNothing;
   const objects = createdObjects(run);

@@ -15,6 +15,7 @@ test.each([
     'Exception in thread "main" A: a\n\tat a.b(C.java:1)\nCaused by: B: b\n\tat d.e(F.java:2)',
     'Caused by: B: b',
   ],
+  ['psql', 'ERROR:  no table x\nLINE 1: TABLE x\n              ^\n', 'ERROR:  no table x'],
   ['an indented last line', 'usage:\n  x --help', 'x --help'],
   ['no output', '\n', ''],
 ])('the cause in %s', (_what, output, cause) => expect(causeLine(output)).toBe(cause));

@@ -4,6 +4,9 @@ const beforeFrames = /^(?:panic: |fatal error: |thread '.*' panicked|Exception i
 /** A line of a stack. */
 const frame = /^\s|^goroutine \d|^created by |^[\w./*()-]+\(.*\)$|^Node\.js v|^note: run with /;
 
+/** How psql points into a statement, after its error. */
+const pointer = /^LINE \d+: |^\s*\^$/;
+
 /** The index of the line that says why a program has ended: its last one, or the one before a stack at its end. -1 without any. */
 export function causeIndex(lines: readonly string[]): number {
   const last = lines.length - 1;
@@ -14,6 +17,6 @@ export function causeIndex(lines: readonly string[]): number {
 
 /** That line of an output. Empty if there is none. */
 export function causeLine(output: string): string {
-  const lines = output.split('\n').filter((line) => line.trim() !== '');
+  const lines = output.split('\n').filter((line) => line.trim() !== '' && !pointer.test(line));
   return lines[causeIndex(lines)]?.trim() ?? '';
 }

@@ -61,16 +61,19 @@ function sidesIn(cuts: readonly Direction[]): readonly (readonly [readonly strin
   return sides;
 }
 
-/** Faults that are no cuts, e.g. `The link between node-1 and node-2 is bad (700 ms later)`. */
+/** Faults that are no cuts, e.g. `The link between node-1 and node-2 is delayed by 700 ms`. */
 export function slowSummary(links: readonly LinkState[]): string {
   const nodes = [...new Set(links.flatMap(({ from, to }) => [from, to]))].toSorted(compareNames);
   const faults = [...new Set(links.map(faultWords))];
   const centre = nodes.find((node) => links.every(({ from, to }) => from === node || to === node));
-  const among =
-    centre === undefined
-      ? someNodes(nodes)
-      : `${centre} and each of ${someNodes(nodes.filter((node) => node !== centre))}`;
-  const which = nodes.length === 2 ? `The link between ${listed(nodes)} is` : `Links between ${among} are`;
+  const which =
+    nodes.length === 2
+      ? `The link between ${listed(nodes)} is`
+      : centre === undefined
+        ? `Links between ${someNodes(nodes)} are`
+        : `${centre}'s links to ${someNodes(nodes.filter((node) => node !== centre))} are`;
+  const delay = faults.length === 1 ? /^([^,]+) later$/.exec(faults.join())?.[1] : undefined;
+  if (delay !== undefined) return `${which} delayed by ${delay}`;
   const more = faults.length > mostClauses ? ['and more'] : [];
   return `${which} bad (${[...faults.slice(0, mostClauses), ...more].join('; ')})`;
 }

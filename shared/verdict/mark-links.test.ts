@@ -79,7 +79,7 @@ describe('a database with votes', () => {
       linkedLab([raft], [...apart([1], [2, 3], { delayMs, loss: 0 }), ...between(2, 3, { delayMs, loss: 0 })]);
     expect(lines(slow(700))).toEqual([
       'Can lose any 1 node',
-      'Links between node-1, node-2 and node-3 are bad (700 ms later)',
+      'Links between node-1, node-2 and node-3 are delayed by 700 ms',
     ]);
     expect(canWrite(slow(1500), ['node-1'])).toMatchObject({ can: false, maybe: true });
     expect(canWrite(slow(1500), ['node-2'])).toEqual({ can: true });

@@ -55,7 +55,6 @@ test('an action can be found, filled in and started with the keyboard, and its s
   door.run(poolRun('done'));
   await steps.getByRole('button', { name: 'lxc storage create data dir 1' }).click();
   await expect(steps).toContainText('failed as expected, exit 1');
-  await steps.getByRole('button', { name: /failed as expected/ }).click();
   await expect(steps.getByText('Error: Pool not defined on nodes: node-3')).toBeVisible();
   await expect(steps.locator('[data-mark="danger"], .mark.danger')).toHaveCount(0);
   await steps.getByRole('button', { name: 'Close the steps' }).click();

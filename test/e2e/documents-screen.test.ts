@@ -159,8 +159,7 @@ test('one button finishes an incomplete lab, unless the user has to choose where
 
 test('small node tiles show how many objects each node has, also in their accessible name', async ({ page }) => {
   await page.setViewportSize({ width: 1024, height: 700 });
-  await open(page, 9);
-  await new LabPage(page).showRecipe();
+  await open(page, 30);
   const holds = (node: string) => nodeOn(page, node).locator('.holds');
   await expect(holds('node-1')).toHaveText('4');
   await expect(holds('node-1')).toHaveClass(/pending/);

@@ -27,7 +27,7 @@ test('shells survive tab switches and a reload, and input goes to one or to all 
   expect(door.terminals.size).toBe(2);
 
   await page.getByRole('button', { name: 'Type in all terminals' }).click();
-  await expect(page.locator('.dock')).toContainText('typing in 3 terminals');
+  await expect(page.locator('[data-region="dock"]')).toContainText('typing in 3 terminals');
   await expect(page.locator('.xterm-helper-textarea:focus')).toHaveCount(1);
   await page.keyboard.type('c');
   await expect

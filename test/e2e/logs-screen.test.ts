@@ -50,14 +50,13 @@ test('ends where the recorder is, and shows no line twice after a reconnect', as
   const { door, lines } = await openLogs(page);
   door.past = () => ({ view: labView(healthy), from: 0, until: Date.now() });
   const at = Date.now() - 240_000;
-  door.log(logBatch([{ at, text: 'early' }]));
-  await expect(lines).toHaveCount(4);
   await page.getByRole('tab', { name: 'Recorder' }).click();
   const tracks = await page.getByRole('slider').boundingBox();
   await page.getByRole('slider').click({ position: { x: (tracks?.width ?? 0) / 2, y: (tracks?.height ?? 0) / 2 } });
   await page.getByRole('tab', { name: 'Logs' }).click();
-  await expect(lines).toHaveText([/early/]);
   await expect(page.getByText(/^Until \d\d:/)).toBeVisible();
+  door.log(logBatch([{ at, text: 'early' }]));
+  await expect(lines).toHaveText([/early/]);
   await page.getByRole('button', { name: 'Back to live', exact: true }).click();
   await expect(lines).toHaveCount(4);
   door.log(logBatch([{ at: at - 1000, text: 'again' }], { first: true }));

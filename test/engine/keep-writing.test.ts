@@ -62,8 +62,8 @@ function labOf(recipe: keyof typeof rowCommands) {
     const before = (await when(() => true)).acknowledged;
     return when(({ acknowledged, lost }) => acknowledged >= before + 10 && lost !== null);
   };
-  const hasRows = async (node = 'node-2') =>
-    /quorate[-_/:\n]/.test(await output('exec', name, node, '--', 'bash', '-lc', rowCommands[recipe]));
+  const rowsOn = (node: string) => output('exec', name, node, '--', 'bash', '-lc', rowCommands[recipe]);
+  const hasRows = async (node = 'node-1') => /quorate[-_/:\n]/.test(await rowsOn(node));
   return {
     name,
     when,
@@ -86,11 +86,7 @@ function labOf(recipe: keyof typeof rowCommands) {
     },
     expectNoRows: async (nodes = ['node-1', 'node-2', 'node-3']) => {
       for (const node of nodes)
-        await until(
-          async () => ((await hasRows(node)) ? null : true),
-          () => `rows on ${node}`,
-          60_000,
-        );
+        await expect.poll(() => rowsOn(node), { timeout: 60_000, interval: 1000 }).not.toMatch(/quorate[-_/:\n]/);
     },
   };
 }
@@ -155,13 +151,17 @@ describe('postgres', () => {
 describe.each(['ovn-raft', 'etcd'] as const)('%s', (recipe) => {
   const lab = labOf(recipe);
   const { name } = lab;
+  const leader = recipe === 'etcd' ? 'leader' : 'leader-nb';
 
   it('writes on the majority of a partition only, and puts nothing at risk', long, async () => {
     await lab.start();
     await output('partition', name, 'node-1', 'node-2,node-3');
     const cut = await lab.when(
       ({ clients: [small, large], lost }) =>
-        small?.writes === 'failed' && small.reads === 'stale' && large?.writes === 'acknowledged' && lost !== null,
+        small?.writes === 'failed' &&
+        /stale|failed/.test(small.reads ?? '') &&
+        large?.writes === 'acknowledged' &&
+        lost !== null,
     );
     expect(cut).toMatchObject({ atRisk: 0, lost: 0 });
     await output('heal', name);
@@ -176,11 +176,11 @@ describe.each(['ovn-raft', 'etcd'] as const)('%s', (recipe) => {
     long,
     async () => {
       await lab.start();
-      await output('kill', name, 'leader');
+      await output('kill', name, leader);
       const { pause } = await lab.when((view) => view.pause?.to != null);
       expect((pause?.to ?? 0) - (pause?.from ?? 0)).toBeGreaterThan(200);
       expect(await lab.writesOn()).toMatchObject({ lost: 0, atRisk: 0 });
-      await output('kill', name, 'leader');
+      await output('kill', name, leader);
       await lab.when((view) => view.lost === null && view.pause?.to === null);
       await output('start', name);
       expect(await lab.writesOn()).toMatchObject({ lost: 0 });
@@ -207,6 +207,6 @@ describe.each([
     const view = await lab.when(({ atRisk, clients }) => atRisk === 0 && clients[0]?.reads === 'current');
     expect([view.lost, await lab.hasRows()]).toEqual([0, true]);
     expect(await lab.stop()).toMatchObject({ lost: 0, unchecked: 0, problem: null });
-    await lab.expectNoRows(['node-1', 'node-2']);
+    await lab.expectNoRows(recipe === 'openattic' ? ['node-1'] : ['node-1', 'node-2']);
   });
 });

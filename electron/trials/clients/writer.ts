@@ -69,7 +69,7 @@ export class Writer {
     return this.#connections.all().some(({ role }) => role === 'leader' || role === 'follower');
   }
 
-  /** Connects to all servers. {@session write} starts the writes. */
+  /** Connects to all servers. {@link write} starts the writes. */
   open(): void {
     this.#connections.connect();
     this.#timer = setInterval(() => this.#tick(), this.history.pace);
@@ -212,7 +212,7 @@ export class Writer {
   #noServer(): string {
     const open = this.#connections.all().filter((session) => session.open);
     if (open.length === 0) return 'No server responds.';
-    return `No leader among ${open.map(({ remote }) => remote.node ?? remote.address).join(', ')}.`;
+    return `No leader among ${[...new Set(open.map(({ remote }) => remote.node ?? remote.address))].join(', ')}.`;
   }
 }
 

@@ -9,6 +9,10 @@ export class Batches {
   /** The server of each write that was acknowledged and not yet asked for. Null if its address moves between nodes. */
   readonly #servers = new Map<number, string | null>();
   #last = 0;
+  /** The first mark also lets a script create its table. */
+  #hasMarked = false;
+  #isClosed = false;
+  readonly #sent = new Set<Promise<unknown>>();
   /** The words of the last server that has refused a write, and the number of that write. */
   refusal: { readonly n: number; readonly message: string } | null = null;
 
@@ -48,7 +52,7 @@ export class Batches {
   /** The same client, whose writes go to these series, whichever they name. */
   around(client: TestClient): TestClient {
     const batched = (remote: Remote, connection: Connection): Connection => ({
-      mark: (series) => connection.mark(series),
+      mark: (series) => this.#send(() => this.#mark(connection, series)),
       read: (series, n) => connection.read(series, n),
       list: () => connection.list(),
       cleanUp: (series) => connection.cleanUp(series),
@@ -56,7 +60,7 @@ export class Batches {
       write: async (_series, n) => {
         this.#last = Math.max(this.#last, n);
         try {
-          await this.#write(connection, n);
+          await this.#send(() => this.#write(connection, n));
         } catch (error) {
           if (error instanceof LabError && error.code === 'source/unreadable')
             this.refusal = { n, message: error.message };
@@ -69,8 +73,27 @@ export class Batches {
     return { ...client, connect: (remote, events) => batched(remote, client.connect(remote, events)) };
   }
 
+  /** Adds no more rows. Resolves when none is on its way, since the process of a script goes on when its connection is closed. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.allSettled(this.#sent);
+  }
+
+  #send(request: () => Promise<void>): Promise<void> {
+    if (this.#isClosed) return Promise.reject(new LabError('source/silent', 'The client has ended.'));
+    const sent = request().finally(() => this.#sent.delete(sent));
+    this.#sent.add(sent);
+    return sent;
+  }
+
+  async #mark(connection: Connection, series: string): Promise<void> {
+    await connection.mark(series);
+    this.#hasMarked = true;
+  }
+
   async #write(connection: Connection, n: number): Promise<void> {
     const series = this.seriesOf(n);
+    if (!this.#hasMarked) await this.#mark(connection, series);
     if (await connection.write(series, n)) return;
     if (this.mayMark()) {
       await connection.mark(series);

@@ -172,10 +172,11 @@ export class Session {
       stopViews();
       const { atRisk, risks } = this.view();
       this.#lastRisks = { atRisk, risks };
-      writers.close();
+      const closed = writers.close();
       this.#ledger.close();
       this.#writers = null;
       if (!this.#isStopped) this.#ledger.pauses.interrupt();
+      await closed;
     }
   }
 

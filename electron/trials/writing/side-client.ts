@@ -70,7 +70,7 @@ export class SideClient {
   async open(): Promise<void> {
     const { writer, batches, clients } = this;
     writer.open();
-    // The first mark also lets a script create its table. A refusal shows in the first write.
+    // A refusal shows in the first write.
     const mark = async () => this.#isWanted && writer.ask((connection) => connection.mark(batches.current));
     await whyNot(clients.changes.retry(toTheEnd, clients.limit(times.connect), mark));
     this.#isReady = true;
@@ -108,9 +108,11 @@ export class SideClient {
     history.forgetUpTo(this.#counted - remembered);
   }
 
-  close(): void {
+  /** Resolves when no row is on its way. */
+  close(): Promise<void> {
     this.want(false);
     this.writer.close();
+    return this.batches.close();
   }
 
   #acknowledged(ledger: Ledger, write: Write & { endedAt: Millis }, isMain: boolean, leader: string | null): void {

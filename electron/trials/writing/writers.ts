@@ -24,6 +24,7 @@ export class Writers {
   #shape = '';
   /** The last node that led alone. */
   #leader: string | null = null;
+  #ending = Promise.resolve();
   readonly #checker: Checker;
 
   /** @param open makes clients that know the nodes and links of a view. It throws LabError */
@@ -103,6 +104,7 @@ export class Writers {
     [this.#clients, this.#shape, this.#sides] = [clients, shape, next.map(({ side }) => side)];
     if (writes && next.length === 0) this.ledger.pauses.failed(Date.now());
     this.want(writes);
+    for (const side of this.#sides) if (!before.includes(side)) void side.open();
   }
 
   /** Lets the clients write or not, and counts their results. */
@@ -129,19 +131,19 @@ export class Writers {
     if (this.#clients !== null) await this.#checker.clear(this.#clients, this.#sides);
   }
 
-  close(): void {
+  /** Resolves when no row is on its way. */
+  close(): Promise<void> {
     for (const side of this.#sides) this.#end(side);
     this.#release();
     [this.#sides, this.#shape] = [[], ''];
+    return this.#ending;
   }
 
   #add(clients: Clients, place: Place, avoided: string | null): SideClient {
     const [node = ''] = place.nodes;
     const client = clients.parts.on(node);
     const remotes = client.remotes.filter((remote) => avoided === null || remote.node !== avoided);
-    const side = new SideClient(clients, node, place, { ...client, remotes });
-    void side.open();
-    return side;
+    return new SideClient(clients, node, place, { ...client, remotes });
   }
 
   #count(side: SideClient, end?: 'runs' | 'away'): void {
@@ -156,7 +158,7 @@ export class Writers {
     const serves = database?.replicas.some(({ node, answers }) => node === side.node && answers) === true;
     const isUp = view !== undefined && usableNodes(view).includes(side.node) && (serves || !side.needsOwnServer);
     this.#count(side, isUp ? 'runs' : 'away');
-    side.close();
+    this.#ending = Promise.all([this.#ending, side.close()]).then(() => undefined);
   }
 
   #release(): void {

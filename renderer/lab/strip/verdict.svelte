@@ -43,8 +43,8 @@
     <h1><Unbroken text={title} /></h1>
     <p class="sub t12">
       {first}{#if isShort}<span class="far">: {detail}{where}</span>
-      {:else if first !== ''}: {detail}
-      {:else}{detail}<span class="far">{where}</span>{/if}
+      {:else if first !== ''}: <Unbroken text={detail} />
+      {:else}<Unbroken text={detail} /><span class="far">{where}</span>{/if}
     </p>
     {#if lab.recipe?.version !== undefined && isOwn(lab.recipe)}
       <p class="sub t11 test"><TestLine version={lab.recipe.version} /></p>
