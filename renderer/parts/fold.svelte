@@ -11,10 +11,14 @@
     children: Snippet;
   }
   let { title, count, open = false, children }: Props = $props();
+
+  /** Apart from `isOpen`, so that the user's choice holds until this changes. */
+  const beginsOpen = $derived(open);
+  let isOpen = $derived(beginsOpen);
 </script>
 
 {#if count > 0}
-  <details {open}>
+  <details bind:open={isOpen}>
     <summary class="sub t12"><Icon icon={ChevronRight} size={14} />{title} <span class="dim">{count}</span></summary>
     <div>{@render children()}</div>
   </details>

@@ -1,6 +1,8 @@
+import { hasVotes, isCutFrom } from '../model/database.ts';
 import type { ActionInfo } from '../model/recipe.ts';
 import type { Judged } from '../verdict/judged.ts';
-import { promotionForecast } from '../verdict/promotion-forecast.ts';
+import { isCutOffAlone, promotionForecast } from '../verdict/promotion-forecast.ts';
+import { tallyOf } from '../verdict/quorum.ts';
 import type { Remedy } from '../verdict/remedy.ts';
 
 /**
@@ -17,10 +19,23 @@ export function costOf(lab: Judged, remedy: Remedy, actions: readonly ActionInfo
   if (promotes !== undefined && node !== undefined) {
     const far = lab.databases.flatMap(({ replicas }) => replicas.find((one) => one.node === node)?.cutFrom ?? []);
     const forecast = promotionForecast(lab.databases, { node, promotes, settings, far });
+    if (forecast?.split != null) return forecast.split;
     if (forecast !== null && forecast.leftBehind.length > 0) return forecast.leftBehind.join(' ');
   }
   const lost = loses === undefined ? null : `What is lost: ${loses}`;
   if (String(settings['force']) === 'true') return lost ?? 'It goes on even if that erases acknowledged writes.';
   // An old primary is compared first, and comes back only if nothing is lost.
   return remedy.backAs !== undefined || repairs === 'old primary' ? null : lost;
+}
+
+/** The promotion that an operator considers when the primary is beyond a cut. No warning advises it, since it splits the lab. */
+export function promotionsBeyondCut({ databases }: Judged, actions: readonly ActionInfo[]): readonly Remedy[] {
+  const action = actions.find(({ promotes }) => promotes !== undefined)?.id;
+  const database = databases.find((one) => !hasVotes(one) && one.promotedBy === undefined);
+  const [leader, another] = database === undefined ? [] : tallyOf(database).leaders;
+  if (action === undefined || database === undefined || leader === undefined || another !== undefined) return [];
+  const beyond = database.replicas.find(
+    (one) => one.answers && one.leads === false && isCutFrom(one, leader) && !isCutOffAlone(database, one.node),
+  );
+  return beyond === undefined ? [] : [{ do: 'action', action, node: beyond.node }];
 }

@@ -69,6 +69,9 @@ const databaseStates: Readonly<Record<WarningCode, string>> = {
   'database/split': 'is split',
 };
 
+/** Letters that fit in a title. */
+const longestState = 44;
+
 /** With more nodes in the same state, they are one fault. */
 const mostSingle = 3;
 
@@ -156,7 +159,12 @@ const linkFault = (warning: Warning, index: number, at: Millis | null): Fault =>
   key: `links ${index}`,
   kind: 'links',
   nodes: [],
-  state: warning.code === 'link/cut' ? 'Links are cut' : 'Links are bad',
+  state:
+    warning.message.length <= longestState
+      ? warning.message.replace(/\.$/, '')
+      : warning.code === 'link/cut'
+        ? 'Links are cut'
+        : 'Links are bad',
   happened: warning.message.replace(/\.$/, ''),
   at,
   causes: [warning],

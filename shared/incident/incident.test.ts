@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { labOf, notReplicating, withCopies } from '../../test/fakes/shared/judged.ts';
+import { apart, linkedLab } from '../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
 import type { LabEvent } from '../model/event.ts';
 import type { NodeView, Warning } from '../model/lab.ts';
@@ -7,7 +8,7 @@ import type { ActionInfo } from '../model/recipe.ts';
 import type { Judged } from '../verdict/judged.ts';
 import type { Remedy } from '../verdict/remedy.ts';
 import { verdictOf } from '../verdict/verdict.ts';
-import { costOf } from './cost.ts';
+import { costOf, promotionsBeyondCut } from './cost.ts';
 import { faultsOf, faultsTitle } from './faults.ts';
 import { risksOf } from './risks.ts';
 
@@ -142,4 +143,15 @@ test('a repair has a cost if it can lose writes or split the lab', () => {
     'What is lost: What only the others have.',
     'Removes node-1 with its data, also if no other node has it.',
   ]);
+});
+
+test('a promotion is a risky way if the primary is cut off, and none if a standby is', () => {
+  const actions = [{ id: 'promote', promotes: { ends: ['responding'] } }] as unknown as ActionInfo[];
+  const cutOff = (alone: number, others: number[]) =>
+    linkedLab([activeBackup(['active', 'backup', 'backup'])], apart([alone], others));
+  const lab = cutOff(1, [2, 3]);
+  const ways = promotionsBeyondCut(lab, actions);
+  expect(ways).toEqual([{ do: 'action', action: 'promote', node: 'node-2' }]);
+  expect(ways.map((way) => costOf(lab, way, actions))).toEqual([expect.stringContaining('split')]);
+  expect(promotionsBeyondCut(cutOff(3, [1, 2]), actions)).toEqual([]);
 });

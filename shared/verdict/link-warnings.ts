@@ -40,18 +40,25 @@ export function withLinkWarnings(lab: Warned, links: KnownLinks): readonly Warni
   const faults = described.get(links) ?? describe(lab, links.all);
   described.set(links, faults);
   const cut = lab.databases.filter(({ replicas }) => replicas.some(({ cutFrom }) => cutFrom !== undefined));
+  const explained = lab.warnings.filter((warning) => isSymptom(warning) && isExplained(warning, lab.databases, links));
+  // What a server says about the cut is kept.
+  const quote = explained.find((one) => one.quote !== undefined)?.quote;
   const others = lab.warnings.flatMap((warning): readonly Warning[] => {
     const { code } = warning;
     const isOfCut = cut.some(({ id }) => id === warning.database);
     if (code === 'database/no-quorum' && isOfCut) return [];
     if (code === 'database/split' && isOfCut) return [afterHealing(lab, warning)];
-    if (isSymptom(warning) && isExplained(warning, lab.databases, links)) return [];
+    if (explained.includes(warning)) return [];
     return (isSymptom(warning) || code === 'client/unreachable') && isTouched(warning, links)
       ? [suspectLinks(lab, warning)]
       : [warning];
   });
   return [
-    ...faults.map(({ ends, ...fault }) => ({ ...fault, ...healAdvice(lab, ends) })),
+    ...faults.map(({ ends, ...fault }, index) => ({
+      ...fault,
+      ...healAdvice(lab, ends),
+      ...(index === 0 && quote && { quote }),
+    })),
     ...cut.flatMap((one) => noQuorum(lab, one)),
     ...others,
   ];

@@ -60,6 +60,7 @@ test('without a primary, the incident offers to start it, and apart from that to
   await expect.poll(() => inputsOf(door, 'node.act')).toEqual([{ lab: 'microovn-1', node: 'node-1', action: 'start' }]);
 
   const ways = await new LabPage(page).showWays('Risky ways');
+  door.push(viewOf(noPrimary));
   await expect(ways).toContainText('Writes that node-1 has not replicated stay on it, and will be missing on node-3.');
   await ways.getByRole('button', { name: 'Promote node-3…' }).click();
   const dialog = page.getByRole('dialog', { name: 'Promote node-3' });

@@ -1,5 +1,5 @@
 import { untrack } from 'svelte';
-import { costOf } from '../../../shared/incident/cost.ts';
+import { costOf, promotionsBeyondCut } from '../../../shared/incident/cost.ts';
 import { commandOf, type Remedy } from '../../../shared/verdict/remedy.ts';
 import { repairsOf } from '../../../shared/verdict/repairs.ts';
 import { stripRepairs } from '../../../shared/verdict/strip-repairs.ts';
@@ -39,7 +39,11 @@ export class RepairTasks {
     const { live, recipe, name } = this.lab;
     if (live === null || live.runId !== null || this.shell.stores.savingOf(name) !== undefined) return [];
     // The headline can be green although a warning has a repair.
-    return verdict.mark === 'ok' ? this.all : stripRepairs(live, verdict, recipe).map((remedy) => this.of(remedy));
+    if (verdict.mark === 'ok') return this.all;
+    const repairs = stripRepairs(live, verdict, recipe).map((remedy) => this.of(remedy));
+    const promotions = repairs.length === 0 ? [] : promotionsBeyondCut(live, recipe?.actions ?? []);
+    const isFurther = ({ id, cost }: Repair) => cost !== null && !repairs.some((one) => one.id === id);
+    return [...repairs, ...promotions.map((remedy) => this.of(remedy)).filter(isFurther)];
   }
 
   /** What brings back an old primary that is away. Null for any other node, and while the lab is being changed. Reactive. */

@@ -137,6 +137,6 @@
     border-top: 3px solid var(--ink-2);
   }
   i.down {
-    border-top: 1.5px dashed var(--danger-line);
+    border-top: 1.5px dashed var(--edge);
   }
 </style>

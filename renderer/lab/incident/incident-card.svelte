@@ -13,6 +13,7 @@
   import FaultNumber from './fault-number.svelte';
   import IncidentHead from './incident-head.svelte';
   import { getIncident, type Incident } from './incident-state.svelte.ts';
+  import Quote from './quote.svelte';
   import RepairButton from './repair-button.svelte';
   import { riskLines } from './risk-lines.ts';
   import WarningText from './warning-text.svelte';
@@ -38,6 +39,7 @@
   /** Beside the button that ends the fault, advice about its effect would be a second story. */
   const hasAdvice = $derived(told === undefined || repair === undefined);
   const why = $derived(told === undefined ? causes : [told]);
+  const linkQuote = $derived(faults.find(({ kind }) => kind === 'links')?.causes[0]?.quote);
   const effects = $derived(incident.effects.filter((one) => one !== told || (!hasAdvice && one.fix !== undefined)));
   const linksEnd = $derived(Math.min(...lab.faults.all.map(({ until }) => until ?? Infinity)));
   const allEnd = $derived(lab.faults.all.every(({ until }) => until === linksEnd));
@@ -75,10 +77,11 @@
           </p>
         {/if}
       {/if}
-      {#if why.length > 0}
+      {#if why.length > 0 || linkQuote !== undefined}
         <h3>{words.why}</h3>
         <div class="why">
           {#each why as warning, index (index)}<WarningText {warning} {offered} {hasAdvice} />{/each}
+          {#if linkQuote !== undefined}<Quote quote={linkQuote} />{/if}
         </div>
       {/if}
       {#if risks.length > 0}

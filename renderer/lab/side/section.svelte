@@ -14,6 +14,10 @@
     children: Snippet;
   }
   let { title, note, old = false, folded, children }: Props = $props();
+
+  /** Apart from `isOpen`, so that the user's choice holds until this changes. */
+  const beginsOpen = $derived(folded === false);
+  let isOpen = $derived(beginsOpen);
 </script>
 
 {#snippet heading()}
@@ -30,7 +34,7 @@
     {@render heading()}
     {@render children()}
   {:else}
-    <details open={!folded}>
+    <details bind:open={isOpen}>
       <summary>{@render heading()}</summary>
       {@render children()}
     </details>

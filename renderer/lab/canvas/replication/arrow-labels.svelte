@@ -69,7 +69,7 @@
     color: var(--ink-3);
   }
   :is(.down, .ignored) b {
-    color: var(--danger);
+    color: var(--ink-2);
   }
   .odd span {
     color: var(--warn);

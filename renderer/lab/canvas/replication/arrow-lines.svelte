@@ -71,7 +71,7 @@
   }
   .down,
   .ignored {
-    color: var(--danger-line);
+    color: var(--edge);
   }
   :is(.down, .ignored) .line {
     stroke-dasharray: 4 4;

@@ -1,4 +1,6 @@
 <script lang="ts">
+  import FaultNumber from '../../incident/fault-number.svelte';
+  import { getIncident, hasIncident } from '../../incident/incident-state.svelte.ts';
   import { getLab } from '../../lab-state.svelte.ts';
   import { getWriting } from '../../writing/writing-state.svelte.ts';
   import { getCanvas } from '../canvas-state.svelte.ts';
@@ -16,6 +18,8 @@
   const writing = getWriting();
   const canvas = getCanvas();
 
+  const card = hasIncident() ? getIncident() : null;
+  const fault = $derived((card?.incident?.faults.findIndex(({ kind }) => kind === 'links') ?? -1) + 1);
   /** A cut is between two sides, and passes behind the nodes that reach both. */
   const cuts = $derived(
     zones.flatMap((zone, at) => {
@@ -44,7 +48,9 @@
   {#each arrows as { link, path } (link.key)}<path class={['copy', link.state]} d={path} />{/each}
 </Lines>
 {#each cuts as { zone, x }, at (at)}
-  <b class="label t12" style="left:{x}px;top:{zone.top + 15}px">{words.cut}</b>
+  <b class="label t12" style="left:{x}px;top:{zone.top + 15}px"
+    >{#if fault > 0}<FaultNumber number={fault} />{/if}{words.cut}</b
+  >
   {#if zone.side === null && zone.right - zone.left > 140}
     {@const y = Math.min(...zone.nodes.map((node) => canvas.places.get(node)?.y ?? 0)) - canvas.drawnBox.height / 2}
     {#if y > zone.top + 60}<span class="label between t12" style="left:{x}px;top:{y - 22}px">{words.between}</span>{/if}
@@ -64,6 +70,9 @@
     stroke-dasharray: 5 4;
   }
   .label {
+    display: flex;
+    gap: 4px;
+    align-items: center;
     position: absolute;
     color: var(--danger);
     font-weight: var(--strong);
