@@ -31,6 +31,10 @@ it('has all keys that the releases printed', () => expectReleasedKeys(lab.open))
 
 it('has lines in its logs', () => expectLogs(lab.open));
 
+it('lets root read the log of a standby', async () => {
+  expect(await lab.on('node-2', 'cat', '/var/log/postgresql/postgresql-17-main.log')).toContain('standby');
+});
+
 it('replicates writes, and standbys refuse them', async () => {
   await lab.write('node-1', 'first');
   await lab.waitFor((view) => (view.databases[0]?.replicas[2]?.sync?.lag?.bytes === 0 ? null : 'node-3 lags'));

@@ -56,6 +56,11 @@ export class Session {
     this.#ledger = new Ledger(parts.most);
   }
 
+  /** It is in each of its rows. Null until it has begun to write. */
+  get id(): string | null {
+    return this.#id;
+  }
+
   view(): WritingView {
     const { total, pauses, unchecked, spans, risks, watched } = this.#ledger;
     const isAllChecked = watched.length === 0 && total.acknowledged > unchecked;

@@ -6,12 +6,15 @@ import { busyError } from '../open-trials.ts';
 import { sayNotStored } from '../results.ts';
 import { readTrialLab, writtenIn } from '../trial-lab.ts';
 import { mostWatched } from './ledger.ts';
-import { hasLeftRows, removeLeftRows } from './left-rows.ts';
+import { hasLeftRows, removeLeftRows, removeRows } from './left-rows.ts';
 import { Session } from './session.ts';
 import type { Turns } from './turns.ts';
 
-/** In ms. `push`: between two views. `tidy`: between two attempts to remove rows that are left. `keep`: between two stored counts. */
-const times = { push: 450, tidy: 10_000, keep: 15_000 } as const;
+/**
+ * In ms. `push`: between two views. `tidy`: between two attempts to remove rows that are left. `keep`: between two stored counts.
+ * `late`: TCP's longest pause before it sends again.
+ */
+const times = { push: 450, tidy: 10_000, keep: 15_000, late: 120_000 } as const;
 
 type Listener = (view: WritingView | null) => void;
 
@@ -27,6 +30,7 @@ interface Entry {
 /** Keep writing in the labs of this backend. It goes on without a page. */
 export class Writings {
   readonly #labs = new Map<string, Entry>();
+  readonly #lateStops = new Set<() => void>();
   #isClosed = false;
 
   /** @param keep stores the counts so far */
@@ -91,6 +95,7 @@ export class Writings {
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const { stopTidying } of this.#labs.values()) stopTidying();
+    for (const stop of this.#lateStops) stop();
     await Promise.all([...this.#labs.keys()].map((name) => this.stop(name)));
   }
 
@@ -108,6 +113,25 @@ export class Writings {
     entry.running = null;
     this.#push(entry, view);
     this.#tidyAfter(times.tidy, lab, entry);
+    if (view.failed > 0 && session.id !== null) this.#removeLate(lab, entry, session.id, Date.now() + times.late);
+  }
+
+  /** A write that got no answer can wait in a connection between two servers, and be committed after the removal. */
+  #removeLate(name: string, entry: Entry, id: string, until: number): void {
+    if (this.#isClosed || Date.now() > until) return;
+    const remove = async () => {
+      const deps = await this.runs.depsOf(name);
+      // A session that has taken over the id removes them itself.
+      if (entry.running !== null || (await this.runs.isChanging(name, deps.engine))) return;
+      await removeRows(deps, await readTrialLab(deps, name), id);
+    };
+    // What fails is tried again, and the next trial removes what is left then.
+    const again = () => this.#removeLate(name, entry, id, until);
+    const stop = nodeTimers.after(times.tidy, () => {
+      this.#lateStops.delete(stop);
+      this.#inTurn(entry, remove).then(again, again);
+    });
+    this.#lateStops.add(stop);
   }
 
   #tidyAfter(ms: number, name: string, entry: Entry): void {
