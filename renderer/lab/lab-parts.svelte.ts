@@ -114,7 +114,7 @@ export class LabParts {
   readonly typeInto = (node: string, command: string, busy: readonly string[] = []): void => {
     this.lab.resize({ dockShown: true });
     const session = this.dock.openShell(node, busy);
-    if (command !== '') session.write(command);
+    if (command !== '') session.type(command);
     void tick().then(() => session.focus());
   };
 

@@ -37,9 +37,17 @@
       resultOf(run) === null &&
       step === run.steps.findLast(({ commands: all }) => all.some(({ output }) => output.trim() !== '')),
   );
+  /** A command that has to fail is there for its error. */
+  const hasLesson = $derived(step.commands.some(({ state, exitCode }) => state === 'done' && (exitCode ?? 0) !== 0));
   /** What the user chose. Until then, the running step, the failed step, and the result of an action are open. */
   let chosen = $state<boolean | null>(null);
-  const open = $derived(chosen ?? (step.state === 'running' || stopped || hasResult));
+  const open = $derived(
+    chosen ??
+      (step.state === 'running' ||
+        stopped ||
+        hasResult ||
+        (run.kind === 'action' && hasLesson && resultOf(run) === null)),
+  );
   const foldable = $derived(step.commands.length > 0);
   const note = $derived(
     !open

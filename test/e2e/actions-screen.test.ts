@@ -53,7 +53,6 @@ test('an action can be found, filled in and started with the keyboard, and its s
   await expect(steps.getByRole('button', { name: 'Close the steps' })).toHaveCount(0);
 
   door.run(poolRun('done'));
-  await steps.getByRole('button', { name: 'lxc storage create data dir 1' }).click();
   await expect(steps).toContainText('failed as expected, exit 1');
   await expect(steps.getByText('Error: Pool not defined on nodes: node-3')).toBeVisible();
   await expect(steps.locator('[data-mark="danger"], .mark.danger')).toHaveCount(0);

@@ -127,7 +127,8 @@ export function useApp(environment: Readonly<Record<string, string>> = {}): App 
     open: async (page, route = '/') => {
       if (page.url().startsWith('app:')) await page.evaluate((hash) => (location.hash = hash), route);
       else {
-        await page.goto(running().address(route));
+        // The lab of another test can add a network at this moment, which cancels the request.
+        await expect(() => page.goto(running().address(route))).toPass({ timeout: 60_000 });
         await loaded(page);
       }
     },

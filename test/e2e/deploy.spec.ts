@@ -53,6 +53,7 @@ test('one click deploys MicroOVN with the commands of its tutorial, and masks to
   await expect(page.getByText(`Deploy ${name}: done in`)).toBeVisible({ timeout: 120_000 });
   const lab = new LabPage(page);
   await lab.ready();
+  await lab.showRecipe();
   await expect(lab.side).toContainText('voter');
   for (const node of ['node-1', 'node-2', 'node-3'])
     await expect(lab.side.getByRole('row', { name: node })).toContainText(/voter\s*ONLINE/);

@@ -18,6 +18,7 @@ test('an LXD lab shows its members and roles, the error for a pool that is creat
   await lab.ready();
 
   await expect(lab.cell('LXD database')).toContainText('3 of 3 voting · can lose 1');
+  await lab.showRecipe();
   for (const node of nodes) {
     await expect(lab.side.getByRole('row', { name: new RegExp(`^${node}`) })).toContainText(
       /(leader|voter)\s*Online\s*yes/,
@@ -26,10 +27,7 @@ test('an LXD lab shows its members and roles, the error for a pool that is creat
   }
   await expect(page.locator('.canvas .entity').filter({ hasText: 'lxdbr0' })).toContainText('Created · all 3 nodes');
 
-  await page
-    .getByRole('banner')
-    .getByRole('button', { name: `Actions on ${name}` })
-    .click();
+  await lab.openActions();
   await page.getByRole('menuitem', { name: 'Storage' }).click();
   await page.getByRole('menuitem', { name: 'Create a storage pool in the wrong order…' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Create a storage pool in the wrong order' }).click();

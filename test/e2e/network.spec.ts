@@ -50,6 +50,7 @@ test('a real network is drawn, traced and explained by commands that work, and i
   await app.client.call('node.act', { lab: name, node: 'node-2', action: 'kill' });
   await expect(gateway).toHaveAccessibleName(/gateway on node-3$/, { timeout: 60_000 });
   await expect(drawn(page, 'Port web-2')).toHaveAccessibleName(/node-2 down$/);
+  await page.getByRole('tab', { name: 'Recorder' }).click();
   await expect(lab.recorder.getByTitle(/^Gateway edge-public: node-3, from [\d:]+$/)).toBeVisible();
 
   await expect(async () => {

@@ -48,8 +48,8 @@ test('hosts with one database pass commands on, go blind without it, and recover
   await act('node-2', /^Add a standby/);
   await lab.agree(await lab.breakNode('node-1', 'Kill'));
   await expect(lab.verdict).toHaveText('Database has no primary');
-  await lab.select('node-2');
-  await expect(page.getByText(/node-2 cannot reach the shared database/).first()).toBeVisible();
+  await lab.incident.getByRole('button', { name: 'Show the incident' }).click();
+  await expect(lab.incident).toContainText('node-2 cannot reach the shared database');
   await page.screenshot({ path: info.outputPath('blind.png') });
 
   await act('node-2', /^Promote/);

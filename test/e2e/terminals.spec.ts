@@ -77,6 +77,7 @@ test('a shell and its screen survive a reload and a change of tabs', async ({ pa
 test('a shell adapts to the size of its pane, and its screen can be searched', async ({ page }) => {
   const lab = new LabPage(page);
   const shell = await lab.openShell('node-1');
+  await lab.select('node-1');
   const before = await shell.ask('stty size');
   await page.getByRole('separator', { name: 'Height of the dock' }).press('ArrowUp');
   await page.getByRole('separator', { name: 'Height of the dock' }).press('ArrowUp');

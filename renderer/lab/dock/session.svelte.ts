@@ -22,6 +22,9 @@ export interface SessionDoors {
 
 const scrollback = 10_000;
 
+/** In ms. The shell of a node opens a moment after the node has started. */
+const reopening = 10_000;
+
 /** A search counts and highlights at most this many matches. */
 export const highlightLimit = 1000;
 
@@ -46,6 +49,7 @@ export class Session {
   #wantsFocus = false;
   #disposed = false;
   #waiting: string[] = [];
+  #held: { readonly text: string; readonly until: number } | null = null;
   #webgl: { dispose(): void } | null = null;
 
   constructor(
@@ -159,6 +163,10 @@ export class Session {
     this.#title = info.title;
     this.#state = info.state;
     if (info.state !== 'closed' && this.#stream === null) this.#attach(info.terminalId);
+    if (info.state !== 'open' || this.#held === null) return;
+    const { text, until } = this.#held;
+    this.#held = null;
+    if (Date.now() < until) this.write(text);
   }
 
   /** The backend no longer knows the shell, because it was restarted, or the shell is closed. */
@@ -200,6 +208,12 @@ export class Session {
       return;
     }
     this.#stream.write(new TextEncoder().encode(text));
+  }
+
+  /** The same for the command of a button, which also waits for the shell of a node that has just started. */
+  type(text: string): void {
+    if (this.#state === 'waiting') this.#held = { text, until: Date.now() + reopening };
+    else this.write(text);
   }
 
   #resize(cols: number, rows: number): void {

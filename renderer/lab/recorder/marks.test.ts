@@ -13,6 +13,13 @@ it('labels the cause if a node stopped responding shortly before', () => {
   expect(marksOf([silent])).toMatchObject([{ words: 'node-1 not responding' }]);
 });
 
+it('does not label a silence that is noticed late, unless the node was started meanwhile', () => {
+  const after = (...actions: string[]) =>
+    marksOf(actions.map((action, index) => event(2 * index, 'node', action, 'node-1')));
+  expect(after('kill', 'silent').map(({ words }) => words)).toEqual(['node-1 killed']);
+  expect(after('kill', 'start', 'silent').at(-1)?.words).toBe('node-1 not responding');
+});
+
 it('gives a short silence one label, which is not red', () => {
   const until = (at: number) => marksOf([event(1, 'node', 'silent', 'node-1'), event(at, 'node', 'answers', 'node-1')]);
   expect(until(3)).toMatchObject([

@@ -88,7 +88,8 @@ export function marksOf(events: readonly LabEvent[]): readonly Mark[] {
     if (event.type === 'node' && ['kill', 'die', 'stop', 'pause', 'cut', 'silent'].includes(event.action)) {
       const before = ended.get(event.actor_name);
       const isSilence = event.action === 'silent';
-      if (before !== undefined && at - before.at < 1000) {
+      // On a busy machine, the silence of a node is noticed seconds after its cause.
+      if (before !== undefined && at - before.at < (isSilence && !before.isSilence ? briefly : 1000)) {
         if (!before.isSilence || isSilence) continue;
         marks[before.index] = { at: before.at, words: label, danger: true };
         ended.set(event.actor_name, { ...before, isSilence });
@@ -96,6 +97,7 @@ export function marksOf(events: readonly LabEvent[]): readonly Mark[] {
       }
       ended.set(event.actor_name, { at, index: marks.length, isSilence });
     }
+    if (event.type === 'node' && ['start', 'unpause', 'restore'].includes(event.action)) ended.delete(event.actor_name);
     if (event.type === 'link') {
       // The nodes change one after the other, and only the result gets a label.
       const place: number = links !== null && at - links.at < settling ? links.index : marks.length;
