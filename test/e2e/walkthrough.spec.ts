@@ -86,6 +86,7 @@ for (const name of ['first-lab', 'ovn-leaders']) {
     const { walkthrough } = readWalkthrough(await textOf(await pathOf(name)), recipes);
     if (walkthrough === null) throw new Error(`${name} has mistakes.`);
     await app.open(page);
+    await page.getByRole('button', { name: 'All walkthroughs…' }).waitFor();
     await tabTo(page, 'All walkthroughs…');
     await page.keyboard.press('Enter');
     await tabTo(page, `Start: ${walkthrough.title}`);

@@ -24,6 +24,17 @@
   const all = $derived([...rows.node, ...rows.links]);
   const explained = $derived(all.find((row) => row.id === pointed) ?? all[0]);
 
+  /** What had the keyboard, e.g. the node on which B was pressed. */
+  let cameFrom: Element | null = null;
+
+  function onCloseAutoFocus(event: Event): void {
+    const place = cameFrom;
+    cameFrom = null;
+    if (!(place instanceof HTMLElement && place.matches('[data-node]') && place.isConnected)) return;
+    event.preventDefault();
+    place.focus();
+  }
+
   function onkeydowncapture(event: KeyboardEvent): void {
     const way = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
     const opensMenu = event.target instanceof Element && event.target.hasAttribute('aria-haspopup');
@@ -89,6 +100,8 @@
       collisionPadding={8}
       preventScroll={false}
       {onkeydowncapture}
+      onOpenAutoFocus={() => (cameFrom ??= document.activeElement)}
+      {onCloseAutoFocus}
       aria-label={labWords.node.breakName(breaks.node ?? '')}
     >
       <div class="head"><b aria-hidden="true">{words.name}</b><BreakNodes {breaks} /></div>
