@@ -4,7 +4,7 @@ import type { RequestInput } from '../shared/model/request.ts';
 import { withBoundPorts } from '../shared/network/bound-ports.ts';
 import type { TopicValue } from '../shared/rpc/rpc.ts';
 import type { Captures } from './captures/captures.ts';
-import type { KeptCaptures } from './captures/kept-captures.ts';
+import type { KeptCaptures } from './trials/kept-captures.ts';
 import type { Incidents } from './labs/incidents.ts';
 import { labDocuments } from './labs/documents.ts';
 import type { Results } from './trials/results.ts';

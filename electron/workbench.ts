@@ -33,7 +33,7 @@ import { Results, sayNotStored } from './trials/results.ts';
 import { RunResults } from './trials/run-results.ts';
 import { Trials } from './trials/trials.ts';
 import { turnsIn } from './trials/writing/turns.ts';
-import { KeptCaptures } from './captures/kept-captures.ts';
+import { KeptCaptures } from './trials/kept-captures.ts';
 import { Incidents } from './labs/incidents.ts';
 import { Writings } from './trials/writing/writings.ts';
 import { beingTaken } from './runs/snapshots/being-taken.ts';

@@ -7,7 +7,8 @@ import { Incidents } from './incidents.ts';
 
 function opened() {
   const kept = new Map<number, StoredIncident>();
-  let [now, onView] = [0, (_view: LabView) => {}];
+  let now = 0;
+  let onView: (view: LabView) => void = () => {};
   const watch = (_lab: string, listener: typeof onView) => ((onView = listener), () => {});
   const incidents = new Incidents(
     { watch },

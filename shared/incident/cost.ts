@@ -24,6 +24,8 @@ export function costOf(lab: Judged, remedy: Remedy, actions: readonly ActionInfo
   }
   const lost = loses === undefined ? null : `What is lost: ${loses}`;
   if (String(settings['force']) === 'true') return lost ?? 'It goes on even if that erases acknowledged writes.';
+  if (repairs === 'old primary' && lab.databases.some((one) => tallyOf(one).state === 'split'))
+    return `It is refused if ${node ?? 'the node'} has data of its own. Writes of Keep writing that only it has are lost.`;
   // An old primary is compared first, and comes back only if nothing is lost.
   return remedy.backAs !== undefined || repairs === 'old primary' ? null : lost;
 }

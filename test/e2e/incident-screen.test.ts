@@ -1,5 +1,6 @@
 import { expect, type Page } from '@playwright/test';
 import type { LabView, Warning } from '../../shared/model/lab.ts';
+import type { WritingView } from '../../shared/model/writing.ts';
 import { expectAccessible } from './axe.ts';
 import { LabPage } from './lab-page.ts';
 import { drillRun } from './lab/drill-run.ts';
@@ -99,3 +100,26 @@ for (const colorScheme of ['light', 'dark'] as const)
     await lab.test('Drill');
     await expectAccessible(page, 'the Test sheet');
   });
+
+test('Keep writing is switched on by keyboard, and the incident says what it has counted, but no more', async ({
+  page,
+}) => {
+  const door = await openView(page, broken(), { 'writing.start': () => undefined });
+  const { incident, strip } = new LabPage(page);
+  const counts = { acknowledged: 1284, failed: 205, atRisk: 0, lost: 0, unchecked: 0 };
+  const times = { startedAt: Date.now(), endedAt: null, pause: { from: Date.now(), to: null }, longestPause: null };
+  const rest = { waitsFor: null, risks: [], clients: [], spans: [], problem: null };
+  const show = (more: Partial<WritingView>) =>
+    door.send('writing', { state: 'writing', ...counts, ...times, ...rest, ...more });
+  await page.getByRole('switch', { name: 'Keep writing' }).press('Space');
+  await expect.poll(() => door.calls.map(({ name }) => name)).toContain('writing.start');
+  show({});
+  await expect(page.getByRole('switch')).toBeChecked();
+  await expect(incident).toContainText('No acknowledged write is lost.');
+  show({ lost: null, atRisk: null });
+  await expect(strip).toContainText(/lost\s*\?/);
+  await expect(incident).not.toContainText('acknowledged');
+  show({ lost: 2, atRisk: 36, risks: [{ nodes: ['node-1'], count: 36 }] });
+  await expect(incident).toContainText(/2 acknowledged writes are lost.*36 acknowledged writes are only on node-1/s);
+  await expectAccessible(page, 'Keep writing');
+});

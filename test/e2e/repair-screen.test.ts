@@ -139,7 +139,8 @@ test('every start of an old primary asks, and offers the safe way first', async 
   await question.getByRole('button', { name: 'Start node-1 anyway' }).click();
   await expect.poll(() => inputsOf(door, 'node.act')).toHaveLength(1);
   door.push(viewOf([primary('node-1', []), promoted]));
-  await expect(buttons(page)).toHaveText(['Make node-1 a standby…']);
+  await expect(riskyStart).toHaveText(['Make node-1 a standby…']);
+  await expect(buttons(page)).toHaveCount(0);
 });
 
 test('a promotion that splits the lab says so, and is not the primary button', async ({ page }) => {

@@ -59,9 +59,9 @@ test('postgres: the incident leads from a dead primary through a split back to a
   await page.getByRole('button', { name: 'Start node-1 anyway' }).click();
   await expect(lab.verdict).toHaveText('PostgreSQL is split', slow);
   await sql('node-1', 'CREATE TABLE only_here AS SELECT 1');
-  await expect(buttons(page)).toHaveText(['Make node-1 a standby…']);
+  await expect(await risky(page)).toHaveText(['Make node-1 a standby…']);
   await picture(page, 'postgres-split');
-  await confirm(page, 'Make node-1 a standby…');
+  await confirm(page, 'Make node-1 a standby…', await risky(page));
   await expect(steps(page)).toContainText('Data would be lost', slow);
   await picture(page, 'postgres-refused');
   await confirm(page, 'Make node-1 a standby by force…', page.getByRole('button'));

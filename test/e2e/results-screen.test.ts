@@ -120,3 +120,30 @@ test('a terminal survives a look at Results, which the palette finds by an old n
   await expect.poll(() => door.calls.at(-1)).toEqual({ name: 'typed', input: { node: 'node-1', text: 'x' } });
   expect(door.terminals.size).toBe(1);
 });
+
+test('an incident has its worst headline as its title, and a capture is saved with its packets', async ({ page }) => {
+  const traffic = [{ from: 'node-1', to: 'node-2', service: 'ARP', encrypted: false, packets: 2, bytes: 84 }];
+  const door = await openView(page, labView(healthy), {
+    'result.report': (input) => ((input as { id: string }).id === 'packets' ? { traffic } : null),
+    'result.file': () => ({ base64: btoa('pcap'), next: null }),
+  });
+  const of = { lab: kept.lab, at: now };
+  const headlines = [
+    { text: 'Cannot lose another node', ground: 'warn', ms: 50_000 },
+    { text: 'OVN NB has no quorum', ground: 'danger', ms: 12_000 },
+  ];
+  const faults = [{ happened: 'node-1 was killed', at: now, quote: 'connection dropped' }];
+  const capture = { place: 'on node-1', packets: 2, bytes: 140, hasFailed: false, notes: '' };
+  door.send('results', [
+    { kind: 'incident', id: 'story', ...of, figures: { ...of, until: now, isRepaired: true, faults, headlines } },
+    { kind: 'capture', id: 'packets', ...of, figures: { ...of, ...capture } },
+  ]);
+  await go(page, '#/results/story');
+  await expect(answer(page)).toHaveText('OVN NB has no quorum, for 12 s');
+  await expect(page.getByRole('article')).toContainText(/node-1 was killed\s*connection dropped/);
+  await expectAccessible(page, 'an incident');
+  await rows(page).last().click();
+  await expect(page.getByRole('row', { name: 'ARP' })).toContainText('84 B');
+  await expectAccessible(page, 'a capture');
+  expect(await saved(page, 'Save as pcap')).toBe('pcap');
+});

@@ -151,10 +151,13 @@ export class Checker {
 }
 
 /** Whether promoting another copy, or keeping another primary, would lose it. @param copies empty where a majority decides */
-function isAtRisk({ on }: Watched, copies: readonly Replica[], groups: Round['groups']): boolean {
+export function isAtRisk({ on }: Pick<Watched, 'on'>, copies: readonly Replica[], groups: Round['groups']): boolean {
   const lacking = copies.filter(({ node }) => !on.has(node));
   if (lacking.length === 0) return false;
   if (copies.length - lacking.length <= 1) return copies.length > 1;
+  // Without a primary that has it, the user can promote any copy.
+  const isLed = copies.some(({ node, answers, leads }) => answers && leads === true && on.has(node));
+  if (!isLed && lacking.some(({ answers }) => answers)) return true;
   const sideLacks = (group: readonly string[]) =>
     lacking.some(({ node }) => group.includes(node)) && !group.some((node) => on.has(node));
   return groups.some(sideLacks) || lacking.some(({ answers, leads }) => answers && leads === true);

@@ -21,6 +21,15 @@ async function stop(): Promise<void> {
   await Promise.all([writings.stop('a'), seconds(20)]);
 }
 
+/** Lets the time pass until a call returns: the start of a run can wait for a view of the lab. */
+async function inTime<T>(call: Promise<T>): Promise<T> {
+  let isOpen = true;
+  const end = () => (isOpen = false);
+  call.then(end, end);
+  await vi.waitUntil(() => !isOpen, { timeout: 30_000, interval: 10 });
+  return call;
+}
+
 const idOf = async (name: string) => (await lab.engine.list('a')).nodes.find(({ node }) => node === name)?.id ?? '';
 const rows = async () => (await lab.state()).rows;
 
@@ -61,7 +70,7 @@ it('has a client on each side, and loses exactly the writes of the old primary w
     { side: ['node-1'], writes: 'acknowledged', reads: 'current', atRisk: view.atRisk },
     { side: ['node-2', 'node-3'], writes: 'failed', error: 'read-only', reads: 'stale', acknowledged: 0 },
   ]);
-  await lab.follow(await lab.runs.action('a', { action: 'promote', node: 'node-2' }));
+  await lab.follow(await inTime(lab.runs.action('a', { action: 'promote', node: 'node-2' })));
   await seconds(5);
   await lab.isolate(null);
   await seconds(5);
@@ -70,7 +79,7 @@ it('has a client on each side, and loses exactly the writes of the old primary w
   );
   expect(view).toMatchObject({ lost: 0, clients: [{ side: null, server: 'node-2' }] });
   expect(view.longestPause).toBeGreaterThan(60_000);
-  await lab.follow(await lab.runs.action('a', { action: 'rejoin', node: 'node-1', settings: { force: true } }));
+  await lab.follow(await inTime(lab.runs.action('a', { action: 'rejoin', node: 'node-1', settings: { force: true } })));
   await seconds(5);
   expect(view).toMatchObject({ state: 'writing', lost: onOld.length, atRisk: 0 });
 });
@@ -131,9 +140,9 @@ it('leaves a record from which finish removes the rows', async () => {
   unwatch();
   await stop();
   await seconds(30);
-  expect(await lab.follow(await lab.runs.finish('a'))).toMatchObject({ state: 'failed' });
+  expect(await lab.follow(await inTime(lab.runs.finish('a'))).toMatchObject({ state: 'failed' }));
   await lab.isolate(null);
-  const { steps } = await lab.follow(await lab.runs.finish('a'), 'never');
+  const { steps } = await lab.follow(await inTime(lab.runs.finish('a'), 'never'));
   expect(steps[0]).toMatchObject({ title: 'Remove the rows of Keep writing', state: 'done' });
   expect(await rows()).toEqual(['mine', 'mine', 'mine']);
 });

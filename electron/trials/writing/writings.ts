@@ -102,7 +102,10 @@ export class Writings {
   async #run(entry: Entry, session: Session, lab: string): Promise<void> {
     const keep = (view: WritingView) => this.keep(writingFigures(lab, view, Date.now()));
     let kept = Promise.resolve();
-    const timer = setInterval(() => (kept = kept.then(() => keep(session.view())).catch(sayNotStored)), times.keep);
+    const timer = setInterval(
+      () => void (kept = kept.then(() => keep(session.view())).catch(sayNotStored)),
+      times.keep,
+    );
     await session.run();
     clearInterval(timer);
     await kept;

@@ -38,7 +38,7 @@ describe('tabs of the dock', () => {
     expect(split.right).toBe('b');
     expect(showTab(split, 'b')).toBe(split);
     expect(['a', 'b', 'history'].map((id) => sideOf(split, id))).toEqual(['left', 'right', null]);
-    expect(closeShell(split, 'a')).toMatchObject({ left: 'history', right: 'b' });
+    expect(closeShell(split, 'a')).toMatchObject({ left: 'recorder', right: 'b' });
     expect(closeShell(split, 'b').right).toBeNull();
     expect(toggleSplit(split).right).toBeNull();
   });

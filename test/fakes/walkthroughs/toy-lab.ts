@@ -86,7 +86,15 @@ export class ToyLab {
     const serve = (walkthroughs: Walkthroughs) => {
       // Terminals, images and drills are not used here.
       const captures = new Captures(() => Promise.reject(new Error('The toy has no packets.')));
-      const parts = { engine, recipes, labs, runs, walkthroughs, captures } as unknown as HandlerParts;
+      const parts = {
+        engine,
+        recipes,
+        labs,
+        runs,
+        walkthroughs,
+        captures,
+        writings: { discard: () => undefined },
+      } as unknown as HandlerParts;
       return createHandlers({ ...parts, history: { keep: () => undefined, watch: () => () => undefined } });
     };
     let handlers = serve((this.walkthroughs = open()));

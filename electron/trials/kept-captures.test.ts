@@ -6,9 +6,9 @@ import { captureLimits } from '../../shared/model/capture.ts';
 import { capturedLab } from '../../test/fakes/captures/captured-lab.ts';
 import { udpFrame } from '../../test/fakes/captures/frames.ts';
 import { PcapReader } from '../lib/pcap.ts';
-import { Results } from '../trials/results.ts';
-import type { CaptureStore } from './capture-store.ts';
-import { Captures } from './captures.ts';
+import { Results } from './results.ts';
+import type { CaptureStore } from '../captures/capture-store.ts';
+import { Captures } from '../captures/captures.ts';
 import { KeptCaptures } from './kept-captures.ts';
 
 it('keeps a capture that still ran when the app ended, and the packets of the newest only', async () => {

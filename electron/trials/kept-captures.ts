@@ -5,8 +5,8 @@ import { captureLimits, type FilePart } from '../../shared/model/capture.ts';
 import { resultKinds } from '../../shared/model/result.ts';
 import { captureNotes, placeAndFilter } from '../../shared/text/capture-words.ts';
 import { StateFile } from '../state/state-file.ts';
-import { fileName, removeOthers, type Results } from '../trials/results.ts';
-import type { CaptureStore } from './capture-store.ts';
+import { fileName, removeOthers, type Results } from './results.ts';
+import type { CaptureStore } from '../captures/capture-store.ts';
 
 /** Bytes of a file in one response. */
 const partSize = 2 ** 20;
