@@ -140,9 +140,9 @@ it('leaves a record from which finish removes the rows', async () => {
   unwatch();
   await stop();
   await seconds(30);
-  expect(await lab.follow(await inTime(lab.runs.finish('a'))).toMatchObject({ state: 'failed' }));
+  expect(await lab.follow(await inTime(lab.runs.finish('a')))).toMatchObject({ state: 'failed' });
   await lab.isolate(null);
-  const { steps } = await lab.follow(await inTime(lab.runs.finish('a'), 'never'));
+  const { steps } = await lab.follow(await inTime(lab.runs.finish('a')), 'never');
   expect(steps[0]).toMatchObject({ title: 'Remove the rows of Keep writing', state: 'done' });
   expect(await rows()).toEqual(['mine', 'mine', 'mine']);
 });
