@@ -126,7 +126,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const keptCaptures = new KeptCaptures(stateFolder(thisHost()), results);
   const captures = new Captures(open, (lab, capture) => keptCaptures.keep(lab, capture).catch(sayNotStored));
   const incidents = new Incidents(labs, (incident) => results.lines.incident.add(incident).catch(sayNotStored));
-  const writings = new Writings(runs, turns, (counts) => results.lines.writing.add(counts));
+  const writings = new Writings(runs, turns, (counts) => results.keepWriting(counts));
   const health = {
     look: () => targets.look(),
     watch: (onHealth: Parameters<EngineTargets['onChange']>[0]) => {

@@ -31,14 +31,14 @@ export class Incidents {
     this.#labs.set(lab, followed);
     const leave = () => {
       story.leave(this.now());
-      this.#store(followed, true);
+      this.#store(followed, story.incident, true);
     };
     if (followed.pages++ === 0)
       followed.stop = this.labs.watch(
         lab,
         (view) => {
-          story.see(view, this.now());
-          this.#store(followed, false);
+          this.#store(followed, story.see(view, this.now()), true);
+          this.#store(followed, story.incident, false);
         },
         () => {
           this.#labs.delete(lab);
@@ -57,10 +57,11 @@ export class Incidents {
     return this.#writing;
   }
 
-  #store(followed: Followed, isLast: boolean): void {
-    const [{ incident }, { kept }] = [followed.story, followed];
+  #store(followed: Followed, incident: StoredIncident | null, isLast: boolean): void {
+    const { kept } = followed;
     if (incident === null || incident.until - incident.at < calmFor) return;
-    const shapeOf = ({ at, isRepaired, faults }: StoredIncident) => [at, isRepaired, faults.length].join();
+    const shapeOf = ({ at, isRepaired, isReplaced, writes, faults }: StoredIncident) =>
+      [at, isRepaired, isReplaced, writes, faults.length].join();
     const isSame = kept !== null && shapeOf(kept) === shapeOf(incident);
     if (isSame && incident.until - kept.until < (isLast ? 1 : keptEvery)) return;
     followed.kept = incident;

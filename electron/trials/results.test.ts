@@ -159,3 +159,14 @@ test('a run without an answer is listed with its cause once it has failed, or it
     ['r2', 'interrupted', null],
   ]);
 });
+
+test('Keep writing is interrupted if the process that has stored its counts is gone', async () => {
+  const results = new Results(folder);
+  const counts = { acknowledged: 9, failed: 0, atRisk: 0, lost: 0, unchecked: 0, longestPause: null, problem: null };
+  const running = { lab: 'a', at: 3, until: 4, hasEnded: false, ...counts };
+  const gone = { ...thisProcess(), pid: spawnSync('true').pid };
+  await results.keepWriting(running);
+  await results.lines.writing.add({ ...running, at: 2, process: gone });
+  await results.keepWriting({ ...running, at: 1, hasEnded: true });
+  expect(results.list().map(({ stop }) => stop?.how)).toEqual([undefined, 'interrupted', undefined]);
+});

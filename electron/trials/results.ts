@@ -22,7 +22,8 @@ import {
   type ResultKind,
   type Stop,
 } from '../../shared/model/result.ts';
-import { isRunning } from '../lib/is-alive.ts';
+import type { StoredWriting } from '../../shared/model/writing.ts';
+import { isRunning, thisProcess } from '../lib/is-alive.ts';
 import { shorten } from '../requests/read-settings.ts';
 import { ResultLines, resultsFile } from '../state/result-lines.ts';
 import { StateFile } from '../state/state-file.ts';
@@ -78,7 +79,7 @@ export class Results {
     const answered = kinds
       .flatMap((kind) => this.#answered(kind) as readonly Answered[])
       .map((result) => {
-        const stop = stopOf(runs.get(result.id));
+        const stop = result.kind === 'writing' ? stopOfWriting(result.figures) : stopOf(runs.get(result.id));
         runs.delete(result.id);
         return stop === null ? result : { ...result, stop };
       });
@@ -100,7 +101,8 @@ export class Results {
     let again: NodeJS.Timeout | undefined;
     const look = () => {
       clearTimeout(again);
-      const isAwaited = this.unfinished.list().some((run) => stopOf(run) === null);
+      const isAwaited =
+        this.unfinished.list().some((run) => stopOf(run) === null) || this.lines.writing.list().some(isWriting);
       if (isAwaited) again = setTimeout(look, aliveInterval).unref();
       const [list, before] = [this.list(), last];
       last = JSON.stringify(list);
@@ -149,6 +151,11 @@ export class Results {
     await this.#experimentOf(report.id).write(JSON.stringify(report));
     const listed = () => this.lines.experiment.list().map(({ id }) => id);
     if (listed().length === maxResults) await removeOthers(join(this.state, 'experiments'), listed);
+  }
+
+  /** The counts so far, or the final ones. @throws Error of the file system */
+  keepWriting(counts: StoredWriting): Promise<void> {
+    return this.lines.writing.add(counts.hasEnded ? counts : { ...counts, process: thisProcess() });
   }
 
   /** Tells the results of a new lab from those of an earlier one with its name. @throws Error of the file system */
@@ -202,6 +209,11 @@ function stopOf(run: UnfinishedRun | undefined): Stop | null {
   if (run === undefined || (run.state === 'running' && isRunning(run.process))) return null;
   return { how: run.state === 'running' ? 'interrupted' : run.state, title: run.title, cause: run.cause };
 }
+
+const isWriting = ({ process }: StoredWriting): boolean => process !== undefined && isRunning(process);
+
+const stopOfWriting = (counts: StoredWriting): Stop | null =>
+  counts.hasEnded || isWriting(counts) ? null : { how: 'interrupted', title: 'Keep writing', cause: null };
 
 /** @param kept the names without their extension. Asked after the folder was read, since a line is written before its file */
 export async function removeOthers(folder: string, kept: () => readonly string[], extension = '.json'): Promise<void> {

@@ -26,13 +26,13 @@ export interface Described extends Answer {
   readonly test: { readonly key: string; readonly traits: readonly string[] } | null;
 }
 
-function answered<K extends ResultKind>({ kind, figures }: Answered<K>): Described {
+function answered<K extends ResultKind>({ kind, figures, stop }: Answered<K>): Described {
   const text: KindText<Figures<K>> = texts[kind];
   const test = text.test?.(figures) ?? null;
   return {
-    ...text.answer(figures),
+    ...text.answer(figures, stop !== undefined),
     subject: text.subject(figures),
-    lead: text.lead?.(figures),
+    lead: text.lead?.(figures, stop !== undefined),
     figures: text.figures(figures),
     test,
   };

@@ -17,11 +17,12 @@ export interface Figure {
 
 /** How Results puts the figures `F` of one kind into words. */
 export interface KindText<F> {
-  answer(figures: F): Answer;
+  /** @param hasStopped whether its run has ended early */
+  answer(figures: F, hasStopped?: boolean): Answer;
   /** What was tried, e.g. `Split brain`. Can be empty. */
   subject(figures: F): string;
   /** The sentences below the answer, if the figures have all that they need. */
-  lead?(figures: F): string;
+  lead?(figures: F, hasStopped: boolean): string;
   /** At most four, always the same ones. */
   figures(figures: F): readonly Figure[];
   /** For "The same test before": `key` is equal for runs of one test, and `traits` are what can differ apart from the lab. */

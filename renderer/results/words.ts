@@ -1,4 +1,5 @@
 import type { Fault } from '../../shared/model/drill.ts';
+import type { WriteEffect } from '../../shared/model/incident.ts';
 import type { ResultKind, Stop } from '../../shared/model/result.ts';
 import { count } from '../lib/format.ts';
 
@@ -7,6 +8,16 @@ const faults: Readonly<Record<Fault, (what: string) => string>> = {
   pause: (what) => `Pause ${what}`,
   cut: (what) => `Disconnect ${what}`,
   process: (what) => `Kill the server of ${what}`,
+};
+
+const writeEffects: Readonly<Record<WriteEffect, string>> = {
+  split: 'the database was split',
+  stopped: 'clients could not write',
+  some: 'some writes failed',
+  'no-effect': 'writes had no effect',
+  election: 'writes waited for an election',
+  possible: 'no outage was seen',
+  unknown: 'effect unknown',
 };
 
 /** The texts of Results. The sentences that the command line also prints are in `shared/`. */
@@ -152,12 +163,19 @@ export const resultWords = {
     atRisk: (writes: number) => `${count(writes, 'write')} at risk`,
     lead: (time: string) => `A client wrote for ${time}.`,
     running: (at: string) => `It was still writing at ${at}, when these counts were stored.`,
+    interrupted: (at: string) =>
+      `Quorate ended while the client was writing. These counts are from ${at}. Later writes were not counted.`,
     unchecked: (writes: number) => `${count(writes, 'acknowledged write')} could not be checked.`,
     figures: { acknowledged: 'Acknowledged', failed: 'Failed', lost: 'Lost writes', pause: 'Longest without writes' },
   },
 
   incident: {
-    title: (headline: string, time: string) => `${headline}, for ${time}`,
+    title: (cause: string, writes: WriteEffect) => `${cause}: ${writeEffects[writes]}`,
+    cause: (first: string, others: readonly string[]) =>
+      [first, ...(others.length > 1 ? [`${others.length} more faults`] : others)].join(', then '),
+    noFault: 'Unknown cause',
+    notMeasured: 'The times are those of the headline. An outage can be longer for a client: Keep writing measures it.',
+    replaced: (at: string) => `Its faults had ended when the next incident began at ${at}.`,
     repaired: (at: string) => `The lab was well again at ${at}.`,
     open: (at: string) => `It still had a fault at ${at}, when it was last seen.`,
     figures: { faults: 'Faults', observed: 'Observed for', red: 'Headline was red' },

@@ -1,5 +1,7 @@
-import { hasVotes, isCutFrom } from '../model/database.ts';
+import { hasVotes, isCutFrom, type DatabaseView } from '../model/database.ts';
 import type { ActionInfo } from '../model/recipe.ts';
+import { listed } from '../text/sentences.ts';
+import { copyWords, logSize } from '../verdict/copy-words.ts';
 import type { Judged } from '../verdict/judged.ts';
 import { isCutOffAlone, promotionForecast } from '../verdict/promotion-forecast.ts';
 import { tallyOf } from '../verdict/quorum.ts';
@@ -20,7 +22,8 @@ export function costOf(lab: Judged, remedy: Remedy, actions: readonly ActionInfo
     const far = lab.databases.flatMap(({ replicas }) => replicas.find((one) => one.node === node)?.cutFrom ?? []);
     const forecast = promotionForecast(lab.databases, { node, promotes, settings, far });
     if (forecast?.split != null) return forecast.split;
-    if (forecast !== null && forecast.leftBehind.length > 0) return forecast.leftBehind.join(' ');
+    if (forecast !== null && forecast.leftBehind.length > 0)
+      return [...forecast.leftBehind, ...new Set(lab.databases.flatMap((one) => rankOf(one, node)))].join(' ');
   }
   const lost = loses === undefined ? null : `What is lost: ${loses}`;
   if (String(settings['force']) === 'true') return lost ?? 'It goes on even if that erases acknowledged writes.';
@@ -28,6 +31,17 @@ export function costOf(lab: Judged, remedy: Remedy, actions: readonly ActionInfo
     return `It is refused if ${node ?? 'the node'} has data of its own. Writes of Keep writing that only it has are lost.`;
   // An old primary is compared first, and comes back only if nothing is lost.
   return remedy.backAs !== undefined || repairs === 'old primary' ? null : lost;
+}
+
+/** How a copy compares with the others, in a sentence. None unless the product has compared them. */
+function rankOf(database: DatabaseView, node: string): readonly string[] {
+  const compared = database.replicas.filter(({ answers, sync }) => answers && sync?.lacks !== undefined);
+  const lacks = compared.find((one) => one.node === node)?.sync?.lacks;
+  const best = compared.filter(({ sync }) => sync?.lacks === 0).map((one) => one.node);
+  if (lacks === undefined || best.length === 0) return [];
+  if (lacks > 0) return [`${node} is ${logSize(lacks)} behind ${listed(best)}.`];
+  if (best.length > 1) return [`${listed(best)} are equally up to date.`];
+  return [`${node} is the most up-to-date ${copyWords(database).backup}.`];
 }
 
 /** The promotion that an operator considers when the primary is beyond a cut. No warning advises it, since it splits the lab. */

@@ -1,9 +1,15 @@
+import { overviewOf, summaryOf } from '../links/overview.ts';
+import type { DatabaseView } from '../model/database.ts';
 import type { LabEvent } from '../model/event.ts';
 import type { LabView, Millis, NodeView, Warning } from '../model/lab.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
 import { someNodes } from '../text/link-summary.ts';
-import { plural } from '../text/sentences.ts';
+import { listed, plural } from '../text/sentences.ts';
+import { copyWords } from '../verdict/copy-words.ts';
 import { isSymptom } from '../verdict/link-warnings.ts';
+import { tallyOf } from '../verdict/quorum.ts';
+import { beginningOf, timeOf, withoutRelinking } from './beginnings.ts';
+import { firstSentence, stateOf } from './warning-words.ts';
 
 /** Something that is wrong with a lab, and does not follow from anything else that is known. Quorate may have made it, or anybody else. */
 export interface Fault {
@@ -14,7 +20,7 @@ export interface Fault {
   readonly nodes: readonly string[];
   /** What is wrong now, e.g. `node-1 is down`. */
   readonly state: string;
-  /** What happened, e.g. `node-1 was killed`. For a fault that only a warning shows, that is its state. */
+  /** What happened, e.g. `node-1 was killed`. For a fault that only a warning shows, that is usually its state. */
   readonly happened: string;
   /** Null if its beginning was not observed. */
   readonly at: Millis | null;
@@ -29,7 +35,7 @@ export interface Faults {
   readonly effects: readonly Warning[];
 }
 
-type Lab = Pick<LabView, 'nodes' | 'databases' | 'warnings' | 'saving' | 'at'>;
+type Lab = Pick<LabView, 'nodes' | 'networks' | 'databases' | 'warnings' | 'saving' | 'at'>;
 
 /** Warnings that any fault can bring about. */
 const effects: readonly WarningCode[] = [
@@ -42,33 +48,6 @@ const effects: readonly WarningCode[] = [
   'lab/at-risk',
 ];
 
-/** What a warning says about its node, in a few words. */
-const nodeStates: Readonly<Record<WarningCode, string>> = {
-  'client/refused': 'refuses clients',
-  'client/unreachable': 'cannot be reached by clients',
-  'node/not-a-member': 'is not a member',
-  'node/removed': 'was removed from the cluster',
-  'replica/behind': 'is behind',
-  'replica/cannot-write': 'cannot write',
-  'replica/crashing': 'has a server that keeps crashing',
-  'replica/damaged': 'has a damaged database',
-  'replica/foreign': 'is in another cluster',
-  'replica/kicked': 'was removed from the cluster',
-  'replica/low-on-disk': 'is out of disk space',
-  'replica/not-in-sync': 'does not replicate',
-  'replica/paused': 'does not apply writes',
-  'replica/stopped': 'has a server that does not respond',
-};
-
-/** The same about its database. */
-const databaseStates: Readonly<Record<WarningCode, string>> = {
-  'database/commits-wait': 'holds up commits',
-  'database/even-voters': 'has an even number of voters',
-  'database/no-active': 'takes no writes',
-  'database/no-quorum': 'has no quorum',
-  'database/split': 'is split',
-};
-
 /** Letters that fit in a title. */
 const longestState = 44;
 
@@ -79,22 +58,14 @@ const mostSingle = 3;
 export function faultsOf(lab: Lab, events: readonly LabEvent[]): Faults {
   // The pause of a snapshot is no fault.
   const nodes = lab.saving === undefined ? lab.nodes : (lab.saving.before?.nodes ?? []);
-  const timeOf = (isWanted: (event: LabEvent) => boolean) => {
-    const event = events.findLast((one) => isWanted(one) && Date.parse(one.timestamp) <= lab.at);
-    return event === undefined ? null : Date.parse(event.timestamp);
-  };
-  const ofNodes = nodeFaults(nodes, lab.warnings, (name) =>
-    timeOf(({ type, action, actor_name }) => type === 'node' && action === 'cut' && actor_name === name),
-  );
-  const ofLinks = lab.warnings
-    .filter(({ code }) => code === 'link/cut' || code === 'link/slow')
-    .map((warning, index) =>
-      linkFault(
-        warning,
-        index,
-        timeOf(({ type, action }) => type === 'link' && action === 'change'),
-      ),
+  const past = events.filter((event) => timeOf(event) <= lab.at);
+  const ofNodes = nodeFaults(nodes, lab.warnings, (name) => {
+    const cut = past.findLast(
+      ({ type, action, actor_name }) => type === 'node' && action === 'cut' && actor_name === name,
     );
+    return cut === undefined ? null : timeOf(cut);
+  });
+  const ofLinks = linkFaults(lab, past);
   const known = [...ofNodes, ...ofLinks];
   const away = ofNodes.flatMap((fault) => fault.nodes);
   const rest = lab.warnings.filter(
@@ -109,10 +80,16 @@ export function faultsOf(lab: Lab, events: readonly LabEvent[]): Faults {
   // If nothing explains them, symptoms are all that is known of a fault, and else the effects are.
   const roots = own.length + known.length > 0 ? own : suspects.length > 0 ? suspects : candidates;
   return {
-    faults: [...known, ...warningFaults(roots, lab)].toSorted((a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0),
+    faults: [...known, ...warningFaults(roots, lab, past)].toSorted(
+      (a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0,
+    ),
     effects: rest.filter((warning) => !roots.includes(warning)),
   };
 }
+
+/** Whether it can also be what another fault has left behind. */
+export const isAftermath = ({ kind, causes }: Fault): boolean =>
+  kind === 'warning' && causes.every((warning) => isSymptom(warning) || effects.includes(warning.code));
 
 /** What is wrong with a member, as a state and as an event, for one node and for several. Null if nothing is. */
 function nodeWords({ state, cut, outside, ended }: NodeView, count = 1): Pick<Fault, 'state' | 'happened'> | null {
@@ -155,36 +132,68 @@ function nodeFaults(
   });
 }
 
-const linkFault = (warning: Warning, index: number, at: Millis | null): Fault => ({
-  key: `links ${index}`,
-  kind: 'links',
-  nodes: [],
-  state:
-    warning.message.length <= longestState
-      ? warning.message.replace(/\.$/, '')
-      : warning.code === 'link/cut'
-        ? 'Links are cut'
-        : 'Links are bad',
-  happened: warning.message.replace(/\.$/, ''),
-  at,
-  causes: [warning],
-});
+function linkFaults(lab: Lab, events: readonly LabEvent[]): readonly Fault[] {
+  const warnings = lab.warnings.filter(({ code }) => code === 'link/cut' || code === 'link/slow');
+  if (warnings.length === 0) return [];
+  const change = withoutRelinking(events).findLast(({ type, action }) => type === 'link' && action === 'change');
+  const shape = warnings.filter(({ code }) => code === 'link/cut').length === 1 ? shapeOf(lab) : null;
+  return warnings.map((warning, index) => {
+    const [isCut, message] = [warning.code === 'link/cut', warning.message.replace(/\.$/, '')];
+    return {
+      key: `links ${index}`,
+      kind: 'links',
+      nodes: [],
+      state: message.length < longestState ? message : isCut ? 'Links are cut' : 'Links are bad',
+      happened: (isCut ? shape : null) ?? message,
+      at: beginningOf(change, events),
+      causes: [warning],
+    };
+  });
+}
+
+/** The name of cuts whose list would not show what they are. Null for two plain sides, and for single links. */
+function shapeOf(lab: Lab): string | null {
+  const overview = overviewOf(lab);
+  const { sides, ring, others } = overview;
+  if (ring !== undefined) return `Links were cut to a ring of ${ring.length} nodes`;
+  if (sides === null || others.some(({ loss }) => loss === 100)) return null;
+  return sides.groups.length > 2 || sides.bridges.length > 0 ? summaryOf({ ...overview, others: [] }) : null;
+}
 
 /** The warnings about one node are one fault, e.g. a full disk for each of its databases. */
-function warningFaults(warnings: readonly Warning[], { databases }: Lab): readonly Fault[] {
+function warningFaults(
+  warnings: readonly Warning[],
+  { databases }: Lab,
+  events: readonly LabEvent[],
+): readonly Fault[] {
   const keyOf = ({ node, code }: Warning) => `warning ${node ?? code}`;
   return groupsOf(warnings, keyOf).map((causes) => {
-    const [{ node, code, database }] = causes;
-    const short = databases.find(({ id }) => id === database)?.short;
-    const state =
-      node !== undefined
-        ? `${node} ${nodeStates[code] ?? 'has a problem'}`
-        : code === 'lab/at-risk'
-          ? 'Writes depend on single nodes'
-          : `${short ?? 'The lab'} ${databaseStates[code] ?? 'has a problem'}`;
-    const nodes = node === undefined ? [] : [node];
-    return { key: keyOf(causes[0]), kind: 'warning', nodes, state, happened: state, at: null, causes };
+    const [first] = causes;
+    const { node, code } = first;
+    const database = databases.find(({ id }) => id === first.database);
+    const [state, sentence] = [stateOf(first, databases), firstSentence(first)];
+    const vague = `${node ?? database?.short ?? 'The lab'} has a problem`;
+    return {
+      key: keyOf(first),
+      kind: 'warning',
+      nodes: node === undefined ? [] : [node],
+      state: state ?? (sentence.length <= longestState ? sentence : vague),
+      happened: state ?? sentence,
+      at: null,
+      causes,
+      ...(code === 'database/split' && database !== undefined && splitOf(database, events)),
+    };
   });
+}
+
+function splitOf(database: DatabaseView, events: readonly LabEvent[]): Pick<Fault, 'happened' | 'at'> {
+  const { leaders } = tallyOf(database);
+  const words = copyWords(database);
+  const event = events.findLast(({ action, actor_id }) => action === 'split' && actor_id === database.id);
+  const before = event?.attributes['was']?.split(', ') ?? [];
+  const added = leaders.filter((node) => !before.includes(node));
+  if (added.length === 0 || added.length === leaders.length) return { happened: words.areActive(leaders), at: null };
+  return { happened: `${listed(added)} also became ${words.theActive}`, at: beginningOf(event, events) };
 }
 
 function groupsOf<T>(all: readonly T[], keyOf: (one: T) => string): readonly (readonly [T, ...T[]])[] {

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { labOf, notReplicating, withCopies } from '../../test/fakes/shared/judged.ts';
 import { apart, linkedLab } from '../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
+import type { Replica } from '../model/database.ts';
 import type { LabEvent } from '../model/event.ts';
 import type { NodeView, Warning } from '../model/lab.ts';
 import type { ActionInfo } from '../model/recipe.ts';
@@ -23,16 +24,17 @@ describe('faults', () => {
   const lab = (nodes: readonly Partial<NodeView>[], ...warnings: Warning[]) => ({
     nodes: nodes.map((node, at) => ({ name: `node-${at + 1}`, state: 'running', cut: false, ...node }) as NodeView),
     databases: [cluster(['up', 'up', 'up'])],
+    networks: [],
     warnings,
     at: 100_000,
   });
-  const event = (type: LabEvent['type'], action: string, name: string, at: number): LabEvent => ({
+  const event = (type: LabEvent['type'], action: string, name: string, at: number, attributes = {}): LabEvent => ({
     timestamp: new Date(at).toISOString(),
     type,
     action,
     actor_id: name,
     actor_name: name,
-    attributes: {},
+    attributes,
   });
   const told = (of: Parameters<typeof faultsOf>[0], events: readonly LabEvent[] = []) => {
     const { faults, effects } = faultsOf(of, events);
@@ -84,8 +86,32 @@ describe('faults', () => {
   });
 
   test('a split stays a fault of its own beside a cut', () => {
-    const split = warning('database/split', undefined, { database: 'nb' });
-    expect(told(lab([{ cut: true }, {}], split))).toEqual([['node-1 was disconnected ?', 'OVN NB is split ?'], []]);
+    const split = {
+      ...lab([{ cut: true }, {}], warning('database/split', undefined, { database: 'nb' })),
+      databases: [activeBackup(['active', 'active'])],
+    };
+    expect(told(split)).toEqual([['node-1 was disconnected ?', 'node-1 and node-2 are active ?'], []]);
+    const promotion = event('database', 'split', 'nb', 8000, { nodes: 'node-1, node-2', was: 'node-1' });
+    expect(told(split, [promotion])[0]).toContain('node-2 also became the active server 8000');
+  });
+
+  test('a partition keeps its time when a node starts or the lab is opened again, and has none if it was found', () => {
+    const links = (at: number, is: string) => event('link', 'change', 'links', at, { is });
+    const opened = (at: number) => event('recorder', 'start', 'a', at);
+    const since = (...events: LabEvent[]) => faultsOf(lab([{}], warning('link/cut')), events).faults[0]?.at;
+    const [made, start] = [links(7000, 'all'), event('node', 'start', 'node-1', 30_000)];
+    expect([
+      since(made, start, links(30_100, 'some'), links(31_000, 'all')),
+      since(made, opened(50_000), links(50_100, 'all')),
+      since(made, start, links(33_000, 'others')),
+      since(made, links(60_000, 'others'), links(63_000, 'all')),
+      since(opened(6900), made),
+    ]).toEqual([7000, 7000, 33_000, 63_000, null]);
+  });
+
+  test('a warning of a product names its fault in its own words', () => {
+    const own = warning('tunnel/down', 'node-1', { message: 'The tunnel of node-1 is down. Packets are lost.' });
+    expect(told(lab([{}], own))[0]).toEqual(['The tunnel of node-1 is down ?']);
   });
 
   test('many nodes in one state are one fault, and a removed one is none', () => {
@@ -154,4 +180,19 @@ test('a promotion is a risky way if the primary is cut off, and none if a standb
   expect(ways).toEqual([{ do: 'action', action: 'promote', node: 'node-2' }]);
   expect(ways.map((way) => costOf(lab, way, actions))).toEqual([expect.stringContaining('split')]);
   expect(promotionsBeyondCut(cutOff(3, [1, 2]), actions)).toEqual([]);
+});
+
+test('the cost of a promotion says how its copy compares with the others', () => {
+  const actions = [{ id: 'promote', promotes: { ends: ['responding'] } }] as unknown as ActionInfo[];
+  const lacking = (lacks: number) => ({ sync: { ...notReplicating.sync, lacks } }) as Partial<Replica>;
+  const cost = (second: number, third: number) => {
+    const changes = { 'node-2': lacking(second), 'node-3': lacking(third) };
+    const lab = labOf([withCopies(activeBackup(['dead', 'backup', 'backup']), changes)], ['node-1']);
+    return costOf(lab, { do: 'action', action: 'promote', node: 'node-2' }, actions)?.split('. ')[1];
+  };
+  expect([cost(0, 3000), cost(0, 0), cost(3000, 0)]).toEqual([
+    'node-2 is the most up-to-date backup.',
+    'node-2 and node-3 are equally up to date.',
+    'node-2 is 3 kB behind node-3.',
+  ]);
 });

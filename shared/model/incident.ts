@@ -1,5 +1,12 @@
 import * as v from 'valibot';
 
+/**
+ * What faults can mean for writes, the worst first. `split`: several copies take them. `some`: only some fail. `no-effect`: they are stored, but
+ * a program that acts on them does not work. `election`: they wait for a leader. `possible`: nothing is in their way.
+ */
+export const writeEffects = ['split', 'stopped', 'some', 'no-effect', 'election', 'possible', 'unknown'] as const;
+export type WriteEffect = (typeof writeEffects)[number];
+
 /** A time in which a lab had faults, as far as the app has observed it. */
 export const storedIncident = v.object({
   lab: v.string(),
@@ -9,8 +16,19 @@ export const storedIncident = v.object({
   until: v.number(),
   /** Whether the lab was then seen without faults. */
   isRepaired: v.boolean(),
+  /** It has ended because a new fault began, when none of its own was left. */
+  isReplaced: v.optional(v.literal(true)),
+  /** The worst that its headlines have meant. No client has measured it. */
+  writes: v.optional(v.picklist(writeEffects)),
   /** E.g. `node-1 was killed`, with the software's own line, if it had one. Oldest first. */
-  faults: v.array(v.object({ happened: v.string(), at: v.number(), quote: v.nullable(v.string()) })),
+  faults: v.array(
+    v.object({
+      happened: v.string(),
+      at: v.number(),
+      quote: v.nullable(v.string()),
+      kind: v.optional(v.picklist(['node', 'links', 'warning'])),
+    }),
+  ),
   /** Each headline with the ms for which it was observed, in the order in which they first appeared. */
   headlines: v.array(v.object({ text: v.string(), ground: v.picklist(['none', 'warn', 'danger']), ms: v.number() })),
 });

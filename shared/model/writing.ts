@@ -105,6 +105,8 @@ export const storedWriting = v.object({
   /** When they were counted. */
   until: v.number(),
   hasEnded: v.boolean(),
+  /** The process that writes, until it has ended. */
+  process: v.optional(v.object({ host: v.string(), pid: v.number(), at: v.number() })),
   acknowledged: v.number(),
   failed: v.number(),
   atRisk: v.nullable(v.number()),

@@ -121,7 +121,9 @@ test('a terminal survives a look at Results, which the palette finds by an old n
   expect(door.terminals.size).toBe(1);
 });
 
-test('an incident has its worst headline as its title, and a capture is saved with its packets', async ({ page }) => {
+test('an incident has its cause and its effect as its title, and a capture is saved with its packets', async ({
+  page,
+}) => {
   const traffic = [{ from: 'node-1', to: 'node-2', service: 'ARP', encrypted: false, packets: 2, bytes: 84 }];
   const door = await openView(page, labView(healthy), {
     'result.report': (input) => ((input as { id: string }).id === 'packets' ? { traffic } : null),
@@ -135,11 +137,16 @@ test('an incident has its worst headline as its title, and a capture is saved wi
   const faults = [{ happened: 'node-1 was killed', at: now, quote: 'connection dropped' }];
   const capture = { place: 'on node-1', packets: 2, bytes: 140, hasFailed: false, notes: '' };
   door.send('results', [
-    { kind: 'incident', id: 'story', ...of, figures: { ...of, until: now, isRepaired: true, faults, headlines } },
+    {
+      kind: 'incident',
+      id: 'story',
+      ...of,
+      figures: { ...of, until: now, isRepaired: true, writes: 'stopped', faults, headlines },
+    },
     { kind: 'capture', id: 'packets', ...of, figures: { ...of, ...capture } },
   ]);
   await go(page, '#/results/story');
-  await expect(answer(page)).toHaveText('OVN NB has no quorum, for 12 s');
+  await expect(answer(page)).toHaveText('node-1 was killed: clients could not write');
   await expect(page.getByRole('article')).toContainText(/node-1 was killed\s*connection dropped/);
   await expectAccessible(page, 'an incident');
   await rows(page).last().click();

@@ -8,15 +8,31 @@ const ranks = { danger: 0, warn: 1, none: 2 } as const;
 
 const total = (headlines: StoredIncident['headlines']): number => headlines.reduce((sum, { ms }) => sum + ms, 0);
 
-/** Incidents in words. The answer is the worst headline, and of those the one that stayed longest. */
+/** The worst headline, and of those the one that stayed longest. */
+const worstOf = (headlines: StoredIncident['headlines']) =>
+  headlines.toSorted((a, b) => ranks[a.ground] - ranks[b.ground] || b.ms - a.ms)[0];
+
+/** What servers reported after the first fault has mostly followed from it. */
+function causeOf([first, ...later]: StoredIncident['faults']): string {
+  const others = later.filter(({ kind }) => kind !== 'warning').map(({ happened }) => happened);
+  return first === undefined ? words.noFault : words.cause(first.happened, others);
+}
+
+/** Incidents in words. The answer has no duration, since only a client can measure an outage. */
 export const incidentText: KindText<StoredIncident> = {
-  answer: ({ headlines, faults }) => {
-    const [worst] = headlines.toSorted((a, b) => ranks[a.ground] - ranks[b.ground] || b.ms - a.ms);
-    if (worst === undefined) return { mark: 'warn', title: faults[0]?.happened ?? '' };
-    return { mark: worst.ground === 'none' ? null : worst.ground, title: words.title(worst.text, span(worst.ms)) };
+  answer: ({ headlines, faults, writes }) => {
+    const ground = worstOf(headlines)?.ground ?? 'warn';
+    const title = writes === undefined ? causeOf(faults) : words.title(causeOf(faults), writes);
+    return { mark: ground === 'none' ? null : ground, title };
   },
-  subject: ({ faults: [first, ...others] }) => `${first?.happened ?? ''}${others.length > 0 ? ', …' : ''}`,
-  lead: ({ isRepaired, until }) => (isRepaired ? words.repaired : words.open)(clockTime(until)),
+  subject: ({ headlines }) => {
+    const worst = worstOf(headlines);
+    return worst?.ground === 'danger' ? worst.text : '';
+  },
+  lead: ({ isRepaired, isReplaced, until }) => {
+    const end = isRepaired ? words.repaired : isReplaced === true ? words.replaced : words.open;
+    return `${end(clockTime(until))} ${words.notMeasured}`;
+  },
   figures: ({ faults, headlines }) => {
     const red = total(headlines.filter(({ ground }) => ground === 'danger'));
     return [

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { describe } from '../answers.ts';
 import { writingText } from './text.ts';
 
 const counts = { acknowledged: 120, failed: 4, atRisk: 0, lost: 0, unchecked: 0, longestPause: null };
@@ -14,4 +15,14 @@ it.each([
   [{ acknowledged: 0 }, 'warn', 'No write was acknowledged'],
 ])('only has a check mark if all writes were found: %o', (more, mark, title) => {
   expect(writingText.answer({ ...clean, ...more })).toEqual({ mark, title });
+});
+
+it('does not say "so far" once it was interrupted', () => {
+  const stop = { how: 'interrupted', title: 'Keep writing', cause: null } as const;
+  const figures = { ...clean, hasEnded: false };
+  expect(describe({ kind: 'writing', id: 'a', lab: 'a', at: 0, figures, stop })).toMatchObject({
+    mark: 'warn',
+    title: 'No write lost, then interrupted',
+    lead: expect.stringContaining('Later writes were not counted') as unknown,
+  });
 });

@@ -15,14 +15,16 @@ function answerOf({ acknowledged, lost, atRisk, unchecked }: StoredWriting): Ans
 
 /** Keep writing in words. */
 export const writingText: KindText<StoredWriting> = {
-  answer: (counts) => {
+  answer: (counts, hasStopped = false) => {
     const { mark, title } = answerOf(counts);
-    return counts.hasEnded ? { mark, title } : { mark: mark === 'ok' ? null : mark, title: words.soFar(title) };
+    return counts.hasEnded || hasStopped
+      ? { mark, title }
+      : { mark: mark === 'ok' ? null : mark, title: words.soFar(title) };
   },
   subject: () => '',
-  lead: ({ at, until, hasEnded, unchecked, problem }) =>
+  lead: ({ at, until, hasEnded, unchecked, problem }, hasStopped) =>
     [
-      hasEnded ? words.lead(span(until - at)) : words.running(clockTime(until)),
+      hasEnded ? words.lead(span(until - at)) : (hasStopped ? words.interrupted : words.running)(clockTime(until)),
       unchecked > 0 ? words.unchecked(unchecked) : [],
       problem ?? [],
     ]
