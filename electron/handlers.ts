@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import type { EngineHealth } from '../shared/model/engine.ts';
 import type { RequestInput } from '../shared/model/request.ts';
 import { withBoundPorts } from '../shared/network/bound-ports.ts';
-import type { TopicValue } from '../shared/rpc/rpc.ts';
+import type { TopicValue } from '../shared/rpc/topics.ts';
 import type { Captures } from './captures/captures.ts';
 import type { KeptCaptures } from './trials/kept-captures.ts';
 import type { Incidents } from './labs/incidents.ts';

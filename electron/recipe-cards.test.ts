@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
-import type { RecipeCard } from '../shared/rpc/rpc.ts';
+import type { RecipeCard } from '../shared/model/recipe-card.ts';
 import { folderWith, mine, OwnRecipes, writeFiles } from '../test/fakes/own-recipes.ts';
 import { allRecipes } from './all-recipes.ts';
 import { label } from './engines/labels.ts';

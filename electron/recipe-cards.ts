@@ -1,5 +1,5 @@
 import { LabError, toWireError, type WireError } from '../shared/errors.ts';
-import type { LabRecipe, RecipeCard } from '../shared/rpc/rpc.ts';
+import type { LabRecipe, RecipeCard } from '../shared/model/recipe-card.ts';
 import type { Images } from './images/images.ts';
 import type { Labs } from './labs/labs.ts';
 import { labelledRequest } from './labs/lab-view.ts';

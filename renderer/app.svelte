@@ -1,7 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { LabRequest } from '../shared/model/request.ts';
-  import type { RecipeCard } from '../shared/rpc/rpc.ts';
+  import type { RecipeCard } from '../shared/model/recipe-card.ts';
   import DocumentsDialog from './home/documents-dialog.svelte';
   import Home from './home/home.svelte';
   import OptionsDialog from './home/options-dialog.svelte';

@@ -1,5 +1,5 @@
 import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
-import type { TopicInput, TopicName, TopicValue } from '../../shared/rpc/rpc.ts';
+import type { TopicInput, TopicName, TopicValue } from '../../shared/rpc/topics.ts';
 import type { Cli } from './cli.ts';
 
 interface Wanted<T> {

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { toWireError, type WireError } from '../../shared/errors.ts';
 import { byTime, laterOf, type LogBatch, type LogNote } from '../../shared/model/logs.ts';
 import { compareNames } from '../../shared/text/name-order.ts';
-import type { TopicInput } from '../../shared/rpc/rpc.ts';
+import type { TopicInput } from '../../shared/rpc/topics.ts';
 import type { Engine } from '../engines/engine.ts';
 import type { FoundNode } from '../engines/found.ts';
 import type { Labs } from '../labs/labs.ts';

@@ -1,5 +1,6 @@
 import type { WireError } from '../../shared/errors.ts';
-import type { CallInput, CallName, CallOutput, TopicInput, TopicName, TopicValue } from '../../shared/rpc/rpc.ts';
+import type { CallInput, CallName, CallOutput } from '../../shared/rpc/rpc.ts';
+import type { TopicInput, TopicName, TopicValue } from '../../shared/rpc/topics.ts';
 
 /** Receives the output of a terminal, for one attached client. */
 export interface TerminalSink {

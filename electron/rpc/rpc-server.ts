@@ -2,15 +2,8 @@ import * as v from 'valibot';
 import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
 import { binaryHeaderBytes, maxFrameBytes, type ClientFrame, type ServerFrame } from '../../shared/rpc/frames.ts';
 import { joinLogs } from '../../shared/model/logs.ts';
-import {
-  callSchemas,
-  topicSchemas,
-  type CallInput,
-  type CallName,
-  type TopicInput,
-  type TopicName,
-  type TopicValue,
-} from '../../shared/rpc/rpc.ts';
+import { callSchemas, type CallInput, type CallName } from '../../shared/rpc/rpc.ts';
+import { topicSchemas, type TopicInput, type TopicName, type TopicValue } from '../../shared/rpc/topics.ts';
 import { streamId, withStreamId } from '../../shared/rpc/rpc-client.ts';
 import type { Frame, Transport } from '../../shared/rpc/transport.ts';
 import { coalesce } from './coalesce.ts';

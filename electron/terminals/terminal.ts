@@ -1,5 +1,5 @@
 import type { WireError } from '../../shared/errors.ts';
-import type { TerminalInfo } from '../../shared/rpc/rpc.ts';
+import type { TerminalInfo } from '../../shared/model/terminal.ts';
 import type { Attached } from '../engines/node-access.ts';
 import type { TerminalSink, TerminalSource } from '../rpc/door.ts';
 import { Backlog } from './backlog.ts';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { LabError, toWireError } from '../../shared/errors.ts';
-import type { TerminalInfo } from '../../shared/rpc/rpc.ts';
+import type { TerminalInfo } from '../../shared/model/terminal.ts';
 import type { Engine } from '../engines/engine.ts';
 import type { EngineEvent, FoundNode } from '../engines/found.ts';
 import type { Attached } from '../engines/node-access.ts';

@@ -3,7 +3,7 @@
   import type { CheckedFile } from '../../shared/model/checked-file.ts';
   import { toWireError, type WireError } from '../../shared/errors.ts';
   import type { LabRequest } from '../../shared/model/request.ts';
-  import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+  import type { RecipeCard } from '../../shared/model/recipe-card.ts';
   import { resultsRoute } from '../lib/route.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';

@@ -2,7 +2,7 @@
   import Download from '@lucide/svelte/icons/download';
   import { largestFile, type CheckedFile } from '../../shared/model/checked-file.ts';
   import type { LabRequest } from '../../shared/model/request.ts';
-  import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+  import type { RecipeCard } from '../../shared/model/recipe-card.ts';
   import { toBase64 } from '../lib/base64.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';

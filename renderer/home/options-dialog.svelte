@@ -9,7 +9,7 @@
     type LabRequest,
     type Parameter,
   } from '../../shared/model/request.ts';
-  import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+  import type { RecipeCard } from '../../shared/model/recipe-card.ts';
   import { LabTasks } from '../lib/lab-tasks.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';

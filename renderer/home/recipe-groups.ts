@@ -1,6 +1,6 @@
 import { isOwn } from '../../shared/model/recipe-folder.ts';
 import { listingGroups } from '../../shared/model/recipe.ts';
-import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+import type { RecipeCard } from '../../shared/model/recipe-card.ts';
 import { words } from '../lib/words.ts';
 import { matches } from './matches.ts';
 

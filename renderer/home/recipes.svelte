@@ -2,7 +2,7 @@
   import FolderPlus from '@lucide/svelte/icons/folder-plus';
   import RefreshCw from '@lucide/svelte/icons/refresh-cw';
   import { listingGroups } from '../../shared/model/recipe.ts';
-  import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+  import type { RecipeCard } from '../../shared/model/recipe-card.ts';
   import { LabTasks } from '../lib/lab-tasks.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { CheckedFile } from '../../shared/model/checked-file.ts';
   import type { LabRequest } from '../../shared/model/request.ts';
-  import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+  import type { RecipeCard } from '../../shared/model/recipe-card.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';

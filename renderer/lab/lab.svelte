@@ -1,6 +1,7 @@
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
-  import type { Client, RecipeCard } from '../../shared/rpc/rpc.ts';
+  import type { RecipeCard } from '../../shared/model/recipe-card.ts';
+  import type { Client } from '../../shared/rpc/rpc.ts';
   import { isUnformed } from '../lib/members.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import Results from '../results/results.svelte';

@@ -1,14 +1,6 @@
 import { LabError, type WireError } from '../../shared/errors.ts';
-import type {
-  CallInput,
-  CallName,
-  CallOutput,
-  CancelSignal,
-  Client,
-  TopicInput,
-  TopicName,
-  TopicValue,
-} from '../../shared/rpc/rpc.ts';
+import type { CallInput, CallName, CallOutput, CancelSignal, Client } from '../../shared/rpc/rpc.ts';
+import type { TopicInput, TopicName, TopicValue } from '../../shared/rpc/topics.ts';
 import type { TerminalStream } from '../../shared/rpc/terminal-stream.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { Transport } from '../../shared/rpc/transport.ts';

@@ -1,4 +1,4 @@
-import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+import type { RecipeCard } from '../../shared/model/recipe-card.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 

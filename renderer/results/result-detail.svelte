@@ -4,7 +4,6 @@
   import RotateCw from '@lucide/svelte/icons/rotate-cw';
   import { untrack } from 'svelte';
   import { trialKinds, type Result } from '../../shared/model/result.ts';
-  import TrafficTable from '../lab/capture/traffic-table.svelte';
   import { latestAnswer } from '../lib/latest-answer.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import Button from '../parts/button.svelte';
@@ -12,6 +11,7 @@
   import Fold from '../parts/fold.svelte';
   import Icon from '../parts/icon.svelte';
   import Menu from '../parts/menu.svelte';
+  import TrafficTable from '../parts/traffic-table.svelte';
   import { describe, differences, runsBefore } from './answers.ts';
   import Compare from './compare.svelte';
   import DrillReport from './drill/report.svelte';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+  import type { RecipeCard } from '../../shared/model/recipe-card.ts';
   import type { RunKind, RunView } from '../../shared/model/run.ts';
   import { rememberDeploy } from '../lab/first/first-lab.ts';
   import Lab from '../lab/lab.svelte';

@@ -10,7 +10,7 @@ import { resultActions } from '../results/links.ts';
 import { snapshotActions } from '../snapshots/items.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
 import { isOwn } from '../../shared/model/recipe-folder.ts';
-import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+import type { RecipeCard } from '../../shared/model/recipe-card.ts';
 import { WalkthroughTasks } from '../walkthrough/walkthrough-tasks.ts';
 import { manualPages } from './manual/pages.ts';
 import { sectionActions } from './manual/section-actions.ts';

@@ -1,20 +1,16 @@
 import * as v from 'valibot';
-import { captureInput, type CaptureState, type FilePart, type PacketRow, type Sequence } from '../model/capture.ts';
+import { captureInput, type FilePart, type PacketRow, type Sequence } from '../model/capture.ts';
 import type { CheckedFile } from '../model/checked-file.ts';
-import type { DamagedFile } from '../model/damaged-file.ts';
 import { drillInput } from '../model/drill.ts';
 import type { EngineHealth, PlaceInfo } from '../model/engine.ts';
 import type { WireError } from '../errors.ts';
-import type { LabEvent } from '../model/event.ts';
 import {
   experimentSource,
   type ExperimentCard,
   type ExperimentPreview,
   type ExperimentReport,
-  type StoredExperiment,
 } from '../model/experiment.ts';
-import type { LabHistory } from '../model/history.ts';
-import type { LabSummary, LabView, Millis, PastView } from '../model/lab.ts';
+import type { LabView, PastView } from '../model/lab.ts';
 import type { LogicalFlows, LogicalNetwork } from '../network/network.ts';
 import { traceInput, type Trace } from '../network/trace.ts';
 import {
@@ -25,8 +21,7 @@ import {
   type LinksChanged,
   type LinksPreview,
 } from '../model/link.ts';
-import type { LogBatch } from '../model/logs.ts';
-import type { ImageState, LabDocument, Listing, OldImage, RecipeInfo, RemovedImage } from '../model/recipe.ts';
+import type { LabDocument, OldImage, RemovedImage } from '../model/recipe.ts';
 import {
   recipeApproval,
   recipeHash,
@@ -34,35 +29,30 @@ import {
   recipeTestResult,
   type LookedAtRecipe,
   type RecipeReview,
-  type RecipeVersion,
 } from '../model/recipe-folder.ts';
 import { requestInput, settingsInput, type FollowUp, type LabRequest } from '../model/request.ts';
 import type { NodeLines } from '../node-lines.ts';
 import type { ResultReport } from '../model/result-report.ts';
-import { resultKind, type Result } from '../model/result.ts';
-import type { RunView } from '../model/run.ts';
+import { resultKind } from '../model/result.ts';
 import { proofInput, type ProofPreview } from '../model/proof.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { uploadPart, uploadStart, uploadTarget } from '../model/upload.ts';
-import type { WritingView } from '../model/writing.ts';
-import type { WalkthroughView } from '../walkthrough/view.ts';
-import type { WalkthroughCard, WalkthroughDraft, WalkthroughFile } from '../walkthrough/walkthrough.ts';
+import type { WalkthroughDraft } from '../walkthrough/walkthrough.ts';
 import { nodeActions } from '../model/node-action.ts';
 import type { Resolved } from '../verdict/roles.ts';
 import type { TerminalStream } from './terminal-stream.ts';
+import type { LabRecipe, RecipeCard } from '../model/recipe-card.ts';
+import type { TerminalInfo } from '../model/terminal.ts';
+import { labName, runId, terminalId, walkthroughName } from './names.ts';
+import type { TopicInput, TopicName, TopicValue } from './topics.ts';
 
 /**
  * The RPC contract between the backend and its clients: browser, desktop app and command line. A *call* takes
- * one object and returns one result. A *topic* sends the current value immediately, then again after changes.
+ * one object and returns one result. A *topic* (`topics.ts`) sends the current value immediately, then again after changes.
  * Terminals are byte streams. The backend checks all inputs against these schemas.
  */
 
-const labName = v.strictObject({ lab: v.string() });
 const snapshotName = v.strictObject({ lab: v.string(), name: v.string() });
-const runId = v.strictObject({ runId: v.string() });
-const terminalId = v.strictObject({ terminalId: v.string() });
-/** A walkthrough that is part of Quorate, e.g. `first-lab`, or the absolute path of a file. */
-const walkthroughName = { name: v.pipe(v.string(), v.maxLength(4096)) };
 /** A step of the walkthrough of a lab, by its index. */
 const walkthroughStep = v.strictObject({ lab: v.string(), step: v.pipe(v.number(), v.integer(), v.minValue(0)) });
 const walkthroughCommand = v.strictObject({ lab: v.string(), command: v.string() });
@@ -302,16 +292,6 @@ export const callSchemas = {
   'walkthrough.endRecording': labName,
 } as const;
 
-export interface TerminalInfo {
-  readonly terminalId: string;
-  readonly key: string;
-  readonly lab: string;
-  readonly node: string;
-  /** `waiting`: the node is not running. A new shell opens when it starts. */
-  readonly state: 'open' | 'waiting' | 'closed';
-  readonly title: string;
-}
-
 interface Outputs {
   'engine.look': EngineHealth;
   'engine.places': readonly PlaceInfo[];
@@ -415,106 +395,9 @@ export interface LabDocuments {
   readonly documents: readonly LabDocument[];
 }
 
-/** A recipe on Home, with the state of its node image. */
-export interface RecipeCard extends RecipeInfo {
-  readonly image: ImageState;
-  /** Why the last build of one of its images failed. */
-  readonly imageError?: WireError;
-  /** Missing if it is not shipped. */
-  readonly listing?: Listing;
-  /** The database that drills write to. Missing if the recipe has no drills. */
-  readonly drills?: { readonly database: string };
-  /** Present if the recipe is a folder. Its image is then built by the first deploy, and never in the background. */
-  readonly version?: RecipeVersion;
-}
-
-/** The recipe of a lab. */
-export interface LabRecipe {
-  /** Null if it cannot be read. The lab then has terminals, faults and destroy, and `problem` says why. */
-  readonly card: RecipeCard | null;
-  readonly problem?: string;
-  /** A sentence, if a new lab would get another version, or the recipe is no longer there. */
-  readonly changed?: string;
-}
-
 export type CallName = keyof typeof callSchemas;
 export type CallInput<N extends CallName> = v.InferOutput<(typeof callSchemas)[N]>;
 export type CallOutput<N extends CallName> = Outputs[N];
-
-export const topicSchemas = {
-  engine: v.strictObject({}),
-  /** `recipe.list`, and again when any process has added, removed or tested a recipe. */
-  recipes: v.strictObject({}),
-  /** `lab.recipe`, and again after each change. */
-  labRecipe: labName,
-  /** The state of the node image of each recipe, or why it could not be built. */
-  images: v.strictObject({}),
-  /** The last line of the build of the image that faults of links and captures need; null while it is not being built. */
-  netImage: v.strictObject({}),
-  labs: v.strictObject({}),
-  /** The observers of a lab run while it is watched. `boundPortsOnly` is for screens: conditions need all logical ports. */
-  lab: v.strictObject({ lab: v.string(), boundPortsOnly: v.optional(v.boolean()) }),
-  /** The logical network of a lab with OVN, and again after each change. */
-  network: labName,
-  /** All events so far, then new ones, in batches. */
-  events: labName,
-  /** The end of the logs of all nodes or of one, then new lines, in batches. `long`: more of each file. */
-  logs: v.strictObject({ lab: v.string(), node: v.optional(v.string()), long: v.optional(v.boolean()) }),
-  /** The packet capture of a lab, without its packets. */
-  capture: labName,
-  /** Keep writing of a lab, also after it has ended; null if it was never on. */
-  writing: labName,
-  run: runId,
-  /** Runs that are running or waiting for the user. */
-  runs: v.strictObject({}),
-  /** All changes of a lab with their commands, including those from the command line. */
-  history: labName,
-  /** Files of the state folder that were damaged, and are kept aside. */
-  damaged: v.strictObject({}),
-  /** The results of this user's labs, newest first, including those from the command line. */
-  results: v.strictObject({}),
-  /** The figures of the experiments among them. */
-  experiments: v.strictObject({}),
-  terminal: terminalId,
-  /** The shipped walkthroughs and the user's own that were started, with the progress. */
-  walkthroughs: v.strictObject({}),
-  /** The walkthrough of a lab; null if it has none. Its checks run only while somebody watches this topic. */
-  walkthrough: labName,
-  /** Since when a lab is recorded; null if it is not. */
-  recording: labName,
-  /** A walkthrough as its file is now, and after each change of the file. */
-  walkthroughFile: v.strictObject(walkthroughName),
-} as const;
-
-interface TopicValues {
-  engine: EngineHealth;
-  recipes: readonly RecipeCard[];
-  labRecipe: LabRecipe;
-  images: Readonly<Record<string, ImageState | WireError>>;
-  netImage: string | null;
-  labs: readonly LabSummary[];
-  lab: LabView;
-  network: LogicalNetwork;
-  events: readonly LabEvent[];
-  logs: LogBatch;
-  capture: CaptureState;
-  writing: WritingView | null;
-  run: RunView;
-  runs: readonly RunView[];
-  history: LabHistory;
-  damaged: readonly DamagedFile[];
-  results: readonly Result[];
-  experiments: readonly StoredExperiment[];
-  terminal: TerminalInfo;
-  walkthroughs: readonly WalkthroughCard[];
-  walkthrough: WalkthroughView | null;
-  recording: Millis | null;
-  walkthroughFile: WalkthroughFile;
-}
-
-export type TopicName = keyof typeof topicSchemas;
-export type TopicInput<N extends TopicName> = v.InferOutput<(typeof topicSchemas)[N]>;
-export type TopicValue<N extends TopicName> = TopicValues[N];
 
 /**
  * The parts of an `AbortSignal` that a call needs. Declared here, because `shared/` cannot use the types of

@@ -3,7 +3,7 @@ import { test } from './layout/test.ts';
 import { withBuildFix } from '../../electron/images/build-fix.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
-import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+import type { RecipeCard } from '../../shared/model/recipe-card.ts';
 import { expectAccessible } from './axe.ts';
 import { setScene } from './shell/stage.ts';
 

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, type Page } from '@playwright/test';
-import type { RecipeCard } from '../../shared/rpc/rpc.ts';
+import type { RecipeCard } from '../../shared/model/recipe-card.ts';
 import { expectAccessible } from './axe.ts';
 import { dragOver } from './drag.ts';
 import type { Door } from './lab/door.ts';

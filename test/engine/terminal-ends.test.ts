@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import type { TerminalInfo } from '../../shared/rpc/rpc.ts';
+import type { TerminalInfo } from '../../shared/model/terminal.ts';
 import { startBackend } from '../e2e/backend.ts';
 import { size, untilIs, useNode } from './terminal-node.ts';
 

@@ -18,7 +18,7 @@ import type { RequestInput } from '../../../shared/model/request.ts';
 import type { Receipt, RunView } from '../../../shared/model/run.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
 import type { Trace } from '../../../shared/network/trace.ts';
-import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
+import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import type { WalkthroughCard } from '../../../shared/walkthrough/walkthrough.ts';
 import type * as Json from '../../../shared/public/index.ts';
 import { publish, type Keys } from '../../json/keys.ts';

@@ -2,7 +2,7 @@ import type { RecipeReview } from '../../../shared/model/recipe-folder.ts';
 import type { ActionInfo, Where } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
 import type * as Json from '../../../shared/public/index.ts';
-import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
+import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import { databaseInfoKeys } from '../../json/database.ts';
 import { from, type Keys } from '../../json/keys.ts';
 import { recipeVersionKeys } from './labs.ts';

@@ -16,7 +16,7 @@ import { followUpLines } from './follow-ups.ts';
 import { headlineLines } from './headline.ts';
 import { inspectionOf, type Inspection } from './inspection.ts';
 import { linkLines } from './link-lines.ts';
-import type { LabRecipe } from '../../../shared/rpc/rpc.ts';
+import type { LabRecipe } from '../../../shared/model/recipe-card.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
 import { quoteSource } from '../../../shared/text/quote-words.ts';
 import { recipeLines } from './recipe-lines.ts';

@@ -1,7 +1,7 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { FollowUp } from '../../../shared/model/request.ts';
 import { headlineOf, type Headline } from './headline.ts';
-import type { LabRecipe } from '../../../shared/rpc/rpc.ts';
+import type { LabRecipe } from '../../../shared/model/recipe-card.ts';
 import { inspectedRecipe, type InspectedRecipe } from './recipe-lines.ts';
 
 /** What `inspect` knows of a lab. `json/labs.ts` says what of it is published. */

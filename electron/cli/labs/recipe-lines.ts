@@ -1,5 +1,5 @@
 import { shortHash, type RecipeVersion } from '../../../shared/model/recipe-folder.ts';
-import type { LabRecipe } from '../../../shared/rpc/rpc.ts';
+import type { LabRecipe } from '../../../shared/model/recipe-card.ts';
 import { printable } from '../../../shared/text/printable.ts';
 
 /** The recipe of a lab, if that is a folder. */

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
+import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
 import { findRecipe } from '../../requests/request.ts';

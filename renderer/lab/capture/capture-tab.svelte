@@ -4,10 +4,10 @@
   import { captureNotes, placeAndFilter } from '../../../shared/text/capture-words.ts';
   import Button from '../../parts/button.svelte';
   import Mark from '../../parts/mark.svelte';
+  import TrafficTable from '../../parts/traffic-table.svelte';
   import { captureViews, getCapture } from './capture-state.svelte.ts';
   import PacketList from './packet-list.svelte';
   import SequenceView from './sequence-view.svelte';
-  import TrafficTable from './traffic-table.svelte';
   import { captureWords as words } from './words.ts';
 
   const captures = getCapture();

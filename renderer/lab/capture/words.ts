@@ -1,6 +1,7 @@
 import { captureLimits, type MessageRow } from '../../../shared/model/capture.ts';
 import { byteSize, packetCount } from '../../../shared/text/capture-words.ts';
 import { count, took } from '../../lib/format.ts';
+import { trafficWords } from '../../lib/words/traffic.ts';
 
 /** Seconds since the first packet, e.g. `4.7295`. */
 export const sinceFirst = (micros: number, first: number | null): string =>
@@ -44,7 +45,7 @@ export const captureWords = {
     cancel: 'Cancel',
     start: 'Start capture',
   },
-  views: { name: 'View of the capture', packets: 'Packets', sequence: 'Sequence', traffic: 'Traffic' },
+  views: { name: 'View of the capture', packets: 'Packets', sequence: 'Sequence', traffic: trafficWords.name },
   running: 'Capturing',
   ended: 'Ended',
   sum: (packets: number, bytes: number) => `${packetCount(packets)}, ${byteSize(bytes)}`,
@@ -57,16 +58,11 @@ export const captureWords = {
   columns: {
     number: 'No.',
     time: 'Seconds',
-    from: 'From',
-    to: 'To',
-    service: 'Service',
+    ...trafficWords.columns,
     bytes: 'Bytes',
     text: 'Content',
-    packets: 'Packets',
-    size: 'Size',
   },
   follow: 'Go to the newest',
-  encrypted: 'encrypted',
   sequence: {
     of: (service: string) => `Messages of ${service}`,
     unfold: 'Show heartbeats',

@@ -1,5 +1,5 @@
 import type { LogicalSwitch } from '../../../shared/network/network.ts';
-import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
+import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import { shellLine } from '../../../shared/text/shell-line.ts';
 import { rowOf, type Indexed, type NetworkObject } from './objects.ts';
 

@@ -8,7 +8,7 @@ import type { LabHistory } from '../../../shared/model/history.ts';
 import type { LabSummary, LabView, PastView } from '../../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
 import type { ClientFrame, ServerFrame } from '../../../shared/rpc/frames.ts';
-import type { TopicName } from '../../../shared/rpc/rpc.ts';
+import type { TopicName } from '../../../shared/rpc/topics.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough/view.ts';
 import type { WalkthroughCard } from '../../../shared/walkthrough/walkthrough.ts';
 import type { LogBatch } from '../../../shared/model/logs.ts';

@@ -1,6 +1,6 @@
 import type { EntitiesView, EntityView, MemberView } from '../../../shared/model/lab.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
-import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
+import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import { dqlite } from '../../fakes/shared/traits.ts';
 
 /** Objects of an LXD lab, to show its screen without containers. Only for tests. */

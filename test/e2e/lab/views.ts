@@ -1,6 +1,6 @@
 import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/database.ts';
 import type { LabView, NodeView, TunnelView } from '../../../shared/model/lab.ts';
-import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
+import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import { ovsdbRaft } from '../../fakes/shared/traits.ts';
 
 /** Views of a lab in the form that the backend sends, to show its screen without containers. Only for tests. */

@@ -6,7 +6,7 @@ import { readWalkthrough } from '../../../electron/walkthroughs/parsing/read-wal
 import { pathOf, shippedNames, textOf } from '../../../electron/walkthroughs/storage/shipped.ts';
 import { commandsIn } from '../../../electron/walkthroughs/storage/walkthrough-files.ts';
 import { cardOf } from '../../../electron/walkthroughs/watch-cards.ts';
-import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
+import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import { askedLabs } from '../../../shared/walkthrough/rights.ts';
 import type { WalkthroughCard, WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
 

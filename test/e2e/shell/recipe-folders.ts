@@ -1,5 +1,5 @@
 import type { LookedAtRecipe, RecipeReview, RecipeTestResult } from '../../../shared/model/recipe-folder.ts';
-import type { RecipeCard } from '../../../shared/rpc/rpc.ts';
+import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import { ovsdbRaft } from '../../fakes/shared/traits.ts';
 
 export const hash = 'a1b2c3d4'.repeat(8);

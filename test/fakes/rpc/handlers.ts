@@ -1,4 +1,5 @@
-import { callSchemas, topicSchemas } from '../../../shared/rpc/rpc.ts';
+import { callSchemas } from '../../../shared/rpc/rpc.ts';
+import { topicSchemas } from '../../../shared/rpc/topics.ts';
 import type { Handlers } from '../../../electron/rpc/door.ts';
 
 export interface Parts {

@@ -1,8 +1,8 @@
 <script lang="ts">
-  import type { Conversation } from '../../../shared/model/capture.ts';
-  import { byteSize } from '../../../shared/text/capture-words.ts';
-  import { compareNames } from '../../../shared/text/name-order.ts';
-  import { captureWords as words } from './words.ts';
+  import type { Conversation } from '../../shared/model/capture.ts';
+  import { byteSize } from '../../shared/text/capture-words.ts';
+  import { compareNames } from '../../shared/text/name-order.ts';
+  import { trafficWords as words } from '../lib/words/traffic.ts';
 
   interface Props {
     /** Most bytes first. */
@@ -21,7 +21,7 @@
 
 <!-- A region that scrolls must be reachable by keyboard. -->
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<div class="box" role="region" aria-label={words.views.traffic} tabindex="0">
+<div class="box" role="region" aria-label={words.name} tabindex="0">
   <table>
     <thead>
       <tr>

@@ -1,0 +1,25 @@
+import type { WireError } from '../errors.ts';
+import type { RecipeVersion } from './recipe-folder.ts';
+import type { ImageState, Listing, RecipeInfo } from './recipe.ts';
+
+/** A recipe on Home, with the state of its node image. */
+export interface RecipeCard extends RecipeInfo {
+  readonly image: ImageState;
+  /** Why the last build of one of its images failed. */
+  readonly imageError?: WireError;
+  /** Missing if it is not shipped. */
+  readonly listing?: Listing;
+  /** The database that drills write to. Missing if the recipe has no drills. */
+  readonly drills?: { readonly database: string };
+  /** Present if the recipe is a folder. Its image is then built by the first deploy, and never in the background. */
+  readonly version?: RecipeVersion;
+}
+
+/** The recipe of a lab. */
+export interface LabRecipe {
+  /** Null if it cannot be read. The lab then has terminals, faults and destroy, and `problem` says why. */
+  readonly card: RecipeCard | null;
+  readonly problem?: string;
+  /** A sentence, if a new lab would get another version, or the recipe is no longer there. */
+  readonly changed?: string;
+}

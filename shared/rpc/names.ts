@@ -1,0 +1,10 @@
+import * as v from 'valibot';
+
+/** The input of a call or a topic that is about one lab. */
+export const labName = v.strictObject({ lab: v.string() });
+/** The same for a run. */
+export const runId = v.strictObject({ runId: v.string() });
+/** The same for a terminal. */
+export const terminalId = v.strictObject({ terminalId: v.string() });
+/** A walkthrough that is part of Quorate, e.g. `first-lab`, or the absolute path of a file. */
+export const walkthroughName = { name: v.pipe(v.string(), v.maxLength(4096)) };

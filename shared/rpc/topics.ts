@@ -1,0 +1,96 @@
+import * as v from 'valibot';
+import type { CaptureState } from '../model/capture.ts';
+import type { DamagedFile } from '../model/damaged-file.ts';
+import type { EngineHealth } from '../model/engine.ts';
+import type { WireError } from '../errors.ts';
+import type { LabEvent } from '../model/event.ts';
+import type { StoredExperiment } from '../model/experiment.ts';
+import type { LabHistory } from '../model/history.ts';
+import type { LabSummary, LabView, Millis } from '../model/lab.ts';
+import type { LogicalNetwork } from '../network/network.ts';
+import type { LogBatch } from '../model/logs.ts';
+import type { ImageState } from '../model/recipe.ts';
+import type { Result } from '../model/result.ts';
+import type { RunView } from '../model/run.ts';
+import type { WritingView } from '../model/writing.ts';
+import type { WalkthroughView } from '../walkthrough/view.ts';
+import type { WalkthroughCard, WalkthroughFile } from '../walkthrough/walkthrough.ts';
+import type { LabRecipe, RecipeCard } from '../model/recipe-card.ts';
+import type { TerminalInfo } from '../model/terminal.ts';
+import { labName, runId, terminalId, walkthroughName } from './names.ts';
+
+/** The inputs of the topics. A topic sends the current value immediately, then again after changes. */
+export const topicSchemas = {
+  engine: v.strictObject({}),
+  /** `recipe.list`, and again when any process has added, removed or tested a recipe. */
+  recipes: v.strictObject({}),
+  /** `lab.recipe`, and again after each change. */
+  labRecipe: labName,
+  /** The state of the node image of each recipe, or why it could not be built. */
+  images: v.strictObject({}),
+  /** The last line of the build of the image that faults of links and captures need; null while it is not being built. */
+  netImage: v.strictObject({}),
+  labs: v.strictObject({}),
+  /** The observers of a lab run while it is watched. `boundPortsOnly` is for screens: conditions need all logical ports. */
+  lab: v.strictObject({ lab: v.string(), boundPortsOnly: v.optional(v.boolean()) }),
+  /** The logical network of a lab with OVN, and again after each change. */
+  network: labName,
+  /** All events so far, then new ones, in batches. */
+  events: labName,
+  /** The end of the logs of all nodes or of one, then new lines, in batches. `long`: more of each file. */
+  logs: v.strictObject({ lab: v.string(), node: v.optional(v.string()), long: v.optional(v.boolean()) }),
+  /** The packet capture of a lab, without its packets. */
+  capture: labName,
+  /** Keep writing of a lab, also after it has ended; null if it was never on. */
+  writing: labName,
+  run: runId,
+  /** Runs that are running or waiting for the user. */
+  runs: v.strictObject({}),
+  /** All changes of a lab with their commands, including those from the command line. */
+  history: labName,
+  /** Files of the state folder that were damaged, and are kept aside. */
+  damaged: v.strictObject({}),
+  /** The results of this user's labs, newest first, including those from the command line. */
+  results: v.strictObject({}),
+  /** The figures of the experiments among them. */
+  experiments: v.strictObject({}),
+  terminal: terminalId,
+  /** The shipped walkthroughs and the user's own that were started, with the progress. */
+  walkthroughs: v.strictObject({}),
+  /** The walkthrough of a lab; null if it has none. Its checks run only while somebody watches this topic. */
+  walkthrough: labName,
+  /** Since when a lab is recorded; null if it is not. */
+  recording: labName,
+  /** A walkthrough as its file is now, and after each change of the file. */
+  walkthroughFile: v.strictObject(walkthroughName),
+} as const;
+
+interface TopicValues {
+  engine: EngineHealth;
+  recipes: readonly RecipeCard[];
+  labRecipe: LabRecipe;
+  images: Readonly<Record<string, ImageState | WireError>>;
+  netImage: string | null;
+  labs: readonly LabSummary[];
+  lab: LabView;
+  network: LogicalNetwork;
+  events: readonly LabEvent[];
+  logs: LogBatch;
+  capture: CaptureState;
+  writing: WritingView | null;
+  run: RunView;
+  runs: readonly RunView[];
+  history: LabHistory;
+  damaged: readonly DamagedFile[];
+  results: readonly Result[];
+  experiments: readonly StoredExperiment[];
+  terminal: TerminalInfo;
+  walkthroughs: readonly WalkthroughCard[];
+  walkthrough: WalkthroughView | null;
+  recording: Millis | null;
+  walkthroughFile: WalkthroughFile;
+}
+
+export type TopicName = keyof typeof topicSchemas;
+export type TopicInput<N extends TopicName> = v.InferOutput<(typeof topicSchemas)[N]>;
+export type TopicValue<N extends TopicName> = TopicValues[N];
