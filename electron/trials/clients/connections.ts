@@ -54,7 +54,7 @@ export class Connections {
   /** Connects to each address that has no working connection. Call it every {@session usualPace} ms. */
   connect(): void {
     const { client } = this.options;
-    const writable = this.#candidates().some((session) => !this.#hangs(session));
+    const writable = this.#isWritable();
     for (const remote of client.remotes) {
       const sessions = (this.#sessions.get(remote) ?? []).filter(({ ended }) => !ended);
       this.#sessions.set(remote, sessions);
@@ -93,6 +93,14 @@ export class Connections {
     return [...made, ...candidates];
   }
 
+  /** While no server takes writes, the connections to followers that have not been used for a while. */
+  toProbe(): readonly ServerSession[] {
+    if (this.#isWritable()) return [];
+    const isIdle = ({ waitsSince, askedAt }: ServerSession) =>
+      waitsSince === null && Date.now() - askedAt >= reconnectInterval;
+    return this.all().filter((session) => session.open && session.role === 'follower' && isIdle(session));
+  }
+
   /** Remembers that a server has accepted a write. */
   accepted({ remote, isClustered }: ServerSession): void {
     this.#accepting = isClustered ? null : remote;
@@ -101,6 +109,10 @@ export class Connections {
   close(): void {
     this.#closed = true;
     for (const session of this.all()) session.close();
+  }
+
+  #isWritable(): boolean {
+    return this.#candidates().some((session) => !this.#hangs(session));
   }
 
   #dial(remote: Remote): ServerSession {

@@ -23,6 +23,8 @@ export class ServerSession {
   refusedAt: Millis | null = null;
   /** The result of the last request is unknown, and there was no response since. */
   silent = false;
+  /** When the last request was sent. Before the first, when the connection was opened. */
+  askedAt: Millis = Date.now();
   /** Whether a read is running. */
   reading = false;
   /** When the last read began. */
@@ -73,7 +75,7 @@ export class ServerSession {
 
   /** @throws LabError of the connection */
   async ask<T>(request: (connection: Connection) => Promise<T>): Promise<Answer<T>> {
-    const startedAt = Date.now();
+    const startedAt = (this.askedAt = Date.now());
     this.#waiting.push(startedAt);
     try {
       const value = await request(this.#connection);

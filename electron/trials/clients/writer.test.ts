@@ -8,7 +8,7 @@ let servers: TestServers;
 let writer: Writer;
 const dialled: string[] = [];
 
-function openWriter(): Writer {
+function openWriter(options = {}): Writer {
   const { remotes, connect } = servers.client();
   const opened = new Writer({
     node: 'node-2',
@@ -24,6 +24,7 @@ function openWriter(): Writer {
 
     onChange: () => {},
     onServer: () => {},
+    ...options,
   });
   opened.open();
   return opened;
@@ -59,6 +60,20 @@ test('opens few new connections during a long election, because they would slow 
   await pass(400);
   const first = writer.history.acknowledged(elected)[0];
   expect((first?.endedAt ?? Infinity) - elected).toBeLessThanOrEqual(200);
+});
+
+test('without reads, finds a new leader that has given up its connection during a partition', async () => {
+  writer.close();
+  writer = openWriter({ reads: false });
+  writer.write();
+  await pass(1000);
+  servers.of('node-3').forgetClients();
+  servers.lead(null);
+  await pass(400);
+  servers.lead('node-3');
+  const elected = Date.now();
+  await pass(2000);
+  expect(writer.history.acknowledged(elected)).not.toEqual([]);
 });
 
 test('keeps its one connection to a forwarder that waits for a leader', async () => {

@@ -3,6 +3,7 @@ import type { ReadState } from '../../../shared/model/drill.ts';
 import type { Millis } from '../../../shared/model/lab.ts';
 import { listed, plural } from '../../../shared/text/sentences.ts';
 import type { Connection, Remote, TestClient } from '../../recipes/test-client.ts';
+import { whyNot } from '../changes.ts';
 import { History, usualPace } from '../history.ts';
 import { Connections } from './connections.ts';
 import type { Answer, ServerSession } from './server-session.ts';
@@ -105,6 +106,9 @@ export class Writer {
     if (!this.#writing) return;
     if (!this.#isBacklogged()) void this.#attempt();
     if (this.options.reads !== false) for (const session of this.#connections.all()) void this.#read(session);
+    // A server that has given up a connection during a partition cannot say on it that it leads now. Only a request shows that.
+    for (const session of this.#connections.toProbe())
+      void whyNot(session.ask((connection) => connection.read(this.series, 0)));
   }
 
   /** On a busy machine, processes that start faster than they end would slow each other down until none ends in time. */

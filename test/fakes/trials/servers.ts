@@ -102,6 +102,11 @@ class TestServer {
       client.send({ method: 'update2', params: [['quorate', '_Server'], updates], id: null });
   }
 
+  /** Gives up its connections without a word, like a server behind a partition. A client only finds out when it sends something. */
+  forgetClients(): void {
+    this.#clients.clear();
+  }
+
   /** From now on, only clients on its own node reach it. */
   cutOff(): void {
     this.alone = true;
@@ -129,6 +134,7 @@ class TestServer {
         const { id, method, params } = JSON.parse(text) as { id: number; method: string; params: Json[] };
         const answer = () => client.send({ id, result: this.#answer(method, params), error: null });
         if (this.silent || this.#gone || (this.#isCutOff && from !== this.name)) return;
+        if (!this.#clients.has(client)) return queueMicrotask(() => client.end('Connection reset by peer'));
         if (this.#held !== null && method === 'transact') this.#held.push(answer);
         else answer();
       },
