@@ -31,6 +31,12 @@ const mayTakeWrites = (one: Replica) => !isDown(one) && (one.leads ?? one.kind =
 const isIn = (rows: FoundRows, { series, n }: Watched) => rows.get(series)?.has(n) === true;
 const readerNode = ({ node, place }: SideClient) => (place.serving.includes(node) ? node : (place.serving[0] ?? node));
 
+/** Where a majority decides, a side that can write has all writes. Waiting for the others would only make its list old. */
+function worthListing({ database, sides }: Round): readonly SideClient[] {
+  const writing = sides.filter(({ last }) => last.writes === 'acknowledged');
+  return hasVotes(database) && writing.length > 0 ? writing : sides;
+}
+
 /** Compares the ledger with the database, and removes the rows that it no longer needs. */
 export class Checker {
   /** When the last round began that could tell which writes are lost, and which are at risk. */
@@ -50,7 +56,8 @@ export class Checker {
 
   async check(round: Round): Promise<void> {
     const { ledger, checkedAt } = this;
-    const { database, sides } = round;
+    const { database } = round;
+    const sides = worthListing(round);
     const startedAt = Date.now();
     const [writes, readers] = [[...ledger.watched], this.#readers];
     this.#listed = await this.#list(sides, (connection) => connection.list());
@@ -62,7 +69,7 @@ export class Checker {
     // The clients were replaced meanwhile.
     if (readers !== this.#readers) return;
     const running = copies.filter((one) => !isDown(one)).map(({ node }) => node);
-    await this.#read(round.clients, [...sides.map(readerNode), ...running], due);
+    await this.#read(round.clients, [...round.sides.map(readerNode), ...running], due);
     if (readers !== this.#readers) return;
     const wasRead = ({ node }: Replica) => this.#readers.get(node)?.why === null;
     const primaries = copies.filter(mayTakeWrites);

@@ -1,5 +1,5 @@
 import { overviewOf } from '../../../shared/links/overview.ts';
-import type { DatabaseView } from '../../../shared/model/database.ts';
+import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView, Millis } from '../../../shared/model/lab.ts';
 import type { WritingClient } from '../../../shared/model/writing.ts';
 import { KnownLinks } from '../../../shared/verdict/known-links.ts';
@@ -53,7 +53,9 @@ export class Writers {
   get known(): { readonly lost: boolean; readonly atRisk: boolean } {
     const isFresh = (at: Millis | null) => at !== null && Date.now() - at < (this.#clients?.limit(freshFor) ?? 0);
     const { checkedAt } = this.#checker;
-    return { lost: isFresh(checkedAt.lost), atRisk: isFresh(checkedAt.atRisk) };
+    // A majority has each write that it acknowledges, so there is nothing to look for.
+    const isSafe = this.#seen !== null && hasVotes(this.#seen.database);
+    return { lost: isFresh(checkedAt.lost), atRisk: isSafe || isFresh(checkedAt.atRisk) };
   }
 
   /** @param known which counts of 0 can be shown */
