@@ -56,6 +56,11 @@ export function votersLeft(database: DatabaseView, tally: Tally, lost: readonly 
   return largestLeft(groups, lost);
 }
 
+/** Whether the leader is among these nodes, or has no majority without them. Where links are cut, another voter can still have one. */
+export const losesLeader = ({ leader, votes, voting, needed }: Tally, lost: readonly string[]): boolean =>
+  leader !== null &&
+  (lost.includes(leader) || (votes && voting.filter((node) => !lost.includes(node)).length < needed));
+
 /** Whether a member that cut links keep out of the group could take the place of a lost one. The product decides that. */
 export function mayRegroup({ traits, replicas }: DatabaseView, { state, members, voting }: Tally): boolean {
   if (traits.needsAllLinks !== true || state === 'lost') return false;

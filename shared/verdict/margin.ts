@@ -43,7 +43,9 @@ export function marginVerdict(
   const named = expendable.filter((node) => isWorthNaming(node, lab, cells));
   if (named.length === 0)
     return { ...headline(`cannot lose ${cells.every(isWhole) ? 'a' : 'another'} node`), detail, ...amber, ...numbers };
-  const few = named.length <= 3 ? named : [...named.slice(0, 2), `${named.length - 2} others`];
+  // In a ring, a voter beyond a cut can help to elect the next leader, so leaving it out would read as "do not lose it".
+  const all = expendable.filter((node) => named.includes(node) || isOnlyCutOff(node, lab));
+  const few = all.length <= 3 ? all : [...all.slice(0, 2), `${all.length - 2} others`];
   const colour = isAsBuilt(lab, cells, losses.flat()) ? best : amber;
   const away = awayWords(lab.nodes).map(({ words }) => words);
   const both = [...away, detail].filter((part) => part !== '').join(' · ');
@@ -60,6 +62,15 @@ function isWorthNaming(node: string, { state }: Judged, cells: readonly StripCel
     ({ votes, members, voting }) => votes && members.includes(node) && !voting.includes(node),
   );
   return !hasLostVote || quorums.some(({ votes, leader }) => !votes && leader === node);
+}
+
+/** Whether the servers of a node work, and reach some others but not all. */
+function isOnlyCutOff(node: string, { databases }: Judged): boolean {
+  return databases.some(({ replicas }) => {
+    const others = replicas.filter(({ votes }) => votes === true).length - 1;
+    const { answers, impaired, cutFrom } = replicas.find((one) => one.node === node) ?? {};
+    return answers === true && impaired === undefined && cutFrom !== undefined && cutFrom.length < others;
+  });
 }
 
 /**

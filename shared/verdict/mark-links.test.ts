@@ -67,6 +67,18 @@ describe('a database with votes', () => {
     expect(lines(linkedLab([behind], ring))[0]).toBe('OVN NB has no quorum');
   });
 
+  it('names all nodes that a ring can lose, also those that do not reach the leader', () => {
+    const ring = [between(1, 3), between(1, 4), between(2, 4), between(2, 5), between(3, 5)].flat();
+    const { text, expendable } = verdictOf(linkedLab([cluster(['up', 'up', 'up', 'up', 'up'], true)], ring), 0);
+    expect(expendable).toEqual(['node-2', 'node-3', 'node-4', 'node-5']);
+    expect(text).toBe('Can lose only node-2, node-3 or 2 others');
+  });
+
+  it('does not say that servers which respond on other sides are silent', () => {
+    const { cells } = verdictOf(linkedLab([raft], [...apart([1], [2, 3]), ...between(2, 3)]), 0);
+    expect(cells[0]?.words).toBe('1 of 3 voting · needs 1 more');
+  });
+
   it('takes no writes if the port of the clients is cut at the leader', () => {
     expect(lines(linkedLab([raft], apart([1], [2, 3], { port: 6641 })))).toEqual([
       'Clients cannot write to OVN NB',

@@ -37,3 +37,9 @@ it('puts the writes of both sides of a split at risk', () => {
   const split = 'has its own active copy: Can write, but the writes are at risk. Can read';
   expect(said(activeBackup(['active', 'active', 'backup']))).toEqual([split, split]);
 });
+
+it('names the database in a lab with several, since a side can have the quorum of another', () => {
+  const nb = cluster(['up', 'up', 'up']);
+  const view = linkedLab([nb, { ...nb, id: 'sb', short: 'OVN SB' }], apart([1, 2], [3]));
+  expect(sideForecast(view, view.databases[0] ?? nb, ['node-3']).has).toBe('has no quorum of OVN NB');
+});

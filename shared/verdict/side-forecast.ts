@@ -21,7 +21,7 @@ export interface Ability {
 
 /** What a client on one side of a partition can expect of one database. */
 export interface SideForecast {
-  /** E.g. `has the primary`, `has no quorum`. Empty while that is not known. */
+  /** E.g. `has the primary`, `has no quorum of OVN NB`. Empty while that is not known. */
   readonly has: string;
   readonly writes: Ability;
   readonly reads: Ability;
@@ -46,7 +46,7 @@ export function sideForecast(view: LabView, database: DatabaseView, side: readon
       reads: { mark: 'todo', text: 'Reads: not known', why: '' },
     };
   }
-  const has = holdings(database, side);
+  const has = `${holdings(database, side)}${view.databases.length > 1 ? ` of ${database.short}` : ''}`;
   const reached = reachedFrom(view, side);
   const servers = database.replicas.filter(({ node, kind, answers }) => answers && kind !== 'none' && reached(node));
   if (servers.length === 0)

@@ -91,14 +91,14 @@ export function databaseWords(database: DatabaseView): string {
 }
 
 /**
- * E.g. `3 of 3 voting · can lose 1`, `1 of 3 responding · needs 1 more`, `2 of 3 voting · checking`, `unknown ·
+ * E.g. `3 of 3 voting · can lose 1`, `1 of 3 voting · needs 1 more`, `2 of 3 voting · checking`, `unknown ·
  * no response`.
  */
 export function quorumWords(quorum: Quorum): string {
   const { state, voters, answering, needed, canLose, asking } = quorum;
   if (state === 'unknown')
     return `unknown · ${asking ? 'checking' : answering === 0 ? 'no response' : 'still checking'}`;
-  if (state === 'lost') return `${answering} of ${voters} responding · needs ${needed - answering} more`;
+  if (state === 'lost') return `${answering} of ${voters} voting · needs ${needed - answering} more`;
   return `${answering} of ${voters} voting · ${asking ? 'checking' : `can lose ${canLose}`}`;
 }
 

@@ -99,7 +99,7 @@ describe('the verdict of a lab', () => {
       ground: 'danger',
       detail: '1 of 3 responds, 2 are needed',
     });
-    expect(verdict.cells[0]).toMatchObject({ words: '1 of 3 responding · needs 1 more', ground: 'danger' });
+    expect(verdict.cells[0]).toMatchObject({ words: '1 of 3 voting · needs 1 more', ground: 'danger' });
     const both = verdictOf(lab([lost, { ...lost, short: 'OVN SB' }], 3), 0);
     expect(both.text).toBe('OVN NB and OVN SB have no quorum');
   });
@@ -215,7 +215,7 @@ describe('the verdict of a lab', () => {
 });
 
 test('quorumWords uses singular and plural', () => {
-  expect(quorumWords(quorumOf(cluster(['up', 'silent'], false)))).toBe('1 of 2 responding · needs 1 more');
+  expect(quorumWords(quorumOf(cluster(['up', 'silent'], false)))).toBe('1 of 2 voting · needs 1 more');
 });
 
 test('seconds formats a duration', () => {

@@ -3,7 +3,7 @@ import type { LabView, NodeView } from '../../../shared/model/lab.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { followers } from '../../../shared/verdict/activity.ts';
 import { needsOf } from '../../../shared/verdict/can-write.ts';
-import { votersLeft } from '../../../shared/verdict/link-needs.ts';
+import { losesLeader, votersLeft } from '../../../shared/verdict/link-needs.ts';
 import { obstaclesOf, type Cause, type Obstacle } from '../../../shared/verdict/needs.ts';
 import { afterJoining, afterLeaving } from '../../../shared/verdict/resizing.ts';
 import { copyWords } from '../../../shared/verdict/copy-words.ts';
@@ -95,7 +95,7 @@ const explained: readonly Cause[] = ['predicted', 'bad-successor', 'no-promotion
 /** Null if the nodes have no vote in the database. */
 function voteOutcome(database: DatabaseView, nodes: readonly string[], obstacles: readonly Obstacle[]): Outcome | null {
   const quorum = quorumOf(database);
-  const { state, voters, needed, voting, leader } = quorum;
+  const { state, voters, needed, voting } = quorum;
   const left = votersLeft(database, quorum, nodes).length;
   if (!voting.some((node) => nodes.includes(node)) || state === 'unknown') return null;
   if (left < needed && obstacles.some(({ cause }) => cause === 'no-quorum'))
@@ -103,7 +103,7 @@ function voteOutcome(database: DatabaseView, nodes: readonly string[], obstacles
   if (obstacles.some(({ cause, maybe }) => cause === 'no-quorum' && maybe === true))
     return (databases) => words.stops(databases, true);
   if (left < needed) return (databases) => words.losesOnlyQuorum(databases, left, voters, database.traits.manager);
-  return (databases) => words.keeps(databases, left, voters, leader !== null && nodes.includes(leader));
+  return (databases) => words.keeps(databases, left, voters, losesLeader(quorum, nodes));
 }
 
 /** Null if the nodes have no copy that works. */

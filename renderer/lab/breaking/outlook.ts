@@ -1,6 +1,7 @@
 import { hasVotes } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { needsOf } from '../../../shared/verdict/can-write.ts';
+import { losesLeader } from '../../../shared/verdict/link-needs.ts';
 import { obstaclesOf } from '../../../shared/verdict/needs.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { labWords } from '../words.ts';
@@ -22,7 +23,9 @@ export function lossOutlook(view: LabView, node: string): Outlook {
   if (now.length > 0) return { mark: 'danger', text: words.already };
   const then = obstaclesOf(needs, [node]);
   if (then.length === 0) {
-    const led = view.databases.filter((one) => quorumOf(one).leader === node);
+    const led = view.databases.filter((one) =>
+      one.withoutQuorum === undefined ? losesLeader(quorumOf(one), [node]) : quorumOf(one).leader === node,
+    );
     const manager = led.find((one) => !hasVotes(one))?.promotedBy;
     return { mark: 'ok', text: manager !== undefined ? words.fails : led.length > 0 ? words.elects : words.goOn };
   }
