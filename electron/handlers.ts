@@ -148,7 +148,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'network.trace': ({ lab, ...asked }, signal) => networks.trace(lab, asked, signal),
       'capture.start': ({ lab, ...asked }, signal) => captures.start(lab, asked, signal),
       'capture.stop': ({ lab }) => captures.stop(lab),
-      'capture.discard': ({ lab }) => captures.discard(lab),
+      'capture.discard': ({ lab }) => captures.dismiss(lab),
       'capture.packets': async ({ id, from, count }) => captures.need(id).rows(from, count),
       'capture.sequence': async ({ id, service, ...shown }) => captures.need(id).sequence(service, shown),
       'capture.file': async ({ id, from }) => captures.need(id).file(from),

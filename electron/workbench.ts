@@ -124,7 +124,13 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   });
   const open: OpenCapture = (...asked) => openCapture({ engine, labs, images, recipes }, ...asked);
   const keptCaptures = new KeptCaptures(stateFolder(thisHost()), results);
-  const captures = new Captures(open, (lab, capture) => keptCaptures.keep(lab, capture).catch(sayNotStored));
+  const captures = new Captures(open, (lab, capture) =>
+    keptCaptures.keep(lab, capture).catch((error: unknown) => {
+      // No page may be left to show it, e.g. when the backend ends.
+      sayNotStored(error);
+      throw error;
+    }),
+  );
   const incidents = new Incidents(labs, (incident) => results.lines.incident.add(incident).catch(sayNotStored));
   const writings = new Writings(runs, turns, (counts) => results.keepWriting(counts));
   const health = {

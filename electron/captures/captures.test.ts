@@ -7,9 +7,9 @@ import { Captures } from './captures.ts';
 
 const { signal } = new AbortController();
 
-async function started() {
+async function started(keep?: () => Promise<void>) {
   const lab = await capturedLab();
-  const captures = new Captures(lab.open);
+  const captures = new Captures(lab.open, keep);
   const states: CaptureState[] = [];
   captures.watch('a', (state) => states.push(state));
   await captures.start('a', { nodes: ['node-1'] }, signal);
@@ -41,4 +41,26 @@ it('keeps the last capture if a new one fails, and replaces it once if the butto
   expect(() => captures.need(id)).toThrow('replaced');
   await captures.close();
   expect([now(), await lab.engine.sidecars.list('a')]).toEqual([null, []]);
+});
+
+async function withFullDisk() {
+  const all = await started(() => Promise.reject(new Error('The disk is full.')));
+  all.lab.sees('node-1', 1, udpFrame([1, 9], [2, 9], 'x'));
+  await vi.waitFor(() => expect(all.now()?.packets).toBe(1));
+  return all;
+}
+
+it('stays open once if it is closed and cannot be stored, so that its packets can still be saved', async () => {
+  const { captures, now } = await withFullDisk();
+  await expect(captures.dismiss('a')).rejects.toThrow('The disk is full.');
+  expect(now()).toMatchObject({ packets: 1, notes: ['This capture was not stored in Results. The disk is full.'] });
+  await captures.dismiss('a');
+  expect(now()).toBeNull();
+});
+
+it('says in a new capture that the one it has replaced was not stored', async () => {
+  const { captures, now } = await withFullDisk();
+  await captures.start('a', { nodes: ['node-2'] }, signal);
+  expect(now()?.notes).toEqual(['The previous capture was not stored in Results. The disk is full.']);
+  await captures.close();
 });

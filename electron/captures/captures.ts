@@ -1,4 +1,4 @@
-import { LabError } from '../../shared/errors.ts';
+import { LabError, toWireError } from '../../shared/errors.ts';
 import { captureLimits, type CaptureRequest, type CaptureState } from '../../shared/model/capture.ts';
 import { CaptureStore } from './capture-store.ts';
 import type { OpenCapture } from './open-capture.ts';
@@ -7,10 +7,15 @@ import type { OpenCapture } from './open-capture.ts';
 const spacing = 200;
 /** Beyond this, the oldest captures that have ended are forgotten, e.g. those of destroyed labs. */
 const mostKept = 4;
+const notStored = 'This capture was not stored in Results.';
 
 /** The captures of the app, one for each lab. They go on when a page is closed, until their limits. */
 export class Captures {
   readonly #kept = new Map<string, CaptureStore>();
+  /** For each capture, once it has ended: why it was not stored, or null. */
+  readonly #failures = new WeakMap<CaptureStore, Promise<string | null>>();
+  /** Those that were not stored, and say so. */
+  readonly #unstored = new WeakSet<CaptureStore>();
   /** What each start is waiting for. */
   readonly #starting = new Map<string, string>();
   readonly #listeners = new Set<{ readonly lab: string; readonly push: (state: CaptureState) => void }>();
@@ -18,7 +23,7 @@ export class Captures {
   readonly #closing = new AbortController();
   #keeping: Promise<unknown> = Promise.resolve();
 
-  /** @param keep stores one that has ended with packets. It does not throw */
+  /** @param keep stores one that has ended with packets */
   constructor(
     private readonly open: OpenCapture,
     private readonly keep: (lab: string, capture: CaptureStore) => Promise<void> = () => Promise.resolve(),
@@ -51,14 +56,36 @@ export class Captures {
       this.#kept.delete(lab);
       const store = new CaptureStore(capture, { request, notes }, changed);
       this.#kept.set(lab, store);
-      const kept = store.ended.then(() => (store.view.packets > 0 ? this.keep(lab, store) : undefined));
-      this.#keeping = Promise.all([this.#keeping, kept]).then(() => undefined);
+      const failure = this.#store(lab, store, onNote);
+      this.#failures.set(store, failure);
+      this.#keeping = Promise.all([this.#keeping, failure]).then(() => undefined);
       this.#forgetOld();
-      await old?.stop();
+      const why = await this.#end(old);
+      if (why !== null) onNote(`The previous capture was not stored in Results. ${why}`);
     } finally {
       this.#starting.delete(lab);
       this.#tell(lab);
     }
+  }
+
+  async #store(lab: string, store: CaptureStore, onNote: (text: string) => void): Promise<string | null> {
+    await store.ended;
+    try {
+      if (store.view.packets > 0) await this.keep(lab, store);
+      return null;
+    } catch (thrown) {
+      const { message } = toWireError(thrown);
+      this.#unstored.add(store);
+      onNote(`${notStored} ${message}`);
+      return message;
+    }
+  }
+
+  /** @returns why it was not stored, unless its notes have said that before */
+  async #end(store: CaptureStore | undefined): Promise<string | null> {
+    if (store === undefined || this.#unstored.has(store)) return null;
+    await store.stop();
+    return (await this.#failures.get(store)) ?? null;
   }
 
   #forgetOld(): void {
@@ -81,6 +108,15 @@ export class Captures {
   async stop(lab: string): Promise<void> {
     await this.#kept.get(lab)?.stop();
     this.#tell(lab);
+  }
+
+  /** Closes it for the user. @throws LabError if it was not stored. It then stays until it is closed again, so that it can be saved */
+  async dismiss(lab: string): Promise<void> {
+    const store = this.#kept.get(lab);
+    const why = await this.#end(store);
+    if (why === null) return this.#kept.get(lab) === store ? this.discard(lab) : undefined;
+    this.#tell(lab);
+    throw new LabError('engine/refused', `${notStored} ${why}`, { fix: 'Save its packets before you close it again.' });
   }
 
   async discard(lab: string): Promise<void> {
