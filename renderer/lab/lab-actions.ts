@@ -1,6 +1,6 @@
-import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { Action } from '../lib/actions.svelte.ts';
 import { keyLabel } from '../lib/keys.ts';
+import { leaderNote, leadersOf } from './breaking/expect.ts';
 import type { NodeTasks } from './breaking/node-tasks.svelte.ts';
 import type { DockState } from './dock/dock-state.svelte.ts';
 import { dockWords } from './dock/words.ts';
@@ -24,7 +24,8 @@ export function labActions(
   const running = view.nodes.filter((node) => node.state === 'running').map((node) => node.name);
   const nodes = view.nodes.flatMap((node): readonly Action[] => {
     const name = node.name;
-    const leads = view.databases.some((database) => quorumOf(database).leader === name);
+    const leads = leaderNote(view, name);
+    const led = leadersOf(view).filter((one) => one.node === name);
     return [
       {
         id: `shell:${name}`,
@@ -53,8 +54,8 @@ export function labActions(
       ...tasks.changes(name).map((item): Action => ({
         id: `${item.id}:${name}`,
         title: item.title,
-        group: name,
-        also: leads ? words.leading : '',
+        group: leads === null ? name : `${name}, ${leads}`,
+        also: led.map(({ short }) => `${short} ${words.leading}`).join(' '),
         run: item.run,
       })),
     ];

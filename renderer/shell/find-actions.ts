@@ -9,6 +9,9 @@ export interface Found {
   readonly at: readonly number[];
 }
 
+/** Points that a word loses if the title does not have it. */
+const synonymCost = 1;
+
 /** Points for an entry of the open lab: more than a synonym costs, less than a word that is only found inside of another. */
 const ownBonus = 4.5;
 
@@ -33,7 +36,9 @@ export function findActions(actions: readonly Action[], query: string, lab: stri
       if (!matches.every((match) => match !== null)) return [];
       if (action.lookUp === true && matches.some((match) => match.score < scores.inside)) return [];
       const start = action.lab === lab ? ownBonus : action.reads === true ? -readingCost : 0;
-      const score = matches.reduce((sum, match) => sum + match.score, start);
+      // "kill leader" means the entry that kills, even if the title of another one has both words.
+      const asVerb = matches[0]?.at[0] === 0 ? (matches.length - 1) * synonymCost : 0;
+      const score = matches.reduce((sum, match) => sum + match.score, start + asVerb);
       return [{ action, score, at: matches.flatMap(({ at }) => at) }];
     })
     .toSorted((a, b) => Number(isLater(a.action)) - Number(isLater(b.action)) || b.score - a.score);
@@ -56,13 +61,13 @@ function bestMatch(word: string, { title, group, also = '' }: Action): Match | n
     const isWhole = typed.includes(word);
     if (!isWhole && (word.length < 3 || !typed.some((one) => one.startsWith(word)))) return [];
     // Finds the shell for "terminal" before an entry that only has "terminals".
-    return words.map((one, index) => [one, (isWhole ? scores.whole : scores.start) - 1 - index / 2] as const);
+    return words.map((one, index) => [one, (isWhole ? scores.whole : scores.start) - synonymCost - index / 2] as const);
   });
   const inGroup = fuzzy(word, group);
   const matches = [
     fuzzy(word, title),
     inGroup !== null && inGroup.score >= scores.start ? { score: inGroup.score - 2, at: [] } : null,
-    whole(word, also) === null ? null : { score: scores.whole - 1, at: [] },
+    whole(word, also) === null ? null : { score: scores.whole - synonymCost, at: [] },
     ...meant.map(([one, score]) => {
       const match = whole(one, title);
       return match === null && whole(one, also) === null ? null : { score, at: match?.at ?? [] };
