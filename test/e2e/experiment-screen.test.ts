@@ -22,8 +22,8 @@ const preview: ExperimentPreview = {
 };
 const mistake = { line: 3, column: 1, message: 'There is no node-7.' };
 
-async function open(page: Page) {
-  const door = await openView(page, labView(healthy), {
+async function open(page: Page, view = labView(healthy)) {
+  const door = await openView(page, view, {
     'experiment.list': () => [{ name, title, description }],
     'experiment.preview': (input) =>
       JSON.stringify(input).includes('fileName') ? { ...preview, problems: [mistake] } : preview,
@@ -70,4 +70,13 @@ test('axe finds nothing in the form of an experiment', async ({ page }) => {
   const { dialog } = await open(page);
   await expect(dialog.getByRole('listitem')).toHaveCount(2);
   await expectAccessible(page, 'the start of an experiment');
+});
+
+test('without a quorum, an experiment and a drill say that writes already fail', async ({ page }) => {
+  const { door, dialog } = await open(page, labView({ nodes: 3, fate: { 1: 'killed', 2: 'killed' } }));
+  door.answers['experiment.preview'] = () => ({ ...preview, firstFault: null });
+  await dialog.getByRole('radio', { name: 'Random faults' }).check();
+  await expect(dialog).toContainText(/Forecast\s*Writes already fail: /);
+  await dialog.getByRole('radio', { name: /^Drill/ }).check();
+  await expect(dialog).toContainText(/Forecast\s*Writes already fail: /);
 });

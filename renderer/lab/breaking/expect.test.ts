@@ -137,3 +137,9 @@ it('offers what the state of the node allows', () => {
   expect(actionsFor(node('stopped'))).toEqual(['start']);
   expect(actionsFor(node('unreachable'))).toEqual([]);
 });
+
+it('says first that writes already fail', () => {
+  const dead = view(activeBackup(['dead', 'backup', 'backup']));
+  expect(consequences(dead, 'node-2', true)).toBe('Writes already fail: OVN NB has no active copy.');
+  expect(consequences(view(activeBackup(['active', 'active'])), 'node-2')).toMatch(/^OVN NB is split: /);
+});

@@ -134,14 +134,24 @@ function copyOutcome(
   return (databases) => words.losesActive(databases, by, backups, copy);
 }
 
+/** Why writes fail before any further fault, in a sentence. Null if they work, and while that is not certain. */
+export function alreadyFailing(view: LabView): string | null {
+  const obstacle = obstaclesOf(needsOf(view), []).find(({ cause }) => cause !== 'unknown' && cause !== 'electing');
+  if (obstacle === undefined) return null;
+  // Writes are still accepted then.
+  return obstacle.cause === 'split' || obstacle.cause === 'part' ? `${obstacle.why}.` : words.already(obstacle.why);
+}
+
 /** The databases a node leads, and what happens without it, for the confirmation. */
 export function consequences(view: LabView, node: string, isDrill = false): string {
   const sentences = forecast(view, [node], isDrill).map((sentence) => `${sentence}.`);
-  if (sentences.length === 0) return `${words.noVote}.`;
+  const already = alreadyFailing(view);
+  if (sentences.length === 0) return already ?? `${words.noVote}.`;
   const own = leadersOf(view).filter((leader) => leader.node === node);
   const leads = own.filter(hasVotes).map(({ short }) => short);
   const active = own.find((one) => !hasVotes(one));
   return [
+    ...(already === null ? [] : [already]),
     ...(leads.length === 0 ? [] : [words.leads(node, leads)]),
     ...(active === undefined ? [] : [words.isActive(node, copyWords(active))]),
     ...sentences,

@@ -14,7 +14,7 @@
   import Failure from '../../parts/failure.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
   import Problems from '../../walkthrough/problems.svelte';
-  import { forecast } from '../breaking/expect.ts';
+  import { alreadyFailing, forecast } from '../breaking/expect.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import TestFrame from './test-frame.svelte';
@@ -66,6 +66,8 @@
         : ['shipped' in source ? source.shipped : `./${source.fileName}`];
     return ['experiment', lab, ...which, ...(force ? ['--force'] : [])];
   });
+
+  const already = $derived(alreadyFailing(view));
 
   function forecastOf(fault: FirstFault): string {
     const sentences = 'lost' in fault ? forecast(view, fault.lost) : linkForecast(view, fault.links, fault.how);
@@ -124,7 +126,10 @@
         <p class="sub">{description} {words.lasts(waits)}</p>
       </div>
       <dl>
-        {#if firstFault !== null}
+        {#if already !== null}
+          <dt>{test.forecast}</dt>
+          <dd><Unbroken text={already} /></dd>
+        {:else if firstFault !== null}
           <dt>{test.forecast}</dt>
           <dd><b>{words.first(firstFault.title)}</b> <Unbroken text={forecastOf(firstFault)} /></dd>
         {/if}

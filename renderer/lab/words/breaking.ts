@@ -112,6 +112,7 @@ export const breakWords = {
     },
     theDrill: 'the drill',
     noVote: 'No database loses a vote',
+    already: (why: string) => `Writes already fail: ${why}.`,
     noClient: 'Clients can no longer reach the databases',
     leads: (node: string, databases: readonly string[]) => `${node} leads ${listed(databases)}.`,
     isActive: (node: string, words: CopyWords) => `${node} is ${words.theActive}.`,
