@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
 import type { LabView, MemberView } from '../../shared/model/lab.ts';
+import { apart, linkedLab } from '../../test/fakes/shared/linked.ts';
 import { ViewChanges } from './view-changes.ts';
 
 const observed = { source: 'test', observedAt: 1, answers: true };
@@ -220,4 +221,9 @@ test('reports the quorum of a database without a leader', () => {
     [],
     ['no-quorum'],
   ]);
+});
+
+test('counts the sides of a partition', () => {
+  const events = new ViewChanges().next(linkedLab([cluster(['up', 'up', 'up'])], apart([1], [2, 3])));
+  expect(events.find(({ type }) => type === 'link')?.attributes['sides']).toBe('2');
 });

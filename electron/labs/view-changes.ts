@@ -35,9 +35,8 @@ export class ViewChanges {
     const was = this.#swap('links', is) ?? '';
     if (was === is) return [];
     const action = is === '' ? 'heal' : 'change';
-    return [
-      { type: 'link', action, actor_id: 'links', actor_name: summaryOf(overview) || 'all links', attributes: { is } },
-    ];
+    const attributes = { is, ...(overview.sides && { sides: String(overview.sides.groups.length) }) };
+    return [{ type: 'link', action, actor_id: 'links', actor_name: summaryOf(overview) || 'all links', attributes }];
   }
 
   #databases(view: LabView): readonly Draft[] {

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import { LabError } from '../../shared/errors.ts';
 import { deferred } from '../lib/deferred.ts';
 import type { Runs } from './runs.ts';
 import { stepStates, ToyRuns } from '../../test/fakes/runs/toy-runs.ts';
@@ -53,6 +54,15 @@ describe('an action', () => {
     toy.answer = () => ({});
     expect((await toy.retry(failed.id)).state).toBe('done');
     expect(toy.typed).toEqual(['set x', 'show', 'set x', 'show']);
+  });
+
+  it('says in its last event whether a check has refused it', async () => {
+    toy.answer = () => Promise.reject(new LabError('input/invalid', 'Data would be lost.'));
+    await toy.action({ action: 'set' });
+    expect(toy.events.at(-1)?.attributes).toMatchObject({ state: 'failed', refused: 'true' });
+    toy.answer = () => ({ exitCode: 1 });
+    await toy.action({ action: 'set' });
+    expect(toy.events.at(-1)?.attributes).not.toHaveProperty('refused');
   });
 
   it('only undoes its steps, and does not remove nodes or close terminals', async () => {

@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers';
 import { LabError, toWireError } from '../../shared/errors.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
+import { refusalOf } from '../../shared/model/refusal.ts';
 import { publicKind, type Receipt, type RunKind, type RunState, type RunView } from '../../shared/model/run.ts';
 import { deferred } from '../lib/deferred.ts';
 import { ExecutionRecord } from '../steps/execution-record.ts';
@@ -229,6 +230,7 @@ export class LiveRun {
     this.#become(state);
     this.#record('end', {
       state,
+      ...(refusalOf(this.#build()) === null ? {} : { refused: 'true' }),
       ...(this.#error === null ? {} : { error: this.record.secrets.mask(this.#error.message) }),
     });
   }

@@ -1,16 +1,9 @@
-import type { WireError } from '../../shared/errors.ts';
+import { failedStep, refusalOf } from '../../shared/model/refusal.ts';
 import type { RunView, StepState, StepView } from '../../shared/model/run.ts';
 import { took } from '../lib/format.ts';
 import { words } from '../lib/words.ts';
 import { progressOf } from '../lib/progress.ts';
 import type { MarkKind } from '../parts/kinds.ts';
-
-/** Why a check of an action or a removal has refused it. Null for a run in which something went wrong, and for any other. */
-export function refusalOf(run: RunView): WireError | null {
-  const error = failedStep(run)?.error ?? run.error;
-  const isChecked = run.kind === 'action' || run.kind === 'remove-node';
-  return isChecked && run.state === 'failed' && error?.code === 'input/invalid' ? error : null;
-}
 
 /** The heading above the steps. */
 export function runTitle(run: RunView): string {
@@ -30,11 +23,6 @@ export function runTitle(run: RunView): string {
     case 'cancelled':
       return words.run.state[run.state];
   }
-}
-
-/** The step that stopped the run. Undefined if the run failed before its first step, or while it was undone. */
-export function failedStep({ steps }: RunView): StepView | undefined {
-  return steps.find(({ state }) => state === 'failed');
 }
 
 /** What stopped the run. The failed step itself shows its error, so this only names the step. */

@@ -2,6 +2,7 @@
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import type { Snippet } from 'svelte';
+  import { refusalOf } from '../../shared/model/refusal.ts';
   import type { RunView, StepView } from '../../shared/model/run.ts';
   import { resultOf } from '../lab/actions/result.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';
@@ -12,7 +13,7 @@
   import Mark from '../parts/mark.svelte';
   import CommandOutput from './command-output.svelte';
   import JoinAnatomy from './join-anatomy.svelte';
-  import { refusalOf, stepText } from './run-text.ts';
+  import { stepText } from './run-text.ts';
 
   interface Props {
     run: RunView;

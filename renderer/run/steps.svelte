@@ -1,6 +1,7 @@
 <script lang="ts">
   import ScrollText from '@lucide/svelte/icons/scroll-text';
   import X from '@lucide/svelte/icons/x';
+  import { failedStep, refusalOf } from '../../shared/model/refusal.ts';
   import type { RunView } from '../../shared/model/run.ts';
   import { progressOf } from '../lib/progress.ts';
   import { tenths } from '../lib/clock.svelte.ts';
@@ -16,7 +17,7 @@
   import Receipt from './receipt.svelte';
   import Refusal from './refusal.svelte';
   import { cancelQuestion } from './questions.ts';
-  import { failedStep, footerText, progressWithin, refusalOf, runNote, runTitle } from './run-text.ts';
+  import { footerText, progressWithin, runNote, runTitle } from './run-text.ts';
   import StepRow from './step-row.svelte';
   import WaysOut from './ways-out.svelte';
 

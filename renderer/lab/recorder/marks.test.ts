@@ -107,6 +107,12 @@ it('labels a partition once, although its links change one after the other', () 
 
 it('numbers the label of each fault that lasts, and no other', () => {
   const marks = marksOf([1, 60, 60.2].map((at, index) => event(at, 'node', 'kill', `node-${index === 2 ? 2 : 1}`)));
-  const faults = [2, 1].map((node) => ({ at: start + 60_100, nodes: [`node-${node}`] }));
+  const faults = [2, 1].map((node) => ({ kind: 'node', at: start + 60_100, nodes: [`node-${node}`] }) as const);
   expect(numbered(marks, faults).map(({ number }) => number)).toEqual([undefined, 2, 1]);
+  expect(numbered(marks, [{ kind: 'warning', at: start + 60_100, nodes: [] }])).toEqual(marks);
+});
+
+it('does not call a refused action failed', () => {
+  const end = (more: object) => marksOf([event(1, 'run', 'end', 'Promote', { state: 'failed', ...more })])[0]?.words;
+  expect([end({ refused: 'true' }), end({})]).toEqual(['Promote: refused', 'Promote: failed']);
 });

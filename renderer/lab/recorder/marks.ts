@@ -1,3 +1,4 @@
+import { settling, timeOf as time } from '../../../shared/incident/beginnings.ts';
 import type { Fault } from '../../../shared/incident/faults.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
@@ -7,13 +8,9 @@ import type { Mark } from './axis.ts';
 import { partsOfSnapshotRuns, snapshotWords } from './snapshot-runs.ts';
 
 const words = labWords.recorder;
-const time = (event: LabEvent): number => Date.parse(event.timestamp);
 
 /** Milliseconds. A node that responds again within this time gets one label for both. */
 const briefly = 10_000;
-
-/** Milliseconds. On a busy machine, the nodes of one change of links can be this far apart. */
-const settling = 2500;
 
 const bad = new Set(['die', 'stop', 'kill', 'pause', 'cut', 'destroy', 'silent', 'no-leader', 'none-active', 'split']);
 
@@ -31,6 +28,7 @@ function eventWords(event: LabEvent): string | null {
   if (type === 'run' && action === 'step') return null;
   const ofSnapshot = type === 'run' ? snapshotWords(event) : null;
   if (ofSnapshot !== null) return ofSnapshot;
+  if (type === 'run' && 'refused' in attributes) return words.runDid(name, words.refused);
   if (type === 'run') return action === 'end' ? words.runDid(name, attributes['state'] ?? words.ended) : name;
   return null;
 }
@@ -112,14 +110,17 @@ export function marksOf(events: readonly LabEvent[]): readonly Mark[] {
 }
 
 /** Gives each fault's number to the red label at its time that names its node. */
-export function numbered(marks: readonly Mark[], faults: readonly Pick<Fault, 'at' | 'nodes'>[]): readonly Mark[] {
-  const own = faults.map(({ at, nodes }) =>
+export function numbered(
+  marks: readonly Mark[],
+  faults: readonly Pick<Fault, 'kind' | 'at' | 'nodes'>[],
+): readonly Mark[] {
+  const own = faults.map(({ kind, at, nodes }) =>
     marks.findLast(
       (mark) =>
         mark.danger &&
         at !== null &&
         Math.abs(mark.at - at) < settling &&
-        (nodes.length === 0 || nodes.some((node) => mark.words.startsWith(`${node} `))),
+        (kind === 'links' || nodes.some((node) => mark.words.startsWith(`${node} `))),
     ),
   );
   return marks.map((mark) => (own.includes(mark) ? { ...mark, number: own.indexOf(mark) + 1 } : mark));

@@ -6,14 +6,13 @@
   import { getIncident } from '../incident/incident-state.svelte.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
-  import { writingWords } from '../writing/words.ts';
   import { getWriting } from '../writing/writing-state.svelte.ts';
   import { lanesOf, subjectsOf } from './lanes.ts';
   import { eventsAt, marksOf, numbered, stepEvent } from './marks.ts';
   import Tracks from './tracks.svelte';
   import Under from './under.svelte';
   import { RecordWindow } from './window.svelte.ts';
-  import { writeLanes } from './write-ticks.ts';
+  import { writeLanes } from './write-lanes.ts';
 
   interface Props {
     /** The writes of its canary are shown below the databases. */
@@ -43,10 +42,7 @@
   const writes = $derived.by(() => {
     const spans = writing.view?.spans ?? [];
     if (!writing.isOn && !spans.some(({ to }) => to >= view.from)) return [];
-    return writeLanes(spans, view).map((lane, _index, all) => ({
-      title: all.length === 1 ? writingWords.lane : writingWords.sideLane(lane),
-      spans: spans.filter((span) => span.lane === lane),
-    }));
+    return writeLanes(spans, lab.events, view);
   });
   const under = $derived(lab.past.cursor === null ? [] : eventsAt(lab.events, lab.past.cursor, view.reach / 150));
   const isQuiet = $derived(writes.length === 0 && lab.events.every((event) => event.type === 'recorder'));
@@ -67,7 +63,7 @@
         >{/if}
     </div>
     {#each lanes as lane (lane.id)}<span class="cut lane" title={lane.title}>{lane.title}</span>{/each}
-    {#each writes as { title } (title)}<span class="cut lane">{title}</span>{/each}
+    {#each writes as { title } (title)}<span class="cut lane" {title}>{title}</span>{/each}
     {#if drill !== null}
       {@const name = labWords.drill.lane(drill.database)}
       <span class="cut lane" title={name}>{name}</span>

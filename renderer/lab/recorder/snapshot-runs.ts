@@ -1,9 +1,9 @@
+import { timeOf as time } from '../../../shared/incident/beginnings.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import { stepOfSnapshot } from '../../../shared/model/snapshot.ts';
 import { labWords } from '../words.ts';
 
 const words = labWords.recorder;
-const time = (event: LabEvent): number => Date.parse(event.timestamp);
 const isOfSnapshot = ({ type, attributes }: LabEvent): boolean =>
   type === 'run' && ['take-snapshot', 'restore-snapshot'].includes(attributes['kind'] ?? '');
 

@@ -2,7 +2,6 @@
   import type { Snippet } from 'svelte';
   import type { DrillView } from '../../../shared/model/drill.ts';
   import type { LabEvent } from '../../../shared/model/event.ts';
-  import type { WriteSpan } from '../../../shared/model/writing.ts';
   import { clockTime } from '../../lib/format.ts';
   import { keyOf } from '../../lib/keys.ts';
   import FaultNumber from '../incident/fault-number.svelte';
@@ -14,12 +13,13 @@
   import { eventSentence } from './marks.ts';
   import type { RecordWindow } from './window.svelte.ts';
   import WriteLane from './write-lane.svelte';
+  import type { WriteLane as Writes } from './write-lanes.ts';
 
   interface Props {
     view: RecordWindow;
     lanes: readonly Lane[];
     /** A lane for each side of Keep writing. */
-    writes: readonly { readonly title: string; readonly spans: readonly WriteSpan[] }[];
+    writes: readonly Writes[];
     /** The writes and pings of a drill have their own lanes. */
     drill: DrillView | null;
     marks: readonly Mark[];
@@ -116,7 +116,7 @@
       {/each}
     </div>
   {/each}
-  {#each writes as { title, spans } (title)}<WriteLane {view} {spans} />{/each}
+  {#each writes as { title, spans, asSide } (title)}<WriteLane {view} {spans} {asSide} />{/each}
   {#if drill !== null}<DrillLanes {view} {drill} />{/if}
   {#if view.endsNow}<i class="head"></i>{/if}
   {#if cursor !== null}<i class="cursor" style="left:{view.percent(cursor)}"></i>{/if}

@@ -2,14 +2,16 @@
   import type { WriteSpan } from '../../../shared/model/writing.ts';
   import { writingWords } from '../writing/words.ts';
   import type { RecordWindow } from './window.svelte.ts';
-  import { tickKinds, ticksOf } from './write-ticks.ts';
+  import { tickKinds, ticksOf, type Range } from './write-ticks.ts';
 
   interface Props {
     view: RecordWindow;
     /** Those of one side. */
     spans: readonly WriteSpan[];
+    /** The times that are shaded. */
+    asSide: readonly Range[];
   }
-  let { view, spans }: Props = $props();
+  let { view, spans, asSide }: Props = $props();
 
   /** The least pixels and milliseconds between two ticks. More ticks than writes would be invented. */
   const apart = { pixels: 10, ms: 200 } as const;
@@ -28,10 +30,14 @@
       d: ticks.map((tick, place) => (tick === kind ? `M${String(x(place))} 11${shapes[kind]}` : '')).join(''),
     }));
   });
+  const pixelOf = (at: number) => Math.round(Math.min(1, Math.max(0, view.x(at))) * view.width);
 </script>
 
 <div class="track" title={writingWords.laneTip}>
   <svg aria-hidden="true">
+    {#each asSide as { from, to }, index (index)}
+      <rect x={pixelOf(from)} y="2" width={pixelOf(to) - pixelOf(from)} height="18" />
+    {/each}
     {#each paths as { kind, d } (kind)}{#if d !== ''}<path data-writes={kind} {d} />{/if}{/each}
   </svg>
 </div>
@@ -42,6 +48,9 @@
     display: block;
     width: 100%;
     height: 22px;
+  }
+  rect {
+    fill: var(--hover);
   }
   path {
     fill: none;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { WriteSpan } from '../../../shared/model/writing.ts';
-import { ticksOf, writeLanes } from './write-ticks.ts';
+import { ticksOf } from './write-ticks.ts';
 
 const spans: readonly WriteSpan[] = [
   { lane: 0, kind: 'lost', from: 135, to: 139 },
@@ -20,8 +20,4 @@ it('draws the worst fate of each place, and nothing where no write was tried', (
     'failed',
     'failed',
   ]);
-});
-
-it('has no lane for a side whose writes have left the window', () => {
-  expect(writeLanes(spans, { from: 100, to: 170 })).toEqual([0, 2]);
 });

@@ -4,15 +4,9 @@ import type { WriteSpan } from '../../../shared/model/writing.ts';
 export const tickKinds = ['lost', 'failed', 'at-risk', 'acknowledged'] as const satisfies WriteSpan['kind'][];
 
 /** A part of the time, in milliseconds since 1970. */
-interface Range {
+export interface Range {
   readonly from: number;
   readonly to: number;
-}
-
-/** The sides that have writes in this time, and always the first. */
-export function writeLanes(spans: readonly WriteSpan[], { from, to }: Range): readonly number[] {
-  const shown = spans.filter((span) => span.to >= from && span.from <= to).map(({ lane }) => lane);
-  return [...new Set([0, ...shown])].toSorted((a, b) => a - b);
 }
 
 /** Cuts a time into equal places, and says what to draw in each. Null where no write was tried. */

@@ -74,6 +74,7 @@ export const screenWords = {
     joined: (node: string) => `${node} joined`,
     left: (node: string) => `${node} left`,
     ended: 'ended',
+    refused: 'refused',
     stopped: 'stopped',
     nodeDid: (node: string, what: string) => `${node} ${what}`,
     runDid: (run: string, what: string) => `${run}: ${what}`,

@@ -33,10 +33,11 @@ export const writingWords = {
     copies: 'Too many writes at risk',
   } satisfies Record<WritingWait, string>,
   failing: (ms: number) => `Failing for ${span(ms)}`,
-  stopped: (ms: number) => `Stopped for ${ms < 60_000 ? took(ms) : span(ms)}`,
+  stopped: (ms: number) => `Last outage ${ms < 60_000 ? took(ms) : span(ms)}`,
   stoppedTip: 'The last time without an acknowledged write. In a partition, that of the largest side',
   problem: 'Not ended cleanly',
   lane: 'Writes',
+  firstLane: 'Writes (shaded: side A)',
   sideLane: (lane: number) => `Writes, side ${String.fromCharCode(65 + lane)}`,
   laneTip: 'Line: acknowledged. Ring: at risk. Cross: failed. Square: lost',
 } as const;

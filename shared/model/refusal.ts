@@ -1,0 +1,14 @@
+import type { WireError } from '../errors.ts';
+import type { RunView, StepView } from './run.ts';
+
+/** The step that stopped the run. Undefined if the run failed before its first step, or while it was undone. */
+export function failedStep({ steps }: RunView): StepView | undefined {
+  return steps.find(({ state }) => state === 'failed');
+}
+
+/** Why a check of an action or a removal has refused it. Null for a run in which something went wrong, and for any other. */
+export function refusalOf(run: RunView): WireError | null {
+  const error = failedStep(run)?.error ?? run.error;
+  const isChecked = run.kind === 'action' || run.kind === 'remove-node';
+  return isChecked && run.state === 'failed' && error?.code === 'input/invalid' ? error : null;
+}
