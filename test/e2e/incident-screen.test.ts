@@ -4,7 +4,7 @@ import type { WritingView } from '../../shared/model/writing.ts';
 import { expectAccessible } from './axe.ts';
 import { LabPage } from './lab-page.ts';
 import { drillRun } from './lab/drill-run.ts';
-import { healthy, nodeOn, openView } from './lab/screen.ts';
+import { healthy, nodeOn, openView, typed } from './lab/screen.ts';
 import { labView } from './lab/views.ts';
 import { walkthroughAt } from './lab/walkthrough.ts';
 import { test } from './layout/test.ts';
@@ -116,10 +116,61 @@ test('Keep writing is switched on by keyboard, and the incident says what it has
   show({});
   await expect(page.getByRole('switch')).toBeChecked();
   await expect(incident).toContainText('No acknowledged write is lost.');
+  show({ pause: { from: 0, to: 43_800 } });
+  await expect(strip).toContainText('Last outage 43.8 s');
   show({ lost: null, atRisk: null });
   await expect(strip).toContainText(/lost\s*\?/);
   await expect(incident).not.toContainText('acknowledged');
   show({ lost: 2, atRisk: 36, risks: [{ nodes: ['node-1'], count: 36 }] });
   await expect(incident).toContainText(/2 acknowledged writes are lost.*36 acknowledged writes are only on node-1/s);
   await expectAccessible(page, 'Keep writing');
+});
+
+const command = 'psql -c "alter system reset default_transaction_read_only" -c "select pg_reload_conf()"';
+const refusing = (): LabView => {
+  const remedies = [{ do: 'type', node: 'node-2', command }] as const;
+  const warning: Warning = { code: 'client/refused', node: 'node-2', message: 'node-2 refuses clients.', remedies };
+  return { ...labView(healthy), warnings: [warning] };
+};
+
+test('a folded card shows the command that it types, and that waits for a shell that is restarting', async ({
+  page,
+}) => {
+  const door = await openView(page, refusing());
+  const lab = new LabPage(page);
+  await lab.openShell('node-2');
+  await expect(lab.incident.getByRole('code')).toHaveText(command);
+  const type = lab.incident.getByRole('button', { name: 'Type the command on node-2' });
+  const restart = async () => {
+    door.shells('waiting');
+    await expect(page.locator('[data-region="dock"]')).toContainText('The shell reopens');
+    await type.click();
+    await expect(page.locator('.xterm-helper-textarea')).toBeFocused();
+  };
+  await restart();
+  expect(typed(door)).toEqual([]);
+  door.shells('open');
+  await expect.poll(() => typed(door)).toEqual([`node-2: ${command}`]);
+
+  await restart();
+  await page.clock.setSystemTime(Date.now() + 60_000);
+  door.shells('open');
+  await expect(page.locator('[data-region="dock"]')).not.toContainText('The shell reopens');
+  await page.keyboard.type('x');
+  await expect.poll(() => typed(door).slice(1)).toEqual(['node-2: x']);
+});
+
+test('in a small window, the card names what is out of view, and the keyboard gets there', async ({ page }) => {
+  await page.setViewportSize({ width: 1024, height: 560 });
+  await openView(page, broken());
+  const { incident } = new LabPage(page);
+  const more = incident.getByRole('button', { name: /^More below: .*At risk$/ });
+  await expect(more).toBeVisible();
+  await expectAccessible(page, 'a card that scrolls');
+  await expect(async () => {
+    await more.press('Enter', { timeout: 1000 });
+    await expect(more).toHaveCount(0, { timeout: 500 });
+  }).toPass();
+  await expect(incident.getByText('Writes can stop if')).toBeInViewport({ ratio: 1 });
+  await expect(incident.getByRole('group', { name: /^node-1 is down/ })).toBeFocused();
 });

@@ -16,6 +16,8 @@
   import Quote from './quote.svelte';
   import RepairButton from './repair-button.svelte';
   import { riskLines } from './risk-lines.ts';
+  import ScrollPart from './scroll-part.svelte';
+  import { timelineOf } from './timeline.ts';
   import WarningText from './warning-text.svelte';
 
   interface Props {
@@ -28,6 +30,7 @@
   const words = labWords.incident;
   const writing = getWriting();
   const { faults, verdict, risky } = $derived(incident);
+  const timeline = $derived(lab.view === null ? [] : timelineOf(lab.view, faults, lab.events));
   const risks = $derived(riskLines(incident.risks, lab.past.shown === null ? writing.live : null));
   const [repair, ...others] = $derived(incident.safe);
   const offered = $derived([...incident.safe, ...risky].map(({ id }) => id));
@@ -52,70 +55,78 @@
 <section class="card" class:open={!card.isFolded} data-region="incident" aria-label={words.name}>
   <IncidentHead {incident} />
   {#if !card.isFolded}
-    <!-- It can be focused, so that the keyboard can scroll it. -->
-    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-    <div class="story" tabindex="0" role="group" aria-label={incident.title}>
-      {#if faults.length > 0}
-        <h3>{words.happened}</h3>
-        <ol>
-          {#each faults as { key, happened, at }, index (key)}
-            <li>
-              <FaultNumber number={index + 1} />
-              <span><Unbroken text={happened} /></span>
-              {#if at !== null}<time>{clockTime(at)}</time>{/if}
-            </li>
-          {/each}
-          <li>
-            <span class="dim"><Icon icon={CornerDownRight} /></span>
-            <span><Unbroken text={verdict.text} /></span>
-            <time>{words.now}</time>
-          </li>
-        </ol>
-        {#if linksEnd !== Infinity}
-          <p class="sub t12 figures" role="timer">
-            {labWords.links.bad}: {(allEnd ? labWords.links.endsIn : labWords.links.someEndIn)(linksEnd - lab.now)}
-          </p>
-        {/if}
-      {/if}
-      {#if why.length > 0 || linkQuote !== undefined}
-        <h3>{words.why}</h3>
-        <div class="why">
-          {#each why as warning, index (index)}<WarningText {warning} {offered} {hasAdvice} />{/each}
-          {#if linkQuote !== undefined}<Quote quote={linkQuote} />{/if}
+    <div class="upper">
+      <ScrollPart name={incident.title}>
+        <div class="story">
+          {#if faults.length > 0}
+            <h3>{words.happened}</h3>
+            <ol>
+              {#each timeline as { number, text, at }, index (index)}
+                <li>
+                  {#if number === null}<i></i>{:else}<FaultNumber {number} />{/if}
+                  <span class:sub={number === null}><Unbroken {text} /></span>
+                  {#if at !== null}<time>{clockTime(at)}</time>{/if}
+                </li>
+              {/each}
+              {#if verdict.text !== incident.title}
+                <li>
+                  <span class="dim"><Icon icon={CornerDownRight} /></span>
+                  <span><Unbroken text={verdict.text} /></span>
+                  <time>{words.now}</time>
+                </li>
+              {/if}
+            </ol>
+            {#if linksEnd !== Infinity}
+              <p class="sub t12 figures" role="timer">
+                {labWords.links.bad}: {(allEnd ? labWords.links.endsIn : labWords.links.someEndIn)(linksEnd - lab.now)}
+              </p>
+            {/if}
+          {/if}
+          {#if why.length > 0 || linkQuote !== undefined}
+            <h3>{words.why}</h3>
+            <div class="why">
+              {#each why as warning, index (index)}<WarningText {warning} {offered} {hasAdvice} />{/each}
+              {#if linkQuote !== undefined}<Quote quote={linkQuote} />{/if}
+            </div>
+          {/if}
+          {#if risks.length > 0}
+            <h3>{words.atRisk}</h3>
+            <ul>
+              {#each risks as { mark, text }, index (index)}<li>
+                  <Mark kind={mark} /><span><Unbroken {text} /></span>
+                </li>{/each}
+            </ul>
+          {/if}
         </div>
-      {/if}
-      {#if risks.length > 0}
-        <h3>{words.atRisk}</h3>
-        <ul>
-          {#each risks as { mark, text }, index (index)}<li>
-              <Mark kind={mark} /><span><Unbroken {text} /></span>
-            </li>{/each}
-        </ul>
-      {/if}
+      </ScrollPart>
     </div>
-    <div class="ways">
-      {#if repair !== undefined}
-        <div class="repair" role="group" aria-label={words.repairs}>
-          <RepairButton {repair} isPrimary />
-          {@render command(repair)}
+    <div class="lower">
+      <ScrollPart name={words.ways}>
+        <div class="ways">
+          {#if repair !== undefined}
+            <div class="repair" role="group" aria-label={words.repairs}>
+              <RepairButton {repair} isPrimary />
+              {@render command(repair)}
+            </div>
+          {:else if risky.length > 0}<p class="repair sub">{words.noSafeWay}</p>{/if}
+          <Fold title={words.otherWays} count={others.length}>
+            {#each others as other (other.id)}
+              <div class="way"><RepairButton repair={other} small />{@render command(other)}</div>
+            {/each}
+          </Fold>
+          <Fold title={words.riskyWays} count={risky.length} open={repair === undefined}>
+            {#each risky as way (way.id)}
+              <div class="way">
+                <p class="t12"><RichText text={way.cost ?? ''} /></p>
+                <RepairButton repair={way} small />
+              </div>
+            {/each}
+          </Fold>
+          <Fold title={words.effects} count={effects.length}>
+            {#each effects as warning, index (index)}<WarningText {warning} {offered} />{/each}
+          </Fold>
         </div>
-      {:else if risky.length > 0}<p class="repair sub">{words.noSafeWay}</p>{/if}
-      <Fold title={words.otherWays} count={others.length}>
-        {#each others as other (other.id)}
-          <div class="way"><RepairButton repair={other} small />{@render command(other)}</div>
-        {/each}
-      </Fold>
-      <Fold title={words.riskyWays} count={risky.length} open={repair === undefined}>
-        {#each risky as way (way.id)}
-          <div class="way">
-            <p class="t12"><RichText text={way.cost ?? ''} /></p>
-            <RepairButton repair={way} small />
-          </div>
-        {/each}
-      </Fold>
-      <Fold title={words.effects} count={effects.length}>
-        {#each effects as warning, index (index)}<WarningText {warning} {offered} />{/each}
-      </Fold>
+      </ScrollPart>
     </div>
   {/if}
 </section>
@@ -125,19 +136,21 @@
     display: flex;
     flex-direction: column;
   }
-  .story {
+  .upper,
+  .lower {
+    display: flex;
+    flex-direction: column;
+  }
+  .upper {
     flex: 1 1 auto;
     min-height: 72px;
-    padding: 0 20px 16px;
-    overflow-y: auto;
-    scrollbar-width: thin;
-    outline-offset: -2px;
   }
-  .ways {
-    flex: 0 0 auto;
+  .lower {
+    flex: none;
     max-height: 60%;
-    overflow-y: auto;
-    scrollbar-width: thin;
+  }
+  .story {
+    padding: 0 20px 16px;
   }
   .ways > :global(details) {
     padding: 0 20px;
@@ -160,6 +173,11 @@
     gap: 8px;
     margin-bottom: 2px;
     overflow-wrap: anywhere;
+  }
+  i {
+    width: 16px;
+    height: 16px;
+    background: radial-gradient(circle, var(--edge) 3px, transparent 3.5px);
   }
   .story li > :global(:first-child) {
     margin-top: 2px;

@@ -31,6 +31,10 @@
   <h2 class:cut={isLine} title={incident.title}><Unbroken text={incident.title} /></h2>
   {#if card.isFolded && repair !== undefined}
     <div class="repair" role="group" aria-label={words.repairs}><RepairButton {repair} isPrimary small={isLine} /></div>
+    {#if repair.remedy.do === 'type'}
+      <code class="sub" class:cut={isLine} title={repair.remedy.command}><Unbroken text={repair.remedy.command} /></code
+      >
+    {/if}
   {/if}
   <Button
     id="incident-toggle"
@@ -60,6 +64,15 @@
     grid-area: 2 / 1 / auto / -1;
     grid-template-columns: minmax(0, 1fr);
     margin-right: 6px;
+  }
+  code {
+    grid-column: 1 / -1;
+    line-height: 16px;
+    overflow-wrap: anywhere;
+  }
+  .line code {
+    flex-shrink: 100;
+    min-width: 12ch;
   }
   .line {
     display: flex;

@@ -12,6 +12,7 @@ import type { TopicName } from '../../../shared/rpc/topics.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough/view.ts';
 import type { WalkthroughCard } from '../../../shared/walkthrough/walkthrough.ts';
 import type { LogBatch } from '../../../shared/model/logs.ts';
+import type { TerminalInfo } from '../../../shared/model/terminal.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { ready } from '../shell/stage.ts';
 import { election } from './logs.ts';
@@ -55,6 +56,7 @@ export class Door {
   readonly #values = new Map<string, unknown>();
   readonly #others = new Map<number, string>();
   readonly acked = new Map<number, number>();
+  readonly #terminalTopics = new Map<number, string>();
   #logTopic = 0;
   #view: LabView;
   #events: readonly LabEvent[];
@@ -150,6 +152,11 @@ export class Door {
     for (const [id, name] of this.#others) if (name === topic) this.#send({ t: 'value', id, value });
   }
 
+  /** Sends the state of all open terminals. */
+  shells(state: TerminalInfo['state']): void {
+    for (const [id, of] of this.#terminalTopics) this.#send({ t: 'value', id, value: { ...this.#info(of), state } });
+  }
+
   /** Prints text in a terminal. */
   print(terminalId: string, text: string): void {
     const terminal = this.terminals.get(terminalId);
@@ -222,8 +229,10 @@ export class Door {
     } else if (name === 'recording') {
       this.#recordingTopics.add(id);
       value(null);
-    } else if (name === 'terminal') value(this.#info(input['terminalId'] ?? ''));
-    else if (name === 'run' && this.#runs.has(input['runId'] ?? '')) {
+    } else if (name === 'terminal') {
+      this.#terminalTopics.set(id, input['terminalId'] ?? '');
+      value(this.#info(input['terminalId'] ?? ''));
+    } else if (name === 'run' && this.#runs.has(input['runId'] ?? '')) {
       this.#watched.set(id, input['runId'] ?? '');
       value(this.#runs.get(input['runId'] ?? ''));
     } else if (name === 'run') this.#send({ t: 'end', id, error: { code: 'input/unknown', message: 'No such run.' } });
