@@ -24,6 +24,9 @@ export function took(ms: number): string {
   return `${Math.floor(seconds / 60)} min ${Math.floor(seconds % 60)} s`;
 }
 
+/** How long something was observed, e.g. `4.1 s`, `1 min 18 s`, `2 h`. */
+export const lasted = (ms: number): string => (ms >= 60_000 && ms < 3_600_000 ? took(ms) : span(ms));
+
 /** The time of day on this machine, e.g. `12:18:07`. */
 export function clockTime(at: number): string {
   const time = new Date(at);
@@ -37,9 +40,9 @@ export function moment(at: number, now: number): string {
   return `${day.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' })}, ${clockTime(at)}`;
 }
 
-/** `1 node`, `3 nodes`. */
+/** `1 node`, `1,204 writes`. */
 export function count(number: number, one: string, many = `${one}s`): string {
-  return `${number} ${number === 1 ? one : many}`;
+  return `${number.toLocaleString('en-US')} ${number === 1 ? one : many}`;
 }
 
 /** An amount of memory, e.g. `256 MiB`, `1.5 GiB`. */

@@ -7,8 +7,10 @@
   interface Props {
     /** Most bytes first. */
     conversations: readonly Conversation[];
+    /** Among other text, and not in the drawer, where room is scarce. */
+    isOnPage?: boolean;
   }
-  let { conversations }: Props = $props();
+  let { conversations, isOnPage = false }: Props = $props();
 
   const most = $derived(conversations[0]?.bytes ?? 1);
   /** By name, so that rows stay where they are while they grow. */
@@ -21,7 +23,7 @@
 
 <!-- A region that scrolls must be reachable by keyboard. -->
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<div class="box" role="region" aria-label={words.name} tabindex="0">
+<div class="box" class:page={isOnPage} role="region" aria-label={words.name} tabindex="0">
   <table>
     <thead>
       <tr>
@@ -82,6 +84,18 @@
     width: 100%;
     min-width: 64px;
     padding-right: 16px;
+  }
+  .page thead {
+    background: var(--surface);
+  }
+  .page tr > * {
+    height: 28px;
+  }
+  .page tr > :first-child {
+    padding-left: 0;
+  }
+  .page .share {
+    padding-right: 0;
   }
   i {
     display: block;

@@ -26,6 +26,7 @@
   import StepList from './step-list.svelte';
   import { leadOf, loadWhole } from './whole.ts';
   import { resultWords as words } from './words.ts';
+  import WritingReport from './writing/report.svelte';
 
   interface Props {
     row: Row;
@@ -108,8 +109,9 @@
   {:else if whole?.proof !== undefined}<ProofReport proof={whole.proof} {before} {steps} />
   {:else if whole?.experiment !== undefined}<ExperimentReport view={whole.experiment} {before} {steps} />
   {:else if result.kind === 'incident'}<IncidentReport incident={result.figures} />
+  {:else if result.kind === 'writing'}<WritingReport counts={result.figures} results={stores.results ?? []} {lab} />
   {:else if whole?.traffic !== undefined}<Part title={words.capture.traffic}
-      ><TrafficTable conversations={whole.traffic} /></Part
+      ><TrafficTable conversations={whole.traffic} isOnPage /></Part
     >
   {:else if whole !== null}{@render before()}{@render steps()}{/if}
 </Sheet>

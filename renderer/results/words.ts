@@ -118,7 +118,7 @@ export const resultWords = {
   },
 
   experiment: {
-    lost: (lost: number, of: number) => `${lost} of ${count(of, 'write')} lost`,
+    lost: (lost: number, of: number) => `${lost.toLocaleString('en-US')} of ${count(of, 'write')} lost`,
     kept: (stale: number) => (stale === 0 ? 'No write lost' : `No write lost, ${count(stale, 'stale read')}`),
     unknown: 'Unknown whether writes were lost',
     unchecked: 'The writes were not checked',
@@ -161,6 +161,8 @@ export const resultWords = {
     soFar: (title: string) => `${title} so far`,
     none: 'No write was acknowledged',
     atRisk: (writes: number) => `${count(writes, 'write')} at risk`,
+    alsoAtRisk: (writes: number) => `${count(writes, 'more write was', 'more writes were')} at risk.`,
+    incidents: 'Incidents in this time',
     lead: (time: string) => `A client wrote for ${time}.`,
     running: (at: string) => `It was still writing at ${at}, when these counts were stored.`,
     interrupted: (at: string) =>
@@ -181,8 +183,7 @@ export const resultWords = {
     figures: { faults: 'Faults', observed: 'Observed for', red: 'Headline was red' },
     never: 'never',
     happened: 'What happened',
-    headlines: 'Headlines',
-    columns: ['Headline', 'Shown for'],
+    headlines: 'Headlines, and how long each was shown',
   },
 
   capture: {

@@ -192,8 +192,8 @@ function splitOf(database: DatabaseView, events: readonly LabEvent[]): Pick<Faul
   const event = events.findLast(({ action, actor_id }) => action === 'split' && actor_id === database.id);
   const before = event?.attributes['was']?.split(', ') ?? [];
   const added = leaders.filter((node) => !before.includes(node));
-  if (added.length === 0 || added.length === leaders.length) return { happened: words.areActive(leaders), at: null };
-  return { happened: `${listed(added)} also became ${words.theActive}`, at: beginningOf(event, events) };
+  if (added.length !== 1 || leaders.length !== 2) return { happened: words.areActive(leaders), at: null };
+  return { happened: `${listed(added)} became a second ${words.missing}`, at: beginningOf(event, events) };
 }
 
 function groupsOf<T>(all: readonly T[], keyOf: (one: T) => string): readonly (readonly [T, ...T[]])[] {

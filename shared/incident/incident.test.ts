@@ -92,7 +92,7 @@ describe('faults', () => {
     };
     expect(told(split)).toEqual([['node-1 was disconnected ?', 'node-1 and node-2 are active ?'], []]);
     const promotion = event('database', 'split', 'nb', 8000, { nodes: 'node-1, node-2', was: 'node-1' });
-    expect(told(split, [promotion])[0]).toContain('node-2 also became the active server 8000');
+    expect(told(split, [promotion])[0]).toContain('node-2 became a second active copy 8000');
   });
 
   test('a partition keeps its time when a node starts or the lab is opened again, and has none if it was found', () => {

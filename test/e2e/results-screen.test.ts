@@ -121,7 +121,7 @@ test('a terminal survives a look at Results, which the palette finds by an old n
   expect(door.terminals.size).toBe(1);
 });
 
-test('an incident has its cause and its effect as its title, and a capture is saved with its packets', async ({
+test('Keep writing leads to its incident, whose title has cause and effect, and a capture is saved with its packets', async ({
   page,
 }) => {
   const traffic = [{ from: 'node-1', to: 'node-2', service: 'ARP', encrypted: false, packets: 2, bytes: 84 }];
@@ -132,11 +132,22 @@ test('an incident has its cause and its effect as its title, and a capture is sa
   const of = { lab: kept.lab, at: now };
   const headlines = [
     { text: 'Cannot lose another node', ground: 'warn', ms: 50_000 },
-    { text: 'OVN NB has no quorum', ground: 'danger', ms: 12_000 },
+    { text: 'OVN NB has no quorum', ground: 'danger', ms: 78_000 },
   ];
   const faults = [{ happened: 'node-1 was killed', at: now, quote: 'connection dropped' }];
   const capture = { place: 'on node-1', packets: 2, bytes: 140, hasFailed: false, notes: '' };
+  const counts = {
+    acknowledged: 2291,
+    failed: 4,
+    atRisk: 25,
+    lost: 1117,
+    unchecked: 0,
+    longestPause: 1,
+    problem: null,
+  };
+  const writing = { lab: kept.lab, at: now - 5000, until: now + 5000, hasEnded: true, ...counts };
   door.send('results', [
+    { kind: 'writing', id: 'counts', lab: kept.lab, at: writing.at, figures: writing },
     {
       kind: 'incident',
       id: 'story',
@@ -145,11 +156,16 @@ test('an incident has its cause and its effect as its title, and a capture is sa
     },
     { kind: 'capture', id: 'packets', ...of, figures: { ...of, ...capture } },
   ]);
-  await go(page, '#/results/story');
+  await go(page, '#/results/counts');
+  await expect(answer(page)).toHaveText('1,117 of 2,291 writes lost');
+  await expect(page.getByRole('article')).toContainText('25 more writes were at risk.');
+  await expectAccessible(page, 'Keep writing');
+  await page.getByRole('list', { name: 'Incidents in this time' }).getByRole('link').click();
+  await expect(page.getByRole('list', { name: 'Headlines' })).toContainText(/has no quorum\s*1 min 18 s/);
   await expect(answer(page)).toHaveText('node-1 was killed: clients could not write');
   await expect(page.getByRole('article')).toContainText(/node-1 was killed\s*connection dropped/);
   await expectAccessible(page, 'an incident');
-  await rows(page).last().click();
+  await rows(page).filter({ hasText: '2 packets on node-1' }).click();
   await expect(page.getByRole('row', { name: 'ARP' })).toContainText('84 B');
   await expectAccessible(page, 'a capture');
   expect(await saved(page, 'Save as pcap')).toBe('pcap');

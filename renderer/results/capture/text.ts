@@ -7,8 +7,11 @@ const words = resultWords.capture;
 
 /** Captures in words. */
 export const captureText: KindText<StoredCapture> = {
-  answer: ({ packets, hasFailed }) => ({ mark: hasFailed ? 'warn' : null, title: packetCount(packets) }),
-  subject: ({ place }) => place,
+  answer: ({ packets, place, hasFailed }) => ({
+    mark: hasFailed ? 'warn' : null,
+    title: `${packetCount(packets)} ${place}`,
+  }),
+  subject: () => '',
   lead: ({ notes }) => `${notes} ${words.lead(captureLimits.files)}`.trim(),
   figures: ({ packets, bytes }) => [
     { name: words.figures.packets, value: packets.toLocaleString('en-US') },

@@ -1,8 +1,8 @@
 <script lang="ts">
   import type { StoredIncident } from '../../../shared/model/incident.ts';
-  import { clockTime, span } from '../../lib/format.ts';
+  import { clockTime, lasted } from '../../lib/format.ts';
   import Unbroken from '../../parts/unbroken.svelte';
-  import FigureTable from '../figure-table.svelte';
+  import MarkedList from '../marked-list.svelte';
   import Part from '../part.svelte';
   import { resultWords } from '../words.ts';
 
@@ -12,6 +12,13 @@
   let { incident }: Props = $props();
 
   const words = resultWords.incident;
+  const lines = $derived(
+    incident.headlines.map(({ text, ground, ms }) => ({
+      mark: ground === 'none' ? null : ground,
+      text,
+      time: lasted(ms),
+    })),
+  );
 </script>
 
 <Part title={words.happened}>
@@ -25,12 +32,7 @@
     {/each}
   </ol>
 </Part>
-<Part title={words.headlines}>
-  <FigureTable
-    name={words.headlines}
-    rows={[words.columns, ...incident.headlines.map(({ text, ms }) => [text, span(ms)])]}
-  />
-</Part>
+<MarkedList title={words.headlines} {lines} />
 
 <style>
   li {

@@ -1,5 +1,5 @@
 import type { StoredIncident } from '../../../shared/model/incident.ts';
-import { clockTime, span } from '../../lib/format.ts';
+import { clockTime, lasted } from '../../lib/format.ts';
 import type { KindText } from '../kind.ts';
 import { resultWords } from '../words.ts';
 
@@ -37,8 +37,8 @@ export const incidentText: KindText<StoredIncident> = {
     const red = total(headlines.filter(({ ground }) => ground === 'danger'));
     return [
       { name: words.figures.faults, value: String(faults.length) },
-      { name: words.figures.observed, value: span(total(headlines)) },
-      { name: words.figures.red, value: red === 0 ? words.never : span(red), isBad: red > 0 },
+      { name: words.figures.observed, value: lasted(total(headlines)) },
+      { name: words.figures.red, value: red === 0 ? words.never : lasted(red), isBad: red > 0 },
     ];
   },
 };

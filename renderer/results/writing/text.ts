@@ -1,5 +1,5 @@
 import type { StoredWriting } from '../../../shared/model/writing.ts';
-import { clockTime, span, took } from '../../lib/format.ts';
+import { clockTime, lasted, took } from '../../lib/format.ts';
 import type { Answer, KindText } from '../kind.ts';
 import { resultWords } from '../words.ts';
 
@@ -22,9 +22,11 @@ export const writingText: KindText<StoredWriting> = {
       : { mark: mark === 'ok' ? null : mark, title: words.soFar(title) };
   },
   subject: () => '',
-  lead: ({ at, until, hasEnded, unchecked, problem }, hasStopped) =>
+  lead: ({ at, until, hasEnded, lost, atRisk, unchecked, problem }, hasStopped) =>
     [
-      hasEnded ? words.lead(span(until - at)) : (hasStopped ? words.interrupted : words.running)(clockTime(until)),
+      hasEnded ? words.lead(lasted(until - at)) : (hasStopped ? words.interrupted : words.running)(clockTime(until)),
+      // Without a loss, the title has them.
+      (lost ?? 0) > 0 && atRisk !== null && atRisk > 0 ? words.alsoAtRisk(atRisk) : [],
       unchecked > 0 ? words.unchecked(unchecked) : [],
       problem ?? [],
     ]
