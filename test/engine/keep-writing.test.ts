@@ -171,6 +171,18 @@ describe.each(['ovn-raft', 'etcd'] as const)('%s', (recipe) => {
     await lab.expectNoRows();
   });
 
+  it('writes again after a partition in which every server has given up its clients', long, async () => {
+    await lab.start();
+    await output('partition', name, 'node-1', 'node-2', 'node-3');
+    await lab.when(
+      ({ clients, pause }) => clients.length === 3 && pause?.to === null && Date.now() - pause.from > 30_000,
+    );
+    await output('heal', name);
+    await lab.when(({ clients }) => clients.length === 1);
+    await lab.writesOn();
+    expect(await lab.stop()).toMatchObject({ lost: 0, problem: null });
+  });
+
   it(
     'measures the loss of the leader, does not know what is lost without a quorum, and ends with its lab',
     long,
