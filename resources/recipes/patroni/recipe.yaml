@@ -75,8 +75,12 @@ databases:
         if pg_isready -q; then exit 1; fi
         [[ $patroni != *'"creating replica"'* ]] || exec echo '{"role":"joining","word":"creating replica"}'
         [ -e $data/PG_VERSION ] || systemctl -q is-enabled patroni || exec echo '{"role":"none"}'
-        [[ $patroni == *'"pause": true'* ]] || exec echo '{"role":"stopped"}'
-        exec echo '{"role":"stopped","warning":"Patroni is paused, and does not start PostgreSQL","repair":"resume"}'
+        # A copy on the primary's timeline has no writes of its own, so it can be removed while it is stopped.
+        timeline=$(LC_ALL=C pg_controldata $data 2>/dev/null |
+          awk '/ TimeLineID:|Min recovery ending loc.s timeline:/ && $NF > most { most = $NF } END { print most }') || timeline=
+        stopped='"role":"stopped","term":'${timeline:-null}
+        [[ $patroni == *'"pause": true'* ]] || exec echo "{$stopped}"
+        exec echo "{$stopped,"'"warning":"Patroni is paused, and does not start PostgreSQL","repair":"resume"}'
       fi
       source= config={} readOnly=off
       if [[ $server == *'"replica"'* ]]; then
