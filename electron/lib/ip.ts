@@ -21,6 +21,16 @@ export function contains(cidr: string, address: string): boolean {
   return ipaddr.parse(address).match(ipaddr.parseCIDR(whole));
 }
 
+/** Whether a valid address is that of a multicast group. */
+export const isMulticast = (address: string): boolean => ipaddr.parse(address).range() === 'multicast';
+
+/** Whether an address is the broadcast address of an IPv4 subnet. With /31 and /32 there is none. */
+export const isBroadcastOf = (subnet: string, address: string): boolean =>
+  !isIpv6(subnet) &&
+  contains(subnet, address) &&
+  !isHostAddress(`${address}/${subnet.split('/')[1]}`) &&
+  !subnet.startsWith(`${address}/`);
+
 /** The 4 or 16 bytes of a valid address. */
 export const bytesOf = (address: string): readonly number[] => ipaddr.parse(address).toByteArray();
 

@@ -183,6 +183,8 @@ export interface EntitiesView extends Observed {
 export interface LogicalPortView {
   /** Name of the port in OVN. */
   readonly name: string;
+  /** The name that its owner has given it in Neutron or Kubernetes. */
+  readonly alias?: string;
   /** Logical switch or router it belongs to. */
   readonly parent: string;
   /** Type in OVN, e.g. `router`, `localnet`. */
@@ -196,6 +198,10 @@ export interface LogicalPortView {
    * Missing for other types.
    */
   readonly peer?: string;
+  /** Its `options:requested-chassis`. No other chassis binds it. */
+  readonly asksFor?: string;
+  /** For a child of a trunk: the name of its parent port. */
+  readonly childOf?: string;
   /** The node that the port is bound to, or null. */
   readonly node: string | null;
   /** Whether OVN reports it as up. Null if it reports nothing. */
@@ -228,6 +234,8 @@ export interface GatewayView {
 export interface LogicalDevice {
   /** Its name in OVN. */
   readonly name: string;
+  /** The name that its owner has given it in Neutron or Kubernetes. */
+  readonly alias?: string;
   /** Number of its ports. */
   readonly ports: number;
 }

@@ -1,4 +1,4 @@
-import { connectionsOf, isDisabled, type Connection } from './graph.ts';
+import { connectionsOf, isDisabled, portsByName, portTitle, type Connection } from './graph.ts';
 import { titleOf, type ChassisPlace, type LogicalNetwork, type RouterPort, type SwitchPort } from './network.ts';
 
 /** The switches and routers with their connections, as `quorate graph` prints them. */
@@ -30,25 +30,31 @@ export interface Graph {
 export interface GraphPort extends Pick<SwitchPort, 'name' | 'type' | 'state'> {
   readonly addresses: readonly string[];
   readonly node: string | null;
+  /** What to call it. */
+  readonly title: string;
+  /** For a child of a trunk, e.g. `VLAN 101 of web-0`. Otherwise empty. */
+  readonly inTrunk: string;
 }
 
 /** Every switch, router and port of a network, once. */
 export function graphOf(network: LogicalNetwork): Graph {
-  const connections = connectionsOf(network);
+  const [connections, ports] = [connectionsOf(network), portsByName(network)];
   const joined = new Set(connections.flatMap(({ a, b }) => [a.port.id, b.port.id]));
-  const free = <T extends { readonly id: string }>(ports: readonly T[]) => ports.filter(({ id }) => !joined.has(id));
+  const free = <T extends { readonly id: string }>(own: readonly T[]) => own.filter(({ id }) => !joined.has(id));
   const switches = network.switches.map((one) => ({
     id: one.id,
     kind: 'switch' as const,
     name: titleOf(one),
     subnets: one.subnets,
     faults: [],
-    ports: free(one.ports).map(({ name, type, state, ips, boundTo }) => ({
-      name,
-      type,
-      state,
-      addresses: ips,
-      node: boundTo?.node ?? null,
+    ports: free(one.ports).map((port) => ({
+      name: port.name,
+      type: port.type,
+      state: port.state,
+      addresses: port.ips,
+      node: port.boundTo?.node ?? null,
+      title: titleOf(port),
+      inTrunk: port.trunk === undefined ? '' : `VLAN ${port.trunk.tag} of ${portTitle(ports, port.trunk.parent)}`,
     })),
   }));
   const routers = network.routers.map((one) => ({
@@ -63,6 +69,8 @@ export function graphOf(network: LogicalNetwork): Graph {
       state: enabled ? null : ('disabled' as const),
       addresses: networks,
       node: null,
+      title: name,
+      inTrunk: '',
     })),
   }));
   return {
@@ -105,8 +113,9 @@ const boxLines = ({ kind, name, subnets, faults, ports }: Graph['boxes'][number]
   ...faults,
   ...ports.map((port) =>
     [
-      port.name,
+      port.title,
       ...port.addresses,
+      port.inTrunk,
       isLoose(kind, port) ? 'not connected' : port.type,
       port.node ?? '',
       port.state === 'up' ? '' : (port.state ?? ''),

@@ -21,6 +21,14 @@ export function portsByName({ routers, switches }: LogicalNetwork): ReadonlyMap<
   ]);
 }
 
+/** What to call the port with this name. Neutron gives none to the ports of a connection, so they take that of what they lead to. */
+export function portTitle(ports: ReadonlyMap<string, OwnedPort>, name: string): string {
+  const one = ports.get(name);
+  const back = one?.kind === 'router' ? [...ports.values()].find(({ port }) => port.peer === name) : undefined;
+  const own = one?.kind === 'switch' ? one.port.alias : undefined;
+  return own ?? (ports.get(one?.port.peer ?? '') ?? back)?.owner.alias ?? name;
+}
+
 /** Each connection once, also if both of its ports name each other. A peer that does not exist gives none. */
 export function connectionsOf(network: LogicalNetwork): readonly Connection[] {
   const ports = portsByName(network);

@@ -36,6 +36,8 @@ export interface ChassisPlace {
 export interface LogicalSwitch {
   readonly id: string;
   readonly name: string;
+  /** The name that its owner has given it in Neutron or Kubernetes. */
+  readonly alias?: string;
   /** From `other_config:subnet`, otherwise those of the router ports that it is connected to, e.g. `10.1.0.0/24`. */
   readonly subnets: readonly string[];
   readonly ports: readonly SwitchPort[];
@@ -54,6 +56,8 @@ export type PortState = 'up' | 'down' | 'node-down' | 'unbound' | 'disabled' | '
 export interface SwitchPort {
   readonly id: string;
   readonly name: string;
+  /** The name that its owner has given it in Neutron or Kubernetes. */
+  readonly alias?: string;
   /** As in OVN: empty for the port of a workload, otherwise e.g. `router`, `localnet`. */
   readonly type: string;
   /** As written, e.g. `02:00:00:00:00:01 10.0.0.1`, `dynamic`, `router`, `unknown`. */
@@ -66,6 +70,8 @@ export interface SwitchPort {
   readonly options: Readonly<Record<string, string>>;
   /** Name of the router port or switch port that it is connected to. That port may not exist. */
   readonly peer: string | null;
+  /** For a child of a trunk: the name of the port through which it sends, and its VLAN there. */
+  readonly trunk?: { readonly parent: string; readonly tag: number };
   readonly boundTo: ChassisPlace | null;
   /** Null for an enabled port that no single chassis binds, e.g. of the type `router` or `localnet`. */
   readonly state: PortState | null;
@@ -74,6 +80,8 @@ export interface SwitchPort {
 export interface LogicalRouter {
   readonly id: string;
   readonly name: string;
+  /** The name that its owner has given it in Neutron or Kubernetes. */
+  readonly alias?: string;
   readonly enabled: boolean;
   /** Set for a gateway router, which exists on one chassis only (`options:chassis`). */
   readonly pinnedTo: ChassisPlace | null;
@@ -175,6 +183,8 @@ export interface AddressSet {
 export interface LoadBalancer {
   readonly id: string;
   readonly name: string;
+  /** The name that its owner has given it in Neutron or Kubernetes. */
+  readonly alias?: string;
   /** `tcp`, `udp`, `sctp`. It only matters for a virtual address with a port. */
   readonly protocol: string;
   /** As written, e.g. `10.96.0.10:80` with the backends `10.1.0.11:8080` and `10.1.0.12:8080`. */
@@ -200,9 +210,15 @@ export interface LogicalFlows {
   readonly node: string;
 }
 
-/** What to call a row on a screen: its name, or the start of its UUID, which `ovn-nbctl` accepts too. */
-export const titleOf = ({ id, name }: { readonly id: string; readonly name: string }): string =>
-  name === '' ? id.slice(0, 8) : name;
+/** A row of the Northbound that has a name. */
+export interface Named {
+  readonly id: string;
+  readonly name: string;
+  readonly alias?: string;
+}
+
+/** What to call a row on a screen: its owner's name for it, its own, or the start of its UUID, which `ovn-nbctl` accepts too. */
+export const titleOf = ({ id, name, alias }: Named): string => alias ?? (name === '' ? id.slice(0, 8) : name);
 
 /** `10.1.0.1` for `10.1.0.1/24`. */
 export const withoutLength = (address: string): string => address.replace(/\/\d+$/, '');

@@ -3,13 +3,17 @@ import type { Millis } from '../model/lab.ts';
 
 /** Which packet to follow. */
 export const traceInput = {
-  /** The name or an IP address of a switch port. */
+  /** The name or an IP address of a switch port, or an address outside. */
   from: v.pipe(v.string(), v.minLength(1), v.maxLength(1000)),
   /** The name of a port of a switch or router, or any IP address, e.g. that of a load balancer. */
   to: v.pipe(v.string(), v.minLength(1), v.maxLength(1000)),
   protocol: v.picklist(['icmp', 'tcp', 'udp']),
   /** Needed for TCP and UDP. */
   port: v.optional(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535))),
+  /** The address to send from, for a port that has none. */
+  source: v.optional(v.pipe(v.string(), v.maxLength(100))),
+  /** Ask only the rules. */
+  rules: v.optional(v.boolean()),
   /** Also send it for real. */
   send: v.optional(v.boolean()),
 };
@@ -27,13 +31,22 @@ export interface Trace {
   readonly destination: string;
   readonly protocol: TraceInput['protocol'];
   readonly port: number | null;
+  /** True if only the rules were asked, as if all ports were bound and all nodes ran. */
+  readonly onlyRules: boolean;
+  /** Whether the packet gets there, whatever becomes of its answer. False if that is not known. */
   readonly delivered: boolean;
+  /** Of the packet and, for a ping or TCP, of its answer. */
+  readonly verdict: 'works' | 'fails' | 'unknown';
   /** Without a full stop, e.g. `Delivered to db-1`, `Dropped at db`. */
   readonly headline: string;
   /** In the order of the packet. The first one is the port that sends it. */
   readonly hops: readonly Hop[];
+  /** The way of the answer, from the port that sends it. Empty unless the packet is delivered to one other port, or to a router. */
+  readonly answer: readonly Hop[];
   /** The command as a user would type it in `node`, and all that it printed. Null if the packet would not even be sent. */
   readonly simulation: { readonly command: string; readonly node: string; readonly output: string } | null;
+  /** Whether it has ended at a port that is not bound, or another place that the rules alone would pass. */
+  readonly rulesMayDiffer: boolean;
   readonly at: Millis;
   /** Null unless it was sent for real. */
   readonly sent: SentPacket | null;
@@ -49,8 +62,11 @@ export interface Hop {
   /** For a switch or router: names of the ports by which the packet enters and leaves. */
   readonly inPort: string | null;
   readonly outPort: string | null;
-  /** At most one hop is `dropped`. Those after it are `unreached`, and their text says what they would do. */
-  readonly state: 'passed' | 'dropped' | 'unreached';
+  /**
+   * At most one hop is `dropped` or `unknown`: what happens there depends on something that a trace cannot see. Those after it are `unreached`,
+   * and their text says what they would do.
+   */
+  readonly state: 'passed' | 'dropped' | 'unknown' | 'unreached';
   /** What happens here, without a full stop, e.g. `ACL db-default drops the packet`. */
   readonly text: string;
   /** The stage of the logical flow that decided it, e.g. `ls_out_acl_eval`. */
@@ -68,6 +84,10 @@ export interface UnparsedRule {
   readonly text: string;
 }
 
+/** The hop at which a packet is dropped, or cannot be followed. */
+export const stopOf = (hops: readonly Hop[]): Hop | undefined =>
+  hops.find(({ state }) => state === 'dropped' || state === 'unknown');
+
 /** What is wrong with the rules on the way of a packet, each sentence once. */
 export const warningsOf = (hops: readonly Hop[]): readonly string[] => [
   ...new Set(hops.flatMap(({ unparsed = [] }) => unparsed.map(({ text }) => text))),
@@ -77,7 +97,7 @@ export const warningsOf = (hops: readonly Hop[]): readonly string[] => [
 export interface SentPacket {
   /** Null if it could not be sent, or there was no place to wait for it. */
   readonly arrived: boolean | null;
-  /** Whether that is what the trace says, apart from the backend that a load balancer picks. Null if `arrived` is. */
+  /** Whether that is what the trace says, apart from the backend that a load balancer picks. Null if either does not know. */
   readonly agrees: boolean | null;
   /** Whole sentences. */
   readonly text: string;

@@ -11,11 +11,18 @@ export interface Trace {
   readonly destination: string;
   readonly protocol: 'icmp' | 'tcp' | 'udp';
   readonly port: number | null;
+  /** True if only the rules were asked, as if all ports were bound and all nodes ran. */
+  readonly onlyRules: boolean;
+  /** Whether the packet gets there, whatever becomes of its answer. False if that is not known. */
   readonly delivered: boolean;
+  /** Of the packet and, for a ping or TCP, of its answer. */
+  readonly verdict: 'works' | 'fails' | 'unknown';
   /** Without a full stop, e.g. `Delivered to db-1`, `Dropped at db`. */
   readonly headline: string;
   /** In the order of the packet. The first one is the port that sends it. */
   readonly hops: readonly Hop[];
+  /** The way of the answer, from the port that sends it. Empty unless the packet is delivered to one other port, or to a router. */
+  readonly answer: readonly Hop[];
   /** The command as a user would type it in `node`, and all that it printed. Null if the packet would not even be sent. */
   readonly simulation: { readonly command: string; readonly node: string; readonly output: string } | null;
   readonly at: Millis;
@@ -34,8 +41,11 @@ export interface Hop {
   /** For a switch or router: names of the ports by which the packet enters and leaves. */
   readonly inPort: string | null;
   readonly outPort: string | null;
-  /** At most one hop is `dropped`. Those after it are `unreached`, and their text says what they would do. */
-  readonly state: 'passed' | 'dropped' | 'unreached';
+  /**
+   * At most one hop is `dropped` or `unknown`: what happens there depends on something that a trace cannot see. Those after it are `unreached`,
+   * and their text says what they would do.
+   */
+  readonly state: 'passed' | 'dropped' | 'unknown' | 'unreached';
   /** What happens here, without a full stop, e.g. `ACL db-default drops the packet`. */
   readonly text: string;
   /** The stage of the logical flow that decided it, e.g. `ls_out_acl_eval`. */
@@ -57,7 +67,7 @@ export interface UnparsedRule {
 export interface SentPacket {
   /** Null if it could not be sent, or there was no place to wait for it. */
   readonly arrived: boolean | null;
-  /** Whether that is what the trace says, apart from the backend that a load balancer picks. Null if `arrived` is. */
+  /** Whether that is what the trace says, apart from the backend that a load balancer picks. Null if either does not know. */
   readonly agrees: boolean | null;
   /** Whole sentences. */
   readonly text: string;

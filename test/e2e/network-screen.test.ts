@@ -143,6 +143,34 @@ test('a trace shows its path and the ACL that decides, until the network changes
   ]);
 });
 
+test('a trace offers to ask only the rules, and shows the way of an answer that does not get back', async ({
+  page,
+}) => {
+  const door = await openLabWith(page, tenant);
+  const dock = page.getByRole('tabpanel', { name: 'Trace' });
+  door.answers['network.trace'] = () => ({ ...traceOf('dropped'), rulesMayDiffer: true });
+  await page.getByRole('tab', { name: 'Trace' }).click();
+  await button(page, 'Trace').click();
+  await expect(button(page, 'Ask only the rules')).toBeVisible();
+
+  const there = traceOf('delivered');
+  const [port, at] = there.hops.toReversed();
+  const answer = [
+    { ...port, text: 'Answers to 10.1.0.11' },
+    { ...at, state: 'unknown', text: 'It may count as new here' },
+  ];
+  const headline = 'The rules let it through to db-2, but the answer is not known beyond db';
+  door.answers['network.trace'] = () =>
+    ({ ...there, answer, headline, verdict: 'unknown', sent: null }) as typeof there;
+  await button(page, 'Ask only the rules').click();
+  await expect(dock).toContainText(headline);
+  expect(door.calls.at(-1)).toMatchObject({ name: 'network.trace', input: { rules: true, send: false } });
+  await expect(dock.getByRole('list', { name: 'Path of the packet' }).getByRole('listitem').last()).toContainText(
+    /not known.*back, switch/s,
+  );
+  await expectAccessible(page, 'an answer');
+});
+
 test('the view follows the recorder, finds a hidden port, and says what it cannot draw or know', async ({ page }) => {
   const door = await openNetwork(page, withSwitch('new'));
   const view = page.getByRole('group', { name: 'Logical network' });

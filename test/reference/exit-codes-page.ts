@@ -52,7 +52,10 @@ export function exitCodesPage(wireError: JsonType): string {
         ['`recipe test`', '1 if a case fails or the image does not build, 2 if the recipe has mistakes.'],
         ['`wait`', '1 at the time limit, 2 for a condition that this lab can never fulfil.'],
         ['`capture`', '0 at a limit, after Ctrl-C and if the reader closes the pipe. 1 if its last node has stopped.'],
-        ['`trace`', '1 if the packet is not delivered.'],
+        [
+          '`trace`',
+          '1 if the packet is not delivered, the answer to a ping or TCP is dropped, or either is not known.',
+        ],
         ['`logs`', 'Without `--follow`, 1 if a log could not be read.'],
         ['`validate`, `walkthrough validate`', '2 if the file has mistakes.'],
         ['`walkthrough run`', '1 if a command or check failed, 2 if the file has mistakes.'],

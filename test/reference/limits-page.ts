@@ -144,7 +144,9 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'They only get IPv4, and an interface `tap-…` if Linux does not allow their name. The router of the switch gives the subnet, which is otherwise a /24. Nodes with the image of an earlier Quorate can only have them on switches without a router.',
     'a trace through a load balancer': '`ovn-trace` picks a backend, so two traces and the real packet can differ.',
     'a trace through a gateway':
-      'It ends at a next hop whose MAC address the router has not learned; `--send` makes it ask. At a NAT address, Quorate runs `ovn-trace` again with the translated destination.',
+      'It gives no verdict at a next hop outside whose MAC address the router has not learned; `--send` makes it ask. At a NAT address, Quorate runs `ovn-trace` again with the translated destination.',
+    'the answer in a trace':
+      '`ovn-trace` has no connection tracker, so Quorate tells it that the answer belongs to a connection, and undoes source NAT. There is no verdict where a stateless ACL and a stateful one meet. `--send` only sends the way there.',
     'rules in a trace':
       '`ovn-trace` ignores an ACL or policy that it cannot parse, and Quorate prints its error. Without a trace, matches are not checked.',
     '`trace --send`': 'It needs internal ports of Open vSwitch, and sends 15 packets in 1.5 s.',

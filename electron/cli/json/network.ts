@@ -6,12 +6,26 @@ import type {
   LogicalSwitch,
   NetworkSource,
 } from '../../../shared/network/network.ts';
-import type { Trace } from '../../../shared/network/trace.ts';
+import type { Hop, Trace } from '../../../shared/network/trace.ts';
 import type * as Json from '../../../shared/public/index.ts';
 import type { Keys } from '../../json/keys.ts';
 
 /** A graph with the network that it shows. */
 export type DrawnNetwork = Graph & { readonly network: LogicalNetwork };
+
+const hopKeys: Keys<Hop, Json.Hop> = {
+  kind: 'text',
+  id: 'text',
+  name: 'text',
+  node: 'text',
+  inPort: 'text',
+  outPort: 'text',
+  state: 'text',
+  text: 'text',
+  stage: 'text',
+  matched: ['text'],
+  unparsed: [{ id: 'text', text: 'text' }],
+};
 
 /** What `trace` prints. */
 export const traceKeys: Keys<Trace, Json.Trace> = {
@@ -21,23 +35,12 @@ export const traceKeys: Keys<Trace, Json.Trace> = {
   destination: 'text',
   protocol: 'text',
   port: 'number',
+  onlyRules: 'boolean',
   delivered: 'boolean',
+  verdict: 'text',
   headline: 'text',
-  hops: [
-    {
-      kind: 'text',
-      id: 'text',
-      name: 'text',
-      node: 'text',
-      inPort: 'text',
-      outPort: 'text',
-      state: 'text',
-      text: 'text',
-      stage: 'text',
-      matched: ['text'],
-      unparsed: [{ id: 'text', text: 'text' }],
-    },
-  ],
+  hops: [hopKeys],
+  answer: [hopKeys],
   simulation: { command: 'text', node: 'text', output: 'text' },
   at: 'number',
   sent: { arrived: 'boolean', agrees: 'boolean', text: 'text' },
@@ -50,11 +53,13 @@ const networkSourceKeys: Keys<NetworkSource, Json.NetworkSource> = { answers: 'b
 const logicalSwitchKeys: Keys<LogicalSwitch, Json.LogicalSwitch> = {
   id: 'text',
   name: 'text',
+  alias: 'text',
   subnets: ['text'],
   ports: [
     {
       id: 'text',
       name: 'text',
+      alias: 'text',
       type: 'text',
       addresses: ['text'],
       mac: 'text',
@@ -62,6 +67,7 @@ const logicalSwitchKeys: Keys<LogicalSwitch, Json.LogicalSwitch> = {
       portSecurity: ['text'],
       options: 'any',
       peer: 'text',
+      trunk: { parent: 'text', tag: 'number' },
       boundTo: chassisPlaceKeys,
       state: 'text',
     },
@@ -73,6 +79,7 @@ const logicalSwitchKeys: Keys<LogicalSwitch, Json.LogicalSwitch> = {
 const logicalRouterKeys: Keys<LogicalRouter, Json.LogicalRouter> = {
   id: 'text',
   name: 'text',
+  alias: 'text',
   enabled: 'boolean',
   pinnedTo: chassisPlaceKeys,
   ports: [
@@ -112,7 +119,9 @@ const logicalNetworkKeys: Keys<LogicalNetwork, Json.LogicalNetwork> = {
       action: 'text',
     },
   ],
-  loadBalancers: [{ id: 'text', name: 'text', protocol: 'text', vips: [{ vip: 'text', backends: ['text'] }] }],
+  loadBalancers: [
+    { id: 'text', name: 'text', alias: 'text', protocol: 'text', vips: [{ vip: 'text', backends: ['text'] }] },
+  ],
   northbound: networkSourceKeys,
   southbound: networkSourceKeys,
 };

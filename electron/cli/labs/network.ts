@@ -1,18 +1,20 @@
 import { LabError } from '../../../shared/errors.ts';
 import { dotOf, graphOf, mermaidOf } from '../../../shared/network/graph-text.ts';
-import { warningsOf, type Hop, type TraceInput } from '../../../shared/network/trace.ts';
+import { stopOf, warningsOf, type Hop, type TraceInput } from '../../../shared/network/trace.ts';
 import { needEngine, note, print, table, type Cli } from '../cli.ts';
 
 export interface TraceOptions {
   readonly tcp?: string;
   readonly udp?: string;
+  readonly source?: string;
+  readonly rules?: true;
   readonly send?: true;
   readonly verbose?: true;
 }
 
-const marks = { passed: '✓', dropped: '✗', unreached: '·' } as const;
+const marks = { passed: '✓', dropped: '✗', unknown: '?', unreached: '·' } as const;
 
-/** Prints the way of a packet. @returns 0 if it is delivered and a real one, if sent, has arrived; otherwise 1 */
+/** Prints the way of a packet. @returns 0 if it works and a real one, if sent, has arrived; otherwise 1 */
 export async function trace(
   cli: Cli,
   asked: { lab: string; from: string; to: string },
@@ -22,18 +24,31 @@ export async function trace(
   await needEngine(cli);
   const result = await cli.client.call(
     'network.trace',
-    { ...asked, ...packet, send: options.send === true },
+    {
+      ...asked,
+      ...packet,
+      send: options.send === true,
+      ...(options.rules && { rules: true }),
+      ...(options.source !== undefined && { source: options.source }),
+    },
     cli.signal,
   );
-  const { simulation, hops, headline, sent } = result;
+  const { simulation, hops, answer, headline, sent } = result;
+  const rows = (way: readonly Hop[]) => table(way.map((hop) => [marks[hop.state], hop.name, kindOf(hop), hop.text]));
   print(cli, 'trace', result, () => [
     ...(options.verbose && simulation !== null ? [`${simulation.node}$ ${simulation.command}`, simulation.output] : []),
-    ...table(hops.map((hop) => [marks[hop.state], hop.name, kindOf(hop), hop.text])),
+    ...rows(hops),
+    ...(answer.length === 0
+      ? []
+      : stopOf(answer) === undefined
+        ? ['The answer gets back.']
+        : ['The answer:', ...rows(answer)]),
     `${headline} (simulated).`,
     ...(sent === null ? [] : [sent.text]),
-    ...warningsOf(hops),
+    ...warningsOf([...hops, ...answer]),
+    ...(result.rulesMayDiffer ? ['`--rules` asks whether the rules would let it through.'] : []),
   ]);
-  return result.delivered && (sent === null || sent.arrived === true) ? 0 : 1;
+  return result.verdict === 'works' && (sent === null || sent.arrived === true) ? 0 : 1;
 }
 
 const kindOf = ({ kind, node }: Hop) => (node === null ? kind : `${kind} on ${node}`);

@@ -165,11 +165,12 @@ export const guides: Readonly<Record<string, Guide>> = {
   },
   trace: {
     notes: [
-      'Without `--tcp` or `--udp` the packet is a ping. The exit code is 0 if it is delivered, and 1 if not. With `--send`, the real packet must arrive, too.',
+      'Without `--tcp` or `--udp` the packet is a ping. The exit code is 0 if it is delivered and its answer gets back, and 1 if not or if that is not known. UDP needs no answer. With `--send`, the real packet must arrive, too.',
     ],
     examples: {
       'trace demo vm1 vm2': 'a ping between two ports',
       'trace demo web-1 db-1 --tcp 5432 --send': 'simulated, and for real',
+      'trace demo web-1 db-1 --tcp 22 --rules': 'only the rules, also for unbound ports',
       'trace demo web-1 203.0.113.1': 'to an address outside',
     },
   },

@@ -1,5 +1,5 @@
 import { connectionsOf, type Connection, type OwnedPort } from '../../../shared/network/graph.ts';
-import type { LogicalNetwork, LogicalRouter, LogicalSwitch } from '../../../shared/network/network.ts';
+import type { LogicalNetwork, LogicalRouter, LogicalSwitch, Named } from '../../../shared/network/network.ts';
 
 /** Something that can be selected. */
 export type NetworkObject =
@@ -17,8 +17,7 @@ export interface Indexed extends LogicalNetwork {
 }
 
 /** The row of the Northbound that an object is. */
-export const rowOf = (object: NetworkObject): { readonly id: string; readonly name: string } =>
-  object.port ?? object.owner;
+export const rowOf = (object: NetworkObject): Named => object.port ?? object.owner;
 
 /** Takes time in proportion to the number of ports. */
 export function indexed(network: LogicalNetwork): Indexed {

@@ -28,11 +28,12 @@ function textsOf(
   { kind, owner, port }: NetworkObject,
   groupsOf: ReadonlyMap<string, readonly string[]>,
 ): readonly string[] {
-  if (kind === 'switch' && port !== null) return [port.name, port.mac ?? '', ...port.ips];
+  if (kind === 'switch' && port !== null) return [port.name, port.alias ?? '', port.mac ?? '', ...port.ips];
   if (kind === 'router' && port !== null)
     return [port.name, port.mac, ...port.networks, ...port.networks.map(withoutLength)];
-  const balancers = withIds(network.loadBalancers, owner.loadBalancers).flatMap(({ name, vips }) => [
+  const balancers = withIds(network.loadBalancers, owner.loadBalancers).flatMap(({ name, alias = '', vips }) => [
     name,
+    alias,
     ...vips.map(({ vip }) => vip),
   ]);
   const own =
@@ -46,5 +47,5 @@ function textsOf(
           ...owner.nat.map(({ externalIp }) => externalIp),
           ...owner.routes.filter((route) => route.kind === 'static').map(({ prefix }) => prefix),
         ];
-  return [owner.name, ...own, ...balancers];
+  return [owner.name, owner.alias ?? '', ...own, ...balancers];
 }

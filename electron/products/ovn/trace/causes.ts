@@ -2,11 +2,9 @@ import { isDisabled, type OwnedPort } from '../../../../shared/network/graph.ts'
 import { titleOf, type LogicalNetwork } from '../../../../shared/network/network.ts';
 import type { UnparsedRule } from '../../../../shared/network/trace.ts';
 import { contains } from '../../../lib/ip.ts';
+import { ipsOf, type Ports } from './ends.ts';
 import { aclTitle, asksForMac, hasMatchOf } from './explain-passage.ts';
-import { ipsOf } from './probe.ts';
 import type { Passage, Unparsed } from './trace-output.ts';
-
-type Ports = ReadonlyMap<string, OwnedPort>;
 
 /** The name of the router behind a port, if it is disabled. ovn-northd leaves such a router out of the Southbound. */
 export function disabledRouterBehind(ports: Ports, name: string): string | null {
@@ -49,11 +47,16 @@ export function disabledCause(
 const lastValue = ({ flows }: Passage, action: RegExp) =>
   flows.flatMap(({ actions }) => action.exec(actions)?.[1] ?? []).at(-1);
 
+/** The port to which a router has routed a packet, and the address of the next hop there. */
+export function routedTo(passage: Passage, destination: string): { readonly out?: string; readonly address: string } {
+  const out = lastValue(passage, /^outport = "(?:cr-)?(.*)";$/m);
+  const register = lastValue(passage, /^(?:xx)?reg0 = (ip[46]\.dst|[\da-f.:]+);$/m) ?? '';
+  return { ...(out !== undefined && { out }), address: register.startsWith('ip') ? destination : register };
+}
+
 /** The name of the port that has the next hop of a router, or that leads to the router which has it. */
 function nextHopOf(ports: Ports, passage: Passage, destination: string): string | undefined {
-  const out = lastValue(passage, /^outport = "(.*)";$/m);
-  const register = lastValue(passage, /^(?:xx)?reg0 = (ip[46]\.dst|[\da-f.:]+);$/m) ?? '';
-  const address = register.startsWith('ip') ? destination : register;
+  const { out, address } = routedTo(passage, destination);
   const hasIt = (name: string | null) => {
     const one = ports.get(name ?? '');
     return one !== undefined && ipsOf(one).some((ip) => contains(ip, address));

@@ -23,15 +23,17 @@ interface Finding {
 /**
  * Rows are found by what their flows say. `stage-hint` would not do: equal flows of several switches are one row, whose hint names only one ACL.
  * @param leaves the port by which the packet left; null if it did not
+ * @param title what to call a port
  */
 export function explainPassage(
   network: LogicalNetwork,
   at: OwnedPort,
   passage: Passage,
   leaves: string | null,
+  title: (port: string) => string,
 ): Explanation {
   const findings = passage.flows.flatMap((flow) => {
-    const own = at.kind === 'router' ? routerFinding(at.owner, flow) : aclFinding(network, at.owner.acls, flow);
+    const own = at.kind === 'router' ? routerFinding(at.owner, flow, title) : aclFinding(network, at.owner.acls, flow);
     return own ?? balancerFinding(network, at.owner.loadBalancers, flow) ?? [];
   });
   const matched = [...new Set(findings.flatMap(({ id }) => id ?? []))];
@@ -43,7 +45,7 @@ export function explainPassage(
   const passed = findings.filter(({ drops }) => drops !== true);
   if (passed.length === 0) {
     const lookup = passage.flows.findLast(({ stage }) => /l2_lkup|l2_unknown/.test(stage));
-    return { text: `Forwards to ${leaves}`, stage: lookup?.stage ?? null, matched };
+    return { text: `Forwards to ${title(leaves)}`, stage: lookup?.stage ?? null, matched };
   }
   return {
     text: [...new Set(passed.map(({ text }) => text))].join('. '),
@@ -91,7 +93,11 @@ function aclFinding(
   return { id: acl.id, stage, text: `${aclTitle(acl)} ${does ?? 'allows the packet'}`, drops: isDropping(acl) };
 }
 
-function routerFinding(router: LogicalRouter, { stage, priority, match, actions }: MatchedFlow): Finding | null {
+function routerFinding(
+  router: LogicalRouter,
+  { stage, priority, match, actions }: MatchedFlow,
+  title: (port: string) => string,
+): Finding | null {
   const drops = /^drop;$/m.test(actions);
   const [, prefix] = /ip[46]\.(?:dst|src) == ([\da-f.:]+\/\d+)/.exec(match) ?? [];
   if (stage === 'lr_in_ip_routing' && prefix !== undefined) {
@@ -101,7 +107,7 @@ function routerFinding(router: LogicalRouter, { stage, priority, match, actions 
     const via = route?.kind === 'static' && route.nextHop !== null && port !== undefined ? ` via ${route.nextHop}` : '';
     const text = drops
       ? `The route for ${prefix} discards the packet`
-      : `Routes ${prefix} to ${port ?? 'one of several next hops'}${via}`;
+      : `Routes ${prefix} to ${port === undefined ? 'one of several next hops' : title(port)}${via}`;
     return { id: route?.id ?? null, stage, text, drops };
   }
   const policy = router.policies.find(

@@ -18,7 +18,7 @@ function traced(file: string, from: string, to: string, disabled?: string) {
   ) as LogicalNetwork;
   const probe = probeOf(network, { from, to, protocol: 'icmp' });
   const output = recorded('warnings.txt') + recorded(`${file}.txt`);
-  return { network, probe, hops: hopsOf(network, [], probe, readTrace(output), readUnparsed(output)) };
+  return { network, probe, hops: hopsOf(network, [], probe, readTrace(output), { unparsed: readUnparsed(output) }) };
 }
 
 test.each([

@@ -1,5 +1,5 @@
 import type { TunnelView } from '../../../../shared/model/lab.ts';
-import { portsByName, type OwnedPort } from '../../../../shared/network/graph.ts';
+import { portsByName, portTitle, type OwnedPort } from '../../../../shared/network/graph.ts';
 import {
   titleOf,
   type ChassisPlace,
@@ -8,30 +8,41 @@ import {
   type SwitchPort,
 } from '../../../../shared/network/network.ts';
 import type { Hop } from '../../../../shared/network/trace.ts';
-import { disabledCause, disabledRouterBehind, unparsedAt } from './causes.ts';
-import { answersPing, expires, explainPassage } from './explain-passage.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
+import { disabledCause, disabledRouterBehind, routedTo, unparsedAt } from './causes.ts';
+import type { Ports } from './ends.ts';
+import { answersPing, asksForMac, expires, explainPassage } from './explain-passage.ts';
 import { isIpv6 } from '../../../lib/ip.ts';
-import type { Probe } from './probe.ts';
+import { groupMac, type Probe } from './probe.ts';
 import type { Passage, Unparsed } from './trace-output.ts';
 
-/** A hop as if the packet had come so far. `stops`: it ends here. */
-type Draft = Omit<Hop, 'state'> & { readonly stops: boolean };
+/** A hop as if the packet had come so far. `stops`: it ends here, or may. */
+type Draft = Omit<Hop, 'state'> & { readonly stops: boolean | 'maybe' };
+
+interface Known {
+  readonly unparsed?: readonly Unparsed[];
+  /** Why the flows of a passage may not be those of the real packet. */
+  readonly doubt?: (passage: Passage) => string | null;
+}
 
 const plain = { node: null, inPort: null, outPort: null, stage: null, matched: [] } as const;
 
 /**
  * The way of a packet. ovn-trace only knows the logical flows: it delivers to unbound ports, and through dead gateways and tunnels.
+ * @param tunnels null to ask only the rules
  * @param passages empty if the workload would not find its next hop
  */
 export function hopsOf(
   network: LogicalNetwork,
-  tunnels: readonly TunnelView[],
+  tunnels: readonly TunnelView[] | null,
   probe: Probe,
   passages: readonly Passage[],
-  unparsed: readonly Unparsed[] = [],
+  { unparsed = [], doubt = () => null }: Known = {},
 ): readonly Hop[] {
   const ports = portsByName(network);
-  let drafts = [sender(probe)];
+  const onlyRules = tunnels === null;
+  const isForGroup = groupMac(probe.from.owner, probe.destination) !== null;
+  let drafts = [sender(ports, probe, onlyRules)];
   if ('missing' in probe.next) {
     const { owner, port } = probe.from;
     drafts.push({
@@ -57,11 +68,23 @@ export function hopsOf(
         ? disabledCause(ports, passages.slice(0, index + 1), { mac: probe.next.mac, ip: probe.destination })
         : null;
     const rules = unparsedAt(network, at, unparsed);
+    const unsure = doubt(passage);
+    const { node, fault } = placeOf(at, passage);
+    const down = onlyRules ? null : fault;
+    const outside =
+      disabled === null && down === null && asksForMac(passage) ? beyondRouter(ports, passage, probe, onlyRules) : null;
     drafts.push({
-      ...crossing(network, at, passage, leaves),
-      ...(disabled === null ? {} : { text: `${disabled} is disabled` }),
+      ...crossing(network, ports, passage, at, leaves),
+      node,
+      ...(down === null ? {} : { text: down, stops: true }),
+      ...(disabled === null ? {} : { text: `${portTitle(ports, disabled)} is disabled` }),
+      ...(unsure === null ? {} : { text: unsure, stops: 'maybe' }),
       ...(rules.length === 0 ? {} : { unparsed: rules }),
+      ...outside?.router,
     });
+    if (isForGroup && leaves !== null)
+      return settled([...drafts.slice(0, -1), ...flooded(ports, probe, passage, drafts)]);
+    if (outside !== null && outside.rest.length > 0) return settled([...drafts, ...outside.rest]);
     if (expires(passage)) drafts = oneRound(drafts);
     end = ports.get(leaves ?? passage.egress.at(-1) ?? '') ?? null;
     if (wanted !== undefined && end?.kind === 'switch' && end.port.peer === null) break;
@@ -73,14 +96,61 @@ export function hopsOf(
     const text = router === null ? `${last.outPort} is not connected to anything` : `${router} is disabled`;
     drafts[drafts.length - 1] = { ...last, text, stops: true };
   }
-  if (destination?.kind === 'switch') drafts.push(receiver(destination.port));
-  const hops = withTunnels(network, tunnels, drafts);
-  const stop = hops.findIndex(({ stops }) => stops);
-  return hops.map(({ stops, ...hop }, index) => {
+  const isGuessed = 'mac' in probe.next && probe.next.isGuessed === true && !probe.isAnswer;
+  if (isGuessed && !onlyRules && last?.stops === false) {
+    const text = `No port has ${probe.destination}. The packet only goes on if a host that OVN does not know has that address`;
+    drafts[drafts.length - 1] = { ...last, text, stops: 'maybe' };
+  }
+  if (destination?.kind === 'switch') drafts.push(receiver(destination.port, probe, onlyRules));
+  return settled(onlyRules ? drafts : withTunnels(network, tunnels, drafts));
+}
+
+function settled(drafts: readonly Draft[]): readonly Hop[] {
+  const stop = drafts.findIndex(({ stops }) => stops !== false);
+  return drafts.map(({ stops, ...hop }, index) => {
     if (stop === -1 || index < stop) return { ...hop, state: 'passed' };
-    if (index === stop) return { ...hop, state: 'dropped' };
-    return { ...hop, state: 'unreached', text: hop.kind === 'port' && !stops ? 'Not reached' : hop.text };
+    if (index === stop) return { ...hop, state: stops === 'maybe' ? 'unknown' : 'dropped' };
+    return { ...hop, state: 'unreached', text: hop.kind === 'port' && stops === false ? 'Not reached' : hop.text };
   });
+}
+
+/** The last hop of a broadcast: its switch, which gives it to many ports, or answers it itself. */
+function flooded(ports: Ports, { from }: Probe, { outputs }: Passage, drafts: readonly Draft[]): readonly Draft[] {
+  const names = outputs.map((name) => portTitle(ports, name));
+  const few = names.length <= 4 ? names : [...names.slice(0, 3), `${names.length - 3} others`];
+  const text = outputs.includes(from.port.name) ? 'OVN answers the packet itself' : `Floods it to ${listed(few)}`;
+  return drafts.slice(-1).map((draft) => ({ ...draft, text, outPort: null }));
+}
+
+/**
+ * ovn-trace ends where a router asks for a MAC address. Null if only ports of OVN could answer, since it would know theirs. The rules allow the
+ * rest of the way if the next switch has no ACLs, and the sender of a packet will answer for its own address.
+ */
+function beyondRouter(ports: Ports, passage: Passage, probe: Probe, onlyRules: boolean) {
+  const { out = '', address } = routedTo(passage, probe.destination);
+  const link = [...ports.values()].find(({ port }) => port.peer === out);
+  const next = link?.kind === 'switch' ? link.owner : undefined;
+  const isSender = probe.isAnswer === true && probe.to?.kind === 'switch' && probe.to.owner === next;
+  const open = next?.ports.find((one) => (isSender ? one === probe.to?.port : one.addresses.includes('unknown')));
+  if (link === undefined || next === undefined || open === undefined) return null;
+  const asks = `Routes it to ${portTitle(ports, out)}, and asks for the MAC address of ${address}`;
+  if (next.acls.length > 0 || !(onlyRules || (isSender && address === probe.destination)))
+    return {
+      router: { text: `${asks}. The packet only goes on if that host answers`, stops: 'maybe' } as const,
+      rest: [],
+    };
+  const hop = {
+    ...plain,
+    kind: 'switch',
+    id: next.id,
+    name: titleOf(next),
+    inPort: link.port.name,
+    outPort: open.name,
+  } as const;
+  return {
+    router: { text: asks, outPort: out, stops: false },
+    rest: [{ ...hop, text: 'Has no ACLs', stops: false }, receiver(open, probe, onlyRules)],
+  };
 }
 
 /** Leaves out the repeated rounds of a packet whose TTL has run out at the last hop. */
@@ -96,23 +166,40 @@ function oneRound(drafts: readonly Draft[]): Draft[] {
   return [...drafts.slice(0, visits[1]), { ...last, text: `Loop ${where}, until the TTL runs out` }];
 }
 
-function sender({ from: { port }, protocol, destination, port: number }: Probe): Draft {
-  const address = isIpv6(destination) ? `[${destination}]:${number}` : `${destination}:${number}`;
+function sender(ports: Ports, probe: Probe, onlyRules: boolean): Draft {
+  const {
+    from: { port },
+    protocol,
+    source,
+    destination,
+  } = probe;
+  const address = isIpv6(destination) ? `[${destination}]:${probe.port}` : `${destination}:${probe.port}`;
   const does = {
     icmp: `Pings ${destination}`,
     tcp: `Opens a connection to ${address}`,
     udp: `Sends UDP to ${address}`,
   };
-  return portHop(port, does[protocol]);
+  const text = probe.isAnswer ? `Answers to ${destination}` : does[protocol];
+  const router = ports.get(port.peer ?? '');
+  if (router !== undefined)
+    return { ...plain, kind: router.kind, id: router.owner.id, name: titleOf(router.owner), text, stops: false };
+  const where =
+    port.type === 'localnet' ? ` from ${source}, outside` : port.ips.includes(source) ? '' : ` from ${source}`;
+  return portHop(port, `${text}${where}`, onlyRules);
 }
 
-function receiver(port: SwitchPort): Draft {
+function receiver(port: SwitchPort, { isAnswer }: Probe, onlyRules: boolean): Draft {
   const provider = port.options['network_name'] ?? '';
-  return portHop(port, port.type === 'localnet' ? `Leaves OVN to the network ${provider}` : 'Receives the packet');
+  const text =
+    port.type === 'localnet'
+      ? `Leaves OVN to the network ${provider}`
+      : `Receives the ${isAnswer ? 'answer' : 'packet'}`;
+  return portHop(port, text, onlyRules);
 }
 
-function portHop(port: SwitchPort, text: string): Draft {
-  const { id, name, state, boundTo } = port;
+function portHop(port: SwitchPort, text: string, onlyRules: boolean): Draft {
+  const { id, state, boundTo } = port;
+  const name = titleOf(port);
   const faults = {
     unbound: `${name} is not bound to any node`,
     disabled: `${name} is disabled`,
@@ -120,14 +207,21 @@ function portHop(port: SwitchPort, text: string): Draft {
     'node-down': `${name} is on ${boundTo?.node}, which does not run`,
     unknown: `It is unknown whether ${name} is up, because the Southbound does not respond`,
   };
-  const fault = state === null || state === 'up' ? null : faults[state];
-  return { ...plain, kind: 'port', id, name, node: boundTo?.node ?? null, text: fault ?? text, stops: fault !== null };
+  const fault = state === null || state === 'up' || (onlyRules && state !== 'disabled') ? null : faults[state];
+  const stops = fault !== null && (state === 'unknown' ? 'maybe' : true);
+  return { ...plain, kind: 'port', id, name, node: boundTo?.node ?? null, text: fault ?? text, stops };
 }
 
-function crossing(network: LogicalNetwork, at: OwnedPort, passage: Passage, leaves: string | null): Draft {
+function crossing(
+  network: LogicalNetwork,
+  ports: Ports,
+  passage: Passage,
+  at: OwnedPort,
+  leaves: string | null,
+): Draft {
   const { kind, owner } = at;
   const hop = {
-    ...explainPassage(network, at, passage, leaves),
+    ...explainPassage(network, at, passage, leaves, (name) => portTitle(ports, name)),
     kind,
     id: owner.id,
     name: titleOf(owner),
@@ -136,19 +230,18 @@ function crossing(network: LogicalNetwork, at: OwnedPort, passage: Passage, leav
     node: null,
     stops: leaves === null,
   };
-  if (at.kind === 'switch') return hop;
+  return kind === 'router' && answersPing(passage) ? { ...hop, text: 'Answers the ping', stops: false } : hop;
+}
+
+/** The gateway chassis on which a router handles the packet, and why it cannot. */
+function placeOf(at: OwnedPort, passage: Passage): { readonly node: string | null; readonly fault: string | null } {
+  if (at.kind === 'switch') return { node: null, fault: null };
   const gateway = at.owner.ports.find(({ name }) => name === passage.gateway);
-  const place: ChassisPlace | null = at.owner.pinnedTo ?? (gateway === undefined ? null : carrierOf(gateway));
-  const located = { ...hop, node: place?.node ?? null };
-  if (place === null && gateway !== undefined)
-    return { ...located, text: `No chassis has claimed the gateway ${gateway.name}`, stops: true };
-  if (place?.runs === false)
-    return {
-      ...located,
-      text: `Its gateway chassis ${place.chassis} ${place.node === null ? 'does not exist' : 'does not run'}`,
-      stops: true,
-    };
-  return answersPing(passage) ? { ...located, text: 'Answers the ping', stops: false } : located;
+  const place = at.owner.pinnedTo ?? (gateway === undefined ? null : carrierOf(gateway));
+  if (place === null)
+    return { node: null, fault: gateway === undefined ? null : `No chassis has claimed the gateway ${gateway.name}` };
+  const why = `Its gateway chassis ${place.chassis} ${place.node === null ? 'does not exist' : 'does not run'}`;
+  return { node: place.node, fault: place.runs ? null : why };
 }
 
 /** The nodes choose a gateway by BFD. The Southbound only records that, up to an election later if the failed node was its leader. */
@@ -171,7 +264,7 @@ function withTunnels(
   return drafts.map((draft) => {
     const [from, to] = [here, draft.node];
     here = bridged.has(draft.id) ? null : (to ?? here);
-    if (from === null || to === null || from === to || draft.stops) return draft;
+    if (from === null || to === null || from === to || draft.stops !== false) return draft;
     const ends = [from, to];
     const isDown = tunnels.some((one) => one.state === 'down' && ends.includes(one.from) && ends.includes(one.to));
     return isDown ? { ...draft, text: `The tunnel between ${from} and ${to} is down`, stops: true } : draft;

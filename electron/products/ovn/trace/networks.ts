@@ -1,18 +1,22 @@
 import { shellLine } from '../../../../shared/text/shell-line.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { LogicalFlows, LogicalNetwork, LogicalFlow } from '../../../../shared/network/network.ts';
+import {
+  titleOf,
+  type LogicalFlows,
+  type LogicalNetwork,
+  type LogicalFlow,
+} from '../../../../shared/network/network.ts';
 import type { Hop, SentPacket, Trace, TraceInput } from '../../../../shared/network/trace.ts';
 import type { Engine } from '../../../engines/engine.ts';
 import type { Found, FoundNode } from '../../../engines/found.ts';
+import { explainKill, killedCode } from '../../../nodes/out-of-memory.ts';
 import { asksForMac } from './explain-passage.ts';
-import { hopsOf } from './hops.ts';
+import { follow, type Followed } from './follow.ts';
 import { postsOf } from './posts.ts';
 import { probeOf, type Probe } from './probe.ts';
 import { sendPacket, type Arrival } from './send-packet.ts';
 import { notSent, sentWords } from './sent-words.ts';
-import { simulate } from './simulate.ts';
-import { readUnparsed } from './trace-output.ts';
 import { knownRecipeOf, type Catalogue } from '../../../recipes/catalogue.ts';
 
 /** Milliseconds to wait for the databases, and for a program that reads the whole Southbound. */
@@ -57,23 +61,23 @@ export class Networks {
   }
 
   async trace(lab: string, asked: TraceInput, signal: AbortSignal): Promise<Trace> {
-    const seen = await this.#see(lab, { warnings: true });
+    const onlyRules = asked.rules === true;
+    if (onlyRules && asked.send === true)
+      throw new LabError('input/invalid', 'A real packet cannot ask only the rules.', { field: 'rules' });
+    const seen = await this.#see(lab, onlyRules ? {} : { warnings: true });
     const probe = probeOf(seen.network, asked);
-    let { passages, ...simulated } = await this.#simulate(seen, probe, signal);
+    let { passages, ...simulated } = await this.#follow(seen, probe, onlyRules, signal);
     let sent: SentPacket | null = null;
     if (asked.send === true) {
       const arrival = await this.#send(seen, probe, simulated.hops, signal);
       // The real packet has made the router learn the address that it was missing.
-      if (passages.some(asksForMac)) ({ passages, ...simulated } = await this.#simulate(seen, probe, signal));
+      if (passages.some(asksForMac)) ({ passages, ...simulated } = await this.#follow(seen, probe, onlyRules, signal));
       sent =
         typeof arrival === 'object' && 'why' in arrival
           ? notSent(arrival.why)
           : sentWords(seen.network, simulated.hops, probe, arrival);
     }
-    const dropped = simulated.hops.find(({ state }) => state === 'dropped');
     const { protocol, port, source, destination } = probe;
-    const headline =
-      dropped === undefined ? `Delivered to ${simulated.hops.at(-1)?.name}` : `Dropped at ${dropped.name}`;
     return {
       from: probe.from.port.name,
       to: asked.to,
@@ -81,8 +85,7 @@ export class Networks {
       destination,
       protocol,
       port,
-      delivered: dropped === undefined,
-      headline,
+      onlyRules,
       ...simulated,
       at: Date.now(),
       sent,
@@ -104,21 +107,22 @@ export class Networks {
     return { view, network, running: (await labs.find(lab)).nodes.filter(({ state }) => state === 'running') };
   }
 
-  async #simulate(seen: Seen, probe: Probe, signal: AbortSignal) {
+  #follow(seen: Seen, probe: Probe, onlyRules: boolean, signal: AbortSignal): Promise<Followed> {
     const ovnTrace = async (words: readonly string[]) => {
       const { stdout, stderr, ...ran } = await this.#askSouthbound(seen, 'ovn-trace', words, signal);
       return { ...ran, output: stderr + stdout };
     };
-    const { passages, simulation } = await simulate(seen.network, probe, ovnTrace);
-    const unparsed = readUnparsed(simulation?.output ?? '');
-    return { passages, simulation, hops: hopsOf(seen.network, seen.view.tunnels, probe, passages, unparsed) };
+    return follow(seen.network, onlyRules ? null : seen.view.tunnels, probe, ovnTrace);
   }
 
   async #send(seen: Seen, probe: Probe, hops: readonly Hop[], signal: AbortSignal): Promise<Arrival | { why: string }> {
-    const { name, boundTo } = probe.from.port;
+    const { boundTo, type } = probe.from.port;
+    const name = titleOf(probe.from.port);
+    if (type === 'localnet') return { why: 'the packet comes from outside the lab' };
     const from = seen.running.find(({ node }) => node === boundTo?.node);
     if (from === undefined) return { why: `${name} is not on a running node` };
     if ('missing' in probe.next) return { why: `${name} would not find the MAC address of the next hop` };
+    if (probe.next.isGuessed) return { why: `the MAC address of ${probe.destination} is not known` };
     const posts = postsOf(seen.network, probe, hops, seen.running);
     return sendPacket(this.parts.engine, { probe, nextMac: probe.next.mac, from }, posts, signal);
   }
@@ -136,6 +140,7 @@ export class Networks {
     const { exitCode, stdout, stderr, timedOut } = await this.parts.engine.exec(on.id, words, { timeout, signal });
     if (timedOut)
       throw new LabError('command/timeout', `${program} on ${on.node} did not finish within ${timeout / 1000} s.`);
+    if (exitCode === killedCode) throw await explainKill(this.parts.engine, on, program, signal);
     if (exitCode !== 0)
       throw new LabError('command/failed', `${program} on ${on.node} ended with exit code ${exitCode}.`, {
         detail: stderr,

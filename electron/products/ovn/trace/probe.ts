@@ -1,37 +1,50 @@
 import { randomInt } from 'node:crypto';
-import { LabError } from '../../../../shared/errors.ts';
 import { portsByName, type OwnedPort } from '../../../../shared/network/graph.ts';
-import {
-  titleOf,
-  withoutLength,
-  type LogicalNetwork,
-  type LogicalSwitch,
-  type SwitchPort,
-} from '../../../../shared/network/network.ts';
+import { titleOf, type LogicalNetwork, type LogicalSwitch } from '../../../../shared/network/network.ts';
 import type { TraceInput } from '../../../../shared/network/trace.ts';
-import { contains, endpointOf, isAddress, isIpv6 } from '../../../lib/ip.ts';
+import { bytesOf, contains, isAddress, isBroadcastOf, isIpv6, isMulticast } from '../../../lib/ip.ts';
+import {
+  freeAddress,
+  invalid,
+  ipsOf,
+  portNamed,
+  routersOn,
+  senderOf,
+  unknownPort,
+  virtualAddresses,
+  type Ports,
+  type Sender,
+} from './ends.ts';
 
-/** The packet that a workload would send. */
-export interface Probe {
-  readonly from: { readonly owner: LogicalSwitch; readonly port: SwitchPort };
-  /** The port that has the destination address, if any has. */
-  readonly to: OwnedPort | null;
+/** The headers of a packet, apart from the MAC address of its next hop. */
+export interface Packet {
   readonly protocol: TraceInput['protocol'];
   readonly sourceMac: string;
   readonly source: string;
   readonly sourcePort: number;
   readonly destination: string;
   readonly port: number | null;
-  /** The MAC address of the next hop, or why a workload would not find one. */
-  readonly next: { readonly mac: string } | { readonly missing: string };
+  /** It is the reply to a ping, a SYN-ACK, or UDP that goes back. */
+  readonly isAnswer?: true;
 }
 
-/** The headers of a packet, apart from the MAC address of its next hop. */
-export type Packet = Pick<Probe, 'protocol' | 'sourceMac' | 'source' | 'sourcePort' | 'destination' | 'port'>;
+/** The packet that a workload would send. */
+export interface Probe extends Packet {
+  readonly from: Sender;
+  /** The port that has the destination address, if any has. */
+  readonly to: OwnedPort | null;
+  /**
+   * The MAC address of the next hop, or why a workload would not find one. `isGuessed`: no port has the destination, but a host that OVN does not
+   * know can have it.
+   */
+  readonly next: { readonly mac: string; readonly isGuessed?: true } | { readonly missing: string };
+}
 
-/** The addresses of a port, without prefix lengths. */
-export const ipsOf = (one: OwnedPort): readonly string[] =>
-  one.kind === 'switch' ? one.port.ips : one.port.networks.map(withoutLength);
+/** Locally administered addresses for hosts that OVN does not know. */
+const strangers = { sender: '02:00:00:ff:ff:01', receiver: '02:00:00:ff:ff:02' } as const;
+
+/** RFC 2131, 4.1. */
+const dhcp = { server: 67, client: 68 } as const;
 
 /** @throws LabError 'input/*' if there is no such port, or the addresses or the port number do not fit */
 export function probeOf(network: LogicalNetwork, asked: TraceInput): Probe {
@@ -39,85 +52,95 @@ export function probeOf(network: LogicalNetwork, asked: TraceInput): Probe {
   if ((protocol === 'icmp') !== (port === null))
     throw invalid('port', port === null ? `${protocol.toUpperCase()} needs a port.` : 'A ping has no port.');
   const ports = portsByName(network);
-  const from = senderOf(ports, asked.from);
-  const named = ports.get(asked.to);
+  const from = senderOf(network, ports, asked);
+  const named = portNamed(ports, 'to', asked.to);
   if (named === undefined && !isAddress(asked.to)) throw unknownPort('to', asked.to);
-  const sources = isAddress(asked.from) && !ports.has(asked.from) ? [asked.from] : from.port.ips;
   const targets = named === undefined ? [asked.to] : ipsOf(named);
   if (targets.length === 0) throw invalid('to', `${asked.to} has no IP address.`, 'Give the address to send to.');
+  const isDhcp = protocol === 'udp' && port === dhcp.server;
+  const sources = sourcesOf(network, ports, from, asked, isDhcp);
   const pairs = targets.flatMap((to) =>
     sources.filter((one) => isIpv6(one) === isIpv6(to)).map((one) => [one, to] as const),
   );
   const [source, destination] = pairs.find(([one]) => !isIpv6(one)) ?? pairs[0] ?? [];
+  const title = titleOf(from.port);
   if (source === undefined || destination === undefined)
-    throw invalid('to', `${from.port.name} and ${asked.to} have no addresses of the same IP version.`);
-  if (contains(source, destination)) throw invalid('to', `${destination} is the address of ${from.port.name} itself.`);
+    throw invalid('to', `${title} and ${asked.to} have no addresses of the same IP version.`);
+  if (contains(source, destination)) throw invalid('to', `${destination} is the address of ${title} itself.`);
   const owners = [...ports.values()].filter((one) => ipsOf(one).some((ip) => contains(ip, destination)));
   return {
     from,
     to: named ?? owners.find(({ owner }) => owner === from.owner) ?? (owners.length === 1 ? (owners[0] ?? null) : null),
     protocol,
-    sourceMac: from.port.mac,
+    sourceMac: from.port.mac ?? strangers.sender,
     source,
-    sourcePort: randomInt(32_768, 61_000),
+    sourcePort: isDhcp ? dhcp.client : randomInt(32_768, 61_000),
     destination,
     port,
-    next: nextHop(network, ports, from.owner, { source, destination }),
+    next: nextHop(network, ports, from, { source, destination }),
   };
 }
 
-function senderOf(ports: ReadonlyMap<string, OwnedPort>, name: string) {
-  const byAddress = [...ports.values()].filter((one) => ipsOf(one).some((ip) => contains(ip, name)));
-  if (!ports.has(name) && byAddress.length > 1)
-    throw invalid(
-      'from',
-      `${byAddress.map(({ port }) => port.name).join(' and ')} have ${name}.`,
-      'Give the name of one.',
-    );
-  const found = ports.get(name) ?? byAddress[0];
-  if (found === undefined) throw unknownPort('from', name);
-  if (found.kind === 'router' || found.port.peer !== null)
-    throw invalid('from', `${found.port.name} connects a router or switch. A trace starts at the port of a workload.`);
-  const { mac, ips } = found.port;
-  if (mac === null || ips.length === 0)
-    throw invalid(
-      'from',
-      `${found.port.name} has no MAC and IP address to send from.`,
-      'Set them with `ovn-nbctl lsp-set-addresses`.',
-    );
-  return { owner: found.owner, port: { ...found.port, mac } };
+function sourcesOf(
+  network: LogicalNetwork,
+  ports: Ports,
+  from: Sender,
+  asked: TraceInput,
+  isDhcp: boolean,
+): readonly string[] {
+  if (asked.source !== undefined && !isAddress(asked.source))
+    throw invalid('source', `"${asked.source}" is no IP address.`);
+  if (asked.source !== undefined) return [asked.source];
+  // A client that asks everybody has no address yet.
+  if (isDhcp && asked.to === '255.255.255.255') return ['0.0.0.0'];
+  if (isAddress(asked.from) && !ports.has(asked.from)) return [asked.from];
+  if (from.port.ips.length > 0) return from.port.ips;
+  const free = freeAddress(network, ports, from.owner, asked.to);
+  if (free !== null) return [free];
+  throw invalid('from', `${titleOf(from.port)} has no IP address to send from.`, 'Give one with `--source`.');
+}
+
+/** The MAC address of a packet for all ports of a switch, or for a group (RFC 1112, 6.4; RFC 2464, 7). Null if it is for one. */
+export function groupMac(on: LogicalSwitch, address: string): string | null {
+  if (address === '255.255.255.255' || on.subnets.some((one) => isBroadcastOf(one, address)))
+    return 'ff:ff:ff:ff:ff:ff';
+  if (!isMulticast(address)) return null;
+  const bytes = bytesOf(address);
+  const mac = isIpv6(address)
+    ? [0x33, 0x33, ...bytes.slice(-4)]
+    : [1, 0, 0x5e, (bytes[1] ?? 0) & 0x7f, ...bytes.slice(2)];
+  return mac.map((byte) => byte.toString(16).padStart(2, '0')).join(':');
 }
 
 /** What ARP or neighbour discovery would find: the destination itself if it is on the switch, otherwise a router. */
-function nextHop(
+export function nextHop(
   network: LogicalNetwork,
-  ports: ReadonlyMap<string, OwnedPort>,
-  on: LogicalSwitch,
-  { source, destination }: Pick<Probe, 'source' | 'destination'>,
+  ports: Ports,
+  { owner: on, port: own }: Sender,
+  { source, destination }: Pick<Packet, 'source' | 'destination'>,
 ): Probe['next'] {
   const isIt = (address: string) => contains(address, destination);
-  const direct = on.ports.find(({ ips, mac }) => mac !== null && ips.some(isIt))?.mac;
+  const direct = groupMac(on, destination) ?? on.ports.find(({ ips, mac }) => mac !== null && ips.some(isIt))?.mac;
   if (direct !== undefined && direct !== null) return { mac: direct };
-  const routers = on.ports.flatMap(({ peer }) => ports.get(peer ?? '') ?? []).filter((one) => one.kind === 'router');
-  const answering = routers.find((one) => {
-    const balancers = network.loadBalancers.filter(({ id }) => one.owner.loadBalancers.includes(id));
-    const vips = balancers.flatMap(({ vips: all }) => all.map(({ vip }) => endpointOf(vip).address));
-    return [...ipsOf(one), ...one.owner.nat.map(({ externalIp }) => externalIp), ...vips].some(isIt);
-  });
+  const routers = routersOn(ports, on);
+  const answering = routers.find((one) => [...ipsOf(one), ...virtualAddresses(network, one.owner)].some(isIt));
   const gateway = routers.find(({ port }) => port.networks.some((cidr) => contains(cidr, source))) ?? routers[0];
   const isOnLink = on.subnets.some((subnet) => contains(subnet, source) && isIt(subnet));
   const router = answering ?? (isOnLink ? undefined : gateway);
   if (router !== undefined) return { mac: router.port.mac };
+  if (on.ports.some((one) => one !== own && one.addresses.includes('unknown')))
+    return { mac: strangers.receiver, isGuessed: true };
   return { missing: `No port of ${titleOf(on)} has ${destination}${isOnLink ? '' : ', and it has no router'}` };
 }
 
 /** The packet as the last argument of ovn-trace(8). Strings in OVN's expressions are JSON. */
 export function microflowOf(probe: Packet, inPort: string, nextMac: string): string {
-  const { protocol, source, destination } = probe;
+  const { protocol, source, destination, isAnswer } = probe;
   const version = isIpv6(source) ? 6 : 4;
+  const [request, reply] = version === 6 ? [128, 129] : [8, 0];
   const transport =
     protocol === 'icmp'
-      ? [`icmp${version}.type==${version === 6 ? 128 : 8}`]
+      ? [`icmp${version}.type==${isAnswer ? reply : request}`]
       : [`${protocol}.src==${probe.sourcePort}`, `${protocol}.dst==${probe.port}`];
   return [
     `inport==${JSON.stringify(inPort)}`,
@@ -127,15 +150,6 @@ export function microflowOf(probe: Packet, inPort: string, nextMac: string): str
     `ip${version}.dst==${destination}`,
     'ip.ttl==64',
     ...transport,
-    ...(protocol === 'tcp' ? ['tcp.flags==2'] : []),
+    ...(protocol === 'tcp' ? [`tcp.flags==${isAnswer ? 18 : 2}`] : []),
   ].join(' && ');
 }
-
-const invalid = (field: string, message: string, fix?: string) =>
-  new LabError('input/invalid', message, { field, ...(fix === undefined ? {} : { fix }) });
-
-const unknownPort = (field: string, name: string) =>
-  new LabError('input/unknown', `No port has the name or address ${name}.`, {
-    field,
-    fix: '`ovn-nbctl show` lists the ports.',
-  });

@@ -1,4 +1,4 @@
-import type { LogicalNetwork } from '../../../../shared/network/network.ts';
+import { titleOf, type LogicalNetwork, type SwitchPort } from '../../../../shared/network/network.ts';
 import type { Hop, SentPacket } from '../../../../shared/network/trace.ts';
 import { contains, endpointOf } from '../../../lib/ip.ts';
 import type { Packet } from './probe.ts';
@@ -25,16 +25,19 @@ export function sentWords(
   const arrived = arrival !== 'lost';
   const delivered = hops.every(({ state }) => state === 'passed');
   const agrees = arrived === delivered;
+  const isOpen = hops.some(({ state }) => state === 'unknown');
   // Any other packet that comes to its sender was sent there by NAT or a load balancer.
-  const pinger = protocol === 'icmp' && !(delivered && last?.kind === 'port') ? first?.name : undefined;
-  const what = arrival === 'lost' ? 'A real packet did not arrive' : `A real packet ${whereTo(arrival, pinger)}`;
+  const pinger = protocol === 'icmp' && !(delivered && last?.kind === 'port') ? first?.id : undefined;
+  const spot = arrival !== 'lost' && 'port' in arrival.at.spot ? arrival.at.spot.port : null;
+  const port = network.switches.flatMap(({ ports }) => ports).find(({ name }) => name === spot);
+  const what = arrival === 'lost' ? 'A real packet did not arrive' : `A real packet ${whereTo(arrival, port, pinger)}`;
+  if (isOpen) return { arrived, agrees: null, text: `${what}.` };
   const matched = new Set(hops.flatMap((hop) => hop.matched));
   const choices = network.loadBalancers
     .flatMap(({ id, vips }) => (matched.has(id) ? vips : []))
     .flatMap(({ backends }) => (backends.length > 1 ? backends.map((one) => endpointOf(one).address) : []));
-  const port = arrival !== 'lost' && 'port' in arrival.at.spot ? arrival.at.spot.port : null;
-  if (delivered && port !== null && port !== (last?.kind === 'port' ? last.name : pinger)) {
-    const ips = network.switches.flatMap(({ ports }) => ports).find(({ name }) => name === port)?.ips ?? [];
+  if (delivered && port !== undefined && port.id !== (last?.kind === 'port' ? last.id : pinger)) {
+    const { ips } = port;
     return choices.some((one) => ips.some((ip) => contains(one, ip)))
       ? { arrived, agrees: true, text: `${what}, another backend of the load balancer.` }
       : { arrived, agrees: false, text: `${what}, although the trace delivers it to ${last?.name}.` };
@@ -49,7 +52,13 @@ export function sentWords(
   return { arrived, agrees, text };
 }
 
-function whereTo({ at: { node, spot } }: Extract<Arrival, object>, pinger: string | undefined): string {
+function whereTo(
+  { at: { node, spot } }: Extract<Arrival, object>,
+  port: SwitchPort | undefined,
+  pinger: string | undefined,
+): string {
   if ('address' in spot) return `arrived at ${spot.address} on ${node.node}`;
-  return spot.port === pinger ? 'was answered' : `arrived at ${spot.port} on ${node.node}`;
+  return port !== undefined && port.id === pinger
+    ? 'was answered'
+    : `arrived at ${port === undefined ? spot.port : titleOf(port)} on ${node.node}`;
 }

@@ -50,6 +50,7 @@ export function readTrace(output: string): readonly Passage[] {
     else if (flow !== null) last.flows = [...last.flows, flow];
     else if (current !== undefined && line.endsWith(';')) {
       last.flows = last.flows.with(-1, { ...current, actions: `${current.actions}${line}\n` });
+      last.gateway = /^outport = "cr-(.*)";$/.exec(line)?.[1] ?? last.gateway;
       if (replaces.test(line)) break;
     }
   }
@@ -59,6 +60,12 @@ export function readTrace(output: string): readonly Passage[] {
       fix: 'The Southbound may not have this port yet. Check that ovn-northd runs.',
     });
   return passages;
+}
+
+/** The way of a router's own answer to a ping, inside that router. It passes the routes and policies like any packet. */
+export function readRouterAnswer(output: string, inPort: string): Passage | undefined {
+  const rest = output.split(/^ *icmp(?:4\.type = 0|6\.type = 129);$/m).at(-1) ?? '';
+  return readTrace(`ingress(dp="", inport="${inPort}")\n${rest}`)[0];
 }
 
 /** A logical flow that ovn-trace has left out. */

@@ -1,6 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
+import type { LogicalPortView } from '../../../../shared/model/lab.ts';
 import type { ActionInfo } from '../../../../shared/model/recipe.ts';
-import type { Step } from '../../../steps/step.ts';
+import type { NodeCommand, Step } from '../../../steps/step.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { hasNoLeader, missingChassis } from '../health.ts';
 import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
@@ -16,7 +17,13 @@ const info: ActionInfo = {
   group: 'Network',
   on: 'node',
   parameters: [
-    { ...text, key: 'switch', title: 'Logical switch', help: 'Its name, as in `ovn-nbctl ls-list`.', required: true },
+    {
+      ...text,
+      key: 'switch',
+      title: 'Logical switch',
+      help: 'Its name, as in `ovn-nbctl ls-list` or in Neutron.',
+      required: true,
+    },
     {
       ...text,
       key: 'name',
@@ -50,19 +57,18 @@ function plan({ request, view, node, settings, again }: ActionRequest, prefix: P
   if (missingChassis(view, [node]) !== null)
     throw new LabError('input/invalid', `${node} is no chassis.`, { field: 'node' });
   const setting = (key: string) => String(settings[key] ?? '').trim();
-  const onSwitch = setting('switch');
   const workload = chooseWorkload(
     view.logical,
-    { node, onSwitch, name: setting('name'), address: setting('address') },
+    { node, onSwitch: setting('switch'), name: setting('name'), address: setting('address') },
     again === true,
   );
-  const { name, address, gateway, exists } = workload;
+  const { name, address, gateway, onSwitch, known } = workload;
   const nbctl = (...words: readonly string[]) => on(node, `${prefix}ovn-nbctl`, '--timeout=20', ...words);
   const device = interfaceOf(name);
   return [
     ...(gateway === null ? [] : [routesStep(node)]),
-    ...(exists
-      ? []
+    ...(known !== null
+      ? freeingSteps(known, node, nbctl)
       : [
           commandsStep(
             'port',
@@ -76,7 +82,7 @@ function plan({ request, view, node, settings, again }: ActionRequest, prefix: P
         ]),
     commandsStep(
       'plug',
-      `Connect ${name} on ${node}`,
+      `Connect ${known?.alias ?? name} on ${node}`,
       [[...plugCommands(request, prefix, workload), installedCommand(prefix, workload)]],
       {
         note: `${address}; try \`ping -I ${device} ${gateway ?? 'ADDRESS'}\` on ${node}`,
@@ -84,6 +90,32 @@ function plan({ request, view, node, settings, again }: ActionRequest, prefix: P
       },
     ),
   ];
+}
+
+/** A port of a real cloud asks for a chassis there, and the child of a trunk is only bound through its parent. */
+function freeingSteps(
+  { name, alias = name, asksFor, childOf }: LogicalPortView,
+  node: string,
+  nbctl: (...words: readonly string[]) => NodeCommand,
+): readonly Step[] {
+  const set = (value: string) => nbctl('set', 'Logical_Switch_Port', name, value);
+  const chassis = (one: string) => set(`options:requested-chassis=${JSON.stringify(one)}`);
+  const steps: Step[] = [];
+  if (asksFor !== undefined && asksFor !== node)
+    steps.push(
+      commandsStep('chassis', `Let ${alias} ask for ${node} instead of ${asksFor}`, [[chassis(node)]], {
+        busy: hasNoLeader,
+        undo: [chassis(asksFor)],
+      }),
+    );
+  if (childOf !== undefined)
+    steps.push(
+      commandsStep('trunk', `Take ${alias} out of its trunk`, [[set('parent_name=[]')]], {
+        busy: hasNoLeader,
+        undo: [set(`parent_name=${JSON.stringify(childOf)}`)],
+      }),
+    );
+  return steps;
 }
 
 /** The images of earlier versions give a workload its address, but no routes. */

@@ -33,13 +33,13 @@ const choose = (wish: Partial<Wish>) =>
   chooseWorkload(logical, { node: 'node-2', onSwitch: 'web', name: '', address: '', ...wish }, false);
 
 it.each([
-  [{}, { name: 'web-2', address: '10.1.0.4/22', gateway: '10.1.0.1', mac: '02:42:0a:01:00:04', exists: false }],
+  [{}, { name: 'web-2', address: '10.1.0.4/22', gateway: '10.1.0.1', mac: '02:42:0a:01:00:04', known: null }],
   [{ address: '10.1.3.7' }, { address: '10.1.3.7/22', gateway: '10.1.0.1' }],
   [{ address: '10.1.9.7/16' }, { address: '10.1.9.7/16', gateway: null }],
   [{ address: '10.1.0.255' }, { address: '10.1.0.255/22' }],
   [{ address: '10.9.0.0/31' }, { address: '10.9.0.0/31' }],
-  [{ name: 'chosen' }, { address: '10.1.0.3/22', mac: '0a:00:00:00:00:03', exists: true }],
-  [{ name: 'spare' }, { address: '10.1.0.9/22', mac: '02:00:00:00:00:09', exists: true }],
+  [{ name: 'chosen' }, { address: '10.1.0.3/22', mac: '0a:00:00:00:00:03', known: { node: null } }],
+  [{ name: 'spare' }, { address: '10.1.0.9/22', mac: '02:00:00:00:00:09', known: { node: null } }],
   [{ onSwitch: 'flat' }, { name: 'flat-1', address: '10.0.0.2/24', gateway: null }],
 ])('completes %j', (wish, chosen) => expect(choose(wish)).toMatchObject(chosen));
 
@@ -75,4 +75,14 @@ it('gives an interface another name if Linux or the node cannot have that of the
     'tap',
     'tap',
   ]);
+});
+
+it('finds a switch and a port by the names that their owner uses', () => {
+  const cloud = {
+    ...logical,
+    switches: [{ name: 'neutron-1', alias: 'front', ports: 1 }],
+    ports: [port('e3d1', 'neutron-1', '02:00:00:00:00:09 10.1.0.9', { alias: 'shop' })],
+  };
+  const wish = { node: 'node-2', onSwitch: 'front', name: 'shop', address: '' };
+  expect(chooseWorkload(cloud, wish, false)).toMatchObject({ onSwitch: 'neutron-1', name: 'e3d1' });
 });

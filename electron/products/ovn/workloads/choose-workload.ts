@@ -23,13 +23,13 @@ export function chooseWorkload(
   logical: LogicalView,
   wish: Wish,
   again: boolean,
-): Workload & { readonly exists: boolean } {
-  const { node, onSwitch } = wish;
-  checkSwitch(logical, onSwitch);
+): Workload & { readonly onSwitch: string; readonly known: LogicalPortView | null } {
+  const { node } = wish;
+  const onSwitch = switchNamed(logical, wish.onSwitch);
   const ports = logical.ports.filter(({ parent }) => parent === onSwitch);
-  const name = wish.name === '' ? freeName(logical, onSwitch) : wish.name;
+  const name = wish.name === '' ? freeName(logical, wish.onSwitch) : portNamed(logical, ports, wish.name);
   const known = logical.ports.find((port) => port.name === name);
-  if (known !== undefined) checkFree(known, wish, again);
+  if (known !== undefined) checkFree(known, { ...wish, onSwitch }, again);
   const routers = ports.flatMap(({ peer }) => logical.ports.filter((port) => port.name === peer)).flatMap(ipv4Of);
   const taken = [...routers, ...ports.filter((port) => port !== known).flatMap(ipv4Of)].map(withoutLength);
   const [own = ''] = known === undefined ? [] : ipv4Of(known);
@@ -46,18 +46,27 @@ export function chooseWorkload(
       `${name} has no MAC and IPv4 address.`,
       'Set them with `ovn-nbctl lsp-set-addresses`, or choose another name.',
     );
-  return { name, node, mac: mac ?? macOf(withoutLength(address)), address, gateway, exists: known !== undefined };
+  return { name, node, mac: mac ?? macOf(withoutLength(address)), address, gateway, onSwitch, known: known ?? null };
 }
 
 const isIpv4 = (address: string) => isAddress(withoutLength(address)) && !isIpv6(address);
 const wordsOf = ({ addresses, dynamic = '' }: LogicalPortView) => [...addresses, dynamic].join(' ').split(/\s+/);
 const ipv4Of = (port: LogicalPortView) => wordsOf(port).filter(isIpv4);
 
-function checkSwitch({ switches }: LogicalView, name: string): void {
-  const count = switches.filter((one) => one.name === name).length;
-  if (count > 1) throw invalid('switch', `${count} switches have the name ${name}.`, 'Rename one of them.');
-  if (count === 1) return;
-  const all = switches.map((one) => one.name);
+/** The name in OVN of the switch that has this name, there or for its owner. */
+function switchNamed({ switches }: LogicalView, name: string): string {
+  const named = switches.filter((one) => one.name === name);
+  const found = named.length > 0 ? named : switches.filter(({ alias }) => alias === name);
+  const fix =
+    named.length > 0
+      ? 'Rename one of them.'
+      : `Choose ${listed(
+          found.map((one) => one.name),
+          'or',
+        )}.`;
+  if (found.length > 1) throw invalid('switch', `${found.length} switches have the name ${name}.`, fix);
+  if (found[0] !== undefined) return found[0].name;
+  const all = switches.map((one) => one.alias ?? one.name);
   const names = all.filter((one) => one !== '' && all.indexOf(one) === all.lastIndexOf(one)).slice(0, 8);
   throw new LabError('input/unknown', `There is no switch "${name}".`, {
     field: 'settings.switch',
@@ -65,13 +74,22 @@ function checkSwitch({ switches }: LogicalView, name: string): void {
   });
 }
 
-function checkFree({ name, parent, type, node }: LogicalPortView, wish: Wish, again: boolean): void {
+/** The same for a port. A name that no port has is that of a new one. @param own the ports of the switch */
+function portNamed({ ports }: LogicalView, own: readonly LogicalPortView[], name: string): string {
+  if (ports.some((one) => one.name === name)) return name;
+  const found = own.filter(({ alias }) => alias === name).map((one) => one.name);
+  if (found.length > 1)
+    throw invalid('name', `${found.length} ports have the name ${name}.`, `Choose ${listed(found, 'or')}.`);
+  return found[0] ?? ports.find(({ alias }) => alias === name)?.name ?? name;
+}
+
+function checkFree({ name, parent, type, node, childOf }: LogicalPortView, wish: Wish, again: boolean): void {
   const problem =
     parent !== wish.onSwitch
       ? `is a port of ${parent}`
       : type !== ''
         ? `is a port of the type ${type}`
-        : node !== null && !(again && node === wish.node)
+        : node !== null && childOf === undefined && !(again && node === wish.node)
           ? `is already on ${node}`
           : null;
   if (problem !== null)

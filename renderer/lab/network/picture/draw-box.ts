@@ -70,6 +70,7 @@ function mark(step: Step | null, name: IconName, at: Point, size: number, colour
   const [fill, ink] = {
     passed: ['accent', 'on-accent'],
     dropped: ['danger', 'surface'],
+    unknown: ['warn', 'surface'],
     unreached: ['surface', 'ink-3'],
   }[step.state] as [Colour, Colour];
   const stroke = paint(step.state === 'unreached' ? 'edge' : fill);

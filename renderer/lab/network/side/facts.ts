@@ -1,5 +1,5 @@
 import type { OwnedPort } from '../../../../shared/network/graph.ts';
-import { titleOf } from '../../../../shared/network/network.ts';
+import { titleOf, type SwitchPort } from '../../../../shared/network/network.ts';
 import { rowOf, type Indexed, type NetworkObject } from '../objects.ts';
 import { placeName, portStatus } from '../status.ts';
 import { networkWords } from '../words.ts';
@@ -19,7 +19,9 @@ const plain = (name: string, value: string): Fact => ({ name, value, plain: true
 /** The single values of an object. Empty ones are left out. */
 export function factsOf(network: Indexed, object: NetworkObject): readonly Fact[] {
   const own = object.port === null ? ownerFacts(object) : portFacts(network, object);
-  return [...own, { name: names.id, value: rowOf(object).id }].filter(({ value }) => value !== '');
+  const { id, name, alias } = rowOf(object);
+  const inOvn = { name: names.inOvn, value: alias === undefined ? '' : name };
+  return [...own, inOvn, { name: names.id, value: id }].filter(({ value }) => value !== '');
 }
 
 function ownerFacts({ kind, owner }: NetworkObject): readonly Fact[] {
@@ -56,12 +58,23 @@ function portFacts(network: Indexed, owned: OwnedPort): readonly Fact[] {
   ];
 }
 
-/** The switch or router of a port, and the port that it is connected to. */
+/** The switch or router of a port, the port that it is connected to, and its parent or children in a trunk. */
 export function neighboursOf(network: Indexed, { kind, owner, port }: NetworkObject) {
   if (port === null) return [];
   const peer = network.peers.get(port.id);
   return [
     { id: owner.id, role: names[kind], name: titleOf(owner) },
     ...(peer === undefined ? [] : [{ id: peer.port.id, role: names.peer, name: titleOf(peer.port) }]),
+    ...(kind === 'switch' ? trunkOf(network, port) : []),
+  ];
+}
+
+function trunkOf({ switches }: Indexed, own: SwitchPort) {
+  const ports = switches.flatMap((one) => one.ports);
+  const parent = ports.filter(({ name }) => name === own.trunk?.parent);
+  const children = ports.filter(({ trunk }) => trunk?.parent === own.name);
+  return [
+    ...parent.map((one) => ({ id: one.id, role: names.childOf(own.trunk?.tag ?? 0), name: titleOf(one) })),
+    ...children.map((one) => ({ id: one.id, role: names.child(one.trunk?.tag ?? 0), name: titleOf(one) })),
   ];
 }

@@ -77,7 +77,7 @@
             <Button
               small
               onclick={() => {
-                network.trace[end] = name;
+                network.trace[end] = rowOf(object).name;
                 network.openTrace();
               }}>{title}</Button
             >

@@ -1,29 +1,33 @@
-import { titleOf } from '../../../../shared/network/network.ts';
+import { titleOf, type Named, type SwitchPort } from '../../../../shared/network/network.ts';
 import type { Indexed } from '../objects.ts';
 
 /** The ports of one switch or router that a trace can begin or end at. */
 export interface EndGroup {
   readonly id: string;
   readonly title: string;
-  readonly ports: readonly { readonly id: string; readonly name: string; readonly isUp: boolean }[];
+  readonly ports: readonly (Named & { readonly isUp: boolean })[];
 }
 
-/** A packet begins at a switch port with an IP address. It can also be sent to the port of a router. */
+/** A packet begins at a switch port, also at one to the outside. It goes to a port with an IP address, also of a router. */
 export function endsOf(network: Indexed | null): Readonly<Record<'from' | 'to', readonly EndGroup[]>> {
-  const switches = (network?.switches ?? []).map((one) => ({
-    id: one.id,
-    title: titleOf(one),
-    ports: one.ports
-      .filter(({ ips, peer }) => ips.length > 0 && peer === null)
-      .map(({ id, name, state }) => ({ id, name, isUp: state === 'up' })),
-  }));
+  const switches = (fits: (port: SwitchPort) => boolean) =>
+    (network?.switches ?? []).map((one) => ({
+      id: one.id,
+      title: titleOf(one),
+      ports: one.ports
+        .filter((port) => port.peer === null && fits(port))
+        .map((port) => ({ ...port, isUp: port.state === 'up' })),
+    }));
   const routers = (network?.routers ?? []).map((one) => ({
     id: one.id,
     title: titleOf(one),
     ports: one.ports.filter(({ networks }) => networks.length > 0).map(({ id, name }) => ({ id, name, isUp: false })),
   }));
   const filled = (groups: readonly EndGroup[]) => groups.filter(({ ports }) => ports.length > 0);
-  return { from: filled(switches), to: filled([...switches, ...routers]) };
+  return {
+    from: filled(switches(({ addresses }) => addresses.length > 0)),
+    to: filled([...switches(({ ips }) => ips.length > 0), ...routers]),
+  };
 }
 
 /** The chosen port if it still exists. Otherwise the first one that is up, or the first one at all. Empty if there is none. */

@@ -5,11 +5,13 @@
 
   interface Props {
     hops: readonly Hop[];
+    /** The index of the hop at which the answer begins. */
+    answerAt: number;
     /** Index of the hop whose ACLs are shown, or -1. */
     explained: number;
     onChoose: (hop: Hop, index: number) => void;
   }
-  let { hops, explained, onChoose }: Props = $props();
+  let { hops, answerAt, explained, onChoose }: Props = $props();
 
   const words = networkWords.trace;
 
@@ -26,7 +28,7 @@
       <button onclick={() => onChoose(hop, index)}>
         <span class="number">{index + 1}<span class="unseen">, {words.states[hop.state]}</span></span>
         <b class="cut">{hop.name}</b>
-        <span class="cut where">{words.where(hop.kind, hop.node)}</span>
+        <span class="cut where">{words.where(hop.kind, hop.node, index >= answerAt)}</span>
         <span class="text"><Unbroken text={hop.text} /></span>
         <code>{hop.stage}</code>
       </button>
@@ -115,8 +117,17 @@
     color: var(--danger);
     font-weight: var(--strong);
   }
+  li.unknown {
+    background: var(--warn-soft);
+  }
+  .unknown .number {
+    background: var(--warn);
+    color: var(--surface);
+  }
   .dropped .where,
-  .dropped code {
+  .dropped code,
+  .unknown .where,
+  .unknown code {
     color: var(--ink-2);
   }
   .unreached .number {

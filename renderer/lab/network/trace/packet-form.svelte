@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { titleOf } from '../../../../shared/network/network.ts';
   import Button from '../../../parts/button.svelte';
   import { networkWords } from '../words.ts';
   import type { EndGroup } from './ends.ts';
@@ -14,14 +15,14 @@
   function onsubmit(event: SubmitEvent): void {
     event.preventDefault();
     // The buttons stay enabled meanwhile, since a disabled one would lose the focus.
-    if (trace.running === null) void trace.run(event.submitter?.getAttribute('value') === 'send');
+    if (trace.running === null) void trace.run(event.submitter?.getAttribute('value') === 'send' ? 'send' : undefined);
   }
 </script>
 
 {#snippet options(groups: readonly EndGroup[])}
   {#each groups as { id, title, ports } (id)}
     <optgroup label={title}>
-      {#each ports as port (port.id)}<option value={port.name}>{port.name}</option>{/each}
+      {#each ports as port (port.id)}<option value={port.name}>{titleOf(port)}</option>{/each}
     </optgroup>
   {/each}
 {/snippet}

@@ -79,8 +79,9 @@ export class TraceState {
     return this.#running;
   }
 
-  /** Traces the chosen packet in the present network, instead of one that is still being traced. @param sends also sends it for real */
-  async run(sends: boolean): Promise<void> {
+  /** Traces the chosen packet in the present network, instead of one that is still being traced. @param how `send`: also for real. `rules`: as if all ports were bound */
+  async run(how?: 'send' | 'rules'): Promise<void> {
+    const sends = how === 'send';
     const { lab, from, protocol, port } = this;
     const [network, basis, to] = [this.networkOf(), this.#basis, this.to || this.address.trim()];
     if (network === null) return;
@@ -91,7 +92,13 @@ export class TraceState {
     lab.showCanvas('network');
     const stop = new AbortController();
     this.#running = { sends, stop };
-    const packet = { from, to, protocol, ...(protocol === 'icmp' || port === null ? {} : { port }) };
+    const packet = {
+      from,
+      to,
+      protocol,
+      ...(protocol === 'icmp' || port === null ? {} : { port }),
+      ...(how === 'rules' && { rules: true }),
+    };
     try {
       const trace = await lab.client.call('network.trace', { lab: lab.name, ...packet, send: sends }, stop.signal);
       if (!stop.signal.aborted) this.#last = { trace, network, basis };

@@ -1,7 +1,7 @@
 <script lang="ts">
   import X from '@lucide/svelte/icons/x';
   import { onMount } from 'svelte';
-  import { warningsOf } from '../../../../shared/network/trace.ts';
+  import { stopOf, warningsOf } from '../../../../shared/network/trace.ts';
   import Button from '../../../parts/button.svelte';
   import Mark from '../../../parts/mark.svelte';
   import RichText from '../../../parts/rich-text.svelte';
@@ -23,9 +23,15 @@
 
   let showsOutput = $state(false);
   const last = $derived(trace.last);
+  const marks = { works: 'ok', fails: 'danger', unknown: 'warn' } as const;
+  /** The way back only gets rows if there is something to see. */
+  const hops = $derived.by(() => {
+    const { hops: there = [], answer = [] } = last?.trace ?? {};
+    return stopOf(answer) === undefined ? there : [...there, ...answer];
+  });
   /** The user can choose another hop, until the next trace. */
-  let explained = $derived(last === null ? -1 : decidingHop(last.network, last.trace.hops));
-  const explainedHop = $derived(last?.trace.hops[explained]);
+  let explained = $derived(last === null ? -1 : decidingHop(last.network, hops));
+  const explainedHop = $derived(hops[explained]);
   const unread = $derived(
     network.error?.message ?? networkWords.view[lab.live?.logical.nb.answers === true ? 'loading' : 'noResponseYet'],
   );
@@ -39,13 +45,14 @@
         <p role="status">
           {#if trace.running !== null}<Mark kind="run" />{trace.running.sends ? words.sending : words.tracing}
           {:else if last !== null}
-            {@const { delivered, headline } = last.trace}
-            <Mark kind={trace.isOutdated ? 'todo' : delivered ? 'ok' : 'danger'} />
-            <b class="cut" class:c-danger={!delivered && !trace.isOutdated}>{headline}</b>
+            {@const { verdict, headline } = last.trace}
+            <Mark kind={trace.isOutdated ? 'todo' : marks[verdict]} />
+            <b class="cut" title={headline} class:c-danger={verdict === 'fails' && !trace.isOutdated}>{headline}</b>
           {/if}
         </p>
         {#if last !== null}
           <span class="dim age">{words.age(lab.present - last.trace.at)}</span>
+          {#if last.trace.rulesMayDiffer}<Button onclick={() => void trace.run('rules')}>{words.rules}</Button>{/if}
           {#if last.trace.simulation !== null}<Button onclick={() => (showsOutput = true)}>{words.output}</Button>{/if}
         {/if}
         {#if last !== null || trace.running !== null}
@@ -62,14 +69,15 @@
         <Mark kind={agrees === true ? 'ok' : 'warn'} size={14} /><span><Unbroken {text} /></span>
       </p>
     {/if}
-    {#each warningsOf(last?.trace.hops ?? []) as text (text)}
+    {#each warningsOf(hops) as text (text)}
       <p class="note warn"><Mark kind="warn" size={14} /><span>{text}</span></p>
     {/each}
   </div>
   {#if last !== null}
     <div class="body" class:both={explainedHop !== undefined}>
       <HopList
-        hops={last.trace.hops}
+        {hops}
+        answerAt={last.trace.hops.length}
         {explained}
         onChoose={(hop, index) => {
           if (aclsAt(last.network, hop).length > 0) explained = index;

@@ -92,7 +92,7 @@ test('a trace ends at a tunnel that is down', () => {
 
 test.each([
   [{ from: 'x' }, 'No port has the name or address x.'],
-  [{ from: 'c' }, 'c has no MAC and IP address to send from.'],
+  [{ source: '10.1' }, '"10.1" is no IP address.'],
   [{ from: 'edge-web' }, 'A trace starts at the port of a workload.'],
   [{ to: 'c' }, 'c has no IP address.'],
   [{ to: 'a' }, '10.1.0.10 is the address of a itself.'],

@@ -1,6 +1,7 @@
 import { compareNames } from '../../../../../shared/text/name-order.ts';
 import type { LogicalNetwork, NetworkSource } from '../../../../../shared/network/network.ts';
 import { integer, references, stringMap, strings, text, type Tables } from '../../../../../shared/ovsdb/rows.ts';
+import { aliasOf } from './aliases.ts';
 import type { NetworkPlaces } from './places.ts';
 import { readRouters } from './routers.ts';
 import { byName, byPriority, referred } from './rows.ts';
@@ -49,6 +50,7 @@ export function readNetwork(
       rows('Load_Balancer').map(({ id, name, row }) => ({
         id,
         name,
+        ...aliasOf('Load_Balancer', row),
         protocol: text(row['protocol']) || 'tcp',
         vips: [...stringMap(row['vips'])]
           .map(([vip, backends]) => ({ vip, backends: backends.split(/[\s,]+/).filter((one) => one !== '') }))

@@ -2,6 +2,7 @@ import { compareNames } from '../../../../../shared/text/name-order.ts';
 import type { LogicalRouter, Route, RouterPort } from '../../../../../shared/network/network.ts';
 import { flag, integer, stringMap, strings, text, type Row, type Tables } from '../../../../../shared/ovsdb/rows.ts';
 import { subnetOf } from '../../../../lib/ip.ts';
+import { aliasOf } from './aliases.ts';
 import type { NetworkPlaces } from './places.ts';
 import { byName, byPriority, loadBalancersOf, referred } from './rows.ts';
 
@@ -30,6 +31,7 @@ export function readRouters(northbound: Tables, places: NetworkPlaces): readonly
       return {
         id,
         name: text(row['name']),
+        ...aliasOf('Logical_Router', row),
         enabled: flag(row['enabled']) !== false,
         pinnedTo: chassis === undefined ? null : places.named(chassis),
         ports,

@@ -6,8 +6,18 @@ import {
   type PortState,
   type SwitchPort,
 } from '../../../../../shared/network/network.ts';
-import { flag, references, stringMap, strings, text, type Row, type Tables } from '../../../../../shared/ovsdb/rows.ts';
+import {
+  flag,
+  integer,
+  references,
+  stringMap,
+  strings,
+  text,
+  type Row,
+  type Tables,
+} from '../../../../../shared/ovsdb/rows.ts';
 import { isAddress, subnetOf } from '../../../../lib/ip.ts';
+import { aliasOf } from './aliases.ts';
 import type { Binding, NetworkPlaces } from './places.ts';
 import { byName, loadBalancersOf, referred } from './rows.ts';
 
@@ -39,6 +49,7 @@ export function readSwitches(northbound: Tables, parts: SwitchParts): readonly L
       return {
         id,
         name: text(row['name']),
+        ...aliasOf('Logical_Switch', row),
         subnets: [...new Set((own === undefined ? routed : [own]).flatMap((one) => subnetOf(one) ?? []))],
         ports,
         acls: [...acls].toSorted((a, b) => (rank.get(a) ?? 0) - (rank.get(b) ?? 0)),
@@ -57,12 +68,13 @@ function groupsByPort(northbound: Tables): ReadonlyMap<string, readonly Row[]> {
 
 function readPort([id, row]: readonly [string, Row], { places, southboundAnswers }: SwitchParts): SwitchPort {
   const [name, type, addresses] = [text(row['name']), text(row['type']), strings(row['addresses'])];
-  const options = stringMap(row['options']);
+  const [options, parent] = [stringMap(row['options']), text(row['parent_name'])];
   const words = [...addresses, text(row['dynamic_addresses'])].flatMap((one) => one.split(/[\s,]+/));
   const binding = boundTypes.has(type) ? (places.binding(name) ?? { place: null, up: null }) : null;
   return {
     id,
     name,
+    ...aliasOf('Logical_Switch_Port', row),
     type,
     addresses,
     mac: words.find((word) => /^([\da-f]{1,2}:){5}[\da-f]{1,2}$/i.test(word)) ?? null,
@@ -70,6 +82,7 @@ function readPort([id, row]: readonly [string, Row], { places, southboundAnswers
     portSecurity: strings(row['port_security']),
     options: Object.fromEntries(options),
     peer: (type === 'router' ? options.get('router-port') : type === 'switch' ? text(row['peer']) : null) || null,
+    ...(parent === '' ? {} : { trunk: { parent, tag: integer(row['tag']) } }),
     boundTo: binding?.place ?? null,
     state: flag(row['enabled']) === false ? 'disabled' : binding && stateOf(binding, southboundAnswers),
   };

@@ -9,9 +9,12 @@ const table = (columns: string, sets = '') => {
 /** The followed tables of OVN_Northbound (ovn-nb(5)). Ports and ACLs come with all columns, since OVN 23.03 has no `peer` and `tier` in them. */
 export const northboundTables: TableRequests = {
   NB_Global: table('nb_cfg sb_cfg'),
-  Logical_Switch: table('name other_config', 'ports acls load_balancer load_balancer_group'),
+  Logical_Switch: table('name other_config external_ids', 'ports acls load_balancer load_balancer_group'),
   Logical_Switch_Port: { sets: ['addresses', 'port_security'] },
-  Logical_Router: table('name enabled options', 'ports static_routes policies nat load_balancer load_balancer_group'),
+  Logical_Router: table(
+    'name enabled options external_ids',
+    'ports static_routes policies nat load_balancer load_balancer_group',
+  ),
   Logical_Router_Port: table('name mac enabled peer ha_chassis_group', 'networks gateway_chassis'),
   Gateway_Chassis: table('chassis_name priority'),
   HA_Chassis_Group: table('name', 'ha_chassis'),
@@ -22,7 +25,7 @@ export const northboundTables: TableRequests = {
   ACL: {},
   Port_Group: table('name', 'ports acls'),
   Address_Set: table('name', 'addresses'),
-  Load_Balancer: table('name protocol vips'),
+  Load_Balancer: table('name protocol vips external_ids'),
   Load_Balancer_Group: table('name', 'load_balancer'),
 };
 

@@ -1,6 +1,7 @@
 import { compareNames } from '../../../../../shared/text/name-order.ts';
 import type { LogicalPortView, LogicalView } from '../../../../../shared/model/lab.ts';
 import { flag, references, stringMap, strings, text, type Row, type Tables } from '../../../../../shared/ovsdb/rows.ts';
+import { aliasOf } from './aliases.ts';
 import type { NetworkPlaces } from './places.ts';
 import { referred } from './rows.ts';
 
@@ -13,7 +14,7 @@ export function logicalOutline(northbound: Tables, places: NetworkPlaces): Omit<
     ...routers.flatMap((parent) => portsOf(parent, northbound, 'Logical_Router_Port', places)),
   ];
   return {
-    switches: byName(switches.map(counted)),
+    switches: byName(switches.map((row) => ({ ...counted(row), ...aliasOf('Logical_Switch', row) }))),
     routers: byName(routers.map(counted)),
     ports: byName(ports),
     chassis: byName(places.chassis),
@@ -41,7 +42,14 @@ function portsOf(
     const type = isSwitchPort ? text(row['type']) : '';
     const peer = type === 'router' ? stringMap(row['options']).get('router-port') : undefined;
     const dynamic = text(row['dynamic_addresses']);
-    const optional = { ...(dynamic === '' ? {} : { dynamic }), ...(peer === undefined ? {} : { peer }) };
+    const [asksFor, childOf] = [stringMap(row['options']).get('requested-chassis'), text(row['parent_name'])];
+    const optional = {
+      ...(isSwitchPort && aliasOf(table, row)),
+      ...(dynamic !== '' && { dynamic }),
+      ...(peer !== undefined && { peer }),
+      ...(asksFor !== undefined && { asksFor }),
+      ...(childOf !== '' && { childOf }),
+    };
     return { name, parent: text(parent['name']), type, addresses, ...optional, node, up };
   });
 }

@@ -1,0 +1,79 @@
+import type { TunnelView } from '../../../../shared/model/lab.ts';
+import type { LogicalNetwork } from '../../../../shared/network/network.ts';
+import { stopOf, type Hop, type Trace } from '../../../../shared/network/trace.ts';
+import { answerTo, checkedForNat, doubtsOf, undoingNat } from './answer.ts';
+import { hopsOf } from './hops.ts';
+import type { Probe } from './probe.ts';
+import { followedBy, inGatewayRouter, simulate, type OvnTrace } from './simulate.ts';
+import { readRouterAnswer, readUnparsed, type Passage } from './trace-output.ts';
+
+/** What ovn-trace and the state of the lab say about a packet. */
+export type Followed = Pick<
+  Trace,
+  'delivered' | 'verdict' | 'headline' | 'hops' | 'answer' | 'simulation' | 'rulesMayDiffer'
+> & {
+  readonly passages: readonly Passage[];
+};
+
+/** Follows a packet and its answer. @param tunnels null to ask only the rules */
+export async function follow(
+  network: LogicalNetwork,
+  tunnels: readonly TunnelView[] | null,
+  probe: Probe,
+  ovnTrace: OvnTrace,
+): Promise<Followed> {
+  const { passages, simulation } = await simulate(probe, ovnTrace, (...way) => inGatewayRouter(network, ...way));
+  const unparsed = readUnparsed(simulation?.output ?? '');
+  const hops = hopsOf(network, tunnels, probe, passages, { unparsed });
+  const there = { probe, passages, hops };
+  const reply = stopOf(hops) === undefined ? answerTo(network, there) : null;
+  const rulesMayDiffer = stopOf(hops)?.text !== stopOf(hopsOf(network, null, probe, passages))?.text;
+  const judged = (answer: readonly Hop[]) => ({
+    hops,
+    answer,
+    passages,
+    rulesMayDiffer,
+    ...verdictOf(probe, hops, answer, tunnels === null),
+  });
+  if (reply === null || simulation === null) return { ...judged([]), simulation };
+  const last = hops.at(-1);
+  const own = last?.kind === 'router' ? readRouterAnswer(simulation.output, last.inPort ?? '') : undefined;
+  if (own !== undefined && !own.outputs.includes(own.inPort)) {
+    const doubt = () => (own.outputs.length === 0 ? null : 'It sends its answer another way than the ping came');
+    return { ...judged(hopsOf(network, tunnels, reply, [own], { unparsed, doubt })), simulation };
+  }
+  const back = await simulate(reply, ovnTrace, undoingNat(network, there));
+  const doubt = doubtsOf(network, there, back.passages);
+  return {
+    ...judged(checkedForNat(network, there, hopsOf(network, tunnels, reply, back.passages, { unparsed, doubt }))),
+    simulation: back.simulation === null ? simulation : followedBy(simulation, 'The answer', back.simulation),
+  };
+}
+
+function verdictOf(
+  { protocol }: Probe,
+  hops: readonly Hop[],
+  answer: readonly Hop[],
+  onlyRules: boolean,
+): Pick<Trace, 'delivered' | 'verdict' | 'headline'> {
+  const [stop, back, last] = [stopOf(hops), stopOf(answer), hops.at(-1)];
+  if (stop?.state === 'unknown')
+    return { delivered: false, verdict: 'unknown', headline: `Not known beyond ${stop.name}` };
+  if (stop !== undefined)
+    return {
+      delivered: false,
+      verdict: 'fails',
+      headline: `${onlyRules ? 'The rules drop it' : 'Dropped'} at ${stop.name}`,
+    };
+  const to = last?.kind === 'switch' ? `the ports of ${last.name}` : last?.name;
+  const there = `${onlyRules ? 'The rules let it through' : 'Delivered'} to ${to}`;
+  if (back === undefined) return { delivered: true, verdict: 'works', headline: there };
+  const isKnown = back.state === 'dropped';
+  const what = `${protocol === 'udp' ? 'an' : 'the'} answer is ${isKnown ? 'dropped at' : 'not known beyond'} ${back.name}`;
+  // Much UDP needs no answer.
+  return {
+    delivered: true,
+    verdict: protocol === 'udp' ? 'works' : isKnown ? 'fails' : 'unknown',
+    headline: `${there}, but ${what}`,
+  };
+}
