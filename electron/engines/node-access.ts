@@ -15,6 +15,8 @@ export interface ExecOptions {
   readonly stdin?: string;
   /** In addition to the variables of the node. */
   readonly environment?: Readonly<Record<string, string>>;
+  /** Characters that are kept of each stream; by default 16 Mi. */
+  readonly outputLimit?: number;
   /** Called with each chunk of stdout and stderr as it arrives. */
   readonly onOutput?: (text: string) => void;
 }

@@ -17,6 +17,7 @@ export function commandParts(
   const variables = Object.entries(command.environment ?? {}).map(([name, word]) => `${name}=${typed(word)}`);
   // With `env`, the same line also works after `docker exec NODE`.
   const line = [...(variables.length === 0 ? [] : ['env']), ...variables, ...command.words.map(typed)].join(' ');
+  if (command.input !== undefined) return { open: `${line} < ${shellLine([command.input.name])}`, body: null };
   if (command.stdin === undefined) return { open: line, body: null };
   const pieces = command.stdin.map((word) =>
     typeof word === 'string' ? word : (captured?.get(word.captured) ?? { variable: variableName(word.captured) }),

@@ -1,24 +1,30 @@
 import { LabError } from '../../shared/errors.ts';
+import { largestDataFile } from '../../shared/model/data.ts';
 import type { Found } from '../engines/found.ts';
-import type { NodeAccess } from '../engines/node-access.ts';
+import type { ExecOptions, NodeAccess } from '../engines/node-access.ts';
 import { inputOf } from './command-input.ts';
 import { known, type NodeCommand, type Operator } from './step.ts';
 
 /** Milliseconds for each command. */
 const limit = 60_000;
 
-/** An operator whose commands are in no step. It also works in an undo, so nothing cancels it. */
-export function plainOperator(engine: NodeAccess, { nodes }: Pick<Found, 'nodes'>): Operator {
+/** An operator whose commands are in no step. Without a signal nothing cancels it, as an undo needs. */
+export function plainOperator(engine: NodeAccess, { nodes }: Pick<Found, 'nodes'>, signal?: AbortSignal): Operator {
   const captured = new Map<string, string>();
   const named = (node: string) => {
     const found = nodes.find((one) => one.node === node);
     if (found === undefined) throw new LabError('engine/not-found', `${node} does not exist.`);
     return found;
   };
-  const attempt = async (command: NodeCommand) => {
+  const attempt = async (command: NodeCommand, more: Pick<ExecOptions, 'outputLimit'> = {}) => {
     const { id, timeoutFactor = 1 } = named(command.node);
     const [words, timeout] = [known(command.words, captured), limit * timeoutFactor];
-    const result = await engine.exec(id, words, { timeout, ...inputOf(command, captured) });
+    const result = await engine.exec(id, words, {
+      timeout,
+      ...more,
+      ...(signal && { signal }),
+      ...inputOf(command, captured),
+    });
     if (result.timedOut)
       throw new LabError(
         'command/timeout',
@@ -31,7 +37,7 @@ export function plainOperator(engine: NodeAccess, { nodes }: Pick<Found, 'nodes'
     return result;
   };
   const read = async (command: NodeCommand) => {
-    const { exitCode, stdout, stderr } = await attempt(command);
+    const { exitCode, stdout, stderr } = await attempt(command, { outputLimit: largestDataFile });
     if (exitCode === 0) return stdout;
     const line = known(command.words, captured).join(' ');
     throw new LabError('command/failed', `"${line}" failed on ${command.node} with exit code ${exitCode}.`, {

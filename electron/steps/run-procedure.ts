@@ -1,4 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
+import { largestDataFile } from '../../shared/model/data.ts';
 import { commandFailure } from './command-failure.ts';
 import { inputOf } from './command-input.ts';
 import { commandLine } from './command-line.ts';
@@ -22,6 +23,7 @@ export async function runProcedure(step: StepOf<'procedure'>, record: StepRecord
         timeout: step.timeout,
         signal: execution.signal,
         ...inputOf(nodeCommand, captured),
+        ...(how === 'read' ? { outputLimit: largestDataFile } : {}),
         onOutput: (text) => {
           if (how === 'read') return;
           addOutput(command, text);

@@ -31,6 +31,8 @@ export interface NodeCommand {
   };
   /** Its input: these words joined, with a newline at the end. An exported script uses a here-document. */
   readonly stdin?: readonly Word[];
+  /** Its input, if that is too long to be shown. Its line ends with `< NAME` instead. Not for plans that are exported as a script. */
+  readonly input?: { readonly name: string; readonly text: string };
   /** The command demonstrates a failure: the step succeeds if the exit code is not zero, and fails if it is. */
   readonly refused?: true;
 }

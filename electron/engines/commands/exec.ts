@@ -7,7 +7,7 @@ import type { NodeAgents } from './agents.ts';
 import { killSession, type NodeProcess, type NodeSessions } from '../node-sessions.ts';
 
 /** Characters kept of each stream. The rest is read and dropped. */
-const outputLimit = 16 * 1024 * 1024;
+const usualOutputLimit = 16 * 1024 * 1024;
 
 /** Seconds between SIGTERM and SIGKILL in the node. */
 const graceSeconds = 2;
@@ -36,7 +36,7 @@ export async function exec(
   // A command may end without reading its input. That is not an error.
   stream.on('error', () => stream.destroy());
   if (options.stdin !== undefined) stream.end(options.stdin);
-  const collected = collect(stream, options.onOutput);
+  const collected = collect(stream, options);
   const stopped = await waitForEnd(collected.ended, options, (graceSeconds + 1) * 1000);
   if (stopped !== 'ended') {
     const until = Date.now() + 5000;
@@ -56,7 +56,7 @@ interface Collected {
   readonly text: () => { readonly stdout: string; readonly stderr: string };
 }
 
-function collect(stream: Readable, onOutput: ((text: string) => void) | undefined): Collected {
+function collect(stream: Readable, { onOutput, outputLimit = usualOutputLimit }: ExecOptions): Collected {
   const text = { stdout: '', stderr: '' };
   const decoders = { stdout: new StringDecoder('utf8'), stderr: new StringDecoder('utf8') };
   const demux = new Demux((name, bytes) => {
