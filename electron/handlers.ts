@@ -28,6 +28,8 @@ import { RecipeCards } from './recipe-cards.ts';
 import type { RecipeStore } from './recipe-folders/recipe-store.ts';
 import { readRequest } from './requests/request.ts';
 import type { Handlers } from './rpc/door.ts';
+import { prepareLoad, saveData } from './runs/data/lab-data.ts';
+import { SentFiles } from './runs/data/sent-files.ts';
 import type { History } from './runs/history/history.ts';
 import { DirectChanges } from './runs/history/direct-changes.ts';
 import type { Runs } from './runs/runs.ts';
@@ -70,6 +72,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
   const actions = new DirectChanges(parts, parts.history, runs);
   const networks = new Networks(parts);
   const uploads = new Uploads(parts.engine);
+  const sent = new SentFiles();
   const cards = new RecipeCards(parts);
   /** Validates a request first, so that invalid input is reported as such even if there is no engine to list the existing labs. */
   const validated = (input: RequestInput): RequestInput => {
@@ -172,6 +175,12 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'snapshot.take': ({ lab, name, force }) => runs.takeSnapshot(lab, name, force),
       'snapshot.restore': ({ lab, name }) => runs.restoreSnapshot(lab, name),
       'snapshot.remove': ({ lab, name }) => runs.removeSnapshot(lab, name),
+      'data.send': async ({ id, base64 }) => ({ id: sent.add(base64, id) }),
+      'data.discard': async ({ id }) => sent.discard(id),
+      'data.preview': async ({ lab, ...file }, signal) =>
+        (await prepareLoad(await runs.depsOf(lab), lab, sent.read(file), signal)).preview,
+      'data.load': async ({ lab, ...file }) => runs.loadData(lab, sent.read(file)),
+      'data.save': async ({ lab }, signal) => saveData(await runs.depsOf(lab), lab, signal),
       'run.cancel': ({ runId }) => runs.cancel(runId),
       'run.retry': ({ runId }) => runs.retry(runId),
       'run.keep': ({ runId }) => runs.keep(runId),

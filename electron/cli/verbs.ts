@@ -5,6 +5,7 @@ export { candidates, verbsOf } from './machine/complete.ts';
 export { apply } from './labs/apply.ts';
 export { exportLab } from './labs/export.ts';
 export { forward } from './nodes/forward.ts';
+export { loadData, saveData } from './labs/data.ts';
 export { deploy } from './labs/deploy.ts';
 export { destroy } from './labs/destroy.ts';
 export { doAction } from './labs/do.ts';

@@ -18,11 +18,21 @@ export async function readTextFile(path: string, what: string, field?: string): 
   const name = `${what} ${path}`;
   let bytes: Buffer;
   try {
-    bytes = await readBytes(path);
+    bytes = await readBytes(path, largestFile);
   } catch (error) {
     throw cannotRead(name, error, field);
   }
   return readText(bytes, name, field);
+}
+
+/** Reads a file of the user as it is. @param most bytes; of a larger file it returns one more @throws LabError 'input/invalid' */
+export async function readBinaryFile(path: string, most: number, signal: AbortSignal): Promise<Buffer> {
+  try {
+    return await readBytes(path, most, signal);
+  } catch (error) {
+    signal.throwIfAborted();
+    throw cannotRead(path, error, 'file');
+  }
 }
 
 /** Reads the contents of a file in the same way. @param name for the message @throws LabError 'input/invalid' */
@@ -48,8 +58,8 @@ function cannotRead(name: string, error: unknown, field: string | undefined, rea
 }
 
 /** Stops after the limit, because pipes and devices do not tell their size. */
-async function readBytes(path: string): Promise<Buffer> {
+async function readBytes(path: string, most: number, signal?: AbortSignal): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  for await (const chunk of createReadStream(path, { end: largestFile })) chunks.push(chunk as Buffer);
+  for await (const chunk of createReadStream(path, { end: most, signal })) chunks.push(chunk as Buffer);
   return Buffer.concat(chunks);
 }

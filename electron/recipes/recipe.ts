@@ -8,6 +8,7 @@ import type { Found } from '../engines/found.ts';
 import type { Subnets } from '../engines/subnets.ts';
 import type { NodeCommand, Step } from '../steps/step.ts';
 import type { Copies, Digest } from './guard/copies.ts';
+import type { RecipeData } from './data.ts';
 import type { KnownPort } from './known-port.ts';
 import type { LogFile } from './log-file.ts';
 import type { ClientNode, TestClient } from './test-client.ts';
@@ -54,6 +55,8 @@ export interface Recipe {
   readonly troubles?: RecipeTroubles;
   /** How the guard compares the copies of a database without votes. Without it, every change of a primary needs `force`. */
   copies?(lab: Lab): Copies;
+  /** How `quorate data` saves and loads its database. Without it, both are refused. */
+  readonly data?: RecipeData;
   /** Opens the sources of status information. They are open while somebody looks at the lab, or a step waits for it. */
   observe(context: ObserveContext): Observer;
   /** The logs that its nodes can have, the most important first. */

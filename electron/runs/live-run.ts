@@ -18,6 +18,9 @@ export interface RunDeps extends StepDeps {
   readonly warningsOf?: ((lab: string) => Promise<readonly Warning[]>) | undefined;
 }
 
+/** What these runs have done stays when they are cancelled. */
+const withoutUndo: readonly RunKind[] = ['destroy', 'remove-node', 'restore-snapshot', 'load-data'];
+
 /** A run, also after it has ended. Pushes a new {@link RunView} after changes, at most one per turn of the event loop. */
 export class LiveRun {
   readonly startedAt = Date.now();
@@ -115,7 +118,7 @@ export class LiveRun {
       if (error.code !== 'cancelled') {
         this.#error = await this.#steps.goBack(await this.#explained(error));
         this.#end('failed');
-      } else if (this.kind === 'destroy' || this.kind === 'remove-node' || this.kind === 'restore-snapshot') {
+      } else if (withoutUndo.includes(this.kind)) {
         this.#end('cancelled');
       } else {
         await this.undo();

@@ -52,6 +52,7 @@ export type RunKind =
   | 'prove'
   | 'take-snapshot'
   | 'restore-snapshot'
+  | 'load-data'
   | 'destroy';
 
 /** The kind of a run in JSON, events and the stored command history, which have an older word for an action. */

@@ -52,7 +52,7 @@ export class Tables {
  * map key with another value is replaced. Scalars and optional values are replaced (`ovsdb_datum_diff` in
  * ovsdb-data.c: only types with max > 1 use differences).
  */
-function modified(row: Row, change: Row, sets: readonly string[]): Row {
+export function modified(row: Row, change: Row, sets: readonly string[]): Row {
   const next: Record<string, Json> = { ...row };
   for (const [column, value] of Object.entries(change)) {
     const before = row[column];

@@ -2,6 +2,7 @@
 export type * from './advice.ts';
 export type * from './common.ts';
 export type * from './conditions.ts';
+export type * from './data.ts';
 export type * from './database.ts';
 export type * from './drill.ts';
 export type * from './error.ts';

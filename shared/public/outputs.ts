@@ -9,6 +9,7 @@ import type { Diagnosis, Remote } from './machine.ts';
 import type { Proof } from './proof.ts';
 import type { Action, LabDocument, Recipe } from './recipe.ts';
 import type { RecipeReview, TestReport } from './recipe-folder.ts';
+import type { DataFile, LoadedData } from './data.ts';
 import type { Receipt, Run } from './run.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { LabEvent, LogLine, Packet } from './streams.ts';
@@ -37,6 +38,10 @@ export interface Outputs {
   readonly snapshots: readonly Snapshot[];
   /** `quorate snapshot restore` and `quorate snapshot remove`. */
   readonly 'snapshot-change': { readonly lab: string; readonly snapshot: string };
+  /** `quorate data load`. */
+  readonly 'data-load': LoadedData;
+  /** `quorate data save`. */
+  readonly 'data-save': DataFile;
   /** `quorate cp`. */
   readonly cp: { readonly lab: string; readonly from: string; readonly to: string };
   /** `quorate forward` of one port, on one line. */

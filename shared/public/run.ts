@@ -32,6 +32,7 @@ export type RunKind =
   | 'prove'
   | 'take-snapshot'
   | 'restore-snapshot'
+  | 'load-data'
   | 'destroy';
 
 /**

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { captureInput, type FilePart, type PacketRow, type Sequence } from '../model/capture.ts';
 import type { CheckedFile } from '../model/checked-file.ts';
+import { sentFile, type DataPreview, type SavedData } from '../model/data.ts';
 import { drillInput } from '../model/drill.ts';
 import type { EngineHealth, PlaceInfo } from '../model/engine.ts';
 import type { WireError } from '../errors.ts';
@@ -229,6 +230,14 @@ export const callSchemas = {
   /** Restores a lab to a snapshot. Also works for destroyed labs. */
   'snapshot.restore': snapshotName,
   'snapshot.remove': snapshotName,
+  /** Brings a part of a user's file to the backend (`send-data.ts`). The first part has no `id`. */
+  'data.send': v.strictObject({ id: v.optional(v.string()), base64: v.string() }),
+  'data.discard': v.strictObject({ id: v.string() }),
+  /** What `data.load` would do, or its refusal. Changes nothing. */
+  'data.preview': sentFile,
+  /** Replaces the contents of the lab's database by those of the file. */
+  'data.load': sentFile,
+  'data.save': labName,
   'run.cancel': runId,
   'run.retry': runId,
   'run.keep': runId,
@@ -362,6 +371,11 @@ interface Outputs {
   'snapshot.take': { readonly runId: string; readonly name: string };
   'snapshot.restore': { readonly runId: string };
   'snapshot.remove': void;
+  'data.send': { readonly id: string };
+  'data.discard': void;
+  'data.preview': DataPreview;
+  'data.load': { readonly runId: string };
+  'data.save': SavedData;
   'run.cancel': void;
   'run.retry': { readonly runId: string };
   'run.keep': void;

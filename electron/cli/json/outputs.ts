@@ -33,6 +33,7 @@ import {
   type AppliedFile,
   type ValidatedFile,
 } from './files.ts';
+import { dataFileKeys, loadedDataKeys } from './data.ts';
 import { inspectionKeys, labSummaryKeys, snapshotKeys, type ListedLab } from './labs.ts';
 import { diagnosisKeys, remoteKeys, type Diagnosis } from './machine.ts';
 import { graphKeys, traceKeys, type DrawnNetwork } from './network.ts';
@@ -102,6 +103,8 @@ export const outputKeys: { readonly [Name in OutputName]: Keys<ResultFor<Name>, 
   snapshot: snapshotKeys,
   snapshots: [snapshotKeys],
   'snapshot-change': { lab: 'text', snapshot: 'text' },
+  'data-load': loadedDataKeys,
+  'data-save': dataFileKeys,
   cp: { lab: 'text', from: 'text', to: 'text' },
   forward: { node: 'text', port: 'number', address: 'text', lab: 'text' },
   forwards: { lab: 'text', forwards: [{ node: 'text', port: 'number', address: 'text' }] },

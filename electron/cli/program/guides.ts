@@ -89,6 +89,15 @@ export const guides: Readonly<Record<string, Guide>> = {
       'destroy demo --keep-snapshots': 'restore the lab later',
     },
   },
+  data: {
+    notes: [
+      'For the Northbound of the OVN recipes. `load` says what the file has, what it replaces and what is left out, and asks if it runs in a terminal. It never changes the file. A file that the lab cannot load, or that is too large for its memory, is refused with exit code 2 before anything changes.',
+    ],
+    examples: {
+      'data save demo before.db': 'keep what the lab has now',
+      'data load demo ovnnb_db.db': 'replace it by the network of a real site',
+    },
+  },
   shell: { examples: { 'shell demo node-1': 'Ctrl-D ends it' } },
   exec: {
     notes: ['Everything after the node belongs to the command. It gets no shell and no terminal.'],

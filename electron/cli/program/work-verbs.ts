@@ -4,6 +4,7 @@ import type { DoOptions } from '../labs/do.ts';
 import type { CopyOptions } from '../nodes/copy.ts';
 import { exec } from '../nodes/exec.ts';
 import type { LogsOptions } from '../nodes/logs.ts';
+import { addDataVerbs } from './data-verbs.ts';
 import { allow, json, keep, repeated, wantsJson, yes, type Options, type Runner, nodeHelp } from './verb-parts.ts';
 
 /** Adds the commands for the work in a running lab. */
@@ -106,4 +107,5 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     .action((lab: string, node: string, options: Options<{ force?: true; yes?: true }>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.removeMember(cli, lab, node, options)),
     );
+  addDataVerbs(program, runner);
 }

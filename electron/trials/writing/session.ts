@@ -21,6 +21,7 @@ const endsFor: Readonly<Record<string, WritingWait>> = {
   experiment: 'trial',
   prove: 'trial',
   'restore-snapshot': 'snapshot',
+  'load-data': 'change',
   destroy: 'change',
 };
 

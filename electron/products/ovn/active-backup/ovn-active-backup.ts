@@ -3,6 +3,7 @@ import { watchOvn } from '../observe/observe-ovn.ts';
 import type { OvnSources } from '../observe/sources.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { ovnPurpose } from '../info.ts';
+import { northboundData } from '../data/northbound-data.ts';
 import { defineRecipe } from '../../../recipes/recipe.ts';
 import { canary } from './canary.ts';
 import { networks } from './commands.ts';
@@ -108,6 +109,7 @@ export const ovnActiveBackup = defineRecipe({
   actions,
   troubles,
   canary,
+  data: northboundData({ idleMiB: 20 }),
   copies: () => activeBackupCopies,
   observe: observeWith((lab) => watchOvn(lab, sources)),
 });

@@ -8,6 +8,7 @@ import { untilEnded } from '../../../recipes/commands.ts';
 import { checkDatapath, datapathParameter } from '../datapath.ts';
 import { addWorkload } from '../workloads/add-workload.ts';
 import { exampleParameter } from '../workloads/example.ts';
+import { northboundData } from '../data/northbound-data.ts';
 import { defineRecipe, type ClientSpec } from '../../../recipes/recipe.ts';
 import { common } from './commands.ts';
 import { deploySteps, readSettings } from './deploy.ts';
@@ -186,5 +187,6 @@ export const microovn = defineRecipe({
   actions: [addWorkload('microovn.')],
   troubles,
   canary,
+  data: northboundData({ idleMiB: 60, socket: northboundServer.socket, prefix: 'microovn.' }),
   observe: observeWith((lab) => withFormerMembers(lab.request.name, watchOvn(lab, sources))),
 });

@@ -11,6 +11,8 @@ import { ChassisWatch } from './chassis/watch.ts';
 import { LogQuotes, type FindQuote } from './daemons/log-quotes.ts';
 import { OvnDatabases } from './databases.ts';
 import { NetworkReader } from './network/reader.ts';
+import { isLoaded } from '../data/loaded-mark.ts';
+import type { TablesWatch } from './network/tables-watch.ts';
 import { northboundTables, southboundTables } from './network/tables.ts';
 import { NorthdWatch } from './northd/watch.ts';
 import type { Member, Membership, OvnSources } from './sources.ts';
@@ -32,6 +34,7 @@ class OvnWatch implements Watch {
   readonly #quotes: LogQuotes;
   /** Null if the nodes are no chassis. */
   readonly #chassis: ChassisWatch | null;
+  readonly #northbound: TablesWatch;
   readonly #network: NetworkReader;
   /** Null if the product has no list of members. */
   readonly #membership: Membership | null;
@@ -68,6 +71,7 @@ class OvnWatch implements Watch {
     for (const database of sources.databases)
       if (database.id !== 'cluster')
         this.#schemas.set(database.id, lab.add(new SchemaCheck(lab, database, contents[database.id].watch)));
+    this.#northbound = contents.nb.watch;
     this.#network = new NetworkReader(contents.nb, contents.sb, {
       nodeOf: (chassis) => this.#nodeOf(chassis),
       runs: (node) => nodes.stateOf(node) === 'running',
@@ -88,8 +92,11 @@ class OvnWatch implements Watch {
     this.#current ??= this.#lasting.round(this.lab.now(), (lasts) =>
       this.#quotes.round((find) => this.#build(lasts, find)),
     );
+    const [global] = this.#northbound.tables.table('NB_Global').values();
     // This also depends on the time.
-    return this.sources.hasWorkloads === true ? withUnfinished(this.#current, this.lab) : this.#current;
+    return this.sources.hasWorkloads === true && !isLoaded(global)
+      ? withUnfinished(this.#current, this.lab)
+      : this.#current;
   }
 
   #build(lasts: Lasts, find: FindQuote): Observations {

@@ -7,6 +7,7 @@ import { watchOvn } from '../observe/observe-ovn.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { untilEnded } from '../../../recipes/commands.ts';
 import { northbound, ovnNetworks, ovnSources, southbound } from '../info.ts';
+import { northboundData } from '../data/northbound-data.ts';
 import { defineRecipe, type ClientSpec } from '../../../recipes/recipe.ts';
 import { on } from '../../../recipes/commands.ts';
 import { backends, balancer, balancerDocuments, balancerImage, hasBalancer } from './balancer.ts';
@@ -133,6 +134,7 @@ export const ovnPacemaker = defineRecipe({
   actions: pacemakerActions,
   troubles,
   canary,
+  data: northboundData({ idleMiB: 190 }),
   copies: ({ request }) => pacemakerCopies(request.name),
   documents: ({ request, subnets, found }) =>
     balancerDocuments(request, settingsOf(request), { mgmt: '', underlay: '', ...subnets }, found),

@@ -15,6 +15,7 @@ import {
 import { checkDatapath, datapathParameter } from '../datapath.ts';
 import { addWorkload } from '../workloads/add-workload.ts';
 import { exampleParameter } from '../workloads/example.ts';
+import { northboundData } from '../data/northbound-data.ts';
 import { defineRecipe, type ClientSpec } from '../../../recipes/recipe.ts';
 import { deploySteps, readSettings } from './deploy.ts';
 import { addSteps, removeSteps } from './resize.ts';
@@ -111,6 +112,7 @@ export const ovnRaft = defineRecipe({
   actions: [addWorkload(''), renewCertificate],
   troubles,
   canary,
+  data: northboundData({ idleMiB: 35 }),
   observe: observeWith((lab) =>
     watchOvn(lab, {
       ...ovnSources,

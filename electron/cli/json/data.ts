@@ -1,0 +1,21 @@
+import type * as Json from '../../../shared/public/index.ts';
+import type { Keys } from '../../json/keys.ts';
+
+const countKeys: Keys<Json.DataCount, Json.DataCount> = { kind: 'text', count: 'number', text: 'text' };
+
+/** A file that was saved. */
+export const dataFileKeys: Keys<Json.DataFile, Json.DataFile> = {
+  lab: 'text',
+  file: 'text',
+  database: 'text',
+  format: 'text',
+  has: [countKeys],
+};
+
+/** A file that was loaded. */
+export const loadedDataKeys: Keys<Json.LoadedData, Json.LoadedData> = {
+  ...dataFileKeys,
+  replaces: [countKeys],
+  leftOut: [{ what: 'text', why: 'text' }],
+  memoryMiB: 'number',
+};

@@ -1,0 +1,26 @@
+import type { Command } from 'commander';
+import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
+
+/** Adds `quorate data` with its subcommands. */
+export function addDataVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
+  const data = program.command('data').description("load your own data into a lab, or save a lab's data");
+  data
+    .command('load')
+    .description("replace the contents of the lab's database by those of a file")
+    .argument('<lab>')
+    .argument('<file>', "a database file or a backup, in the product's own format")
+    .addOption(yes())
+    .addOption(json())
+    .action((lab: string, file: string, options: Options<{ yes?: true }>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.loadData(cli, lab, file, options)),
+    );
+  data
+    .command('save')
+    .description("write the contents of the lab's database to a file that the product's own tools read")
+    .argument('<lab>')
+    .argument('<file>', 'an existing file is replaced')
+    .addOption(json())
+    .action((lab: string, file: string, options: Options<object>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.saveData(cli, lab, file)),
+    );
+}

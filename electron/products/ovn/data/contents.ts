@@ -1,0 +1,91 @@
+import { elements, type Row } from '../../../../shared/ovsdb/rows.ts';
+import type { Json } from '../../../../shared/ovsdb/session.ts';
+import { referencesOf, type Schema } from './schema.ts';
+import { recordText } from './records.ts';
+
+/** All rows of a database, which can be edited. */
+export class Contents {
+  readonly #tables = new Map<string, Map<string, Row>>();
+
+  constructor(public schema: Schema) {}
+
+  /** By UUID. */
+  rows(table: string): Map<string, Row> {
+    const rows = this.#tables.get(table) ?? new Map<string, Row>();
+    this.#tables.set(table, rows);
+    return rows;
+  }
+
+  /** The names of the tables that have rows. */
+  get tables(): readonly string[] {
+    return [...this.#tables].filter(([, rows]) => rows.size > 0).map(([name]) => name);
+  }
+
+  /** @returns how many rows were removed */
+  remove(table: string, which: (row: Row) => boolean = () => true): number {
+    const rows = this.rows(table);
+    const before = rows.size;
+    for (const [uuid, row] of rows) if (which(row)) rows.delete(uuid);
+    return before - rows.size;
+  }
+
+  /** Replaces each row of a table. */
+  edit(table: string, change: (row: Row) => Row): void {
+    const rows = this.rows(table);
+    for (const [uuid, row] of rows) rows.set(uuid, change(row));
+  }
+
+  /**
+   * Changes the schema as `ovsdb-tool convert` does: tables and columns that the new one lacks are dropped.
+   * @returns the names of those that had values, e.g. `QoS` or `ACL.tier`
+   */
+  convert(schema: Schema): readonly string[] {
+    const dropped = new Set<string>();
+    for (const table of this.tables) {
+      const columns = schema.tables[table]?.columns;
+      if (columns === undefined) {
+        dropped.add(table);
+        this.remove(table);
+        continue;
+      }
+      this.edit(table, (row) => {
+        const gone = Object.keys(row).filter((column) => !Object.hasOwn(columns, column));
+        for (const column of gone) if (!isDefault(row[column])) dropped.add(`${table}.${column}`);
+        return without(row, gone);
+      });
+    }
+    this.schema = schema;
+    return [...dropped];
+  }
+
+  /** Removes the references to rows that are gone. */
+  dropDanglingReferences(): void {
+    for (const [name, table] of Object.entries(this.schema.tables)) {
+      for (const [column, target] of referencesOf(table)) {
+        const exists = (reference: Json) => Array.isArray(reference) && this.rows(target).has(String(reference[1]));
+        this.edit(name, (row) => {
+          const all = elements(row[column]);
+          return all.every(exists) ? row : { ...row, [column]: ['set', all.filter(exists)] };
+        });
+      }
+    }
+  }
+
+  /** A standalone file in the form of `ovsdb-client backup`: the schema, and one transaction with all rows. */
+  toFile(): string {
+    const tables = this.tables.map((table) => [table, Object.fromEntries(this.rows(table))] as const);
+    return recordText(this.schema) + recordText({ ...Object.fromEntries(tables), _date: Date.now() });
+  }
+}
+
+/** A backup also lists the columns that were never set. */
+const isDefault = (value: Json | undefined): boolean =>
+  Array.isArray(value)
+    ? Array.isArray(value[1]) && value[1].length === 0
+    : value === '' || value === 0 || value === false;
+
+/** A row in which these columns have their default values. */
+export const without = (row: Row, columns: readonly string[]): Row =>
+  columns.some((column) => column in row)
+    ? Object.fromEntries(Object.entries(row).filter(([column]) => !columns.includes(column)))
+    : row;

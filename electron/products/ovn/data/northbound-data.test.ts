@@ -1,0 +1,159 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { elements, stringMap, type Row } from '../../../../shared/ovsdb/rows.ts';
+import { northboundFile } from '../../../../test/fakes/products/northbound-files.ts';
+import type { Operator } from '../../../steps/step.ts';
+import type { Contents } from './contents.ts';
+import { isLoaded } from './loaded-mark.ts';
+import { fitInto, fromInput, northboundData } from './northbound-data.ts';
+import { readDatabase } from './read-database.ts';
+
+const lab = () => readDatabase(northboundFile('lab-25.03-standalone'));
+const site = { name: 'site.db', content: northboundFile('site-23.03-clustered') };
+const all = (contents: Contents, table: string) => [...contents.rows(table).values()];
+const map = (entries: Readonly<Record<string, string>>) => ['map', Object.entries(entries)];
+const optionsOf = (contents: Contents) => Object.fromEntries(stringMap(all(contents, 'NB_Global')[0]?.['options']));
+
+/** A file of the lab's version, with more rows. */
+function fileWith(rows: Readonly<Record<string, Readonly<Record<string, Row>>>>, schema: object = {}) {
+  const contents = lab();
+  contents.schema = { ...contents.schema, ...schema };
+  for (const [table, added] of Object.entries(rows))
+    for (const [uuid, row] of Object.entries(added)) contents.rows(table).set(uuid, row);
+  return { name: 'nb.db', content: Buffer.from(contents.toFile()) };
+}
+
+describe('the file of a real site', () => {
+  it('names everything that is left out', () => {
+    const { format, leftOut } = fitInto(lab(), site);
+    expect([format, ...leftOut.map(({ what }) => what)]).toEqual([
+      'clustered database, schema 7.0.0, converted to 7.11.0',
+      '1 listener (Connection)',
+      '1 TLS configuration (SSL)',
+      '1 remote mirror (Mirror)',
+      '1 BFD session (BFD)',
+      '1 health check (Load_Balancer_Health_Check)',
+      'name, ipsec, options:northd_probe_interval and external_ids of NB_Global',
+    ]);
+  });
+
+  it('brings its network, and none of the addresses and files of the site', () => {
+    const { contents } = fitInto(lab(), site);
+    expect(all(contents, 'Logical_Switch_Port').map(({ name, up }) => [name, up])).toEqual([
+      ['a', undefined],
+      ['b', undefined],
+    ]);
+    expect(contents.toFile()).not.toMatch(/192\.0\.2\.|\/etc\/site|site-a/);
+    const references = [
+      all(contents, 'Logical_Router_Static_Route')[0]?.['bfd'],
+      all(contents, 'Load_Balancer')[0]?.['health_check'],
+      all(contents, 'Logical_Switch_Port')[0]?.['mirror_rules'],
+    ];
+    expect(references).toEqual(Array(3).fill(['set', []]));
+  });
+
+  it("keeps the lab's listeners and options, apart from those that decide about packets", () => {
+    const { contents } = fitInto(lab(), site);
+    const [global] = all(contents, 'NB_Global');
+    expect(contents.rows('Connection')).toEqual(lab().rows('Connection'));
+    expect([elements(global?.['connections']).length, isLoaded(global)]).toEqual([1, true]);
+    expect(optionsOf(contents)).toEqual({
+      mac_prefix: 'f2:93:5d',
+      northd_probe_interval: '1000',
+      default_acl_drop: 'true',
+    });
+  });
+});
+
+it('takes the MAC prefix of a file with dynamic addresses', () => {
+  const own = lab();
+  own.edit('NB_Global', (row) => ({ ...row, options: map({ mac_prefix: '0a:00:02' }) }));
+  const file = fileWith({ Logical_Switch_Port: { p: { dynamic_addresses: 'f2:93:5d:00:00:01 10.0.0.2' } } });
+  expect(optionsOf(fitInto(own, file).contents)['mac_prefix']).toBe('f2:93:5d');
+});
+
+it('leaves out what newer versions can send, but keeps a local mirror', () => {
+  const { contents, leftOut } = fitInto(
+    lab(),
+    fileWith({
+      Mirror: { m: { name: 'near', type: 'local', sink: 'vm1' } },
+      DHCP_Relay: { d: { servers: '192.0.2.67' } },
+      Sample_Collector: { c: { id: 1 } },
+      Sample: { s: { collectors: ['uuid', 'c'] } },
+      Sampling_App: { a: { type: 'drop' } },
+      Logical_Router: { r: { options: map({ 'dynamic-routing': 'true', chassis: 'gw' }) } },
+    }),
+  );
+  expect(leftOut.map(({ what }) => what).slice(1)).toEqual([
+    '1 DHCP relay (DHCP_Relay)',
+    '1 sample collector (Sample_Collector)',
+    '1 sampling rule (Sample)',
+    '1 sampling application (Sampling_App)',
+    '1 option for dynamic routing',
+  ]);
+  expect([all(contents, 'Mirror').length, all(contents, 'Logical_Router')]).toEqual([
+    1,
+    [{ options: map({ chassis: 'gw' }) }],
+  ]);
+});
+
+it("names the columns with values that the lab's schema lacks", () => {
+  const { leftOut } = fitInto(lab(), fileWith({ ACL: { a: { former: 'x', unused: ['set', []] } } }));
+  expect(leftOut.at(-1)).toEqual({ what: 'ACL.former', why: 'Not in the schema 7.11.0.' });
+});
+
+const backup = northboundFile('site-23.03-backup');
+
+it.each([
+  ['is a Southbound', fileWith({}, { name: 'OVN_Southbound', version: '20.41.0' })],
+  ['is the database Open_vSwitch', fileWith({}, { name: 'Open_vSwitch' })],
+  ['has the schema 7.100.0, which is newer than the 7.11.0', fileWith({}, { version: '7.100.0' })],
+  ['has a schema but no rows', { name: 'nb.db', content: backup.subarray(0, backup.indexOf('OVSDB JSON', 1)) }],
+])('refuses a file that %s', (why, file) => {
+  expect(() => fitInto(lab(), file)).toThrow(
+    expect.objectContaining({ code: 'input/invalid', message: expect.stringContaining(`nb.db ${why}`) }),
+  );
+});
+
+const serverWith = ({ content }: { readonly content: Buffer }) => ({
+  node: 'node-1',
+  operator: { read: async () => content.toString() } as unknown as Operator,
+});
+
+it('saves neither the rows of test clients nor the mark of a load', async () => {
+  const { contents } = fitInto(lab(), site);
+  contents.rows('DNS').set('test', { external_ids: map({ 'quorate-canary': 'a' }) });
+  contents.rows('DNS').set('own', { records: map({ web: '10.1.0.11' }) });
+  const { content } = await northboundData({ idleMiB: 0 }).save(
+    serverWith({ content: Buffer.from(contents.toFile()) }),
+  );
+  expect(Buffer.from(content).toString()).not.toContain('quorate');
+  expect([...readDatabase(Buffer.from(content)).rows('DNS').keys()]).toEqual(['own']);
+});
+
+it('expects more memory for more ports, for a large set of addresses, and for what it replaces', async () => {
+  const needs = async (rows: Parameters<typeof fileWith>[0], replaced: typeof rows = {}) =>
+    (await northboundData({ idleMiB: 60 }).planLoad(serverWith(fileWith(replaced)), fileWith(rows))).memoryMiB;
+  const numbers = (length: number) => Array.from({ length }, (_, n) => `10.1.${n >> 8}.${n % 256}`);
+  expect(await needs({})).toBeLessThan(70);
+  expect(await needs({}, { ACL: Object.fromEntries(numbers(3000).map((n) => [n, {}])) })).toBeGreaterThan(100);
+  expect(await needs({ Logical_Switch_Port: Object.fromEntries(numbers(3000).map((n) => [n, {}])) })).toBeGreaterThan(
+    256,
+  );
+  expect(await needs({ Address_Set: { a: { addresses: ['set', numbers(60_000)] } } })).toBeGreaterThan(80);
+});
+
+it('restores nothing of an input that ends early, and leaves no file', ({ skip }) => {
+  skip(process.platform !== 'linux', 'nodes have GNU stat');
+  const folder = mkdtempSync(join(tmpdir(), 'quorate-input-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const given = (input: string) => {
+    const env = { ...process.env, TMPDIR: folder };
+    const { status, stdout } = spawnSync('sh', ['-c', fromInput(5), 'sh', 'cat'], { input, env, timeout: 20_000 });
+    return [status, stdout.toString()];
+  };
+  expect([given('whole'), given('who'), readdirSync(folder)]).toEqual([[0, 'whole'], [1, ''], []]);
+});

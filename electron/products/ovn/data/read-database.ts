@@ -1,0 +1,84 @@
+import * as v from 'valibot';
+import { modified, type Row } from '../../../../shared/ovsdb/rows.ts';
+import { Contents } from './contents.ts';
+import { howToBackUp, isClustered, recordsOf, UnreadableFile } from './records.ts';
+import { schemaShape, setsOf } from './schema.ts';
+
+const object = v.record(v.string(), v.unknown());
+const changedRows = v.record(v.string(), v.nullable(object));
+
+/** A new schema, a transaction, or both. */
+const entryData = v.tuple([v.nullable(schemaShape), v.nullable(object)]);
+type Entry = v.InferOutput<typeof entryData>;
+
+const raftHeader = v.object({ prev_index: v.optional(v.number(), 0), prev_data: v.optional(entryData) });
+const raftRecord = v.object({ index: v.optional(v.number()), data: v.optional(entryData) });
+
+/**
+ * Replays a standalone or clustered database file, or a backup (ovsdb(5), up to Open vSwitch 3.5). Of a clustered file it takes every entry of the
+ * log, as `ovsdb-tool cluster-to-standalone` does.
+ * @throws UnreadableFile
+ */
+export function readDatabase(file: Buffer): Contents {
+  let contents: Contents | null = null;
+  try {
+    for (const [schema, transaction] of isClustered(file) ? raftEntries(file) : standaloneEntries(file)) {
+      // Since Open vSwitch 3.2, a conversion does not repeat the rows.
+      if (schema !== null && transaction === null && contents !== null) contents.convert(schema);
+      else if (schema !== null) contents = new Contents(schema);
+      if (transaction !== null && contents !== null) apply(contents, transaction);
+    }
+  } catch (error) {
+    if (!v.isValiError(error)) throw error;
+    throw new UnreadableFile('is damaged: a record is neither a schema nor a transaction', howToBackUp);
+  }
+  if (contents !== null) return contents;
+  throw new UnreadableFile(
+    'has no data: its server had not joined its cluster yet',
+    'Use the file of another server of that cluster.',
+  );
+}
+
+function* standaloneEntries(file: Buffer): Generator<Entry> {
+  let isFirst = true;
+  for (const record of recordsOf(file)) {
+    yield isFirst ? [v.parse(schemaShape, record), null] : [null, v.parse(object, record)];
+    isFirst = false;
+  }
+}
+
+function raftEntries(file: Buffer): readonly Entry[] {
+  const [first, ...records] = recordsOf(file);
+  const { prev_index: start, prev_data: snapshot } = v.parse(raftHeader, first);
+  const log = [snapshot];
+  for (const record of records) {
+    const { index, data } = v.parse(raftRecord, record);
+    if (index === undefined) continue;
+    if (index <= start || index > start + log.length)
+      throw new UnreadableFile(`is damaged: entry ${index} of its Raft log is out of order`, howToBackUp);
+    // A new leader has overwritten what an earlier one could not commit.
+    log.length = index - start;
+    log.push(data);
+  }
+  return log.filter((entry) => entry !== undefined);
+}
+
+function apply(contents: Contents, transaction: Readonly<Record<string, unknown>>): void {
+  for (const [name, changes] of Object.entries(transaction)) {
+    if (name.startsWith('_')) continue;
+    const table = Object.hasOwn(contents.schema.tables, name) ? contents.schema.tables[name] : undefined;
+    if (table === undefined)
+      throw new UnreadableFile('is damaged: it has rows of a table that is not in its schema', howToBackUp);
+    const [rows, sets] = [contents.rows(name), setsOf(table)];
+    for (const [uuid, columns] of Object.entries(v.parse(changedRows, changes))) {
+      if (columns === null) {
+        rows.delete(uuid);
+        continue;
+      }
+      const change = Object.fromEntries(Object.entries(columns).filter(([key]) => !key.startsWith('_'))) as Row;
+      const old = rows.get(uuid);
+      const isDifference = old !== undefined && transaction['_is_diff'] === true;
+      rows.set(uuid, isDifference ? modified(old, change, sets) : { ...old, ...change });
+    }
+  }
+}

@@ -1,0 +1,30 @@
+import * as v from 'valibot';
+
+const baseType = v.union([v.string(), v.looseObject({ refTable: v.optional(v.string()) })]);
+const columnType = v.union([
+  v.string(),
+  v.looseObject({ key: baseType, max: v.optional(v.union([v.number(), v.literal('unlimited')])) }),
+]);
+const table = v.looseObject({ columns: v.record(v.string(), v.looseObject({ type: columnType })) });
+
+/** The schema of a database (RFC 7047, 3.2). What is not named here is kept, so that it can be written again. */
+export const schemaShape = v.looseObject({
+  name: v.string(),
+  version: v.pipe(v.string(), v.regex(/^\d+\.\d+\.\d+$/)),
+  tables: v.record(v.string(), table),
+});
+export type Schema = v.InferOutput<typeof schemaShape>;
+type TableSchema = Schema['tables'][string];
+
+/** The columns that can have several elements. */
+export const setsOf = ({ columns }: TableSchema): readonly string[] =>
+  Object.entries(columns).flatMap(([name, { type }]) =>
+    typeof type !== 'string' && (type.max ?? 1) !== 1 ? [name] : [],
+  );
+
+/** The columns that refer to rows, each with the table of these. The Northbound has no references in maps. */
+export const referencesOf = ({ columns }: TableSchema): readonly (readonly [column: string, table: string])[] =>
+  Object.entries(columns).flatMap(([name, { type }]) => {
+    const target = typeof type === 'string' || typeof type.key === 'string' ? undefined : type.key.refTable;
+    return target === undefined ? [] : [[name, target] as const];
+  });

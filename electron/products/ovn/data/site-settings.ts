@@ -1,0 +1,113 @@
+import type { LeftOut } from '../../../../shared/model/data.ts';
+import { stringMap, text, type Row } from '../../../../shared/ovsdb/rows.ts';
+import { shown } from '../../../../shared/text/printable.ts';
+import { listed, plural } from '../../../../shared/text/sentences.ts';
+import { without, type Contents } from './contents.ts';
+import { marked } from './loaded-mark.ts';
+
+const keepsOwn = 'The lab keeps its own.';
+const noCollector = 'Samples would go to the collectors of the real site.';
+
+interface SiteTable {
+  readonly table: string;
+  readonly words: readonly [one: string, many: string];
+  readonly why: string;
+  /** Without it, all rows. */
+  readonly which?: (row: Row) => boolean;
+}
+
+/** The tables of ovn-nb(5), schema 7.11.0, whose rows set up the site, or make a chassis send packets by itself to an address in them. */
+const siteTables: readonly SiteTable[] = [
+  { table: 'Connection', words: ['listener', 'listeners'], why: keepsOwn },
+  { table: 'SSL', words: ['TLS configuration', 'TLS configurations'], why: keepsOwn },
+  {
+    table: 'Mirror',
+    words: ['remote mirror', 'remote mirrors'],
+    why: 'A node would open a tunnel to the sink.',
+    which: (row) => text(row['type']) !== 'local',
+  },
+  {
+    table: 'BFD',
+    words: ['BFD session', 'BFD sessions'],
+    why: 'A node would probe the next hop. Routes and policies are loaded without BFD.',
+  },
+  {
+    table: 'Load_Balancer_Health_Check',
+    words: ['health check', 'health checks'],
+    why: 'A node would probe the backends. All backends count as online.',
+  },
+  { table: 'DHCP_Relay', words: ['DHCP relay', 'DHCP relays'], why: 'A node would pass requests to the real server.' },
+  { table: 'Sample_Collector', words: ['sample collector', 'sample collectors'], why: noCollector },
+  { table: 'Sample', words: ['sampling rule', 'sampling rules'], why: noCollector },
+  { table: 'Sampling_App', words: ['sampling application', 'sampling applications'], why: noCollector },
+];
+
+/** The options of NB_Global that decide what happens to a packet. They belong to the network, and without them a trace would differ from the real site. */
+const networkOptions = ['default_acl_drop', 'use_ct_inv_match', 'ignore_lsp_down', 'install_ls_lb_from_router'];
+/** ovn-northd writes these itself. */
+const generatedOptions = ['mac_prefix', 'svc_monitor_mac', 'max_tunid', 'northd_internal_version'];
+
+/** Removes from a user's Northbound what belongs to the real site, and puts in the lab's own settings. Both have the lab's schema. */
+export function replaceSiteSettings(file: Contents, lab: Contents): readonly LeftOut[] {
+  const tables = siteTables.flatMap(({ table, words, why, which }) => {
+    const count = file.remove(table, which);
+    return count === 0 ? [] : [{ what: `${count} ${plural(count, ...words)} (${table})`, why }];
+  });
+  const leftOut = [...tables, ...replaceGlobal(file, lab), ...removeDynamicRouting(file)];
+  removeKeys(file, 'Logical_Switch', 'other_config', (key) => key === 'dhcp_relay_port');
+  // These say what the chassis of the real site have bound. ovn-northd sets them again.
+  file.edit('Logical_Switch_Port', (row) => without(row, ['up']));
+  file.edit('Logical_Router_Port', (row) => without(row, ['status']));
+  for (const table of ['Connection', 'SSL']) for (const [uuid, row] of lab.rows(table)) file.rows(table).set(uuid, row);
+  file.dropDanglingReferences();
+  return leftOut;
+}
+
+function replaceGlobal(file: Contents, lab: Contents): readonly LeftOut[] {
+  const [[fileId, theirs] = [null, {} as Row]] = file.rows('NB_Global');
+  const [[labId, own] = [fileId, {} as Row]] = lab.rows('NB_Global');
+  const [theirOptions, ownOptions] = [stringMap(theirs['options']), stringMap(own['options'])];
+  // With another prefix, ovn-northd would give these ports new MAC addresses.
+  const isDynamic = [...file.rows('Logical_Switch_Port').values()].some((row) => text(row['dynamic_addresses']) !== '');
+  const isTaken = (key: string) => networkOptions.includes(key) || (key === 'mac_prefix' && isDynamic);
+  const options = [
+    ...[...ownOptions].filter(([key]) => !isTaken(key)),
+    ...[...theirOptions].filter(([key]) => isTaken(key)),
+  ];
+  file.remove('NB_Global');
+  if (labId !== null) file.rows('NB_Global').set(labId, marked({ ...own, options: ['map', options] }));
+
+  const differing = (column: string) =>
+    [...stringMap(theirs[column])]
+      .filter(([key, value]) => stringMap(own[column]).get(key) !== value)
+      .map(([key]) => key);
+  const names = [
+    ...['name', 'ipsec'].filter((column) => Boolean(theirs[column]) && theirs[column] !== own[column]),
+    ...differing('options')
+      .filter((key) => !isTaken(key) && !generatedOptions.includes(key))
+      .map((key) => `options:${shown(key)}`),
+    ...(differing('external_ids').length === 0 ? [] : ['external_ids']),
+  ];
+  return names.length === 0 ? [] : [{ what: `${listed(names)} of NB_Global`, why: keepsOwn }];
+}
+
+function removeDynamicRouting(file: Contents): readonly LeftOut[] {
+  const isDynamic = (key: string) => key.startsWith('dynamic-routing');
+  const count =
+    removeKeys(file, 'Logical_Router', 'options', isDynamic) +
+    removeKeys(file, 'Logical_Router_Port', 'options', isDynamic);
+  const what = `${count} ${plural(count, 'option', 'options')} for dynamic routing`;
+  return count === 0 ? [] : [{ what, why: 'A node would add VRFs and routes to its own kernel.' }];
+}
+
+/** @returns how many keys of this map column were removed */
+function removeKeys(file: Contents, table: string, column: string, which: (key: string) => boolean): number {
+  let count = 0;
+  file.edit(table, (row) => {
+    const all = [...stringMap(row[column])];
+    const kept = all.filter(([key]) => !which(key));
+    count += all.length - kept.length;
+    return kept.length === all.length ? row : { ...row, [column]: ['map', kept] };
+  });
+  return count;
+}

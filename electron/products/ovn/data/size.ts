@@ -1,0 +1,74 @@
+import type { DataCount } from '../../../../shared/model/data.ts';
+import { stringMap } from '../../../../shared/ovsdb/rows.ts';
+import { plural } from '../../../../shared/text/sentences.ts';
+import type { Contents } from './contents.ts';
+
+/** The tables that users know their network by. */
+const counted: readonly (readonly [table: string, one: string, many: string])[] = [
+  ['Logical_Switch', 'switch', 'switches'],
+  ['Logical_Switch_Port', 'switch port', 'switch ports'],
+  ['Logical_Router', 'router', 'routers'],
+  ['NAT', 'NAT rule', 'NAT rules'],
+  ['ACL', 'ACL', 'ACLs'],
+  ['Port_Group', 'port group', 'port groups'],
+  ['Address_Set', 'address set', 'address sets'],
+  ['Load_Balancer', 'load balancer', 'load balancers'],
+];
+
+/** The main objects of a Northbound. If it has none of these, its other rows. */
+export function countsOf(contents: Contents): readonly DataCount[] {
+  const others = contents.tables
+    .filter((table) => !['NB_Global', 'Connection', 'SSL'].includes(table))
+    .map((table) => [table, `row of ${table}`, `rows of ${table}`] as const);
+  const main = counted.filter(([table]) => contents.rows(table).size > 0);
+  return (main.length > 0 ? main : others).map(([kind, one, many]) => {
+    const count = contents.rows(kind).size;
+    return { kind, count, text: `${count.toLocaleString('en')} ${plural(count, one, many)}` };
+  });
+}
+
+/** KiB that a row costs in the node of the leaders and ovn-northd, mostly through its logical flows. */
+const rowKiB: Readonly<Record<string, number>> = {
+  Logical_Switch: 60,
+  Logical_Switch_Port: 125,
+  Logical_Router: 300,
+  Logical_Router_Port: 400,
+  NAT: 150,
+  ACL: 50,
+};
+const otherRowKiB = 10;
+const vipKiB = 100;
+/** How many times its size as JSON a row takes in all programs that hold it. This matters for large sets of addresses. */
+const textFactor = 40;
+
+/** MiB at which a network costs twice the sum of its rows, because the flows of routers and groups grow with the number of ports. */
+const doublesAt = 8000;
+/** The part of the old network that is still in memory while the new one arrives. */
+const overlap = 0.45;
+
+/**
+ * An estimate of the MiB that a load adds to an idle node at its peak. It is fitted to stay a little above what OVN 25.03 took on Raft:
+ *
+ * | network | MiB |
+ * |---|---|
+ * | 1,000 empty switches | 39 |
+ * | 1,000 ports with port security | 93 |
+ * | 150 routers, each with a switch | 97 |
+ * | 3,000 ACLs | 118 |
+ * | a cloud of 600 ports; the same in place of itself | 127; 207 |
+ * | a cloud of 6,000 ports | 1,610 |
+ */
+export const memoryToLoad = (loaded: Contents, replaced: Contents): number =>
+  Math.ceil(memoryOf(loaded) + overlap * memoryOf(replaced));
+
+function memoryOf(contents: Contents): number {
+  let kiB = 0;
+  for (const table of contents.tables)
+    for (const row of contents.rows(table).values())
+      kiB +=
+        (rowKiB[table] ?? otherRowKiB) +
+        stringMap(row['vips']).size * vipKiB +
+        (JSON.stringify(row).length * textFactor) / 1024;
+  const miB = kiB / 1024;
+  return miB * (1 + miB / doublesAt);
+}

@@ -1,0 +1,32 @@
+import type { DataPreview } from '../../shared/model/data.ts';
+import type { Operator, Step } from '../steps/step.ts';
+
+/** How the contents of a database are saved and loaded in the product's own format. The key `data` of a recipe. */
+export interface RecipeData {
+  /** Id in `info.databases`. */
+  readonly database: string;
+  /** Reads the contents as they are at one moment, without the rows of test clients. @throws LabError 'command/*' | 'source/unreadable' */
+  save(from: DataServer): Promise<Pick<DataPreview, 'format' | 'has'> & { readonly content: Uint8Array }>;
+  /** Changes nothing. @throws LabError 'input/invalid' if this lab cannot load the file */
+  planLoad(into: DataServer, file: DataFile): Promise<DataLoad>;
+}
+
+/** The server that takes the writes. */
+export interface DataServer {
+  readonly node: string;
+  /** For commands that only read. */
+  readonly operator: Operator;
+}
+
+/** A file of the user. */
+export interface DataFile {
+  /** For messages. */
+  readonly name: string;
+  readonly content: Buffer;
+}
+
+/** What a load would do, and how. */
+export interface DataLoad extends Omit<DataPreview, 'database'> {
+  /** Wherever they stop, also by `kill -9`, the database has its old contents or all new ones, and no file is left in a node. */
+  readonly steps: readonly Step[];
+}

@@ -1,0 +1,36 @@
+/** How many objects of one kind a database has. */
+export interface DataCount {
+  /** The product's own name for the kind, e.g. `Logical_Switch`. */
+  readonly kind: string;
+  readonly count: number;
+  /** Both in words, e.g. `31 switches`. */
+  readonly text: string;
+}
+
+/** A file with the contents of a lab's database. */
+export interface DataFile {
+  readonly lab: string;
+  /** Its path, as it was given. */
+  readonly file: string;
+  /** Title of the database, e.g. `OVN Northbound`. */
+  readonly database: string;
+  /** The kind of file, e.g. `clustered database, schema 7.0.0`. */
+  readonly format: string;
+  /** Its main kinds of objects. */
+  readonly has: readonly DataCount[];
+}
+
+/** A file that was loaded into a lab. */
+export interface LoadedData extends DataFile {
+  /** What the lab had before. */
+  readonly replaces: readonly DataCount[];
+  /** What the file has, but the lab did not get. */
+  readonly leftOut: readonly {
+    /** E.g. `2 listeners (Connection)`. */
+    readonly what: string;
+    /** A sentence. */
+    readonly why: string;
+  }[];
+  /** An estimate of the memory limit that each node needs for it. */
+  readonly memoryMiB: number;
+}

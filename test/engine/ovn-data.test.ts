@@ -1,0 +1,111 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { readDatabase } from '../../electron/products/ovn/data/read-database.ts';
+import type { DataFile, LoadedData } from '../../shared/public/data.ts';
+import { northboundFile, northboundPath } from '../fakes/products/northbound-files.ts';
+import { answer, buildCli, inspected, quorate, startQuorate } from './quorate.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'quorate-data-'));
+const site = northboundPath('site-23.03-clustered');
+const lab = `data-${process.pid}`;
+
+beforeAll(buildCli, 300_000);
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** A file with the old schema of the site, and this many switches. */
+function fileWith(switches: number): string {
+  const contents = readDatabase(northboundFile('site-23.03-backup'));
+  for (let n = 0; n < switches; n++)
+    contents.rows('Logical_Switch').set(`00000000-0000-4000-8000-${String(n).padStart(12, '0')}`, { name: `s${n}` });
+  const path = join(folder, `${switches}.db`);
+  writeFileSync(path, contents.toFile());
+  return path;
+}
+
+async function on(...words: readonly string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await quorate('exec', '-n', lab, 'leader-nb', '--', ...words);
+  expect(exitCode, stderr).toBe(0);
+  return stdout.trim();
+}
+
+describe.each([
+  { recipe: 'ovn-raft', nodes: 3, socket: '/var/run/ovn/ovnnb_db.sock' },
+  { recipe: 'microovn', nodes: 1, socket: '/var/snap/microovn/common/run/ovn/ovnnb_db.sock' },
+  { recipe: 'ovn-active-backup', nodes: 2, socket: '/var/run/ovn/ovnnb_db.sock' },
+  { recipe: 'ovn-pacemaker', nodes: 2, socket: '/var/run/ovn/ovnnb_db.sock' },
+])('$recipe', { timeout: 400_000 }, ({ recipe, nodes, socket }) => {
+  const nbctl = (...words: readonly string[]) => on('ovn-nbctl', `--db=unix:${socket}`, ...words);
+  const switches = async () => (await nbctl('--bare', '--columns=name', 'list', 'Logical_Switch')).split(/\s+/).sort();
+  const listeners = () => nbctl('--columns=target,inactivity_probe', 'list', 'Connection');
+  const saved = join(folder, `${recipe}.db`);
+
+  beforeAll(async () => {
+    const { exitCode, stderr } = await quorate('deploy', recipe, '--name', lab, '--nodes', String(nodes));
+    expect(exitCode, stderr).toBe(0);
+  }, 400_000);
+  afterAll(() => quorate('destroy', lab, '--yes'), 240_000);
+
+  it("saves a file that OVN's own tool reads", async () => {
+    const { has } = await answer<DataFile>('data', 'save', lab, saved);
+    expect(has[0]).toEqual({ kind: 'Logical_Switch', count: 1, text: '1 switch' });
+    await answer('cp', lab, saved, 'leader-nb:/root/saved.db');
+    const query = '["OVN_Northbound",{"op":"select","table":"Logical_Switch","where":[],"columns":["name"]}]';
+    expect(await on('ovsdb-tool', 'query', '/root/saved.db', query)).toBe('[{"rows":[{"name":"ls0"}]}]');
+  });
+
+  it("loads a site's network without its settings, and stays healthy", async () => {
+    const [own, bytes, before] = [await listeners(), readFileSync(site), await inspected(lab)];
+    const { leftOut } = await answer<LoadedData>('data', 'load', lab, site, '--yes');
+    expect(leftOut).toHaveLength(6);
+    expect([await switches(), await listeners()]).toEqual([['büro', 'ls0'], own]);
+    expect(await on('ovsdb-client', 'backup', `unix:${socket}`)).not.toMatch(/192\.0\.2\.|\/etc\/site/);
+    const { state, warnings } = await inspected(lab);
+    expect([state, warnings.map(({ code }) => code)]).toEqual(['complete', before.warnings.map(({ code }) => code)]);
+    expect(readFileSync(site).equals(bytes)).toBe(true);
+  });
+
+  it('gets its earlier network back from the saved file', async () => {
+    await answer('data', 'load', lab, saved);
+    expect(await nbctl('lsp-list', 'ls0')).toContain('(vm1)');
+    expect(await switches()).toEqual(['ls0']);
+  });
+
+  if (recipe !== 'ovn-raft') return;
+
+  it('refuses bad files with exit code 2, and changes nothing', async () => {
+    const [southbound, cut] = [join(folder, 'sb.db'), join(folder, 'cut.db')];
+    await answer('cp', lab, 'node-1:/var/lib/ovn/ovnsb_db.db', southbound);
+    writeFileSync(cut, readFileSync(site).subarray(0, -10));
+    const refusals = { [southbound]: 'is a Southbound', [cut]: 'is truncated', [fileWith(5000)]: '--memory ' };
+    for (const [file, why] of Object.entries(refusals))
+      expect(await quorate('data', 'load', lab, file)).toMatchObject({
+        exitCode: 2,
+        stderr: expect.stringContaining(why),
+      });
+    expect(await switches()).toEqual(['ls0']);
+  });
+
+  it('has all of the file or nothing, and no file in the node, after kill -9', async () => {
+    const filesInNode = () => on('find', '/tmp', '/var/tmp', '-type', 'f');
+    const before = await filesInNode();
+    // It ends when the node begins to receive the file.
+    const arrival = quorate(
+      'exec',
+      '-n',
+      lab,
+      'leader-nb',
+      '--',
+      ...['timeout', '120', 'sh', '-c'],
+      'until pgrep -f "ovsdb-client.* [r]estore"; do sleep 0.01; done',
+    );
+    const { child, ended } = startQuorate(['data', 'load', lab, fileWith(100)]);
+    expect((await arrival).exitCode).toBe(0);
+    child.kill('SIGKILL');
+    expect((await ended).stdout).toBe('');
+    await on('timeout', '120', 'sh', '-c', 'while pgrep -f "ovsdb-client.* [r]estore"; do sleep 0.1; done');
+    expect([1, 102]).toContain((await switches()).length);
+    expect(await filesInNode()).toBe(before);
+  });
+});
