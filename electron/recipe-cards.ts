@@ -84,9 +84,10 @@ export class RecipeCards {
 }
 
 /** The card of a recipe. The state of its image is `unknown` while there is no engine. */
-export async function cardOf({ info, canary }: Recipe, state: ReturnType<Images['state']>): Promise<RecipeCard> {
+export async function cardOf({ info, canary, data }: Recipe, state: ReturnType<Images['state']>): Promise<RecipeCard> {
   const drills = canary === undefined ? {} : { drills: { database: canary.database } };
-  return { ...info, ...listingOf(info.kind), ...drills, image: await state.catch(() => 'unknown' as const) };
+  const loads = data === undefined ? {} : ({ loadsData: true } as const);
+  return { ...info, ...listingOf(info.kind), ...drills, ...loads, image: await state.catch(() => 'unknown' as const) };
 }
 
 /** Reads a value at once and after each `update`, and passes it on if it differs. Only a failure of the first reading ends it. */

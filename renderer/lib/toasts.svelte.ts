@@ -21,9 +21,11 @@ export class Toasts {
     return this.#shown;
   }
 
-  show(toast: Toast): void {
+  /** @returns its id */
+  show(toast: Toast): number {
     this.#lastId += 1;
     this.#shown = [...this.#shown, { ...toast, id: this.#lastId }].slice(-2);
+    return this.#lastId;
   }
 
   close(id: number): void {

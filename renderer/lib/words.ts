@@ -1,4 +1,5 @@
 import type { ReplicaKind } from '../../shared/model/database.ts';
+import { dataWords } from './words/data.ts';
 import { documentWords } from './words/documents.ts';
 import { homeWords } from './words/home.ts';
 import { keyWords } from './words/keys.ts';
@@ -52,5 +53,6 @@ export const words = {
   ...recipeWords,
   ...runWords,
   ...snapshotWords,
+  ...dataWords,
   ...walkthroughWords,
 } as const;

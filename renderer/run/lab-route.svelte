@@ -25,7 +25,7 @@
   // Plain values, so that a new list with the same run changes nothing.
   const runId = $derived(shell.runOf(lab)?.id ?? null);
   const kind = $derived(shell.runOf(lab)?.kind ?? null);
-  const isBeside = $derived(kind === 'action' || kind === 'prove' || kind === 'experiment');
+  const isBeside = $derived(kind === 'action' || kind === 'load-data' || kind === 'prove' || kind === 'experiment');
   /** Runs that keep the lab on the screen. The steps of an action and of a restore are shown beside it. */
   const staysOnLab = $derived(isBeside || kind === 'drill' || isAboutSnapshot(kind));
   const hasFailed = $derived(shell.stores.runs?.some((run) => run.id === runId && run.state === 'failed') === true);

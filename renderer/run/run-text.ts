@@ -1,3 +1,4 @@
+import { afterStoppedLoad } from '../../shared/model/data.ts';
 import { failedStep, refusalOf } from '../../shared/model/refusal.ts';
 import type { RunView, StepState, StepView } from '../../shared/model/run.ts';
 import { took } from '../lib/format.ts';
@@ -52,12 +53,16 @@ function wasCancelled(run: RunView): boolean {
 const wentBack = ({ kind, state, steps }: RunView) =>
   kind === 'action' && state === 'failed' && steps.some((step) => step.state === 'undone');
 
+/** Whether a run replaces what the lab had, so that it cannot be undone. */
+export const replacesData = ({ kind }: RunView): boolean => kind === 'restore-snapshot' || kind === 'load-data';
+
 /** The state of the lab after a run that stopped. */
 function labAfter(run: RunView): string {
   const { kind, lab, steps, error } = run;
   if (wentBack(run)) return words.run.wentBack;
   if (steps[0]?.state === 'failed' && error?.code === 'input/invalid') return words.run.unchanged(lab);
   if (kind === 'restore-snapshot') return words.run.partlyRestored(lab);
+  if (kind === 'load-data') return afterStoppedLoad(lab);
   if (kind === 'take-snapshot') return words.run.unchanged(lab);
   return steps[0]?.state === 'failed' ? '' : words.run.earlierSteps;
 }
@@ -70,7 +75,7 @@ export function runNote(run: RunView, now: number, lastTime: number | null): str
   if (run.state === 'undone')
     return `${words.run.undone(run.receipt?.remained.length ?? 0)} ${words.run.inTotal(time)}.`;
   if (run.state === 'cancelled')
-    return `${run.kind === 'restore-snapshot' ? labAfter(run) : words.run.destroyCancelled} ${words.run.inTotal(time)}.`;
+    return `${replacesData(run) ? labAfter(run) : words.run.destroyCancelled} ${words.run.inTotal(time)}.`;
   if (run.state === 'undoing') return words.run.soFar(time);
   if (run.state !== 'running') return words.run.inTotal(time);
   const before = lastTime === null ? [] : [words.run.lastTime(took(lastTime))];
@@ -91,6 +96,7 @@ export function footerText(run: RunView): string {
     return state === 'running' ? words.run.restoring(lab) : words.run.retryRestore;
   if (kind === 'take-snapshot' && isOpen) return state === 'running' ? words.run.saving : words.run.notSaved;
   if (refusalOf(run) !== null) return title;
+  if (kind === 'load-data' && isOpen) return words.data.footer;
   const hasCreated = made.containers + made.networks > 0;
   if (kind === 'action' && !hasCreated) return wentBack(run) || state === 'done' ? title : words.run.actionChanges;
   if (!isOpen) return title;

@@ -17,7 +17,7 @@
   import Receipt from './receipt.svelte';
   import Refusal from './refusal.svelte';
   import { cancelQuestion } from './questions.ts';
-  import { footerText, progressWithin, runNote, runTitle } from './run-text.ts';
+  import { footerText, progressWithin, replacesData, runNote, runTitle } from './run-text.ts';
   import StepRow from './step-row.svelte';
   import WaysOut from './ways-out.svelte';
 
@@ -54,7 +54,7 @@
   const cancelling = $derived(run.state === 'running' && cancelAsked === run.id);
   const title = $derived(cancelling ? words.run.cancelling : runTitle(run));
   const note = $derived.by(() => {
-    if (cancelling && run.kind === 'restore-snapshot') return words.run.cancellingRestore;
+    if (cancelling && replacesData(run)) return words.run.cancellingRestore;
     if (cancelling) return run.kind === 'destroy' ? words.run.cancellingDestroy : words.run.cancellingNote;
     return runNote(run, run.endedAt === null ? tenths.now : run.startedAt, lastTime);
   });
@@ -90,7 +90,7 @@
       cancelAsked = id;
       await shell.attempt(shell.client.call('run.cancel', { runId: id }));
       if (cancelAsked === id) cancelAsked = null;
-    } else if (agreed && run.state === 'failed' && run.kind !== 'restore-snapshot')
+    } else if (agreed && run.state === 'failed' && !replacesData(run))
       await shell.attempt(shell.client.call('run.undo', { runId: run.id }));
   }
 </script>

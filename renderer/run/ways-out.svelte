@@ -9,7 +9,7 @@
   import Button from '../parts/button.svelte';
   import RichText from '../parts/rich-text.svelte';
   import { undoQuestion } from './questions.ts';
-  import { causeOf } from './run-text.ts';
+  import { causeOf, replacesData } from './run-text.ts';
 
   interface Props {
     /** A failed run that waits for a decision. */
@@ -78,8 +78,7 @@
       <Button small icon={SquareTerminal} onclick={() => onShell(node.name)}>{words.run.shell(node.name)}</Button>
     {/if}
     <Button small onclick={() => void keep()}>{words.run.keep}</Button>
-    <!-- A restore cannot be undone, because it has replaced the old nodes. -->
-    {#if run.kind !== 'restore-snapshot'}
+    {#if !replacesData(run)}
       <Button small kind="quiet" onclick={() => void undo()}>{words.run.undo}</Button>
     {/if}
   </div>

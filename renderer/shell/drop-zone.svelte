@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { isDataFile, loadFile } from '../data/load-file.ts';
   import { droppedFile } from '../lib/chosen-file.ts';
   import { hasFiles, isFolderDrop } from '../lib/picked-files.ts';
   import { getShell } from '../lib/shell.svelte.ts';
@@ -7,13 +8,15 @@
   import { isWalkthrough, openWalkthrough } from '../walkthrough/open-file.ts';
 
   interface Props {
-    /** Takes a file that is neither a walkthrough nor a recipe. */
+    /** Takes a file that is no walkthrough, recipe or data of a lab. */
     onLabFile: (file: File) => void;
   }
   let { onLabFile }: Props = $props();
   const shell = getShell();
   let isOver = $state(false);
-  const isInLab = $derived(shell.router.route.page === 'lab');
+  const lab = $derived(shell.router.route.page === 'lab' ? shell.router.route.lab : null);
+  const recipe = $derived(lab === null ? undefined : shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? ''));
+  const hintInLab = $derived(recipe?.loadsData === true ? words.data.drop : words.files.dropInLab);
 
   /** False if a node has taken it. */
   function claim(event: DragEvent): boolean {
@@ -35,6 +38,7 @@
     if (dropped === null) return;
     if (isWalkthrough(dropped.file)) await openWalkthrough(shell, dropped);
     else if (isRecipeFile(dropped.file)) openRecipeFile(shell, dropped.file);
+    else if (lab !== null && isDataFile(dropped.file, recipe)) await loadFile(shell, lab, dropped.file);
     else onLabFile(dropped.file);
   }
 </script>
@@ -48,8 +52,8 @@
   }}
 />
 
-{#if isOver}<div class="zone" class:clear={isInLab} aria-hidden="true">
-    <p>{isInLab ? words.files.dropInLab : words.files.drop}</p>
+{#if isOver}<div class="zone" class:clear={lab !== null} aria-hidden="true">
+    <p>{lab === null ? words.files.drop : hintInLab}</p>
   </div>{/if}
 
 <style>

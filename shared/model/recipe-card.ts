@@ -11,6 +11,8 @@ export interface RecipeCard extends RecipeInfo {
   readonly listing?: Listing;
   /** The database that drills write to. Missing if the recipe has no drills. */
   readonly drills?: { readonly database: string };
+  /** Its labs can load a file of the user (`data.load`). */
+  readonly loadsData?: true;
   /** Present if the recipe is a folder. Its image is then built by the first deploy, and never in the background. */
   readonly version?: RecipeVersion;
 }

@@ -43,7 +43,8 @@ export async function sendFiles(
   await client.call('upload.end', { id });
 }
 
-async function partOf(file: File, path: string, from: number): Promise<Uint8Array> {
+/** The chunk of a file that begins at a byte. @param path for the message @throws LabError 'input/invalid' */
+export async function partOf(file: File, path: string, from: number): Promise<Uint8Array> {
   try {
     return new Uint8Array(await file.slice(from, from + uploadLimits.chunkBytes).arrayBuffer());
   } catch (cause) {

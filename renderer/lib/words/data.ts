@@ -1,0 +1,16 @@
+/** Loading a user's file into a lab. */
+export const dataWords = {
+  data: {
+    drop: 'Drop a database file or a backup to load it into this lab. Drop files on a node to copy them there.',
+    checking: (file: string) => `Checking ${file}…`,
+    ask: (file: string, lab: string) => `Load ${file} into ${lab}?`,
+    lead: (database: string, lab: string) => `This replaces the ${database} of ${lab}. Your file is not changed.`,
+    format: 'File',
+    has: 'It has',
+    replaces: 'Replaces',
+    leftOut: 'Left out',
+    go: (lab: string) => `Load into ${lab}`,
+    cancelGo: 'Cancel loading',
+    footer: 'Loading a file cannot be undone.',
+  },
+} as const;

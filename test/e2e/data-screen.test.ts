@@ -1,0 +1,59 @@
+import { readFileSync } from 'node:fs';
+import { expect, type Page } from '@playwright/test';
+import type { DataPreview } from '../../shared/model/data.ts';
+import { northboundPath } from '../fakes/products/northbound-files.ts';
+import { dragOver } from './drag.ts';
+import { poolRun } from './lab/action-run.ts';
+import type { Door } from './lab/door.ts';
+import { openScreen } from './lab/screen.ts';
+import { test } from './layout/test.ts';
+
+const file = northboundPath('site-23.03-clustered');
+const name = 'site-23.03-clustered.db';
+const preview: DataPreview = {
+  database: 'OVN Northbound',
+  format: 'clustered database, schema 7.0.0, converted to 7.11.0',
+  has: [{ kind: 'Logical_Switch', count: 2, text: '2 switches' }],
+  replaces: [{ kind: 'Logical_Switch', count: 1, text: '1 switch' }],
+  leftOut: [{ what: '1 listener (Connection)', why: 'The lab keeps its own.' }],
+  memoryMiB: 101,
+};
+
+const dataCalls = (door: Door) => door.calls.map((call) => call.name).filter((call) => call.startsWith('data.'));
+const drop = async (page: Page) => (await dragOver(page, page.getByRole('banner').first(), [file])).drop();
+
+async function open(page: Page): Promise<Door> {
+  const door = await openScreen(page);
+  Object.assign(door.answers, { 'data.send': () => ({ id: 'f' }), 'data.discard': () => undefined });
+  return door;
+}
+
+test('a file that is dropped on a lab is loaded only after the question', async ({ page }) => {
+  const door = await open(page);
+  Object.assign(door.answers, { 'data.preview': () => preview, 'data.load': () => ({ runId: 'run-7' }) });
+  door.run({ ...poolRun('running'), lab: 'microovn-1', kind: 'load-data', title: `Load ${name} into microovn-1` });
+  const dialog = page.getByRole('dialog', { name: `Load ${name} into microovn-1?` });
+
+  await drop(page);
+  await expect(dialog).toContainText(/It has\s*2 switches\s*Replaces\s*1 switch\s*Left out\s*1 listener/);
+  await dialog.getByRole('button', { name: 'Cancel' }).click();
+  await expect.poll(() => dataCalls(door)).toEqual(['data.send', 'data.preview', 'data.discard']);
+  expect(door.calls.find((call) => call.name === 'data.send')?.input).toEqual({ base64: readFileSync(file, 'base64') });
+
+  await drop(page);
+  await dialog.getByRole('button', { name: 'Load into microovn-1' }).click();
+  await expect(page.getByRole('region', { name: `Load ${name} into microovn-1` })).toContainText('cannot be undone');
+  await expect(page.locator('[data-node]').first()).toBeVisible();
+});
+
+test('a refused file shows why, and asks nothing', async ({ page }) => {
+  const door = await open(page);
+  const refusal = { code: 'input/invalid', message: `${name} is a Southbound database.`, fix: 'Load the Northbound.' };
+  door.answers['data.preview'] = () => Promise.reject(refusal);
+  await drop(page);
+  const toast = page.getByRole('alert').filter({ hasText: refusal.message });
+  await expect(toast).toContainText(refusal.fix);
+  await toast.getByRole('button').click();
+  await expect(page.getByText(`Checking ${name}`)).toBeHidden();
+  await expect.poll(() => dataCalls(door)).toEqual(['data.send', 'data.preview', 'data.discard']);
+});
