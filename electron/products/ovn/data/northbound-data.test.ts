@@ -152,7 +152,7 @@ it('restores nothing of an input that ends early, and leaves no file', ({ skip }
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const given = (input: string) => {
     const env = { ...process.env, TMPDIR: folder };
-    const { status, stdout } = spawnSync('sh', ['-c', fromInput(5), 'sh', 'cat'], { input, env, timeout: 20_000 });
+    const { status, stdout } = spawnSync('sh', ['-c', fromInput(['cat'], 5)], { input, env, timeout: 20_000 });
     return [status, stdout.toString()];
   };
   expect([given('whole'), given('who'), readdirSync(folder)]).toEqual([[0, 'whole'], [1, ''], []]);

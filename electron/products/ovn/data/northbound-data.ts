@@ -1,6 +1,7 @@
 import { countWords, type LeftOut } from '../../../../shared/model/data.ts';
 import { shown } from '../../../../shared/text/printable.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
+import { shellLine } from '../../../../shared/text/shell-line.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import type { DataFile, DataServer, RecipeData } from '../../../recipes/data.ts';
 import type { NodeCommand, Step } from '../../../steps/step.ts';
@@ -27,10 +28,11 @@ const limit = 300;
 
 /**
  * `ovsdb-client restore` cannot read a pipe. The file has no name, so it is gone with the command, whatever ends that. Its size is checked
- * because the input also ends if Quorate is killed, and a backup without its second record would empty the database.
+ * because the input also ends if Quorate is killed, and a backup without its second record would empty the database. The command comes
+ * first, since screens cut off long lines.
  */
-export const fromInput = (bytes: number) =>
-  `f=$(mktemp) && exec 3>"$f" 4<"$f" && rm "$f" && cat >&3 && test "$(stat -Lc %s /dev/fd/4)" = ${bytes} && exec "$@" <&4`;
+export const fromInput = (words: readonly string[], bytes: number) =>
+  `load() { exec ${shellLine(words)}; }; f=$(mktemp) && exec 3>"$f" 4<"$f" && rm "$f" && cat >&3 && test "$(stat -Lc %s /dev/fd/4)" = ${bytes} && load <&4`;
 
 const notPassedOn = {
   message: 'The Northbound is loaded, but ovn-northd has not confirmed that the Southbound has it.',
@@ -47,7 +49,7 @@ export function northboundData({ idleMiB, socket = '/var/run/ovn/ovnnb_db.sock',
     // A server that has lost the lead meanwhile passes the transaction on.
     const words = [`${prefix}ovsdb-client`, '--no-leader-only', 'restore', `unix:${socket}`];
     return {
-      ...on(node, 'sh', '-c', fromInput(Buffer.byteLength(text)), 'sh', ...words),
+      ...on(node, 'sh', '-c', fromInput(words, Buffer.byteLength(text))),
       input: { name: 'northbound-for-lab.db', text },
     };
   }
