@@ -116,6 +116,10 @@ test('Keep writing is switched on by keyboard, and the incident says what it has
   show({});
   await expect(page.getByRole('switch')).toBeChecked();
   await expect(incident).toContainText('No acknowledged write is lost.');
+  const client = { node: 'node-1', side: ['node-1'], ...counts, writes: 'acknowledged', pace: 200 } as const;
+  const nothing = { error: null, server: null, took: null, reads: null, staleSince: null, readError: null };
+  show({ clients: [{ ...client, ...nothing }] });
+  await expect(strip).toContainText('One side fails');
   show({ pause: { from: 0, to: 43_800 } });
   await expect(strip).toContainText('Last outage 43.8 s');
   show({ lost: null, atRisk: null });

@@ -33,6 +33,7 @@ export const writingWords = {
     copies: 'Too many writes at risk',
   } satisfies Record<WritingWait, string>,
   failing: (ms: number) => `Failing for ${span(ms)}`,
+  failingOnSide: (ms: number) => `One side fails, ${span(ms)}`,
   stopped: (ms: number) => `Last outage ${ms < 60_000 ? took(ms) : span(ms)}`,
   stoppedTip: 'The last time without an acknowledged write. In a partition, that of the largest side',
   problem: 'Not ended cleanly',

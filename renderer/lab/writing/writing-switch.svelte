@@ -19,7 +19,8 @@
     if (waitsFor !== null) return { text: isWide ? words.waits[waitsFor] : words.waiting, tip: words.waits[waitsFor] };
     if (pause === null) return null;
     if (pause.to !== null) return { text: words.stopped(pause.to - pause.from), tip: words.stoppedTip };
-    return { text: words.failing(Math.max(0, lab.present - pause.from)), tip: words.stoppedTip, isBad: true };
+    const failing = view.clients.some(({ writes }) => writes === 'acknowledged') ? words.failingOnSide : words.failing;
+    return { text: failing(Math.max(0, lab.present - pause.from)), tip: words.stoppedTip, isBad: true };
   });
   const counts = $derived(
     view === null
