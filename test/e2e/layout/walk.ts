@@ -17,7 +17,9 @@ async function walkMenu(page: Page, open: () => Promise<void>, seen: Set<string>
   const menu = page.getByRole('menu').last();
   await expectFits(page, `the menu "${await menu.getAttribute('aria-label')}"`);
   const titles = (await menu.locator(usable).allInnerTexts()).filter((one) => one.endsWith('…') && !seen.has(one));
-  const submenus = (await menu.locator('[aria-haspopup]').allInnerTexts()).map((one) => one.trim());
+  const submenus = (await menu.locator('[aria-haspopup]').allInnerTexts()).map((one) =>
+    one.trim().replace(/\n.*/s, ''),
+  );
   await close(page, page.locator(layers));
   for (const title of titles) {
     seen.add(title);
@@ -29,7 +31,10 @@ async function walkMenu(page: Page, open: () => Promise<void>, seen: Set<string>
   for (const name of submenus) {
     const openSubmenu = async () => {
       await open();
-      await menu.getByRole('menuitem', { name, exact: true }).click();
+      await menu
+        .locator('[aria-haspopup]')
+        .filter({ has: page.getByText(name, { exact: true }) })
+        .click();
       await expect(menu).toHaveAttribute('aria-label', name);
     };
     await walkMenu(page, openSubmenu, seen);
