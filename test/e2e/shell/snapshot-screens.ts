@@ -60,7 +60,7 @@ export const snapshotScreens: readonly Screen[] = [
       labs: [lab('a', ['running']), lab('b', ['running', 'created'], { state: 'incomplete' })],
       calls: { 'snapshot.list': snapshots(snapshot('b', 'before-upgrade', { restoring: true })) },
     },
-    says: 'Only partly restored to before-upgrade.',
+    says: 'Only partly restored to before-upgrade',
   },
   {
     name: 'saving',
