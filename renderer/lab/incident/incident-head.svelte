@@ -66,7 +66,7 @@
     margin-right: 6px;
   }
   code {
-    grid-column: 1 / -1;
+    grid-area: 3 / 1 / auto / -1;
     line-height: 16px;
     overflow-wrap: anywhere;
   }
