@@ -48,12 +48,13 @@ test('deploy, lab', async ({ page }) => {
   await lab.ready();
   await expect(done).toBeHidden();
   await page.getByRole('switch', { name: 'Keep writing' }).click();
-  await expect(lab.strip).toContainText(/[2-9]\d\s*acknowledged/);
+  await expect(lab.strip).toContainText(/acknowledged\s*[2-9]\d/);
   const leader = await leaderOf(app.client, name, 'nb');
   await lab.agree(await lab.breakNode(leader, 'Kill'));
   await lab.side.getByRole('button', { name: 'Close' }).click();
   await expect(lab.verdict).toHaveText('Cannot lose another node', { timeout: 90_000 });
   await expect(lab.incident).toContainText('No acknowledged write is lost', { timeout: 60_000 });
+  await expect(lab.strip).toContainText('Last outage', { timeout: 60_000 });
   await save('lab', await capture(page));
   await sweep(name);
 });
