@@ -15,6 +15,7 @@ const notOnScreens =
 const withAnotherWay: Readonly<Record<string, RegExp>> = {
   'quorate doctor': /Home and |Podman is installed/,
   'quorate doctor --clean': /Free some space/,
+  'quorate deploy x --memory x': /on Home or/,
   'quorate list': /Home lists the labs/,
   'quorate script x': /"Show as script" in the app/,
   'quorate deploy … --set-file x=FILE': /Write its lines below/,

@@ -20,7 +20,7 @@ export function dataOf({ info, data }: Pick<Recipe, 'info' | 'data'>, lab: strin
     `${lab} cannot save or load data: its recipe ${info.kind} does not say how ${info.title} does that.`,
     {
       field: 'lab',
-      fix: `Use the product's own tools with \`quorate cp\` and \`quorate exec\`, or save the whole lab: \`quorate snapshot take ${lab}\``,
+      fix: "Use the product's own tools in a node, or take a snapshot of the whole lab.",
     },
   );
 }
@@ -67,9 +67,9 @@ export function refuseTooLarge(
       fix:
         needed > memoryLimits.max
           ? `No lab is large enough: \`--memory\` can be at most ${memoryLimits.max}.`
-          : `Load it into a lab with more memory: \`quorate deploy ${recipe} --memory ${enough}\``,
+          : `Deploy a lab with more memory, on Home or with \`quorate deploy ${recipe} --memory ${enough}\``,
     },
   );
 }
 
-const repairFirst = (lab: string) => `Repair the lab first. \`quorate inspect ${lab}\` shows what is wrong.`;
+const repairFirst = (lab: string) => `Repair ${lab} first. Its warnings say what is wrong.`;
