@@ -27,12 +27,13 @@ export interface DataFile {
 
 /** What a load would do, and how. */
 export interface DataLoad extends Omit<DataPreview, 'database'> {
-  /** Wherever they stop, also by `kill -9`, the database has its old contents or all new ones, and no file is left in a node. A cancel waits for them. */
-  readonly replace: readonly Step[];
+  /**
+   * Wherever they stop, also by `kill -9`, the database has its old contents or all new ones, and no file is left in a node. A cancel waits for them.
+   * @param keep gets the old contents as a file, before anything replaces them
+   */
+  replace(keep: (earlier: string) => Promise<void>): readonly Step[];
   /** They fail if the product cannot work with the new contents. */
   readonly confirm: readonly Step[];
-  /** The old contents as a file. Null as long as nothing can have replaced them. */
-  earlier(): string | null;
   /** Puts the old contents back, if they were replaced. @param node the server that takes the writes by then */
   undo(node: string): readonly Step[];
 }

@@ -9,7 +9,6 @@ import type { Step } from '../../steps/step.ts';
 import { loadOrPutBack } from './load.ts';
 
 const steps = (id: string) => [{ id } as Step];
-const load = { replace: steps('replace'), earlier: () => 'old rows', undo: () => steps('undo') } as unknown as DataLoad;
 
 it.for([
   [/^replace|^undo:1/, null],
@@ -19,7 +18,15 @@ it.for([
   const folder = mkdtempSync(join(tmpdir(), 'quorate-load-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const rescue = join(folder, 'earlier', 'a.db');
+  let keeping = Promise.resolve();
+  const replace: DataLoad['replace'] = (keep) => {
+    keeping = keep('old rows');
+    return steps('replace');
+  };
+  const load = { replace, undo: () => steps('undo') } as unknown as DataLoad;
   const run = async (all: readonly Step[]) => {
+    await keeping;
+    expect(readFileSync(rescue, 'utf8'), 'what a kill would leave').toBe('old rows');
     for (const { id } of all) if (failing.test(id)) throw new LabError('command/failed', `${id} failed.`);
   };
   const conducted = loadOrPutBack(load, 'nb', {} as LabView, rescue);

@@ -16,7 +16,7 @@ const mostAttempts = 3;
 /**
  * Loads a file. After a failure or a cancel, the database gets its earlier contents back.
  * @param database its id
- * @param rescue where these contents are kept if that fails, too
+ * @param rescue where these contents are kept meanwhile. The file stays if they cannot be put back, or if this process is killed
  */
 export function loadOrPutBack(load: DataLoad, database: string, before: LabView, rescue: string): Conducted {
   let isBack = true;
@@ -24,20 +24,28 @@ export function loadOrPutBack(load: DataLoad, database: string, before: LabView,
     isBack: () => isBack,
     wayBack: `Repair the lab, then load its earlier data from \`${rescue}\`.`,
     conduct: async (conductor) => {
+      const file = new StateFile(rescue);
+      const keep = async (earlier: string) => {
+        await file.write(earlier);
+        isBack = false;
+      };
+      const forget = async () => {
+        isBack = true;
+        await file.remove();
+      };
       try {
-        await conductor.finish(load.replace);
+        await conductor.finish(load.replace(keep));
         await conductor.run([...load.confirm, settleStep(before)]);
       } catch (cause) {
-        const earlier = load.earlier();
-        if (earlier === null) throw cause;
-        await putBack(conductor, load, database).catch(async (error: unknown) => {
-          isBack = false;
-          await new StateFile(rescue).write(earlier);
+        if (isBack) throw cause;
+        await putBack(conductor, load, database).catch((error: unknown) => {
           const message = `${toWireError(cause).message} The earlier data could not be put back: ${toWireError(error).message}`;
           throw new LabError('command/failed', message, { cause });
         });
+        await forget();
         throw cause;
       }
+      await forget();
     },
   };
 }

@@ -72,13 +72,15 @@ export function northboundData({ idleMiB, socket = '/var/run/ovn/ovnnb_db.sock',
       { timeout: limit * 1000, busy: hasNoLeader, explain: () => notPassedOn },
     );
 
-  function steps(node: string, loaded: Contents): Pick<DataLoad, 'replace' | 'confirm' | 'earlier' | 'undo'> {
+  function steps(node: string, loaded: Contents): Pick<DataLoad, 'replace' | 'confirm' | 'undo'> {
     let before: string | null = null;
-    const replace = procedure('restore', "Replace the Northbound, and keep the lab's settings", async (operator) => {
-      before = await backup({ node, operator });
-      await operator.run(restore(node, 'northbound-for-lab.db', loaded.toFile()));
-      return countWords(countsOf(loaded));
-    });
+    const replace = (keep: (earlier: string) => Promise<void>) =>
+      procedure('restore', "Replace the Northbound, and keep the lab's settings", async (operator) => {
+        before = await backup({ node, operator });
+        await keep(before);
+        await operator.run(restore(node, 'northbound-for-lab.db', loaded.toFile()));
+        return countWords(countsOf(loaded));
+      });
     const undo = (writer: string) =>
       procedure('put-back', 'Put the earlier Northbound back', async (operator) => {
         if (before === null || identityOf(before) === identityOf(await backup({ node: writer, operator })))
@@ -86,7 +88,7 @@ export function northboundData({ idleMiB, socket = '/var/run/ovn/ovnnb_db.sock',
         await operator.run(restore(writer, 'earlier-northbound.db', before));
         return countWords(countsOf(readOwnBackup(before)));
       });
-    return { replace: [replace], confirm: [sync(node)], earlier: () => before, undo: (writer) => [undo(writer)] };
+    return { replace: (keep) => [replace(keep)], confirm: [sync(node)], undo: (writer) => [undo(writer)] };
   }
 
   return {
