@@ -149,4 +149,12 @@ describe.each([
     const ping = await quorate('exec', '-n', lab, 'node-1', '--', 'ping', '-c1', '-w20', '-I', 'own-1', '10.0.0.1');
     expect(ping.stdout).toContain('ttl=254');
   });
+
+  it('keeps an interface of that name which the user has given another port', async () => {
+    const vsctl = (words: string) => quorate('exec', '-n', lab, 'node-2', '--', 'ovs-vsctl', ...words.split(' '));
+    await nbctl('--if-exists', 'lsp-del', 'vm2');
+    await vsctl('set interface vm2 external-ids:iface-id=mine');
+    await answer('do', lab, 'add-workload', 'node-2', '--set', 'switch=own');
+    expect((await vsctl('list-ports br-int')).stdout).toContain('vm2');
+  });
 });

@@ -3,7 +3,7 @@ import type { LogicalPortView } from '../../../../shared/model/lab.ts';
 import type { ActionInfo } from '../../../../shared/model/recipe.ts';
 import { contains } from '../../../lib/ip.ts';
 import type { NodeCommand, Step } from '../../../steps/step.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import { commandsStep, on, procedureStep } from '../../../recipes/commands.ts';
 import { hasNoLeader, missingChassis } from '../health.ts';
 import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
 import { chooseWorkload } from './choose-workload.ts';
@@ -133,8 +133,16 @@ function leftoverSteps(
 ): readonly Step[] {
   const [demo, own] = [node.replace('node-', 'vm'), node.replace('node-', '10.0.0.')];
   if (ports.some(({ name }) => name === demo) || !contains(address, own)) return [];
-  const remove = on(node, `${prefix}ovs-vsctl`, '--timeout=20', '--if-exists', 'del-port', 'br-int', demo);
-  return [commandsStep('leftover', `Remove the demo's ${demo}, which has ${own} but no port any more`, [[remove]])];
+  const vsctl = (...words: readonly string[]) => on(node, `${prefix}ovs-vsctl`, '--timeout=20', ...words);
+  const asDeployed = [`name=${demo}`, `external-ids:iface-id=${demo}`, `external-ids:quorate-address=${own}/24`];
+  return [
+    procedureStep('leftover', `Check that the demo's ${demo} does not keep ${own}`, async (operator) => {
+      const found = await operator.run(vsctl('--bare', '--columns=name', 'find', 'interface', ...asDeployed));
+      if (found === '') return 'It is not there any more.';
+      await operator.run(vsctl('--if-exists', 'del-port', 'br-int', demo));
+      return 'It had no port any more, and was removed.';
+    }),
+  ];
 }
 
 /** The images of earlier versions give a workload its address, but no routes. */
