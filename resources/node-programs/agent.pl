@@ -39,9 +39,12 @@ sub make_nonblocking {
 
 sub is_temporary { $! == POSIX::EAGAIN() || $! == EINTR }
 
-# How many programs the kernel has killed for memory: in a container with cgroup v2 or v1, or else in the whole machine.
+# How many programs the kernel has killed for memory: in a container with cgroup v2 or v1, or else in a virtual machine. Only there is
+# process 2 the kernel's own. In a container, /proc/vmstat would count the kills of all others, too.
 sub kills_for_memory {
-  for my $path ('/sys/fs/cgroup/memory.events', '/sys/fs/cgroup/memory/memory.oom_control', '/proc/vmstat') {
+  my $name;
+  my @machine = open($name, '<', '/proc/2/comm') && (<$name> // '') eq "kthreadd\n" ? '/proc/vmstat' : ();
+  for my $path ('/sys/fs/cgroup/memory.events', '/sys/fs/cgroup/memory/memory.oom_control', @machine) {
     open my $file, '<', $path or next;
     while (my $line = <$file>) { return $1 if $line =~ /^oom_kill (\d+)/ }
   }
