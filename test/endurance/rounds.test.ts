@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { readdir, readlink } from 'node:fs/promises';
+import { readdir, readFile, readlink } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { memoryTransports } from '../../electron/rpc/memory-transport.ts';
@@ -91,7 +91,11 @@ async function openFiles(): Promise<{ sockets: number; others: number }> {
   const names = await readdir('/proc/self/fd');
   const targets = await Promise.all(names.map((name) => readlink(`/proc/self/fd/${name}`).catch(() => '')));
   const sockets = targets.filter((target) => target.startsWith('socket:')).length;
-  return { sockets, others: targets.filter((target) => target !== '').length - sockets };
+  // All watches of files share one descriptor, which the first of them opens for good.
+  const inotify = names[targets.indexOf('anon_inode:inotify')];
+  const watches = inotify === undefined ? '' : await readFile(`/proc/self/fdinfo/${inotify}`, 'utf8');
+  const files = targets.filter((target) => target !== '' && target !== 'anon_inode:inotify').length - sockets;
+  return { sockets, others: files + (watches.match(/^inotify /gm)?.length ?? 0) };
 }
 
 it.each(recipes)(
