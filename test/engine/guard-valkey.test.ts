@@ -68,11 +68,18 @@ it('refuses to remove a replica that clients can write to', async () => {
 it('refuses to restart a primary whose data is only in memory', async () => {
   await lab.healthy();
   await onPrimary('CONFIG SET appendonly no');
-  await lab.refuses('only in memory', 'stop');
+  await lab.refuses('does not have its writes on disk', 'stop');
   await lab.refuses('only in memory', 'prove', '--yes');
   await lab.refuses('only in memory', 'drill', '--fault', 'process');
   await lab.refuses('only in memory', 'experiment', 'kill-leader');
   expect(await lab.rows('node-3')).toEqual(['a']);
+});
+
+it('refuses to start it after a crash, when only its old log is left', async () => {
+  const primary = leaderIn(await lab.healthy());
+  for (const node of ['node-1', 'node-2', 'node-3']) await lab.on(node, 'systemctl stop sentinel');
+  await lab.do('kill', primary);
+  await lab.refuses('running.conf does not say "appendonly yes"', 'start', primary);
 });
 
 it('refuses every start of an empty primary that its replicas would copy, and a snapshot', async () => {

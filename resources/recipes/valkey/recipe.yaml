@@ -38,7 +38,7 @@ settings:
     default: true
 
 services:
-  valkey: { run: exec valkey-server /etc/valkey/valkey.conf }
+  valkey: { run: exec run-valkey }
   sentinel: { run: exec valkey-sentinel /etc/valkey/sentinel.conf }
 
 databases:
@@ -53,6 +53,7 @@ databases:
     indexCounts: bytes
     onDisk:
       /etc/valkey/valkey.conf: appendonly yes
+      /etc/valkey/running.conf: appendonly yes
       /var/lib/valkey/appendonlydir/appendonly.aof.manifest: file
     empty: |
       held=$(ask-valkey 6379 'INFO keyspace memory')
