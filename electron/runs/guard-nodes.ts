@@ -1,7 +1,8 @@
 import type { NodeAction } from '../../shared/model/node-action.ts';
+import { hasMachines } from '../../shared/model/request.ts';
 import { isWayBack, type WayBack } from '../../shared/verdict/second-primary.ts';
 import type { FoundNode } from '../engines/found.ts';
-import { isCut } from '../labs/lab-view.ts';
+import { isCut, labelledRequest } from '../labs/lab-view.ts';
 import type { Change } from '../recipes/guard/changes.ts';
 import { copiesOf, guardNow, type GuardDeps } from './guard-now.ts';
 
@@ -41,13 +42,25 @@ export async function guardReturn(
 export async function guardStop(deps: GuardDeps, lab: string, names?: readonly string[]): Promise<void> {
   const found = await deps.labs.find(lab);
   const copies = await copiesOf(deps, lab, found);
-  if (copies === null || (copies.startsEmpty === undefined && copies.unsaved === undefined)) return;
+  if (copies === null) return;
+  // Not every engine can read the records of a manager in stopped machines, so the next start is judged now.
+  const judgesStart = copies.takesOver !== undefined && hasMachines(labelledRequest(lab, found));
+  if (!judgesStart && copies.startsEmpty === undefined && copies.unsaved === undefined) return;
   const nodes = found.nodes
     .filter(({ node, state }) => (names?.includes(node) ?? true) && (state === 'running' || state === 'paused'))
     .map(({ node }) => node);
   if (nodes.length === 0) return;
   await guardNow(deps, { lab, found, copies }, howToForce(lab, 'stop', names), ({ databases }) =>
-    databases.map((database) => ({ does: 'stop', database, nodes })),
+    databases.flatMap((database): readonly Change[] => {
+      const stopsPrimary = database.replicas.some(
+        ({ node, leads, answers }) => answers && leads && nodes.includes(node),
+      );
+      const away = judgesStart && stopsPrimary ? database.replicas.filter(({ answers }) => !answers) : [];
+      return [
+        { does: 'stop', database, nodes },
+        ...away.map(({ node }): Change => ({ does: 'reunite', database, node })),
+      ];
+    }),
   );
 }
 

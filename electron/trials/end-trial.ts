@@ -41,7 +41,6 @@ export async function planEnd(deps: RunsDeps, plans: Plans, open: OpenTrials, na
         const takeover = new Takeover(stage, trial, actions);
         await runTrial(stage, trial, {
           schedule: () => Promise.resolve(),
-          // The user can have written anything since the guard of the trial has looked.
           undo: async (attempt) =>
             (await attempt('A node cannot come back', () => whenSafeToReturn(trial))) && takeover.undo(attempt),
         });

@@ -1,10 +1,13 @@
-import { expect, it, vi } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { LabView, MemberView } from '../../shared/model/lab.ts';
 import { inSync } from '../../shared/verdict/activity.ts';
 import { tallyOf } from '../../shared/verdict/quorum.ts';
 import { run, seen } from '../endurance/place-suite.ts';
 import { folderLab } from './folder-lab.ts';
-import { quorate } from './quorate.ts';
+import { quorate, startQuorate } from './quorate.ts';
 
 /** Pacemaker takes the address from the backups before it demotes the active server. */
 const lab = folderLab('ovn-pacemaker', 'guard');
@@ -113,4 +116,21 @@ it('starts no whole lab in which it would', async () => {
   await lab.do('start');
   await lab.healthy();
   expect(await rows()).toContain('meanwhile');
+});
+
+it('lets an experiment wait with its heal for a constraint that was added meanwhile', async () => {
+  await backupsInSync();
+  const { active: old, backup, address } = await northbound();
+  const file = join(mkdtempSync(join(tmpdir(), 'quorate-guard-')), 'late.yaml');
+  onTestFinished(() => rmSync(dirname(file), { recursive: true }));
+  writeFileSync(file, 'experiment: Late\nsteps: [{partition: isolate, on: leader}, failover, {wait: 15s}, heal]\n');
+  const { ended } = startQuorate(['experiment', lab.name, file]);
+  await seen(lab.name, ({ databases }) => ![null, old].includes(tallyOf(databases[1] ?? expect.fail()).leader));
+  await lab.on(backup, `pcs constraint location add late ovndb_servers-master ${old} INFINITY`);
+  await lab.on(backup, `timeout 60 sh -c 'until ovn-nbctl --db=${address} -t 5 ls-add late; do sleep 0.5; done'`);
+  expect(await ended).toMatchObject({ exitCode: 1, stderr: expect.stringContaining(`would promote ${old} at once`) });
+  await lab.on(backup, 'pcs constraint delete late');
+  await lab.do('finish');
+  await lab.healthy();
+  expect(await lab.on(old, `ovn-nbctl --db=${address} ls-list`)).toContain('late');
 });

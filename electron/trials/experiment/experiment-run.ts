@@ -8,7 +8,7 @@ import { imageStep } from '../../runs/node-images.ts';
 import type { Step, Task } from '../../steps/step.ts';
 import type { ReadBack } from '../clients/rows.ts';
 import { Actions, type PlanAction } from '../faults/actions.ts';
-import { faultGuard } from '../faults/guard.ts';
+import { faultGuard, whenSafeToReturn, type Ending } from '../faults/guard.ts';
 import { OwnData } from '../faults/own-data.ts';
 import { Takeover } from '../faults/takeover.ts';
 import type { Results } from '../results.ts';
@@ -59,7 +59,11 @@ export class ExperimentRun implements Conducting {
     const { trial, parts } = this;
     const actions = new Actions(stage, trial, parts.planAction, parts.force);
     const takeover = new Takeover(stage, trial, actions);
+    const whenSafe = async (ending?: Ending) => {
+      if (!parts.force) await whenSafeToReturn(trial, ending);
+    };
     const steps = new Steps(stage, trial, {
+      whenSafe,
       actions,
       takeover,
       isViewOld: () => Date.now() > (this.#view?.until ?? 0),
@@ -68,7 +72,7 @@ export class ExperimentRun implements Conducting {
     try {
       await runTrial(stage, trial, {
         schedule: () => this.#schedule(stage, steps),
-        undo: (attempt) => takeover.undo(attempt),
+        undo: async (attempt) => (await attempt('A node cannot come back', whenSafe)) && takeover.undo(attempt),
         check: () => this.#check(stage),
       });
     } finally {

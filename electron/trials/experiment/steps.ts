@@ -1,9 +1,11 @@
 import { assertNever } from '../../../shared/errors.ts';
 import type { LinksChanged } from '../../../shared/model/link.ts';
 import { listed } from '../../../shared/text/sentences.ts';
-import { editLinks, partitionLab, setLinks } from '../../links/change-links.ts';
+import { isWayBack } from '../../../shared/verdict/second-primary.ts';
+import { editLinks, partitionLab, setLinks, type LinkOptions } from '../../links/change-links.ts';
 import type { OnCommand, Task } from '../../steps/step.ts';
 import type { Actions } from '../faults/actions.ts';
+import type { Ending } from '../faults/guard.ts';
 import type { Takeover } from '../faults/takeover.ts';
 import type { Stage } from '../stage.ts';
 import type { Trial } from '../trial.ts';
@@ -15,6 +17,8 @@ type LinkStep = Extract<ScheduleStep, { kind: 'link' | 'partition' }>;
 interface StepParts {
   readonly actions: Actions;
   readonly takeover: Takeover;
+  /** The guard in front of the end of faults. */
+  readonly whenSafe: (ending?: Ending) => Promise<void>;
   /** Whether a wait should show what the clients have written meanwhile. */
   readonly isViewOld: () => boolean;
 }
@@ -44,9 +48,11 @@ export class Steps {
       case 'wait':
         return stage.work('wait', title, (task) => this.#wait(task, step.ms));
       case 'node':
-        return stage.work(step.action, title, async (task, onCommand) =>
-          trial.faults.onNodes((await named(step, task)).nodes, step.action, onCommand),
-        );
+        return stage.work(step.action, title, async (task, onCommand) => {
+          const { nodes } = await named(step, task);
+          if (isWayBack(step.action)) await parts.whenSafe({ nodes });
+          await trial.faults.onNodes(nodes, step.action, onCommand);
+        });
       case 'link':
       case 'partition':
         return stage.work(step.kind, title, async (task, onCommand) =>
@@ -57,7 +63,10 @@ export class Steps {
         return parts.actions.run({ action: step.action, node: nodes[0], settings: step.settings });
       }
       case 'heal':
-        return stage.work('heal', title, (_task, onCommand) => trial.faults.heal(onCommand));
+        return stage.work('heal', title, async (_task, onCommand) => {
+          await parts.whenSafe({ nodes: [], links: 'heal' });
+          await trial.faults.heal(onCommand);
+        });
       case 'failover':
         return parts.takeover.failover(title);
       case 'recover':
@@ -75,7 +84,10 @@ export class Steps {
     const held = trial.clients.onNodes.filter(({ node }) => leaders.includes(node) && node !== leaders.at(-1));
     for (const client of held) client.isHeld = true;
     await takeover.startServers();
-    await stage.work('recover', title, (_task, onCommand) => trial.faults.end(onCommand));
+    await stage.work('recover', title, async (_task, onCommand) => {
+      await this.parts.whenSafe();
+      await trial.faults.end(onCommand);
+    });
     await takeover.settle();
     await takeover.reunite();
     for (const client of held) client.isHeld = false;
@@ -100,8 +112,9 @@ export class Steps {
 
   #change(step: LinkStep, onCommand: OnCommand): Promise<LinksChanged> {
     const { deps, name: lab, record } = this.trial;
+    const options: LinkOptions = { onCommand, check: (links) => this.parts.whenSafe({ nodes: [], links }) };
     if (step.kind === 'partition')
-      return partitionLab(deps, { lab, partition: partitionOf(step), network: step.network }, { onCommand });
-    return setLinks(deps, { lab, links: linksOf(step, record.clients) }, { onCommand });
+      return partitionLab(deps, { lab, partition: partitionOf(step), network: step.network }, options);
+    return setLinks(deps, { lab, links: linksOf(step, record.clients) }, options);
   }
 }

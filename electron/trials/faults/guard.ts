@@ -1,11 +1,13 @@
 import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
 import { followers } from '../../../shared/verdict/activity.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import type { LinkEdit } from '../../engines/links.ts';
 import type { Change } from '../../recipes/guard/changes.ts';
 import { guardSteps } from '../../recipes/guard/guard.ts';
 import type { Consent } from '../../recipes/losses.ts';
 import type { Step } from '../../steps/step.ts';
 import type { TrialLab } from '../trial-lab.ts';
+import { guardLinks } from '../../runs/guard-links.ts';
 import { guardReturn } from '../../runs/guard-nodes.ts';
 import { toTheEnd } from '../changes.ts';
 import type { Trial } from '../trial.ts';
@@ -49,12 +51,24 @@ export function faultGuard(lab: TrialLab, reach: Reach, consent: Consent): reado
 /** Milliseconds for a manager to replace a lost primary. */
 const failoverLimit = 60_000;
 
+/** What is about to end. */
+export interface Ending {
+  readonly nodes: readonly string[];
+  /** The faults of links afterwards. `heal`: those from before the trial. */
+  readonly links?: LinkEdit | 'heal';
+}
+
 /**
- * Waits until the broken nodes can come back without making an emptier copy the source of the others. That can take a failover.
+ * Waits until faults can end without making an emptier copy the source of the others. That can take a failover. The user can have changed
+ * anything since {@link faultGuard} has looked.
+ * @param ending without it, all faults of the trial
  * @throws LabError 'step/timeout' with the refusal of the guard
  */
-export async function whenSafeToReturn({ deps, name, record, clients }: Trial): Promise<void> {
+export async function whenSafeToReturn({ deps, name, record, clients }: Trial, ending?: Ending): Promise<void> {
+  const { nodes, links } = ending ?? { nodes: record.broken, links: 'heal' };
+  const edit: LinkEdit | undefined = links === 'heal' ? (now) => record.links ?? now : links;
   await clients.changes.retry(toTheEnd, clients.limit(failoverLimit), async () => {
-    for (const way of ['start', 'resume', 'reconnect'] as const) await guardReturn(deps, name, way, record.broken);
+    for (const way of ['start', 'resume', 'reconnect'] as const) await guardReturn(deps, name, way, nodes);
+    if (edit !== undefined) await guardLinks(deps, name, edit, `\`quorate heal ${name} --force\` in a shell`);
   });
 }
