@@ -92,5 +92,7 @@ export interface NodeAccess {
    * @throws LabError 'input/invalid' if it is a file or a link
    */
   copyFolderFrom(id: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null>;
+  /** The same for only the names, also those of folders and links. The files can have any size. */
+  namesIn(id: string, path: string): Promise<readonly string[] | null>;
   stats(id: string): Promise<{ readonly cpuPercent: number; readonly memoryMiB: number }>;
 }

@@ -1,6 +1,6 @@
 import { pipeline, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { extract, pack, type Extract } from 'tar-stream';
+import { extract, pack, type Entry, type Extract } from 'tar-stream';
 import { keepEnd, tooLarge, wholeFileLimit, type FileEnd } from './file-end.ts';
 
 /** A file in an archive. */
@@ -45,21 +45,36 @@ export async function firstTarFile(archive: Archive, most: number): Promise<File
   return found;
 }
 
+/** Visits what is directly in the folder with which a tar begins. @returns false if it begins with something else */
+async function eachInFolder(archive: Archive, visit: (name: string, entry: Entry) => unknown): Promise<boolean> {
+  let folder: string | null = null;
+  for await (const entry of entriesOf(archive)) {
+    const { name, type } = entry.header;
+    if (folder === null && type !== 'directory') return false;
+    folder ??= name.replace(/\/?$/, '/');
+    const own = name.slice(folder.length).replace(/\/$/, '');
+    if (own !== '' && !own.includes('/')) await visit(own, entry);
+    entry.resume();
+  }
+  return true;
+}
+
 /**
  * The regular files directly in the folder with which a tar begins, by name. Null if it begins with something else.
  * @throws LabError 'source/unreadable' if a file is too large to be loaded
  */
 export async function tarFolder(archive: Archive): Promise<ReadonlyMap<string, Uint8Array> | null> {
   const files = new Map<string, Uint8Array>();
-  let folder: string | null = null;
-  for await (const entry of entriesOf(archive)) {
+  const isFolder = await eachInFolder(archive, async (own, entry) => {
     const { name, type, size = 0 } = entry.header;
-    if (folder === null && type !== 'directory') return null;
-    folder ??= name.replace(/\/?$/, '/');
-    const own = name.slice(folder.length);
-    if (type !== 'file' || own.includes('/')) entry.resume();
-    else if (size > wholeFileLimit) throw tooLarge(name);
-    else files.set(own, await buffer(entry));
-  }
-  return files;
+    if (size > wholeFileLimit) throw tooLarge(name);
+    if (type === 'file') files.set(own, await buffer(entry));
+  });
+  return isFolder ? files : null;
+}
+
+/** The names of all that is directly in that folder, whatever its size. */
+export async function tarNames(archive: Archive): Promise<readonly string[] | null> {
+  const names: string[] = [];
+  return (await eachInFolder(archive, (name) => names.push(name))) ? names : null;
 }

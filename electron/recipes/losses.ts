@@ -44,13 +44,13 @@ export const consentToRemove = (lab: string, node: string, force: boolean): Cons
 });
 
 /** The text of a file in a node. Null if there is none, and undefined if the engine cannot read it: that proves nothing, and must not defeat `force`. */
-export async function fileIfReadable(
-  operator: Operator,
-  node: string,
-  path: string,
-): Promise<string | null | undefined> {
+export const fileIfReadable = (operator: Operator, node: string, path: string): Promise<string | null | undefined> =>
+  ifReadable(operator.file(node, path));
+
+/** The result of reading from a node, or undefined if that fails. */
+export async function ifReadable<T>(reading: Promise<T>): Promise<T | undefined> {
   try {
-    return await operator.file(node, path);
+    return await reading;
   } catch (error) {
     if (error instanceof LabError) return undefined;
     throw error;

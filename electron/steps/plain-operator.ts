@@ -54,6 +54,7 @@ export function plainOperator(engine: NodeAccess, { nodes }: Pick<Found, 'nodes'
       const content = await engine.copyFrom(named(node).id, path);
       return content === null ? null : new TextDecoder().decode(content);
     },
+    names: (node, path) => engine.namesIn(named(node).id, path),
     folder: (node, path) => engine.copyFolderFrom(named(node).id, path),
   };
 }

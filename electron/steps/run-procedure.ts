@@ -53,6 +53,7 @@ export async function runProcedure(step: StepOf<'procedure'>, record: StepRecord
       const content = await execution.engine.copyFrom(idOf(execution, node), path);
       return content === null ? null : new TextDecoder().decode(content);
     },
+    names: (node, path) => execution.engine.namesIn(idOf(execution, node), path),
     folder: (node, path) => execution.engine.copyFolderFrom(idOf(execution, node), path),
   });
 }

@@ -73,6 +73,8 @@ export interface Operator {
   file(node: string, path: string): Promise<string | null>;
   /** The same for the files in a folder, by name. @throws LabError, also if the path is a link */
   folder(node: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null>;
+  /** The same for only the names, also those of folders and links. */
+  names(node: string, path: string): Promise<readonly string[] | null>;
 }
 
 /** A file that is changed while its node is stopped. */

@@ -94,6 +94,9 @@ export function testCommands(at: ContractLab): void {
       expect(await at.engine.copyEndFrom(id, '/etc/quorate/none', 2)).toBeNull();
       expect(await at.engine.copyFolderFrom(id, '/etc/quorate/deep')).toEqual(new Map([['file', content]]));
       expect((await at.engine.copyFolderFrom(id, '/etc/quorate'))?.has('file')).toBe(false);
+      expect(await at.engine.namesIn(id, '/etc/quorate')).toEqual(expect.arrayContaining(['deep', 'text']));
+      expect(await at.engine.namesIn(id, '/etc/quorate/deep')).toEqual(['file']);
+      expect(await at.engine.namesIn(id, '/etc/quorate/none')).toBeNull();
       expect(await at.engine.copyFolderFrom(id, '/etc/quorate/none')).toBeNull();
       await expect(at.engine.copyFolderFrom(id, '/etc/quorate/text')).rejects.toThrow('is not a folder');
     });

@@ -79,7 +79,7 @@ it('keeps an unlogged table that only a stopped second primary knows', async () 
   await lab.do('do', 'promote', 'node-2', '--yes', '--set', 'others=false');
   await sql('node-1', 'CREATE UNLOGGED TABLE own AS SELECT 3');
   await lab.do('stop', 'node-1');
-  await lab.refuses('an unlogged table in the database postgres', 'do', 'rejoin', 'node-1', '--yes');
+  await lab.refuses('the only copy of an unlogged table', 'do', 'rejoin', 'node-1', '--yes');
   await lab.do('start', 'node-1');
   await lab.on('node-1', 'await-server');
   expect(await sql('node-1', 'TABLE own')).toBe('3');

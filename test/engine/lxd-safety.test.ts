@@ -36,8 +36,10 @@ it('does not reset that node in a finish, after somebody has removed it from the
   expect(await hasVolume()).toContain('web');
 });
 
-it('removes that node only by force', async () => {
-  const { runs } = lab.open;
+it('removes that node only by force, also while it is down', async () => {
+  const { runs, engine, labs } = lab.open;
+  expect((await failureOf(lab.open, runs.removeMember(name, 'node-3', false))).message).toContain('default_web');
+  await actOnNode({ engine, labs }, name, 'node-3', 'kill');
   expect((await failureOf(lab.open, runs.removeMember(name, 'node-3', false))).message).toContain('default_web');
   await lab.open.done(runs.removeMember(name, 'node-3', true));
   expect(await lab.open.nodes()).toEqual(['node-1', 'node-2']);

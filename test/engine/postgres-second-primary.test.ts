@@ -49,3 +49,13 @@ it.for([
   await lab.until(old, `count(*) > 0 FROM notes WHERE note = 'after ${fault}'`);
   expect(await starts()).toBe(before);
 });
+
+it('a stopped second primary keeps a large unlogged table in a database of its own', async () => {
+  await lab.action('promote', 'node-3', { others: false });
+  await lab.sql('node-3', 'CREATE DATABASE own');
+  const create = 'CREATE UNLOGGED TABLE big AS SELECT repeat(chr(97), 1500) FROM generate_series(1, 100000)';
+  await lab.sql('node-3', `\\! psql own -c "${create}"`);
+  await lab.act('node-3', 'stop');
+  expect((await lab.refused('rejoin', 'node-3')).message).toContain('node-3 has the only copy of an unlogged table');
+  await lab.action('rejoin', 'node-3', { force: true, how: 'copy' });
+});

@@ -48,17 +48,14 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'The guard': {
     'OVSDB without Raft':
       'It has no log positions. If two backups differ in a row, the one whose file was written later counts as newer. After a compaction that is unknown, so each needs `force`. A row that the newer backup has deleted counts as a loss, too.',
-    'PostgreSQL timelines':
-      'Two standbys that were promoted at the same position are told apart by their first record or their length. If that record is gone and one of them has crashed, they can be taken for one.',
     'what is not checked':
-      "`kill`, `pause` and `cut`, a manager's choice of a side when a split ends, a supervisor's own restart of a server, the start of a node whose recipe folder has no `onDisk`, and the stop of a database with votes.",
-    'a setting that is in no file':
-      "Valkey's `CONFIG SET appendonly no` without `CONFIG REWRITE` is found by a write while the primary runs. After a crash, the setting has ended with the process, and the old log looks complete, since it has no replication offset. A start before the failover then takes the replicas back to that log.",
+      "The faults that you ask for (`kill`, `pause`, `cut`, and the stop of a database with votes), and what the product then does by itself: a manager's choice of a side, or a supervisor's restart of a server.",
+    'a server without a disk':
+      'Once it is down, only the `onDisk` of its recipe folder can tell that it would start empty. Without that key, it starts as after a reboot, and its followers may copy it. Trials, `stop` and `restart` find it by a write.',
     "Pacemaker's constraints":
-      'A fault with `--for` and an experiment are judged when they begin, so a constraint that you add meanwhile is not seen. Nor is one while all virtual machines are stopped, because their files cannot be read.',
+      'A fault with `--for` ends without Quorate, so it is judged when it begins. A constraint that you add meanwhile acts at that end.',
     'unlogged tables':
-      'They do not count after a crash, since PostgreSQL empties them anyway. One that only a stopped second primary knows is found by its files, but not in a database of more than 128 MiB, in one that the other primary lacks, in a tablespace, or in a virtual machine. Start such a node before `rejoin`, which would empty the table.',
-    LXD: 'A stopped node that is not a member is removed without a check.',
+      'They do not count after a crash, since PostgreSQL empties them anyway. A second primary that is stopped or paused is searched by its files. If it has a tablespace, or is a paused virtual machine, `rejoin` needs it running, or `force`.',
     'recipe folders': 'The guard cannot stop writes. The steps of the recipe have to, which `recipe test` checks.',
     trials:
       'In a recipe folder whose steps do not stop the writes first, one that reaches an old primary between the check and its rejoin is erased without a question. Under a manager, what you write in the last moment before a fault, or to a primary that is cut off, is lost as in production.',

@@ -7,7 +7,7 @@ import { DockerApi, type EngineService } from './api.ts';
 import { DockerEvents } from './events.ts';
 import { imageFiles } from './export.ts';
 import { wholeFile, wholeFileLimit } from '../../lib/file-end.ts';
-import { copyEndFrom, copyFolderFrom, copyInto } from './files.ts';
+import { copyEndFrom, copyFolderFrom, copyInto, namesIn } from './files.ts';
 import { copyLargeInto } from './large-file.ts';
 import { readEngine, type EngineFacts } from './health.ts';
 import { buildImage, hasImage, importImage, listImages, pullImage, removeImage } from './images.ts';
@@ -126,6 +126,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     copyLargeInto: async (id, file, signal) => options.isLocal !== false && copyLargeInto(api, id, file, signal),
     copyFrom: async (id, path) => wholeFile(await copyEndFrom(api, id, path, wholeFileLimit), path),
     copyEndFrom: (id, path, most) => copyEndFrom(api, id, path, most),
+    namesIn: (id, path) => namesIn(api, id, path),
     copyFolderFrom: (id, path) => copyFolderFrom(api, id, path),
 
     list: (lab) => list(api, kind, lab),

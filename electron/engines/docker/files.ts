@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 import type { FileEnd } from '../../lib/file-end.ts';
-import { firstTarFile, packTar, tarFolder } from '../../lib/tar.ts';
+import { firstTarFile, packTar, tarFolder, tarNames } from '../../lib/tar.ts';
 
 /**
  * Writes files owned by root, and creates missing folders. Also works while the node is stopped.
@@ -37,16 +37,27 @@ export async function copyEndFrom(api: DockerApi, id: string, path: string, most
 }
 
 /** See `NodeAccess.copyFolderFrom`. */
-export async function copyFolderFrom(
+export const copyFolderFrom = (
   api: DockerApi,
   id: string,
   path: string,
-): Promise<ReadonlyMap<string, Uint8Array> | null> {
+): Promise<ReadonlyMap<string, Uint8Array> | null> => readFolder(api, id, path, tarFolder);
+
+/** See `NodeAccess.namesIn`. The engine sends all that is below the folder. */
+export const namesIn = (api: DockerApi, id: string, path: string): Promise<readonly string[] | null> =>
+  readFolder(api, id, path, tarNames);
+
+async function readFolder<T>(
+  api: DockerApi,
+  id: string,
+  path: string,
+  read: (archive: NodeJS.ReadableStream) => Promise<T | null>,
+): Promise<T | null> {
   const archive = await archiveOf(api, id, path);
   if (archive === null) return null;
-  const files = await tarFolder(archive);
-  if (files === null) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
-  return files;
+  const found = await read(archive);
+  if (found === null) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
+  return found;
 }
 
 /** A tar of a file or folder; null if there is none. */

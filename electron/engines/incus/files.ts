@@ -51,9 +51,8 @@ export class NodeFiles {
   /** See `NodeAccess.copyFolderFrom`. */
   readFolder(id: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null> {
     return this.#reach(id, path, async (instance) => {
-      const names = await this.#get(instance, path, (call) => this.api.folder(call));
-      if (names === undefined) return null;
-      if (names === null) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
+      const names = await this.#names(instance, path);
+      if (names === null) return null;
       const files = new Map<string, Uint8Array>();
       for (const name of names) {
         const content = await this.#read(instance, `${path}/${name}`);
@@ -61,6 +60,17 @@ export class NodeFiles {
       }
       return files;
     });
+  }
+
+  /** See `NodeAccess.namesIn`. */
+  namesIn(id: string, path: string): Promise<readonly string[] | null> {
+    return this.#reach(id, path, (instance) => this.#names(instance, path));
+  }
+
+  async #names(instance: string, path: string): Promise<readonly string[] | null> {
+    const names = await this.#get(instance, path, (call) => this.api.folder(call));
+    if (names === null) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
+    return names ?? null;
   }
 
   /** @param read gets the API path of an instance that has the path now */

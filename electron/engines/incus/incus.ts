@@ -121,6 +121,7 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
     copyLargeInto: () => Promise.resolve(false),
     copyFrom: (id, path) => files.read(id, path),
     copyEndFrom: (id, path, most) => files.readEnd(id, path, most),
+    namesIn: (id, path) => files.namesIn(id, path),
     copyFolderFrom: (id, path) => files.readFolder(id, path),
 
     list: listLab,

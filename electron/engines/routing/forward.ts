@@ -27,6 +27,7 @@ export const accessThrough = (engineOf: (id: string) => NodeAccess | Promise<Nod
   copyLargeInto: async (id, file, signal) => (await engineOf(id)).copyLargeInto(id, file, signal),
   copyFrom: async (id, path) => (await engineOf(id)).copyFrom(id, path),
   copyEndFrom: async (id, path, most) => (await engineOf(id)).copyEndFrom(id, path, most),
+  namesIn: async (id, path) => (await engineOf(id)).namesIn(id, path),
   copyFolderFrom: async (id, path) => (await engineOf(id)).copyFolderFrom(id, path),
   stats: async (id) => (await engineOf(id)).stats(id),
 });

@@ -76,14 +76,14 @@ export function removeSteps(
   const [first] = waiting;
   if (first !== undefined)
     return [
-      ...keepStored(dialect, lab, 'unavailable'),
+      ...keepStored(dialect, lab, 'unknown'),
       ...removeLastOutdated(dialect, view, { place: placeOf(node, subnets), waiting, force }),
       remove,
       without(first),
     ];
   const members = membersOf(lab);
   if (!readSettings(dialect, request).form && members.size === 0)
-    return [...keepStored(dialect, lab, 'not a member'), remove];
+    return [...keepStored(dialect, lab, 'unknown'), remove];
   const isMember = members.has(node);
   if (isMember || view.nodes.length <= 1)
     refuseQuorumLoss({ ...view, databases: view.databases.map(withBlocked) }, node, ['dqlite']);
@@ -93,7 +93,7 @@ export function removeSteps(
     ? [removeMember(dialect, peer, memberOn(view, node), force || !runs)]
     : [removePendingRow(dialect, peer, node), ...leftoverOf(view, node).map((one) => removeServer(dialect, peer, one))];
   return [
-    ...keepStored(dialect, lab, isMember ? 'known' : 'not a member'),
+    ...keepStored(dialect, lab, isMember ? 'known' : 'unknown'),
     commandsStep(
       `leave:${node}`,
       isMember ? `Remove ${node} from the cluster` : `Remove the unfinished join of ${node}`,

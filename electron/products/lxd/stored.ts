@@ -4,7 +4,7 @@ import { on } from '../../recipes/commands.ts';
 import type { Loss } from '../../recipes/guard/copies.ts';
 import { guardSteps, uncompared } from '../../recipes/guard/guard.ts';
 import { giveUpStored } from '../../recipes/guard/stored.ts';
-import { consentToRemove } from '../../recipes/losses.ts';
+import { consentToRemove, ifReadable } from '../../recipes/losses.ts';
 import type { Lab } from '../../recipes/recipe.ts';
 import type { Dialect } from './dialect.ts';
 import { wouldErase } from './explain.ts';
@@ -28,24 +28,35 @@ export const refuseWithStored = (dialect: Dialect, node: string): NodeCommand =>
 export function keepStored(
   dialect: Dialect,
   lab: Lab & { readonly node: string; readonly force: boolean },
-  inventory: 'known' | 'unavailable' | 'not a member',
+  inventory: 'known' | 'unknown',
 ): readonly Step[] {
   const { node, request, force, found } = lab;
   const consent = consentToRemove(request.name, node, force);
   if (inventory === 'known')
     return giveUpStored(lab, storedKinds, consent, 'Move them to another member, or delete them.');
   const runs = found.nodes.some((one) => one.node === node && one.state === 'running');
-  if (!runs && inventory === 'not a member') return [];
   const stored = async (operator: Operator): Promise<Loss | null> => {
-    if (!runs)
+    const names = await ifReadable((runs ? askStored : readStored)(operator, dialect, node));
+    if (names === undefined)
       return {
-        what: `${node} is not running and no member responds, so it is unknown whether it has instances`,
-        instead: `Start ${node}.`,
+        what: `The files of ${node} cannot be read, so it is unknown whether it has instances`,
+        instead: `Bring ${node} back first.`,
       };
-    const { stdout } = await operator.attempt(on(node, 'sh', '-c', listStored(dialect)));
-    const names = stdout.split('\n').flatMap((path) => /[^/]+$/.exec(path) ?? []);
     if (names.length === 0) return null;
     return { what: `${node} has the only copy of ${listed(names)}`, instead: 'Copy what you need first.' };
   };
   return guardSteps('stored', { changes: [{ does: 'remove', node }], copies: { ...uncompared, stored }, consent });
+}
+
+async function askStored(operator: Operator, dialect: Dialect, node: string): Promise<readonly string[]> {
+  const { stdout } = await operator.attempt(on(node, 'sh', '-c', listStored(dialect)));
+  return stdout.split('\n').flatMap((path) => /[^/]+$/.exec(path) ?? []);
+}
+
+/** Slower, since an engine may send whole pools to list them. */
+async function readStored(operator: Operator, { folder }: Dialect, node: string): Promise<readonly string[]> {
+  const namesIn = async (path: string) => (await operator.names(node, `${folder}/${path}`)) ?? [];
+  const names = [...(await namesIn('containers')), ...(await namesIn('virtual-machines'))];
+  for (const pool of await namesIn('storage-pools')) names.push(...(await namesIn(`storage-pools/${pool}/custom`)));
+  return names;
 }

@@ -39,22 +39,29 @@ it('takes files that cannot be read for full, but only if there are such tables'
   expect(await lossOf('dead', null, '')).toBeNull();
 });
 
-it('finds a table with rows that only a stopped second primary knows, by its files', async () => {
-  const lossWith = async (sizes: Readonly<Record<string, number>>) => {
-    const operator: Pick<Operator, 'file' | 'attempt' | 'folder'> = {
-      file: async () => null,
-      attempt: async ({ words }) => ({
-        exitCode: 0,
-        stdout: JSON.stringify(words).includes('pg_database_size') ? 'base/5 app\n' : '',
-        stderr: '',
-      }),
-      folder: async () => new Map(Object.entries(sizes).map(([name, size]) => [name, new Uint8Array(size)])),
-    };
-    return (await unloggedLoss(operator as Operator, activeBackup(['dead', 'active'], 2), 'node-1'))?.what ?? null;
-  };
-  const harmless = { '1': 8, '2': 0, '2_init': 0, '3': 8, '3_init': 8 };
-  expect(await lossWith(harmless)).toBeNull();
-  expect(await lossWith({ ...harmless, '4': 8, '4_init': 0 })).toBe(
-    'node-1 has the only copy of an unlogged table in the database app (base/5/4)',
+const harmless = { 'base/5/1': 'x', 'base/5/2': '', 'base/5/2_init': '', 'base/5/3': 'x', 'base/5/3_init': 'x' };
+
+it.for([
+  [{}, null],
+  [{ 'base/9/4': 'x', 'base/9/4_init': '' }, 'node-1 has the only copy of an unlogged table (base/9/4)'],
+  [{ 'base/9/4': 'unreadable', 'base/9/4_init': '' }, 'node-1 has the only copy of an unlogged table (base/9/4)'],
+  [{ 'pg_tblspc/7': '' }, 'node-1 may have unlogged tables in its tablespaces'],
+  [{ base: 'unreadable' }, 'node-1 may have unlogged tables, since its files cannot be read'],
+] as const)('a stopped second primary with the files %j loses: %s', async ([more, loss]) => {
+  const files = new Map(
+    Object.entries({ ...harmless, ...more }).map(([path, text]) => [`${dataFolder}/${path}`, text]),
   );
+  const operator: Pick<Operator, 'file' | 'attempt' | 'names'> = {
+    file: async (_, path) => {
+      if (files.get(path) === 'unreadable') throw new LabError('source/unreadable', 'It is too large.');
+      return files.get(path) ?? null;
+    },
+    attempt: async () => ({ exitCode: 0, stdout: '', stderr: '' }),
+    names: async (node, path) => {
+      await operator.file(node, path);
+      return [...files.keys()].flatMap((one) => one.split(`${path}/`)[1]?.split('/', 1) ?? []);
+    },
+  };
+  const found = await unloggedLoss(operator as Operator, activeBackup(['dead', 'active'], 2), 'node-1');
+  expect(found?.what ?? null).toBe(loss);
 });

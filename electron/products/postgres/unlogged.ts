@@ -1,8 +1,7 @@
-import { LabError } from '../../../shared/errors.ts';
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { listed, plural } from '../../../shared/text/sentences.ts';
 import type { Loss } from '../../recipes/guard/copies.ts';
-import { fileIfReadable } from '../../recipes/losses.ts';
+import { fileIfReadable, ifReadable } from '../../recipes/losses.ts';
 import { replicaOn, responds } from '../../recipes/promote-by-hand.ts';
 import type { Operator, Printed } from '../../steps/step.ts';
 import { asPostgres, dataFolder } from './commands.ts';
@@ -13,8 +12,6 @@ const unlogged = "FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r'";
 const filled = `SELECT ${tableName} ${unlogged} AND (pg_stat_file(pg_relation_filepath(oid), true)).size > 0`;
 /** The catalog is replicated, so every copy knows where such a table is stored. */
 const withFiles = `SELECT pg_relation_filepath(oid) || ' ' || ${tableName} ${unlogged}`;
-/** The engine reads a folder into memory, so large ones are left out. */
-const smallFolder = `SELECT 'base/' || oid || ' ' || datname FROM pg_database WHERE datname = current_database() AND pg_database_size(oid) < ${128 * 2 ** 20}`;
 /** The limit -2 marks what an interrupted `DROP DATABASE` has left. */
 const databases = 'SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1';
 const script = `psql -XAt0c '${databases}' | xargs -0 -I{} env PGDATABASE={} psql -XAtc "$1"`;
@@ -36,7 +33,11 @@ export async function unloggedLoss(operator: Operator, database: DatabaseView, n
       ? null
       : { what, instead: `Bring ${node} back first, and save them or \`ALTER TABLE … SET LOGGED\`.` };
   }
-  if (own.leads !== true) return null;
+  return own.leads === true ? unloggedOnPrimary(operator, node) : null;
+}
+
+/** The same for a server that is known to respond as a primary. */
+export async function unloggedOnPrimary(operator: Operator, node: string): Promise<Loss | null> {
   const printed = await inEachDatabase(operator, node, filled);
   const what = onlyCopy(node, linesOf(printed)) ?? unsearched(node, printed);
   return what === null ? null : { what, instead: 'Keep such a table with `ALTER TABLE … SET LOGGED`.' };
@@ -45,7 +46,8 @@ export async function unloggedLoss(operator: Operator, database: DatabaseView, n
 /** For a server that cannot be asked. Another one lists the tables, so that only their files are read. */
 async function inFiles(operator: Operator, database: DatabaseView, { node, kind }: Replica): Promise<string | null> {
   const read = (path: string) => fileIfReadable(operator, node, `${dataFolder}/${path}`);
-  if (typeof (await read('standby.signal')) === 'string') return null;
+  const signal = await read('standby.signal');
+  if (typeof signal === 'string') return null;
   // Only a crash leaves this file, and then no start brings the rows back.
   if ((kind === 'gone' || kind === 'stopped') && typeof (await read('postmaster.pid')) === 'string') return null;
   const [other] = database.replicas
@@ -61,25 +63,26 @@ async function inFiles(operator: Operator, database: DatabaseView, { node, kind 
     else if (content !== null && content !== '') found.push(name);
   }
   const listedLoss = onlyCopy(node, found) ?? onlyCopy(node, unknown, 'may have') ?? unsearched(node, printed);
-  return listedLoss ?? (other.leads === true ? unlisted(operator, node, other.node) : null);
+  // Such a node cannot be made a standby before it starts, so `rejoin` asks its server then.
+  const isAskedLater = kind === 'gone' && signal === undefined;
+  if (listedLoss !== null || other.leads !== true || isAskedLater) return listedLoss;
+  const unlistedLoss = await ifReadable(unlisted(operator, node));
+  return unlistedLoss === undefined ? `${node} may have unlogged tables, since its files cannot be read` : unlistedLoss;
 }
 
 /** For tables that a second primary has created during a split, which the catalog of the other one lacks. */
-async function unlisted(operator: Operator, node: string, primary: string): Promise<string | null> {
-  for (const line of linesOf(await inEachDatabase(operator, primary, smallFolder))) {
-    const [, folder, name = ''] = /^(base\/\d+) (.*)/.exec(line) ?? [];
-    if (folder === undefined) continue;
-    const files = await operator.folder(node, `${dataFolder}/${folder}`).catch((error: unknown) => {
-      // Not every engine can read a stopped node, and an ordinary failover must stay possible there.
-      if (error instanceof LabError) return null;
-      throw error;
-    });
-    // Each unlogged relation has an initialization fork. That of a table is empty, unlike those of indexes and sequences.
-    for (const [file, { length }] of files ?? [])
-      if (length > 0 && files?.get(`${file}_init`)?.length === 0)
-        return `${node} has the only copy of an unlogged table in the database ${name} (${folder}/${file})`;
-  }
-  return null;
+async function unlisted(operator: Operator, node: string): Promise<string | null> {
+  const names = async (path: string) => (await operator.names(node, `${dataFolder}/${path}`)) ?? [];
+  const isEmpty = async (path: string) => (await fileIfReadable(operator, node, `${dataFolder}/${path}`)) === '';
+  for (const database of (await names('base')).filter((name) => /^\d+$/.test(name)))
+    for (const name of await names(`base/${database}`)) {
+      // Each unlogged relation has an initialization fork. That of a table is empty, unlike those of indexes and sequences.
+      const file = `base/${database}/${name.replace(/_init$/, '')}`;
+      if (name.endsWith('_init') && (await isEmpty(`${file}_init`)) && !(await isEmpty(file)))
+        return `${node} has the only copy of an unlogged table (${file})`;
+    }
+  // These are links, which the engines do not follow.
+  return (await names('pg_tblspc')).length === 0 ? null : `${node} may have unlogged tables in its tablespaces`;
 }
 
 function onlyCopy(node: string, tables: readonly string[], has = 'has'): string | null {

@@ -287,6 +287,15 @@ export class FakeEngine implements Engine, Engines {
     return all && { size: all.length, bytes: all.subarray(Math.max(0, all.length - most)) };
   }
 
+  namesIn(id: string, path: string): Promise<readonly string[] | null> {
+    return this.onNode('namesIn', id, [path], (node) => {
+      const below = [...node.files.keys()].filter((file) => file.startsWith(`${path}/`));
+      return below.length === 0
+        ? null
+        : [...new Set(below.flatMap((file) => file.slice(path.length + 1).split('/', 1)))];
+    });
+  }
+
   copyFolderFrom(id: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null> {
     return this.onNode('copyFolderFrom', id, [path], (node) => {
       if (node.files.has(path)) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });

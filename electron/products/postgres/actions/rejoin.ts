@@ -21,6 +21,7 @@ import { checkLogin, provideSlot, stopStep } from './standby-steps.ts';
 import { refuseCutSource } from '../../../recipes/across-cuts.ts';
 import { hasOnlyTestRows } from '../../../recipes/guard/own-data.ts';
 import { digestOf } from '../own-data.ts';
+import { unloggedOnPrimary } from '../unlogged.ts';
 import { apart } from '../../../recipes/bring-back.ts';
 
 /** Brings an old primary back as a standby, and repairs a standby that does not replicate. */
@@ -198,6 +199,12 @@ function comeBack(asked: NodeActionRequest, database: DatabaseView): Comeback | 
     if (away.starts) await operator.run(awaitServer(node));
     const canAsk = away.starts || responds(database, node);
     if (!canAsk || (await operator.run(query(node, 'SELECT pg_is_in_recovery()'))) !== 't') {
+      if (away.starts)
+        await guard(operator, {
+          changes: [{ does: 'demote', database, node }],
+          copies: { ...postgresCopies, unreplicated: () => unloggedOnPrimary(operator, node) },
+          consent: consentTo('rejoin', asked),
+        });
       await operator.run(asPostgres(node, 'touch', standbySignal));
       await operator.run(restartServer(node));
     }

@@ -80,6 +80,7 @@ export async function whyNoRewind(operator: Operator, copy: Copy | null, primary
   // pg_rewind only compares the numbers, and then says that there is nothing to do.
   if (fork.isTwin === true || (timelineOf(copy) === timelineOf(primary) && fork.index < copy.history.length - 1))
     return `it has its own timeline ${timelineOf(copy)}, and ${primary.node} has another one with that number`;
+  if (fork.mayBeTwin === true) return `it has no write-ahead log in common with ${primary.node} any more`;
   const needed = endsBefore(copy, fork) ? (copy.end ?? fork.position) : fork.position;
   const [oldest] = await segmentsOf(operator, primary);
   return oldest !== undefined && oldest.begin > needed

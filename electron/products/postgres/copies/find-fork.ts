@@ -6,7 +6,7 @@ import type { ServedCopy } from './read-copy.ts';
 
 /**
  * As `forkOf`, and checks that a copy's own timeline is really the one that the other copy knows. Two promotions at the same position give the same
- * history file, but the first record of each has the time of its promotion. If that record is gone on either node, the history is believed.
+ * history file, but the first record of each has the time of its promotion.
  * @throws LabError 'command/timeout'
  */
 export async function findFork(operator: Operator, copy: Copy, other: ServedCopy): Promise<Fork | null> {
@@ -14,8 +14,17 @@ export async function findFork(operator: Operator, copy: Copy, other: ServedCopy
   const own = copy.history.at(-1);
   if (fork === null || own === undefined || fork.isTwin === true) return fork;
   if (fork.index === 0 || fork.index < copy.history.length - 1) return fork;
-  const [one, two] = [await firstRecord(operator, copy.node, own), await firstRecord(operator, other.node, own)];
-  return one === '' || two === '' || one === two ? fork : { index: fork.index, position: own.begin, isTwin: true };
+  const isSameAt = async (begin: bigint) => {
+    const at = { number: own.number, begin };
+    const [one, two] = [await firstRecord(operator, copy.node, at), await firstRecord(operator, other.node, at)];
+    return one === '' || two === '' ? null : one === two;
+  };
+  // Without that record, `forkOf` has told by the length. That of a crashed primary is unknown, so its last shared segment is compared.
+  const hasCrashed = copy.isPrimary && copy.end === null;
+  const lastSegment = ((fork.position - 1n) / copy.segmentBytes) * copy.segmentBytes;
+  const isSame = (await isSameAt(own.begin)) ?? (hasCrashed ? await isSameAt(lastSegment) : true);
+  if (isSame === null) return { ...fork, mayBeTwin: true };
+  return isSame ? fork : { index: fork.index, position: own.begin, isTwin: true };
 }
 
 /** Empty if it cannot be read. */

@@ -49,6 +49,8 @@ export interface Fork {
   readonly position: bigint;
   /** Each has its own timeline with this number and this beginning. */
   readonly isTwin?: true;
+  /** No record is left that would tell. */
+  readonly mayBeTwin?: true;
 }
 
 /** A stopped primary ends with a checkpoint after `Copy.end`. It has 114 bytes, and can include the header of a page. */

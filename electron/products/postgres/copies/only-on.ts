@@ -18,7 +18,7 @@ export async function onlyOn(operator: Operator, copy: Copy, other: ServedCopy):
   if (endsBefore(copy, fork)) return null;
   const segments = await segmentsOf(operator, copy);
   let commits = 0;
-  let isGone = false;
+  let isGone = fork.mayBeTwin === true;
   for (const [index, { number, begin }] of copy.history.entries()) {
     const left = copy.history[index + 1]?.begin;
     const from = index === fork.index ? fork.position : begin;
