@@ -10,6 +10,7 @@ import { copiesOf, guardNow, type GuardDeps } from './guard-now.ts';
  * The guard in front of starting, restarting, resuming or reconnecting nodes. It only looks at a lab whose recipe knows a way in which that loses
  * writes, because looking takes longer than a start.
  * @param names without them, all nodes of the lab
+ * @param isImplied the start is a part of another command
  * @throws LabError 'input/invalid' if an emptier copy would become the source of the others
  */
 export async function guardReturn(
@@ -17,6 +18,7 @@ export async function guardReturn(
   lab: string,
   action: NodeAction,
   names?: readonly string[],
+  { isImplied = false } = {},
 ): Promise<void> {
   if (!isWayBack(action)) return;
   const found = await deps.labs.find(lab);
@@ -24,9 +26,10 @@ export async function guardReturn(
   if (copies === null) return;
   const returning = found.nodes
     .filter((one) => (names?.includes(one.node) ?? true) && comesBack(one, action, names === undefined))
-    .map(({ node, state }) => ({ node, keepsMemory: action === 'reconnect' || state === 'paused' }));
+    .map(({ node, state }) => ({ node, isImplied, keepsMemory: action === 'reconnect' || state === 'paused' }));
   const canLose = ({ keepsMemory }: (typeof returning)[number]) =>
     copies.takesOver !== undefined ||
+    (isImplied && copies.isDiskUnknown === true) ||
     (!keepsMemory && (copies.startsEmpty !== undefined || (action === 'restart' && copies.unsaved !== undefined)));
   if (!returning.some(canLose)) return;
   await guardNow(deps, { lab, found, copies }, howToForce(lab, action, names), ({ databases }) =>

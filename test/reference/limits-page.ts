@@ -51,7 +51,7 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'what is not checked':
       "The faults that you ask for (`kill`, `pause`, `cut`, and the stop of a database with votes), and what the product then does by itself: a manager's choice of a side, or a supervisor's restart of a server.",
     'a server without a disk':
-      'Once it is down, only the `onDisk` of its recipe folder can tell that it would start empty. Without that key, it starts as after a reboot, and its followers may copy it. Trials, `stop` and `restart` find it by a write.',
+      'Once it is down, only the `onDisk` of its recipe folder can tell that it would start empty. Without that key, `finish` does not start a primary that others still follow. Your own `start` does, as a reboot would. Trials, `stop` and `restart` find it by a write.',
     "Pacemaker's constraints":
       'A fault with `--for` ends without Quorate, so it is judged when it begins. A constraint that you add meanwhile acts at that end.',
     'unlogged tables':

@@ -37,6 +37,7 @@ export function digestOf({ canary }: RecipeFile): Digest | undefined {
 /** Compares the copies of a recipe folder by what its scripts say: their `index`, their digest, or a write of the canary. */
 export class FolderCopies implements Copies {
   readonly startsEmpty?: NonNullable<Copies['startsEmpty']>;
+  readonly isDiskUnknown?: true;
   readonly #seconds: number;
 
   /** @param trustsConnected a follower that is connected passes if the recipe has no way to compare it */
@@ -49,6 +50,7 @@ export class FolderCopies implements Copies {
     if (canStartEmpty(file))
       this.startsEmpty = (operator, database, node) =>
         whyNotOnDisk(operator, this.#described(database), database, node);
+    else this.isDiskUnknown = true;
   }
 
   lacks(operator: Operator, pair: Pair): Promise<string | null> {

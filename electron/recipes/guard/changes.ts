@@ -24,8 +24,8 @@ type DatabaseChange = { readonly database: DatabaseView } & (
   | { readonly does: 'crash'; readonly node: string; readonly returnsAsItWas: boolean }
   /** The primary on this node loses its role, or has been replaced and is woken as a follower. Its commits are compared by another change. */
   | { readonly does: 'demote'; readonly node: string }
-  /** The server on this node starts or restarts. `keepsMemory`: it is only resumed or reconnected. */
-  | { readonly does: 'start'; readonly node: string; readonly keepsMemory?: boolean }
+  /** The server on this node starts or restarts. `keepsMemory`: it is only resumed or reconnected. `isImplied`: the user has asked for something else. */
+  | { readonly does: 'start'; readonly node: string; readonly keepsMemory?: boolean; readonly isImplied?: boolean }
   /** A manager gets this node back, whose links were cut. `after`: only when a fault ends by itself, during which one of these nodes takes over. */
   | { readonly does: 'reunite'; readonly node: string; readonly after?: readonly string[] }
   /** The servers on these nodes shut down together. */

@@ -49,6 +49,8 @@ export interface Copies {
   unsaved?(operator: Operator, database: DatabaseView, node: string): Promise<Loss | null>;
   /** Why a server would start without its writes, as the files of its node show, also while that is stopped. A sentence without its full stop. */
   readonly startsEmpty?: (operator: Operator, database: DatabaseView, node: string) => Promise<string | null>;
+  /** The recipe does not say whether its servers start with their writes. */
+  readonly isDiskUnknown?: true;
   /** Whether a server that responds is known to hold no data at all. */
   isEmpty?(operator: Operator, database: DatabaseView, node: string): Promise<boolean>;
   /** Whether the manager's records on a node name it as the last primary. For {@link Copies.takesOver} while there is none. */

@@ -41,6 +41,18 @@ describe('a start', () => {
     ]).toEqual([null, null, null]);
   });
 
+  it('that nobody has asked for is refused if the recipe does not say what the primary keeps', async () => {
+    const implied = (database: DatabaseView) =>
+      refusalOf({ does: 'start', database, node: 'node-1', isImplied: true }, { isDiskUnknown: true });
+    expect(await implied(lost)).toContain('If it does not, node-2 and node-3 would lose all rows');
+    expect([
+      await start(lost, { isDiskUnknown: true }),
+      await implied({ ...lost, promotesInSync: true }),
+      await implied(activeBackup(['dead', 'active', 'backup'], 2)),
+      await implied(activeBackup(['dead', 'dead'])),
+    ]).toEqual([null, null, null, null]);
+  });
+
   it('counts copies that are down, unless they are empty, too', async () => {
     const down = activeBackup(['dead', 'dead']);
     expect(await start(down, emptyOn('node-1'))).toContain('node-2 would lose all rows if it is');

@@ -70,10 +70,15 @@ async function lossOfFollowers(operator: Operator, change: Start, own: Replica, 
     returnsLeading(own) !== false &&
     !others.some(({ answers, leads, sync }) => answers && (leads === true || sync?.node != null));
   if (followers.length === 0 && !isRoleOpen) return null;
+  const names = (replicas: readonly Replica[]) => listed(replicas.map((one) => one.node));
+  if (change.isImplied && copies.isDiskUnknown && database.promotesInSync !== true && followers.length > 0)
+    return {
+      what: `The recipe does not say whether ${node} starts with its writes (\`onDisk\`). If it does not, ${names(followers)} would lose all rows`,
+      instead: `If you know that it does, start ${node} first.`,
+    };
   const why = (await copies.startsEmpty?.(operator, database, node)) ?? null;
   if (why === null) return null;
   const { backup, theActive } = copyWords(database);
-  const names = (replicas: readonly Replica[]) => listed(replicas.map((one) => one.node));
   if (followers.length > 0)
     return {
       what: `${why}, so ${names(followers)} would lose all rows`,

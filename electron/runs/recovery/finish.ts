@@ -76,6 +76,7 @@ async function startStopped(deps: RunsDeps, lab: string): Promise<void> {
     lab,
     'start',
     stopped.map(({ node }) => node),
+    { isImplied: true },
   );
   await Promise.all(stopped.map(({ id }) => engine.nodes.start(id)));
 }
