@@ -1,5 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { serverLog } from '../../electron/products/postgres/logs.ts';
+import { askServer } from '../../electron/products/postgres/copies/read-copy.ts';
+import { hasOnlyAnalyzed } from '../../electron/products/postgres/own-data.ts';
+import { plainOperator } from '../../electron/steps/plain-operator.ts';
 import { failureOf } from './failure-of.ts';
 import { openPostgres, type PostgresLab } from './postgres-lab.ts';
 
@@ -58,4 +61,24 @@ it('a stopped second primary keeps a large unlogged table in a database of its o
   await lab.act('node-3', 'stop');
   expect((await lab.refused('rejoin', 'node-3')).message).toContain('node-3 has the only copy of an unlogged table');
   await lab.action('rejoin', 'node-3', { force: true, how: 'copy' });
+});
+
+it('the same write on both sides is a loss, and a row of a test client is none', async () => {
+  await lab.action('promote', 'node-3', { others: false });
+  await lab.sql('node-3', 'CREATE TABLE quorate_canary AS SELECT 1');
+  await lab.action('rejoin', 'node-3');
+  await lab.action('promote', 'node-3', { others: false });
+  for (const node of ['node-2', 'node-3']) await lab.write(node, 'twice');
+  expect((await lab.refused('rejoin', 'node-3')).message).toMatch(/node-3 has \d committed transaction/);
+});
+
+it('tells the commits of ANALYZE from a write among them', async () => {
+  const operator = plainOperator(lab.open.engine, await lab.open.engine.list(name));
+  const before = await askServer(operator, 'node-3');
+  const isHarmlessAfter = async (statements: string) => {
+    await lab.sql('node-3', statements);
+    return hasOnlyAnalyzed(operator, before, await askServer(operator, 'node-3'));
+  };
+  expect(await isHarmlessAfter('ANALYZE')).toBe(true);
+  expect(await isHarmlessAfter('ANALYZE pg_class; CREATE TABLE late AS SELECT 1')).toBe(false);
 });

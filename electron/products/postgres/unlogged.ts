@@ -4,7 +4,8 @@ import type { Loss } from '../../recipes/guard/copies.ts';
 import { fileIfReadable, ifReadable } from '../../recipes/losses.ts';
 import { replicaOn, responds } from '../../recipes/promote-by-hand.ts';
 import type { Operator, Printed } from '../../steps/step.ts';
-import { asPostgres, dataFolder } from './commands.ts';
+import { dataFolder } from './commands.ts';
+import { inEachDatabase } from './each-database.ts';
 
 const tableName = "current_database() || '.' || oid::regclass";
 const unlogged = "FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r'";
@@ -12,12 +13,7 @@ const unlogged = "FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r'";
 const filled = `SELECT ${tableName} ${unlogged} AND (pg_stat_file(pg_relation_filepath(oid), true)).size > 0`;
 /** The catalog is replicated, so every copy knows where such a table is stored. */
 const withFiles = `SELECT pg_relation_filepath(oid) || ' ' || ${tableName} ${unlogged}`;
-/** The limit -2 marks what an interrupted `DROP DATABASE` has left. */
-const databases = 'SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1';
-const script = `psql -XAt0c '${databases}' | xargs -0 -I{} env PGDATABASE={} psql -XAtc "$1"`;
 
-const inEachDatabase = (operator: Operator, node: string, query: string) =>
-  operator.attempt(asPostgres(node, 'bash', '-o', 'pipefail', '-c', script, 'bash', query));
 const linesOf = ({ stdout }: Printed) => stdout.split('\n').filter((line) => line !== '');
 
 /**

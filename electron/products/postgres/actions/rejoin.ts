@@ -20,7 +20,7 @@ import { byCopy, byRewind, whyNoRewind } from './replace-data.ts';
 import { checkLogin, provideSlot, stopStep } from './standby-steps.ts';
 import { refuseCutSource } from '../../../recipes/across-cuts.ts';
 import { hasOnlyTestRows } from '../../../recipes/guard/own-data.ts';
-import { digestOf } from '../own-data.ts';
+import { digestOf, hasOnlyAnalyzed, mayHaveWritten } from '../own-data.ts';
 import { unloggedOnPrimary } from '../unlogged.ts';
 import { apart } from '../../../recipes/bring-back.ts';
 
@@ -83,15 +83,19 @@ function plan(asked: NodeActionRequest): readonly Step[] {
 
   const isAway = !responds(database, node);
   const demotion = { does: 'demote', database, node } as const;
-  // Commits that leave the same data as the primary has, e.g. those of a drill's clients. Any later commit changes their number.
+  // Commits that change no data of the user, e.g. those of a drill's clients. Any later commit changes their number.
   let harmless: string | null = null;
+  // The copy when it last had nothing to lose.
+  let cleared: Copy | null = null;
 
   async function compare(operator: Operator, copy: Copy | null, isFirst: boolean, role = kind): Promise<string> {
     const keeper = await askServer(operator, primary);
     const commits = await lossOf(operator, node, copy, keeper);
     const pair = { source: node, keeper: primary };
-    if (commits !== null && isFirst && !isStopped && (await hasOnlyTestRows(digestOf, operator, pair, null)) === true)
-      harmless = commits;
+    const mayBeHarmless = commits !== null && isFirst && !isStopped && !(await mayHaveWritten(operator, copy, keeper));
+    if (mayBeHarmless && (await hasOnlyTestRows(digestOf, operator, pair, null)) === true) harmless = commits;
+    if (commits === null || commits === harmless) cleared = copy;
+    else if (!isFirst && (await hasOnlyAnalyzed(operator, cleared, copy))) harmless = commits;
     const obstacle = isFirst && !copies ? await whyNoRewind(operator, copy, keeper) : null;
     const now = back !== null && role === 'standby' ? `${node} runs again, and can only be read. ` : '';
     const lost = await guard(operator, {

@@ -51,7 +51,7 @@ interface Stretch {
 }
 
 /** How pg_waldump 17 says that the log ends before `--end`. It prints its table first, unless there is no such record. */
-const endOfLog = /error in WAL record at|could not find a valid record after/;
+export const endOfLog = /error in WAL record at|could not find a valid record after/;
 
 async function countCommits(operator: Operator, { node, timeline, start, end }: Stretch): Promise<number> {
   const range = [`--timeline=${timeline}`, `--start=${positionText(start)}`, `--end=${positionText(end)}`];
