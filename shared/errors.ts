@@ -34,6 +34,7 @@ export type ErrorReason =
   | 'no-response' // the time limit has passed without a response
   | 'other-certificate' // the server has another certificate than the client expects
   | 'loses-data' // the guard has refused it, and `force` would accept the loss
+  | 'open-password-file' // the client ignores its password, since others can read it
   | 'no-password' // the client has no password to log in with
   | 'empty-file' // a file of the user has no text
   | 'no-machines'; // the lab needs virtual machines, and would not get them

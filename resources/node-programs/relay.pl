@@ -9,6 +9,7 @@
 #   peer:ssl:ADDRESS:PORT CERTIFICATE KEY AUTHORITY
 #                           the same with TLS, by a "socat" for each. The three are paths without spaces.
 #   file:PATH               the contents of a file.
+#   private:PATH            the same, but it fails if others than its owner have any right to it.
 #   tail:PATH               its last 16 KiB.
 #   space:PATH              the number of bytes that are free for files on its file system.
 #   file-as:USER:PATH, tail-as:USER:PATH, space-as:USER:PATH
@@ -192,6 +193,11 @@ sub open_file {
   return $file;
 }
 
+sub open_private {
+  my $file = open_file(shift) or return;
+  return (stat $file)[2] & 077 ? fail_with(1) : $file;
+}
+
 sub as_user {
   my ($user, $work) = @_;
   my $uid = getpwnam($user) // return fail_with(22);
@@ -226,6 +232,7 @@ sub try_to_open {
     : $path =~ /^ping:(\w[\w.-]*):([0-9.]+)$/ ? start_command($id, 'ping', '-n', '-O', '-i', '0.2', '-I', $1, $2)
     : $path =~ /^(file|tail):(.*)$/s      ? open_file($2, $1 eq 'tail')
     : $path =~ /^(file|tail)-as:(\w+):(.*)$/s ? open_file_as($2, $3, $1 eq 'tail')
+    : $path =~ /^private:(.*)$/s          ? open_private($1)
     : $path eq 'addresses:'               ? follow_addresses()
     :                                       undef;
   return fail($id, "$!") unless $handle;

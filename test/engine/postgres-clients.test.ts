@@ -151,6 +151,14 @@ describe('the advice lets clients write again', () => {
     await lab.calm();
   });
 
+  it('after the password file was opened to others', async () => {
+    await lab.sh('node-2', 'chmod 644 /root/.pgpass');
+    await expect(write()).rejects.toThrow();
+    await lab.follow(await lab.warning('client/refused', /group or world access/));
+    await write();
+    await lab.calm();
+  });
+
   it('after a typo in the name of the synchronous standby', async () => {
     await lab.set('node-1', "SET synchronous_standby_names = 'typo'");
     await lab.follow(await lab.warning('database/commits-wait', /'typo'/));

@@ -71,6 +71,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
 const clientsOf = (lab: string): Clients => ({
   name: client,
   passwordFile: clientPasswordFile,
+  needsPrivateFile: true,
   passwordIn: (text, hosts) => passwordIn(text, { hosts, user: client, database: client }),
   printPassword,
   recreate: advise(lab, `This creates the role and the database ${client} again, without its tables`, { do: 'finish' }),

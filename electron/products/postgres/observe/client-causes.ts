@@ -29,6 +29,10 @@ export function clientAdvice({ node, address, quote, error }: Failure, refusing:
       reason: 'no-password',
       advice: () => ({ fix: `Put the password of ${name} into ${passwordFile} on ${quote.node}.` }),
     },
+    {
+      reason: 'open-password-file',
+      advice: () => typed('libpq ignores such a file', quote.node, `chmod 600 ${passwordFile}`),
+    },
     { pattern: /is not permitted to log in/, advice: change('Let the role log in', `ALTER ROLE ${name} LOGIN`) },
     {
       pattern: /^too many connections for (role|database)/,

@@ -6,6 +6,8 @@ export interface Clients {
   readonly name: string;
   /** The file in their nodes that has their password. */
   readonly passwordFile: string;
+  /** They ignore that file if others have any right to it, as libpq does. */
+  readonly needsPrivateFile?: true;
   /** @param hosts the name and the address of the server @returns null if the file has no password for it */
   passwordIn(text: string, hosts: readonly string[]): string | null;
   /** A shell command that prints the password, for advice. */

@@ -36,7 +36,9 @@ export function standbyAdvice(
       advice: () =>
         reportOf(leader)?.expired.includes('replicator') === true
           ? change('The password of replicator has expired', "ALTER ROLE replicator VALID UNTIL 'infinity'")()
-          : { fix: `Put the password that replicator has on ${leader} into /var/lib/postgresql/.pgpass on ${node}.` },
+          : {
+              fix: `Put the password that replicator has on ${leader} into /var/lib/postgresql/.pgpass on ${node}. That file only counts with the mode 600.`,
+            },
     },
     {
       pattern: /role "replicator" is not permitted to log in/,
