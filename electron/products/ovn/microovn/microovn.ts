@@ -22,6 +22,7 @@ import { ovnConnection } from '../connections.ts';
 import type { LogFile } from '../../../recipes/log-file.ts';
 import { ovsLogs } from '../logs.ts';
 import { troubles } from './troubles.ts';
+import { withStoppedDaemons } from './observe/stopped-daemons.ts';
 import { withFormerMembers } from './observe/former-members.ts';
 
 const cluster = {
@@ -47,7 +48,11 @@ const info: Omit<RecipeInfo, 'actions'> = {
   summary: 'Set up as in the official tutorial: bootstrap, tokens, joins.',
   defaultNodes: 3,
   databases: [cluster, northbound, southbound],
-  warnings: { ...raftWarnings, ...chassisWarnings },
+  warnings: {
+    ...raftWarnings,
+    ...chassisWarnings,
+    'daemon/stopped': 'The MicroOVN daemon of a running node was stopped.',
+  },
   parameters: [
     {
       key: 'form',
@@ -189,5 +194,5 @@ export const microovn = defineRecipe({
   troubles,
   canary,
   data: northboundData({ idleMiB: 60, socket: northboundServer.socket, prefix: 'microovn.' }),
-  observe: observeWith((lab) => withFormerMembers(lab.request.name, watchOvn(lab, sources))),
+  observe: observeWith((lab) => withFormerMembers(lab.request.name, withStoppedDaemons(lab, watchOvn(lab, sources)))),
 });

@@ -101,6 +101,14 @@ const forceRemoved: Trouble = {
   expect: 0,
 };
 
+const daemonsStopped: Trouble = {
+  name: 'daemons-stopped',
+  title: 'The daemon is stopped on all nodes',
+  stage: [{ on: 'all', run: 'snap stop microovn.daemon' }],
+  says: { about: 'all', code: 'daemon/stopped' },
+  leavesNoTrace: true,
+};
+
 /** For `quorate recipe test`. */
 export const troubles: RecipeTroubles = {
   client: chassisClient(layout.run, 30),
@@ -111,5 +119,6 @@ export const troubles: RecipeTroubles = {
     ...connectionTroubles,
     ...certificateTroubles,
     forceRemoved,
+    daemonsStopped,
   ],
 };

@@ -25,6 +25,12 @@ export type Silence = 'stopped' | 'failing' | 'frozen' | 'silent';
 /** Milliseconds for an answer. */
 const limit = 3000;
 
+/** The state that runit wants for a service: `u` or `d`. Empty if it does not supervise it. @throws LabError 'source/silent' */
+export async function wantedState(sockets: NodeSockets, service: string, timeout: number): Promise<string> {
+  const status = await readFile(sockets, `file:/etc/service/${service}/supervise/status`, timeout);
+  return status?.toString('latin1').charAt(17) ?? '';
+}
+
 /** The unixctl socket of a daemon, found by its pid as `ovn-appctl` does. It stays open while the process lives. */
 export class DaemonLink {
   /** The words of its command line. Empty until it was found. */
@@ -107,8 +113,7 @@ export class DaemonLink {
     if (state === 'T') return 'frozen';
     if (state !== 'X' && state !== 'Z') return Number(pid);
     if (service === undefined) return 'stopped';
-    // Byte 17 is the state that runit wants, `u` or `d`.
-    const wanted = (await this.#read(`/etc/service/${service}/supervise/status`)).charAt(17);
+    const wanted = await wantedState(this.sockets, service, this.#limit);
     // Later, a missing file `down` can also mean that the first start has just begun.
     if (wanted === 'd' && !this.#hasSeenService)
       this.hasRun ||= (await readFile(this.sockets, `file:/etc/service/${service}/down`, this.#limit)) === null;
