@@ -79,7 +79,19 @@ it('refuses to start it after a crash, when only its old log is left', async () 
   const primary = leaderIn(await lab.healthy());
   for (const node of ['node-1', 'node-2', 'node-3']) await lab.on(node, 'systemctl stop sentinel');
   await lab.do('kill', primary);
-  await lab.refuses('running.conf does not say "appendonly yes"', 'start', primary);
+  await lab.refuses('state does not say "log complete"', 'start', primary);
+});
+
+it('refuses to start a primary whose log was cut while it was down', async () => {
+  await quorate('destroy', lab.name, '--yes');
+  await run('deploy', 'valkey', '--name', lab.name, '--set', 'downAfter=60000');
+  await lab.write('node-1', 'a');
+  await lab.on('node-1', 'systemctl stop valkey');
+  await lab.do('do', 'start-services', 'node-1');
+  await lab.healthy();
+  await lab.on('node-1', 'systemctl stop valkey');
+  await lab.on('node-1', 'truncate -s 0 /var/lib/valkey/appendonlydir/*.incr.aof');
+  await lab.refuses('node-2 and node-3 would lose all rows', 'do', 'start-services', 'node-1');
 });
 
 it('refuses every start of an empty primary that its replicas would copy, and a snapshot', async () => {

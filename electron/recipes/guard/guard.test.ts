@@ -28,7 +28,7 @@ describe('a start', () => {
 
   it('of an empty primary is refused until the others follow another one', async () => {
     expect(await start(lost, emptyOn('node-1'))).toBe(
-      'Data would be lost. node-1 is empty, so node-2 and node-3 would lose all rows. Wait until Manager has promoted a backup.',
+      'Data would be lost. node-1 is empty, so node-2 and node-3 would lose all rows. Wait until Manager has promoted a backup. Repair it first if it cannot.',
     );
     expect(await start(activeBackup(['dead', 'active', 'backup'], 2), emptyOn('node-1'))).toBeNull();
   });

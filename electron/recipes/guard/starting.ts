@@ -85,7 +85,7 @@ async function lossOfFollowers(operator: Operator, change: Start, own: Replica, 
       instead:
         database.promotedBy === undefined
           ? `Promote a ${backup} instead.`
-          : `Wait until ${database.promotedBy} has promoted a ${backup}.`,
+          : `Wait until ${database.promotedBy} has promoted a ${backup}. Repair it first if it cannot.`,
     };
   const holders = await withData(operator, change, others, copies);
   if (holders.length === 0) return null;

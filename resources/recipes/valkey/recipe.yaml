@@ -53,7 +53,7 @@ databases:
     indexCounts: bytes
     onDisk:
       /etc/valkey/valkey.conf: appendonly yes
-      /etc/valkey/running.conf: appendonly yes
+      /etc/valkey/state: log complete
       /var/lib/valkey/appendonlydir/appendonly.aof.manifest: file
     empty: |
       held=$(ask-valkey 6379 'INFO keyspace memory')
@@ -111,7 +111,9 @@ databases:
           [$others[] | {id: .runid, address: .ip, reachable: (.flags | contains("s_down") or contains("disconnected") | not)}]),
         needed: ([($primary.quorum | tonumber), (($others | length) + 1) / 2 + 1 | floor] | max),
         warning: (if $tilt then "Sentinel was paused, and is in TILT mode for 30 s"
-          elif $wait > 60 then "Sentinel waits \($wait) s before it calls a primary down" else null end),
+          elif $wait > 60 then "Sentinel waits \($wait) s before it calls a primary down"
+          elif ($others | length) > 1 and ($primary.quorum | tonumber) > ($others | length) + 1
+          then "its quorum of \($primary.quorum) is more than all Sentinels together" else null end),
         facts: {Primary: $primary.ip, Quorum: $primary.quorum}}' <<<"$reply"
 
 prepare:
@@ -318,6 +320,10 @@ causes:
     sentence: The server asks for a password, and Quorate only knows the requirepass in /etc/valkey/valkey.conf. CONFIG REWRITE saves it there.
   - pattern: [its ACL denies, NOPERM]
     sentence: Clients and Sentinel log in as the user default. Allow the command with ACL SETUSER, or give Sentinel an auth-user that may run it.
+  - pattern: max number of clients reached
+    sentence: The server has as many connections as maxclients allows, and replicas and Sentinels count, too. Close some, or raise it in /etc/valkey/valkey.conf and restart the server.
+  - pattern: more than all Sentinels together
+    sentence: Lower it with SENTINEL SET lab quorum on port 26379, or add nodes.
   - pattern: before it calls a primary down
     sentence: Lower it with SENTINEL SET lab down-after-milliseconds on port 26379.
   - pattern: [No space left on device]
@@ -347,6 +353,19 @@ troubles:
     says: [refuses, password]
     quotes: NOAUTH
     mend: [{ on: follower, run: REDISCLI_AUTH=example valkey-cli -e CONFIG SET requirepass '' }]
+  too-many-clients:
+    title: A replica allows too few connections
+    stage: [{ on: follower, run: valkey-cli -e CONFIG SET maxclients 1 }]
+    about: follower
+    says: maxclients
+    quotes: max number of clients
+    mend: [{ on: follower, run: systemctl restart valkey }]
+  config-typo:
+    title: The configuration of a replica has a typo
+    stage: [{ on: follower, run: echo 'maxmemroy 1g' >>/etc/valkey/valkey.conf && systemctl restart valkey }]
+    about: follower
+    says: [keeps crashing, has a mistake]
+    mend: [{ on: follower, run: sed -i /maxmemroy/d /etc/valkey/valkey.conf && systemctl restart valkey }]
   replication-refused:
     title: A replica has a wrong password for its primary
     stage: [{ on: follower, run: valkey-cli -e CONFIG SET primaryauth wrong && valkey-cli -e CLIENT KILL TYPE primary }]
