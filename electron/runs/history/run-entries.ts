@@ -28,11 +28,13 @@ export function keepRun(history: History, engine: Pick<Engine, 'list'>, run: Liv
     const found = await engine.list(run.lab).catch(() => null);
     return found !== null && found.nodes.length + found.networks.length + found.missing.length === 0;
   };
+  let hasFailed = false;
   run.watch((view) => {
     if (view.kind === 'destroy' && view.state === 'done') return history.forget(view.lab, () => Promise.resolve(true));
     const together = run.record.steps.filter(({ step }) => timedAsOne.includes(step.kind)).map(({ step }) => step.id);
-    // A refusal has tried nothing.
-    const hasFailed = view.error !== undefined && !view.error.code.startsWith('input/');
+    // A refusal has tried nothing. An undo clears the error, but the repair has still failed.
+    if (view.state !== 'undoing' && view.state !== 'undone')
+      hasFailed = view.error !== undefined && !view.error.code.startsWith('input/');
     const repair = hasFailed && run.asRemedy !== undefined ? { failedRepair: repairKey(run.asRemedy) } : {};
     history.keep(view.lab, { ...entryOf(view, together), ...repair });
     if (view.state === 'undone') history.forget(view.lab, isGone);
