@@ -37,6 +37,8 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'While a server repeats an error, its warning keeps the same line for 10 minutes, or for 30 s if the wording changes.',
     'failed repairs':
       'An action, a change of members or `finish` that has failed is not offered for 3 minutes, or until another change has worked. A command that you type in a node is not followed.',
+    PostgreSQL:
+      'Each server is tried by a client on one other node, so a mistake in the password file of a third node is not seen.',
     snapshots:
       'The headline keeps its last value for at most 15 s after the nodes resume. The snapshot of a process on another machine looks like paused nodes.',
     'recipe folders':
@@ -56,6 +58,8 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'A fault with `--for` ends without Quorate, so it is judged when it begins. A constraint that you add meanwhile acts at that end.',
     'unlogged tables':
       'They do not count after a crash, since PostgreSQL empties them anyway. A second primary that is stopped or paused is searched by its files. If it has a tablespace, or is a paused virtual machine, `rejoin` needs it running, or `force`.',
+    'equal copies':
+      'In trials and recipe folders, a copy with the same digest as the primary can be erased, also if both sides of a split have made the same change.',
     'recipe folders': 'The guard cannot stop writes. The steps of the recipe have to, which `recipe test` checks.',
     trials:
       'In a recipe folder whose steps do not stop the writes first, one that reaches an old primary between the check and its rejoin is erased without a question. Under a manager, what you write in the last moment before a fault, or to a primary that is cut off, is lost as in production.',

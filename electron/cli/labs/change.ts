@@ -146,7 +146,12 @@ async function together(calls: readonly Promise<void>[]): Promise<void> {
 }
 
 /** Says so before an action makes a second primary. It asks and refuses nothing, because scripts cause splits on purpose. */
-async function warnOfSecondPrimary(cli: Cli, action: NodeAction, lab: string, nodes: readonly string[]): Promise<void> {
+export async function warnOfSecondPrimary(
+  cli: Cli,
+  action: NodeAction,
+  lab: string,
+  nodes: readonly string[],
+): Promise<void> {
   if (!isWayBack(action)) return;
   const found = await cli.engine.list(lab);
   const isAway = found.nodes.some((one) => nodes.includes(one.node) && (one.state !== 'running' || isCut(one)));

@@ -4,6 +4,7 @@ import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import { requireConsent, needEngine, print, type Cli } from '../cli.ts';
+import { warnOfSecondPrimary } from './change.ts';
 import { readSet } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
 import { actionLines } from './show.ts';
@@ -39,6 +40,7 @@ export async function doAction(
   if (info.loses !== undefined) await requireConsent(cli, options, question, 'Nothing was changed.');
   const settings = Object.fromEntries(options.set.map((text) => readSet(text)));
   const asked = { lab, action, ...(node === undefined ? {} : { node }), settings };
+  if (info.repairs === 'server' && node !== undefined) await warnOfSecondPrimary(cli, 'restart', lab, [node]);
   const { runId } = await cli.client.call('lab.action', asked);
   const run = await followRun(cli, runId, { keep: options.keep === true, lines: false });
   print(cli, 'do', run, () => transcript(run));

@@ -62,7 +62,7 @@ function viewLines(view: Inspection): string[] {
       ]),
     ]),
     ...(labLinks(view).length === 0 ? [] : ['', ...linkLines(labLinks(view))]),
-    ...view.databases.flatMap((database) => ['', ...databaseLines(database, outside), ...clientLines(database)]),
+    ...view.databases.flatMap((database) => ['', ...databaseLines(database, outside), ...clientLines(database, view)]),
     ...(view.members.length === 0 ? [] : ['', ...memberLines(view)]),
     ...(view.config === undefined ? [] : ['', ...table([['SETTING', 'VALUE'], ...Object.entries(view.config)])]),
     ...entityLines(view.entities?.entities ?? []),
@@ -78,9 +78,12 @@ const connectionLines = ({ title, forward, commands }: LabConnection): string[] 
   ...[forward, ...commands].map((line) => `  ${line}`),
 ];
 
-function clientLines({ clientCheck }: DatabaseView): string[] {
+function clientLines({ clientCheck }: DatabaseView, { request }: Pick<LabView, 'request'>): string[] {
   if (clientCheck === undefined) return [];
   const { from, address, works } = clientCheck;
+  // Not every product can try a write without committing it.
+  if (request.recipeVersion !== undefined)
+    return [`  The recipe's probe from ${from} to ${address} ${works ? 'works' : 'fails'} (it writes nothing).`];
   return [`  A client on ${from} ${works ? 'can' : 'cannot'} write to ${address} (tried without a commit).`];
 }
 

@@ -69,7 +69,7 @@ const apart = (cases: readonly Case[]): readonly Series[] => cases.map((one) => 
 
 function choose(recipe: Tested, { only, quick }: Choice, { basics, series }: Omit<TestPlan, 'scope'>): TestPlan {
   const all = casesOf({ basics, series });
-  const isNamed = ({ id }: Case, name: string) => id === name || id.startsWith(`${name}/`);
+  const isNamed = ({ id }: Case, name: string) => id === name || id === `troubles/${name}` || id.startsWith(`${name}/`);
   const unknown = only.find((name) => !all.some((one) => isNamed(one, name)));
   if (unknown !== undefined)
     throw new LabError('input/unknown', `${recipe.name} has no case or group "${unknown}".`, {

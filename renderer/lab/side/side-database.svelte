@@ -79,7 +79,11 @@
   <Section title={words.client.title} note={words.client.note}>
     <Facts
       facts={[
-        { name: words.client.write, value: words.client.result(works), plain: true },
+        {
+          name: view.request.recipeVersion === undefined ? words.client.write : words.client.probe,
+          value: words.client.result(works),
+          plain: true,
+        },
         { name: words.client.from, value: from, plain: true },
         { name: words.client.to, value: address },
       ]}

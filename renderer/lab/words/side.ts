@@ -21,6 +21,7 @@ export const sideWords = {
       title: 'As a client',
       note: 'tried without a commit',
       write: 'Write',
+      probe: 'Probe',
       result: (works: boolean) => (works ? 'works' : 'fails'),
       from: 'From',
       to: 'To',

@@ -63,16 +63,19 @@ databases:
         slow=$(awk -v since="$since" '$1 >= since && /slow fdatasync/ && ++count == 2 { print "yes" }' $log)
       fi
       # Each member checks the writes that it gets against its own quota.
-      limit=0
-      ! [[ $(</etc/etcd.yaml) =~ $'\n'quota-backend-bytes:\ *([0-9]+) ]] || limit=${BASH_REMATCH[1]}
-      exec jq -sc --arg slow "$slow" --arg limit "$limit" '. as [$members, $s] | if $s.error then error($s.error) end
+      limit=0 tiny= config=$(</etc/etcd.yaml)
+      # The probe only reads, and reads have no such limit.
+      ! [[ $config =~ $'\n'max-request-bytes:\ *([12]?[0-9])($|[^0-9]) ]] || tiny=${BASH_REMATCH[1]}
+      ! [[ $config =~ $'\n'quota-backend-bytes:\ *([0-9]+) ]] || limit=${BASH_REMATCH[1]}
+      exec jq -sc --arg slow "$slow" --arg limit "$limit" --arg tiny "$tiny" '. as [$members, $s] | if $s.error then error($s.error) end
         | ([$s.errors[]? | capture("alarm:(?<name>\\w+)").name] | unique | join(" and ")) as $alarms | {
         role: (if $s.isLearner then "learner" elif $s.leader == null then "candidate"
                elif $s.leader == $s.header.member_id then "leader" else "follower" end),
         id: $s.header.member_id, cluster: $s.header.cluster_id, leader: $s.leader,
         term: ($s.raftTerm | tonumber? // null), index: ($s.raftAppliedIndex | tonumber? // null),
         members: [$members[] | {id: (.id | tostring), address: .peerURLs[0], votes: (.isLearner | not)}],
-        outage: (if $alarms == "" then null else "etcd has raised the alarm \($alarms)" end),
+        outage: (if $alarms != "" then "etcd has raised the alarm \($alarms)"
+          elif $tiny != "" then "its max-request-bytes is only \($tiny)" else null end),
         warning: (if $slow != "" then "etcd has logged a slow fdatasync for its last writes"
           elif $alarms == "" and ($limit | tonumber | 0 < . and . < ($s.dbSizeInUse // 0 | tonumber))
           then "the data is larger than the quota of this member, \($limit) bytes, so its next write stops all writes" else null end),
@@ -209,12 +212,16 @@ causes:
     repair: free-space
   - pattern: larger than the quota of this member
     sentence: Raise quota-backend-bytes in /etc/etcd.yaml and restart etcd, or delete keys.
+  - pattern: its max-request-bytes is only
+    sentence: That counts bytes. Raise it in /etc/etcd.yaml, and restart etcd.
   - pattern: slow fdatasync
     sentence: The disk needs more than a second for a sync, so writes and heartbeats time out. Give etcd a faster disk, or one of its own.
   - pattern: no space left on device
     sentence: The disk is full. Free some space, and etcd starts again.
+  - pattern: /*permission denied
+    sentence: etcd may not use that file. Correct its owner and mode, and etcd starts again.
   - pattern: [tocommit(*) is out of range, has already been bootstrapped, member count is unequal]
-    sentence: It has lost its data, but the others remember what it had. It can only join again as a new member.
+    sentence: It does not find the data that the others remember. If data-dir in /etc/etcd.yaml is right, it has lost its data, and can only join again as a new member.
     repair: remove-member
   - pattern: [crc mismatch, max entry size limit exceeded, failed to open database, failed to recover v3 backend]
     sentence: Its files are damaged. It can only join again as a new member.
@@ -240,6 +247,12 @@ troubles:
     says: [NOSPACE]
     expect: no-writes
     mend: [{ on: follower, run: "sed -i '/^quota/s/16$/16777216/' /etc/etcd.yaml && systemctl restart etcd" }]
+  request-limit-typo:
+    title: Requests may have 10 bytes instead of 10 MiB
+    stage: [{ on: all, run: "echo 'max-request-bytes: 10' >>/etc/etcd.yaml && systemctl restart etcd" }]
+    says: max-request-bytes
+    expect: no-writes
+    mend: [{ on: all, run: sed -i /max-request-bytes/d /etc/etcd.yaml && systemctl restart etcd }]
   corrupt-alarm:
     title: The alarm CORRUPT is raised
     stage:
@@ -298,6 +311,13 @@ troubles:
     says: [keeps crashing, has a mistake]
     expect: 0
     mend: [{ on: follower, run: sed -i /heartbeat-interval/d /etc/etcd.yaml }]
+  file-read-only:
+    title: The database file of a member is read-only
+    stage: [{ on: follower, run: chmod 400 /var/lib/etcd/member/snap/db && systemctl restart etcd }]
+    about: follower
+    says: [keeps crashing, owner and mode]
+    expect: 0
+    mend: [{ on: follower, run: chmod 600 /var/lib/etcd/member/snap/db }]
   listens-locally:
     title: A member only listens for clients on 127.0.0.1
     stage:
