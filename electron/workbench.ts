@@ -37,6 +37,8 @@ import { KeptCaptures } from './trials/kept-captures.ts';
 import { Incidents } from './labs/incidents.ts';
 import { Writings } from './trials/writing/writings.ts';
 import { beingTaken } from './runs/snapshots/being-taken.ts';
+import { interruptedWarning, OpenChanges } from './runs/recovery/open-changes.ts';
+import type { Warning } from '../shared/model/lab.ts';
 
 export interface WorkbenchOptions {
   /** Finds the engine. Tests pass their own. */
@@ -91,10 +93,15 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const results = new Results(stateFolder(thisHost()));
   const turns = turnsIn(stateFolder(thisHost()));
   const history = new History(join(stateFolder(thisHost()), 'history'));
+  const openChanges = new OpenChanges(stateFolder(thisHost()));
+  const changeWarning = async (lab: string): Promise<Warning | null> => {
+    const open = await openChanges.of(lab, () => engine.list(lab));
+    return open === null || (await runs.isChanging(lab, await engine.of(lab))) ? null : interruptedWarning(lab, open);
+  };
   const labs = new Labs({
     engine,
     recipes,
-    openRun: (lab) => trialWarning(engine, openTrials, lab),
+    openRun: async (lab) => (await trialWarning(engine, openTrials, lab)) ?? changeWarning(lab),
     beingTaken: async (lab) => beingTaken(await engine.of(lab), lab),
     watchHistory: (lab, onHistory) => history.watch(lab, onHistory),
   });
@@ -116,6 +123,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     recipes,
     closeTerminals,
     holdTerminals,
+    openChanges,
     trials: trialRules(openTrials, turns),
     onRun,
     warningsOf: (lab) => labs.productWarnings(lab),

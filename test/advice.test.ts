@@ -16,6 +16,9 @@ const withAnotherWay: Readonly<Record<string, RegExp>> = {
   'quorate doctor': /Home and |Podman is installed/,
   'quorate doctor --clean': /Free some space/,
   'quorate deploy x --memory x': /on Home or/,
+  'quorate deploy x --set x=previous': /on Home or/,
+  'quorate deploy x --set x=true': /on Home or/,
+  'quorate disk x x --wipe --force': /howToForce/,
   'quorate list': /Home lists the labs/,
   'quorate script x': /"Show as script" in the app/,
   'quorate deploy … --set-file x=FILE': /Write its lines below/,
@@ -28,6 +31,11 @@ const withAnotherWay: Readonly<Record<string, RegExp>> = {
   'quorate partition': /--force/,
   'quorate x x': /^\s*const command = /,
   'quorate x': /The same as /,
+  'quorate kill': /The same as /,
+  'quorate disk': /The same as /,
+  // They describe keys of recipe.yaml to its author.
+  'quorate disk --wipe': /folder/,
+  'quorate data': /Scripts for/,
   // Part of how to connect from a shell.
   'quorate exec -n $lab $node -- x config trust add --quiet x$lab': /const token = /,
   'quorate cp --user NAME': /Choose another path/,

@@ -11,13 +11,18 @@ const trueSentences = [
   'fencing, which powers such a node off',
   'fence the node, which means power it off',
 ];
+/** A line about the fault that does lose unsynced writes says so, or names its option or its setting. */
+const aboutRealFault =
+  /synced|(--|\.|`|')power\b|\bpower(:| ===| \})|power-off|Faults of disks|disk slow, full or failing|#break-a-disk/;
+/** Files about that fault alone. */
+const ofRealFault = /\bdisks?\b|fsync/;
 const claim = /\bpower(s|ed|ing)?\b|\bblackout|\bpull\w* (the|its|a) (plug|cord)/i;
 
 /** The lines that speak of power, apart from comments and the name of a kind of step. */
 function claimsIn(text: string): readonly string[] {
   const shown = text.replace(/^\s*(\/\*[^]*?\*\/|\/\/.*)|'power-cut'/gm, '');
   const lines = trueSentences.reduce((rest, sentence) => rest.replaceAll(sentence, ''), shown).split('\n');
-  return lines.filter((line) => claim.test(line));
+  return lines.filter((line) => claim.test(line) && !aboutRealFault.test(line));
 }
 
 it.each(['like a power failure', 'Cut the power', 'a power-loss', 'as if powered off', 'like pulling the plug'])(
@@ -30,7 +35,10 @@ it('no text calls a kill a power failure, since writes without fsync survive it 
     readdirSync(join(packageRoot, folder), { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)),
   );
   const files = ['README.md', ...inFolders].filter(
-    (file) => /(?<!\.test)\.(md|ts|svelte|yaml|json)$/.test(file) && !file.split(sep).includes('node_modules'),
+    (file) =>
+      /(?<!\.test)\.(md|ts|svelte|yaml|json)$/.test(file) &&
+      !ofRealFault.test(file) &&
+      !file.split(sep).includes('node_modules'),
   );
   expect(files).toContain(join('docs', 'reference', 'commands.md'));
   const claims = files.flatMap((file) =>

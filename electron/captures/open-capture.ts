@@ -98,7 +98,7 @@ async function sourcesOn(
 const noCaptures = () =>
   new LabError('input/invalid', 'Quorate cannot capture packets where this lab runs.', {
     field: 'lab',
-    fix: 'Deploy the lab on Docker, on Podman or with `--on vm`.',
+    fix: 'Deploy the lab on Docker, on Podman, on an Incus cluster or with `--on vm`.',
   });
 
 const noFilters = () =>

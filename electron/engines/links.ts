@@ -26,13 +26,13 @@ export interface EngineLinks {
    * Replaces the faults of a lab, and resolves when all act. Changes of one lab take turns, also between processes. A fault of a stopped
    * node acts again when `EngineNodes.start` starts it.
    * @returns the faults afterwards
-   * @throws LabError 'input/invalid' if the engine has no such faults | 'engine/refused' if its kernel lacks something | 'engine/*'
+   * @throws LabError 'engine/refused' if its kernel lacks something | 'engine/*'
    */
   change(lab: string, edit: LinkEdit, work: LinkWork): Promise<readonly LabLink[]>;
   /** The lines that `change` would report now. Changes nothing. @param image tag of the image `net` @throws as `change` */
   lines(lab: string, edit: LinkEdit, image: string): Promise<readonly string[]>;
-  /** Tries what sidecars need of the kernel. Empty for an engine without sidecars. @param image tag of the image `net`, which has to exist */
-  check(image: string): Promise<readonly KernelCheck[]>;
+  /** Tries what sidecars need of the kernel. Missing if that cannot be done without a node. @param image tag of the image `net`, which has to exist */
+  check?(image: string): Promise<readonly KernelCheck[]>;
 }
 
 /** The faults in the listing of one lab. */
@@ -49,7 +49,7 @@ export function linksInTurn<T>(lab: string, signal: AbortSignal | null, work: ()
   return withProcessLock(`links of ${lab}`, begin, { limit: turnTimeout, tooLong });
 }
 
-/** Containers that share the network of a node, but are not nodes. They are removed with their node. */
+/** Programs of the image `net` in the network of a node. Docker and Podman run each in a container, which is removed with its node. */
 export interface EngineSidecars {
   /**
    * Starts one, with its streams. It is removed when its command ends, at `kill()`, and when the signal fires. Its input ends if this process
@@ -74,15 +74,3 @@ export const noSidecars = (nodes: string): EngineSidecars => ({
   list: () => Promise.resolve([]),
   remove: () => Promise.resolve(),
 });
-
-/** For engines that cannot change links. There is nothing to heal, so only faults are refused. @param why a sentence */
-export function noLinks(why: string): EngineLinks {
-  const refuse = async (_lab: string, edit: LinkEdit) => {
-    if (edit([]).length === 0) return [];
-    throw new LabError('input/invalid', why, {
-      field: 'lab',
-      fix: 'Disconnect a whole node instead, or deploy the lab on Docker, Podman or virtual machines of this computer.',
-    });
-  };
-  return { change: refuse, lines: refuse, check: () => Promise.resolve([]) };
-}

@@ -42,8 +42,6 @@ export interface EngineTraits {
   readonly timeoutFactor?: number;
   /** Whether `Engine.sidecars` can run any. */
   readonly hasSidecars?: true;
-  /** Why it has no faults of links, in a sentence. Missing if it has. */
-  readonly whyNoLinks?: string;
   /** What users should know while nodes start, e.g. `emulated: slow`. */
   readonly note?: string;
   /** What it cannot do as it is set up. Calls that need one of these are refused, and limits are left out. */

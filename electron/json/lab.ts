@@ -45,6 +45,8 @@ const nodeKeys: Keys<NodeView, Json.Node> = {
   cut: 'boolean',
   addresses: [{ network: 'text', address: 'text', connected: 'boolean' }],
   services: ['text'],
+  versions: 'any',
+  disk: { slowMs: 'number', full: 'flag', errors: 'flag' },
   usage: { cpuPercent: 'number', memoryMiB: 'number', observedAt: 'number' },
   memoryLimitMiB: 'number',
   answers: observedKeys,

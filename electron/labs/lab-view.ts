@@ -157,6 +157,9 @@ function nodeView(node: FoundNode, parts: ViewParts, isOutside: boolean): NodeVi
     address,
     connected: attached.has(network),
   }));
+  const reported = Object.entries(observations?.versions?.get(node.node) ?? {});
+  const versions = reported.flatMap(([program, version]) => (version == null ? [] : [[program, version] as const]));
+  const disk = observations?.disks?.get(node.node);
   return {
     name: node.node,
     ...auxiliaryOf(node, parts.entryRole),
@@ -172,6 +175,8 @@ function nodeView(node: FoundNode, parts: ViewParts, isOutside: boolean): NodeVi
     cut: isCut(node),
     addresses,
     services: observations?.services.get(node.node) ?? [],
+    ...(versions.length > 0 && node.state === 'running' ? { versions: Object.fromEntries(versions) } : {}),
+    ...(disk && { disk }),
     usage: node.state === 'running' ? (parts.usage.get(node.id) ?? null) : null,
     memoryLimitMiB: node.memoryMiB,
     answers: observations?.answers.get(node.node) ?? notObserved,

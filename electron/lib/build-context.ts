@@ -21,8 +21,8 @@ export interface BuildContext {
  */
 const parentLine = /^(ARG[ \t]+PARENT|FROM)(?:[ \t=]+quorate\/([a-z0-9-]+)(?::(\S+))?)?[ \t]*$/im;
 
-/** `# with ../lxd/common` in a Dockerfile adds that folder of another image to the context, as `common/`. */
-const withLine = /^# with \.\.\/([a-z0-9-]+)\/([a-z0-9-]+)$/gm;
+/** `# with ../lxd/common` in a Dockerfile adds that folder of another image, or of a shipped recipe, to the context, as `common/`. */
+const withLine = /^# with \.\.\/((?:\.\.\/recipes\/)?[a-z0-9-]+)\/([a-z0-9-]+)$/gm;
 
 /**
  * Reads a build context, without `src/` (it is bundled into `dist/`), README.md and hidden files. Files that

@@ -2,7 +2,6 @@ import { beforeEach, expect, it } from 'vitest';
 import type { LinkInput } from '../../shared/model/link.ts';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import { label } from '../engines/labels.ts';
-import { noLinks } from '../engines/links.ts';
 import { healLinks, partitionLab, previewLinks, setLinks, type LinkDeps } from './change-links.ts';
 
 let deps: LinkDeps;
@@ -82,7 +81,4 @@ it('says beforehand that the image has to be built, or that the engine has no su
     lines: ['fake links a'],
     buildsImage: true,
   });
-  Object.assign(deps.engine, { links: noLinks('It has no links.') });
-  await expect(previewLinks(deps, input)).rejects.toMatchObject({ code: 'input/invalid', message: 'It has no links.' });
-  expect((await healLinks(deps, 'a')).links).toEqual([]);
 });

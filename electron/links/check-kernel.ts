@@ -5,14 +5,14 @@ import { netImage, type Images } from '../images/images.ts';
 /**
  * Tries what faults of links and captures need of an engine's kernel.
  * @param builds whether to build the image of sidecars if it is missing
- * @returns null without that image; empty for an engine without sidecars
+ * @returns null without that image; empty for an engine without sidecars, or with a kernel on each of its hosts
  */
 export async function checkKernel(
   { engine, images }: { readonly engine: Engine; readonly images: Pick<Images, 'ensure' | 'tag'> },
   builds: boolean,
   signal: AbortSignal,
 ): Promise<readonly KernelCheck[] | null> {
-  if (engine.traits.hasSidecars !== true) return [];
+  if (engine.traits.hasSidecars !== true || engine.traits.kind === 'incus') return [];
   if (!builds && !(await engine.images.has(await images.tag(netImage)))) return null;
-  return engine.links.check(await images.ensure(netImage, () => undefined, signal, engine));
+  return (await engine.links.check?.(await images.ensure(netImage, () => undefined, signal, engine))) ?? [];
 }

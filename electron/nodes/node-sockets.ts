@@ -47,7 +47,7 @@ export class NodeSockets {
   timeoutFactor = 1;
 
   constructor(
-    private readonly engine: NodeAccess,
+    private readonly engine: Pick<NodeAccess, 'attach'>,
     private readonly nodeId: string,
   ) {}
 

@@ -1,6 +1,7 @@
 import type { Warning } from '../../shared/model/lab.ts';
 import type { Lasts } from './lasting.ts';
-import { observeWith, type ObservedLab } from './observed-lab.ts';
+import { observeWith } from './life-cycle.ts';
+import type { ObservedLab } from './observed-lab.ts';
 import type { Observations, ObserveContext, Observer } from './observer.ts';
 import { observedBy, pollNodes, type Poll, type Seen } from './poll-nodes.ts';
 

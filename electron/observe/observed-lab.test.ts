@@ -9,7 +9,8 @@ import { localNode } from '../../test/fakes/engines/local-node.ts';
 import type { Engine } from '../engines/engine.ts';
 import type { FoundNode } from '../engines/found.ts';
 import { observeNodes } from './observe-nodes.ts';
-import { observeWith, type OpenWatch } from './observed-lab.ts';
+import { observeWith } from './life-cycle.ts';
+import type { OpenWatch } from './observed-lab.ts';
 import type { Observations, ObserveContext, Observer } from './observer.ts';
 import { pollNodes } from './poll-nodes.ts';
 
@@ -33,7 +34,12 @@ const nothing: Observations = { databases: [], services: new Map(), answers: new
 function watch(observe: (context: ObserveContext) => Observer, engine: Engine = new FakeEngine()) {
   const views: Observations[] = [];
   const onChange = () => void views.push(observer.current());
-  const observer = observe({ request: { name: 'a' } as LabRequest, engine, now: () => Date.now(), onChange });
+  const observer = observe({
+    request: { name: 'a', settings: {} } as LabRequest,
+    engine,
+    now: () => Date.now(),
+    onChange,
+  });
   onTestFinished(() => observer.close());
   return { observer, views };
 }

@@ -13,6 +13,7 @@ import type { LabRequest } from '../../shared/model/request.ts';
 import type { KnownLinks } from '../../shared/verdict/known-links.ts';
 import type { FoundNode } from '../engines/found.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
+import type { DiskFaults } from '../../shared/model/disk.ts';
 
 /** What an observer knows about a lab. Together with the engine's labels it makes a LabView. */
 export interface Observations {
@@ -29,6 +30,10 @@ export interface Observations {
   /** By node: its services as the product lists them, and whether it responds. */
   readonly services: ReadonlyMap<string, readonly string[]>;
   readonly answers: ReadonlyMap<string, Observed>;
+  /** By node and program: the version that it reports, if it does. */
+  readonly versions?: ReadonlyMap<string, Readonly<Record<string, string | null | undefined>>>;
+  /** By node: the faults that its disk has now. */
+  readonly disks?: ReadonlyMap<string, DiskFaults>;
   /** Nodes that belong to the cluster although they have no database server, e.g. a chassis. */
   readonly clients?: readonly string[];
   /** Members that no list of voters has, e.g. a learner. */

@@ -19,7 +19,7 @@ export function disagreement(database: DatabaseView, lasts: Lasts): readonly War
 export const foreignWarning = (lab: string, { id, short }: DatabaseView, { node, clusterId }: Replica): Warning => ({
   code: 'replica/foreign',
   message: `${short} on ${node} is in another cluster${clusterId === null ? '' : ` (ID ${clusterId})`}. The other nodes never see what clients write to it.`,
-  ...advise(lab, 'Save what you need from it, then remove it', { do: 'remove-member', node, force: true }),
+  ...advise(lab, 'Save what you need from it, then replace it', { do: 'replace-member', node, force: true }),
   node,
   database: id,
 });

@@ -14,7 +14,7 @@ import type { Recipe } from '../recipes/recipe.ts';
 import { Approvals } from './storage/approvals.ts';
 import type { Compiled, Version } from './storage/compile.ts';
 import { ApprovalStore } from './storage/approval-store.ts';
-import { imageName, recipeImage } from './storage/recipe-images.ts';
+import { imageName, previousImage, recipeImage } from './storage/recipe-images.ts';
 import { TestResults } from './storage/test-results.ts';
 import { reviewOf } from './storage/review.ts';
 import { Versions } from './storage/versions.ts';
@@ -56,7 +56,9 @@ export class RecipeStore implements Catalogue {
     wanted: () => {
       const { approvals } = this.#versions.kept.records();
       const newest = new Map(approvals.map(({ name, build }) => [name, imageName(name, build)]));
-      return [...this.values().flatMap(({ version, image }) => (version ? image : [])), ...newest.values()];
+      return [...this.values().flatMap(({ version, image }) => (version ? image : [])), ...newest.values()].flatMap(
+        (name) => [name, previousImage(name)],
+      );
     },
   };
 

@@ -1,6 +1,7 @@
 import type { KnownPort } from '../recipes/known-port.ts';
 import { untilEnded } from '../recipes/commands.ts';
-import { defineRecipe, type Recipe } from '../recipes/recipe.ts';
+import { defineRecipe } from '../recipes/define-recipe.ts';
+import type { Recipe } from '../recipes/recipe.ts';
 import { canaryOf } from './client/canary.ts';
 import { databaseInfo } from './database-info.ts';
 import type { RecipeFile } from './format/recipe-file.ts';
@@ -15,11 +16,20 @@ import { formParameter, forms } from './plans/nodes.ts';
 import { removeSteps } from './plans/remove.ts';
 import { privilegesOf } from './privileges.ts';
 import { network } from './run-script.ts';
+import type { DiskPart } from '../recipes/disk.ts';
+import { dataOf } from './plans/data.ts';
+import { recoveryOf } from './plans/recover.ts';
+import { versionsOf } from './plans/upgrade.ts';
+import { previousImage } from './storage/recipe-images.ts';
 
 /** Makes an ordinary recipe of a checked file. Nothing runs or is read for that. @param image see `Recipe.image` */
 export function toRecipe(file: RecipeFile, { image }: { readonly image: string }): Recipe {
   const canResize = file.join.length > 0;
   const canary = canaryOf(file);
+  const { upgrade, recoverQuorum, data } = file;
+  const parts = file.databases.flatMap(({ data: own, writtenBy }): readonly DiskPart[] =>
+    own === null ? [] : [{ folders: [own.path], user: own.user, ...(writtenBy !== null && { writtenBy }) }],
+  );
   return defineRecipe({
     info: {
       kind: file.name,
@@ -43,7 +53,10 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
     networks: () => [network],
     deploy: (lab) => deploySteps(file, lab, image),
     ...(canResize ? { addMember: (lab) => addSteps(file, lab), removeMember: (lab) => removeSteps(file, lab) } : {}),
-    actions: actionsOf(file),
+    actions: [...actionsOf(file), ...(recoverQuorum === null ? [] : [recoveryOf(file, recoverQuorum)])],
+    ...(upgrade && { versions: versionsOf(file, upgrade, previousImage(image)) }),
+    ...(data && { data: dataOf(file, data) }),
+    ...(parts.length > 0 && { disk: { parts } }),
     ...(canary === null ? {} : { canary }),
     copies: (lab) => new FolderCopies(file, lab),
     observe: observeStatus(file),

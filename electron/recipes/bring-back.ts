@@ -3,7 +3,7 @@ import { returnsLeading } from '../../shared/verdict/second-primary.ts';
 import type { StartFile, Step, StepOf } from '../steps/step.ts';
 import { viewOf } from './lab-objects.ts';
 import { replicaOn } from './promote-by-hand.ts';
-import type { NodeActionRequest } from './recipe.ts';
+import type { NodeActionRequest } from './lab.ts';
 
 /** The steps around those with which a product makes an old primary refuse writes. In between, no other node can reach it. */
 export interface Apart {

@@ -7,7 +7,8 @@ import type { Need, NodeSpec } from '../engines/specs.ts';
 import { label, labLabels } from '../engines/labels.ts';
 import type { Step, StepOf } from '../steps/step.ts';
 import type { Subnets } from '../engines/subnets.ts';
-import type { LabNow, NetworkRole } from './recipe.ts';
+import type { LabNow } from './lab.ts';
+import type { NetworkRole } from './recipe.ts';
 
 /** A node and its addresses. The last byte of each address is 10 + the number of the node. */
 export interface NodeAddresses<R extends string = string> {

@@ -3,7 +3,8 @@ import type { ActionInfo } from '../../shared/model/recipe.ts';
 import { quoted } from '../../shared/verdict/remedy.ts';
 import type { Parameter } from '../../shared/model/request.ts';
 import type { Operator } from '../steps/step.ts';
-import type { ActionRequest } from './recipe.ts';
+import type { ActionRequest, Lab } from './lab.ts';
+import type { Leaving } from './lab.ts';
 
 /** The setting of an action that can erase the only copy of acknowledged writes. */
 export const forceParameter: Parameter = {
@@ -37,10 +38,10 @@ export function consentTo(action: string, asked: ActionRequest, settings: Action
 /** For a command that has no `force`. */
 export const noConsent: Consent = { force: false, howToForce: null };
 
-/** The consent for removing a node. */
-export const consentToRemove = (lab: string, node: string, force: boolean): Consent => ({
+/** The consent for removing or replacing a node. */
+export const consentToRemove = ({ request, node, force, isReplaced }: Pick<Lab, 'request'> & Leaving): Consent => ({
   force,
-  howToForce: quoted(lab, { do: 'remove-member', node, force: true }),
+  howToForce: quoted(request.name, { do: isReplaced ? 'replace-member' : 'remove-member', node, force: true }),
 });
 
 /** The text of a file in a node. Null if there is none, and undefined if the engine cannot read it: that proves nothing, and must not defeat `force`. */

@@ -1,5 +1,5 @@
 import { resolveNode } from '../../shared/verdict/roles.ts';
-import type { ActionRequest } from './recipe.ts';
+import type { ActionRequest } from './lab.ts';
 
 /**
  * The node that a setting of an action means by its name or role.

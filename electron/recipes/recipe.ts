@@ -3,9 +3,7 @@ import type { DatabaseView } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { ActionInfo, LabDocument, RecipeInfo } from '../../shared/model/recipe.ts';
 import type { Fault } from '../../shared/model/drill.ts';
-import type { LabRequest, Setting } from '../../shared/model/request.ts';
-import type { Found } from '../engines/found.ts';
-import type { Subnets } from '../engines/subnets.ts';
+import type { LabRequest } from '../../shared/model/request.ts';
 import type { NodeCommand, Step } from '../steps/step.ts';
 import type { Copies, Digest } from './guard/copies.ts';
 import type { RecipeData } from './data.ts';
@@ -16,10 +14,13 @@ import type { Workloads } from './workloads.ts';
 import type { Observer, ObserveContext } from '../observe/observer.ts';
 import type { SqlClient } from './sql-client.ts';
 import type { RecipeTroubles } from './troubles/trouble.ts';
+import type { ActionRequest, Lab, Leaving, NodeActionRequest } from './lab.ts';
+import type { Disk } from './disk.ts';
+import type { Versions } from './versions.ts';
 
 /**
  * A kind of lab. Plans are data: the same list of steps is run, shown before it runs, tested without an engine, and exported as a script.
- * A plan leaves out what the lab already has, so the plan of a deploy also finishes an incomplete lab. Create one with {@link defineRecipe}.
+ * A plan leaves out what the lab already has, so the plan of a deploy also finishes an incomplete lab. `define-recipe.ts` creates one.
  */
 export interface Recipe {
   /** What Home, the command line and lab files show. */
@@ -45,8 +46,7 @@ export interface Recipe {
   networks(request: LabRequest): readonly NetworkRole[];
   deploy(lab: Lab): readonly Step[];
   addMember(lab: Lab & { readonly node: string }): readonly Step[];
-  /** @param lab `force`: also if the node does not respond, or its data would be lost */
-  removeMember(lab: Lab & { readonly node: string; readonly force: boolean }): readonly Step[];
+  removeMember(lab: Lab & Leaving): readonly Step[];
   /** What users can do with a running lab, apart from adding, removing and breaking nodes. In the order of menus. */
   readonly actions: readonly RecipeAction[];
   /** What a drill writes to. Without it the recipe has no drills. */
@@ -57,6 +57,10 @@ export interface Recipe {
   copies?(lab: Lab): Copies;
   /** How `quorate data` saves and loads its database. Without it, both are refused. */
   readonly data?: RecipeData;
+  /** Present if a lab can start on an older version, and be upgraded. */
+  readonly versions?: Versions;
+  /** Where its servers keep their data. Without it, all faults of disks are refused. */
+  readonly disk?: Disk;
   /** Opens the sources of status information. They are open while somebody looks at the lab, or a step waits for it. */
   observe(context: ObserveContext): Observer;
   /** The logs that its nodes can have, the most important first. */
@@ -85,39 +89,6 @@ export interface Recipe {
   formsCluster?(request: LabRequest): boolean;
 }
 
-type Optional = 'actions' | 'addMember' | 'removeMember';
-
-/** A recipe as it is written. `info.actions` is derived from `actions`. Only with `info.canResize` does it need plans for members. */
-export function defineRecipe(
-  recipe: Omit<Recipe, 'info' | Optional> &
-    Partial<Pick<Recipe, Optional>> & { readonly info: Omit<RecipeInfo, 'actions'> },
-): Recipe {
-  const { info, actions = [] } = recipe;
-  const refuse = (): never => {
-    throw new LabError('input/invalid', `${info.title} cannot add or remove nodes.`, { field: 'lab' });
-  };
-  const infos = actions.map((action) => action.info);
-  return { addMember: refuse, removeMember: refuse, ...recipe, actions, info: { ...info, actions: infos } };
-}
-
-/** Everything a plan is made from: what the user asked for, what exists, and what was observed. */
-export interface Lab<R extends string = string> extends LabNow {
-  readonly request: LabRequest;
-  readonly subnets: Subnets<R>;
-  /** Tag of `Recipe.image` in the engine; for a new member of an upgraded lab, the tag of the next version. */
-  readonly image: string;
-  /** Tags of `Recipe.otherImages`, by folder. */
-  readonly otherImages?: ReadonlyMap<string, string>;
-}
-
-/** What exists of a lab. */
-export interface LabNow {
-  /** Its containers and networks. */
-  readonly found: Found;
-  /** A fresh observation; null if no node is running. */
-  readonly view: LabView | null;
-}
-
 /** A network that nodes are connected to. */
 export interface NetworkRole {
   /** Its label, and the end of its name, e.g. `mgmt` (databases and daemons), `underlay` (tunnels), `api`. */
@@ -141,17 +112,18 @@ export interface RecipeAction {
   readonly needs?: string;
   /** It changes nothing, so it may ask nodes on both sides of a cut link. Other plans are refused if they would. */
   readonly onlyReads?: true;
-}
-
-/** An action that was started on a node. */
-export interface NodeActionRequest extends ActionRequest {
-  readonly node: string;
+  /** For `info.warns`: what the user has to know before it runs in this lab, in whole sentences. Null if there is nothing. */
+  caution?(asked: ActionRequest): string | null;
+  /** The nodes that it removes before its other steps. If it is interrupted after that, `finish` plans it again, with `gaveUp`. */
+  givesUp?(asked: ActionRequest): readonly string[];
 }
 
 interface NodeAction extends Pick<RecipeAction, 'check' | 'needs'> {
   readonly info: Omit<ActionInfo, 'on'>;
   plan(asked: NodeActionRequest): readonly Step[];
   hasNothingToDo?(asked: NodeActionRequest): boolean;
+  readonly caution?: (asked: NodeActionRequest) => string | null;
+  readonly givesUp?: (asked: NodeActionRequest) => readonly string[];
 }
 
 /** An action that is started on a node. */
@@ -160,9 +132,12 @@ export function nodeAction(action: NodeAction): RecipeAction {
     if (node === null) throw new LabError('internal', `${action.info.id} needs a node.`);
     return { ...asked, node };
   };
+  const { caution, givesUp, ...rest } = action;
   return {
-    ...action,
-    info: { ...action.info, on: 'node' },
+    ...rest,
+    ...(caution && { caution: (asked) => caution(withNode(asked)) }),
+    ...(givesUp && { givesUp: (asked) => givesUp(withNode(asked)) }),
+    info: { ...action.info, on: 'node', ...(caution && { warns: true }) },
     plan: (asked) => action.plan(withNode(asked)),
     hasNothingToDo: (asked) => action.hasNothingToDo?.(withNode(asked)) === true,
   };
@@ -171,20 +146,6 @@ export function nodeAction(action: NodeAction): RecipeAction {
 /** These actions with {@link RecipeAction.needs}. */
 export const needing = (database: string, actions: readonly RecipeAction[]): readonly RecipeAction[] =>
   actions.map((action) => ({ ...action, needs: database }));
-
-/** An action that was started on a lab. */
-export interface ActionRequest extends Lab {
-  /** The node it was started on; null for an action of the whole lab. */
-  readonly node: string | null;
-  /** Complete, and valid for the action's parameters. */
-  readonly settings: Readonly<Record<string, Setting>>;
-  /** Tag of `Recipe.upgrade.image`, if the recipe has one. */
-  readonly nextImage?: string;
-  /** Nodes whose containers already have that image. */
-  readonly upgraded?: readonly string[];
-  /** This is a retry: the plan leaves out what the first attempt has done. */
-  readonly again?: true;
-}
 
 /** Where trials write, and how they break the database server there. The key `canary` of a recipe. */
 export interface ClientSpec {

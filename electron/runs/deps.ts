@@ -2,6 +2,7 @@ import type { Engine } from '../engines/engine.ts';
 import type { Images } from '../images/images.ts';
 import type { Labs } from '../labs/labs.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
+import type { OpenChanges } from './recovery/open-changes.ts';
 
 /** The parts of the backend that a run uses. */
 export interface RunsDeps {
@@ -10,6 +11,8 @@ export interface RunsDeps {
   readonly labs: Pick<Labs, 'find' | 'inspect' | 'hold' | 'waitFor' | 'setRun' | 'record'>;
   readonly images: Pick<Images, 'tag' | 'ensure'>;
   readonly recipes: Catalogue;
+  /** Without it, `finish` knows of no interrupted change. */
+  readonly openChanges?: OpenChanges;
   /** Keeps the terminals of a lab open while its nodes are replaced by new ones with the same names. @returns a function that ends this */
   readonly holdTerminals?: (lab: string) => () => void;
   /** @returns the number of closed terminals */

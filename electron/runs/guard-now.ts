@@ -24,7 +24,7 @@ export async function copiesOf(deps: GuardDeps, lab: string, found: Found): Prom
   if (recipe?.copies === undefined || recipe.info.databases.every(hasVotes)) return null;
   const subnets = subnetsOf(found, networkRoles(recipe, request));
   if (subnets === null) return null;
-  return recipe.copies({ request, subnets, found, view: null, ...(await imageTags(deps.images, recipe)) });
+  return recipe.copies({ request, subnets, found, view: null, ...(await imageTags(deps.images, recipe, request)) });
 }
 
 /** Looks at a lab, and asks the guard about a change that has no plan. @throws LabError 'input/invalid' if it would lose writes */

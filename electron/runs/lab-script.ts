@@ -44,5 +44,5 @@ export async function planDeploy(
   const recipe = recipeOf(recipes, request, found);
   const roles = networkRoles(recipe, request);
   const subnets = (found === null ? null : subnetsOf(found, roles)) ?? (await free.free(roles, []));
-  return recipe.deploy({ ...emptyLab, request, subnets, ...(await imageTags(images, recipe)) });
+  return recipe.deploy({ ...emptyLab, request, subnets, ...(await imageTags(images, recipe, request)) });
 }

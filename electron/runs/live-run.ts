@@ -102,6 +102,7 @@ export class LiveRun {
     try {
       await this.#steps.run(this.#abort.signal);
       while (this.plan.becomes !== undefined) {
+        for (const step of this.record.steps) step.isFinal = true;
         this.plan = await this.plan.becomes();
         this.record.replan(this.plan.steps);
         this.#steps = this.#stepsOf(this.plan);

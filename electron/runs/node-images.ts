@@ -4,6 +4,8 @@ import type { Engine } from '../engines/engine.ts';
 import type { Found, FoundImage, FoundNode } from '../engines/found.ts';
 import type { Step } from '../steps/step.ts';
 import type { Images } from '../images/images.ts';
+import { imageOf } from '../recipes/node-setup.ts';
+import type { Lab } from '../recipes/lab.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 
 /** An image of a recipe. */
@@ -24,13 +26,13 @@ export interface LabImages {
 
 export async function imagesOf(
   { engine, images }: { readonly engine: Pick<Engine, 'images'>; readonly images: Pick<Images, 'tag'> },
-  recipe: Pick<Recipe, 'image' | 'upgrade'>,
-  found: Pick<Found, 'nodes'>,
+  recipe: Pick<Recipe, 'image' | 'upgrade' | 'versions'>,
+  { request, found }: Pick<Lab, 'request'> & { readonly found: Pick<Found, 'nodes'> },
 ): Promise<LabImages> {
-  const imageOf = async (folder: string): Promise<NodeImage> => ({ folder, tag: await images.tag(folder) });
-  const usual = await imageOf(recipe.image);
+  const named = async (folder: string): Promise<NodeImage> => ({ folder, tag: await images.tag(folder) });
+  const usual = await named(imageOf(recipe, request));
   if (recipe.upgrade === undefined) return { usual, next: null, upgraded: [] };
-  const next = await imageOf(recipe.upgrade.image);
+  const next = await named(recipe.upgrade.image);
   return { usual, next, upgraded: nodesWithImage(found.nodes, await engine.images.list(), next) };
 }
 

@@ -24,13 +24,15 @@ import { takeInventory } from './lab-inventory.ts';
 import type { RunPlan } from './run-plan.ts';
 import { imageTags, networkRoles, emptyLab, readLab, type LabWithRecipe } from './read-lab.ts';
 import { clearInterrupted } from './snapshots/snapshot-store.ts';
-import type { ActionRequest } from '../recipes/recipe.ts';
+import type { ActionRequest } from '../recipes/lab.ts';
 import { requestOf } from '../labs/request-of.ts';
 import type { SubnetChoice } from './subnet-choice.ts';
 import { refuseAnyCut, removalWithinCuts } from './refuse-cuts.ts';
 import { recipeOf } from '../recipes/catalogue.ts';
 import { foreignVoterGuard } from '../recipes/guard/foreign-voter.ts';
 import { resolveWords } from '../labs/resolve-words.ts';
+import type { Leaving } from '../recipes/lab.ts';
+import { containersOf } from './recovery/open-changes.ts';
 
 /** Plans each kind of run, from what the engine has now and, if needed, from a fresh view of the lab. */
 export class Plans {
@@ -49,7 +51,7 @@ export class Plans {
     const choose = async () => {
       const [subnets, tags] = await Promise.all([
         this.subnets.choose(lab, roles, avoid),
-        imageTags(this.deps.images, recipe),
+        imageTags(this.deps.images, recipe, request),
       ]);
       return recipe.deploy({ ...emptyLab, request, subnets, ...tags });
     };
@@ -123,7 +125,7 @@ export class Plans {
     const { name: lab } = request;
     if (action.do === memberActions.add.id) return this.#addSteps(lab, nodeAddedBy(request, index));
     if (action.do === memberActions.remove.id && action.on !== undefined)
-      return this.#removeSteps(lab, action.on, action.with['force'] === true);
+      return this.#removeSteps(lab, { node: action.on, force: action.with['force'] === true });
     const [on] = await resolveWords(this.deps, { lab, words: action.on === undefined ? [] : [action.on] });
     return (await this.actionSteps(lab, { action: action.do, node: on?.node, settings: action.with })).steps;
   }
@@ -133,7 +135,7 @@ export class Plans {
     refuseAnyCut(lab, present.found, 'A node cannot be added');
     const kept = await keptImage(this.deps.engine, recipe, present);
     if (kept !== null) return recipe.addMember({ ...present, image: kept, node });
-    const images = await imagesOf(this.deps, recipe, present.found);
+    const images = await imagesOf(this.deps, recipe, present);
     const image = imageForNewNode(present.found.nodes, images);
     const added = recipe.addMember({ ...present, image: image.tag, node });
     // Another version of Quorate can have deployed the lab, with other images.
@@ -141,10 +143,11 @@ export class Plans {
     return !vm && (await this.deps.engine.images.has(image.tag)) ? added : [imageStep(image, vm), ...added];
   }
 
-  async #removeSteps(lab: string, node: string, force: boolean): Promise<readonly Step[]> {
+  async #removeSteps(lab: string, leaving: Leaving): Promise<readonly Step[]> {
     const { recipe, ...present } = await readLab(this.deps, lab);
-    const steps = removalWithinCuts(present.view, recipe.removeMember({ ...present, node, force }), { node, force });
-    return [...foreignVoterGuard(present, node, force), ...steps];
+    const removal = { ...present, ...leaving };
+    const steps = removalWithinCuts(present.view, recipe.removeMember(removal), leaving);
+    return [...foreignVoterGuard(removal), ...steps];
   }
 
   /** New containers lack what the nodes store about their lab. @returns a function that writes it to them */
@@ -170,8 +173,9 @@ export class Plans {
   }
 
   /** @throws LabError 'input/invalid' if a database would lose its quorum */
-  async removeMember(lab: string, node: string, force: boolean): Promise<RunPlan> {
-    const steps = () => this.#removeSteps(lab, node, force);
+  async removeMember(lab: string, leaving: Leaving): Promise<RunPlan> {
+    const { node } = leaving;
+    const steps = () => this.#removeSteps(lab, leaving);
     return {
       kind: 'remove-node',
       lab,
@@ -182,45 +186,63 @@ export class Plans {
     };
   }
 
-  /** An action of the recipe. @throws LabError 'input/*' before anything runs */
-  async action(lab: string, asked: ActionInput): Promise<RunPlan> {
-    const { title, steps } = await this.actionSteps(lab, asked);
+  /**
+   * An action of the recipe.
+   * @param interrupted the nodes that an earlier run of it has given up
+   * @throws LabError 'input/*' before anything runs
+   */
+  async action(lab: string, asked: ActionInput, interrupted?: readonly string[]): Promise<RunPlan> {
+    const { title, steps, gaveUp } = await this.actionSteps(lab, asked, interrupted && { gaveUp: interrupted });
     const replan = async () => {
       // If an upgrade failed after it had removed a container, the node is missing.
       await recreateMissing(this.deps, lab);
-      return (await this.actionSteps(lab, asked, { again: true })).steps;
+      return (await this.actionSteps(lab, asked, { again: true, ...(gaveUp && { gaveUp }) })).steps;
     };
     const nodesMade = await this.#preserveRecords(lab, steps);
     // Terminals stay open, because the nodes stay.
-    return { kind: 'action', lab, title, steps, replan, nodesMade, closeTerminals: () => 0 };
+    const plan: RunPlan = { kind: 'action', lab, title, steps, replan, nodesMade, closeTerminals: () => 0 };
+    if (gaveUp === undefined) return plan;
+    const rest = { do: 'action', action: asked.action, node: asked.node ?? null, gaveUp } as const;
+    const open = { title, containers: containersOf(await this.deps.labs.find(lab), gaveUp), rest };
+    return { ...plan, open, ended: async () => this.deps.openChanges?.forget(lab) };
+  }
+
+  /** See `RecipeAction.caution`. @throws LabError 'input/*' if the action is not possible now */
+  async caution(lab: string, asked: ActionInput): Promise<string | null> {
+    const { action, node, settings } = await this.readAction(lab, asked);
+    const request = { ...(await this.actionRequest(lab)), node, settings };
+    planAction(action, request);
+    return action.caution?.(request) ?? null;
   }
 
   /** The steps of an action, for the lab as it is now. @throws LabError 'input/*' */
   async actionSteps(
     lab: string,
     asked: ActionInput,
-    more: { readonly again?: true } = {},
-  ): Promise<{ readonly title: string; readonly steps: readonly Step[] }> {
+    more: Pick<ActionRequest, 'again' | 'gaveUp'> = {},
+  ): Promise<{ readonly title: string; readonly steps: readonly Step[]; readonly gaveUp?: readonly string[] }> {
     const { title, action, node, settings } = await this.readAction(lab, asked);
-    const present = await this.#actionRequest(lab);
+    const present = await this.actionRequest(lab);
     const role =
       present.view === null || node === null ? undefined : bringBack(present.view, node, [action.info])?.backAs;
+    const request = { ...present, ...more, node, settings };
     return {
       title: role === undefined || node === null ? title : bringBackTitle(node, role),
-      steps: planAction(action, { ...present, ...more, node, settings }),
+      steps: planAction(action, request),
+      ...(action.givesUp && { gaveUp: action.givesUp(request) }),
     };
   }
 
   /** Everything that the plans of actions depend on, apart from the user's input. */
-  async #actionRequest(lab: string): Promise<LabWithRecipe & Omit<ActionRequest, 'node' | 'settings'>> {
+  async actionRequest(lab: string): Promise<LabWithRecipe & Omit<ActionRequest, 'node' | 'settings'>> {
     const present = await readLab(this.deps, lab);
-    const { next, upgraded } = await imagesOf(this.deps, present.recipe, present.found);
+    const { next, upgraded } = await imagesOf(this.deps, present.recipe, present);
     return { ...present, ...(next === null ? {} : { nextImage: next.tag, upgraded }) };
   }
 
   /** Ids of the actions that can be started now on a node, or without a node for the whole lab. */
   async possibleActions(lab: string, node: string | null): Promise<readonly string[]> {
-    const present = await this.#actionRequest(lab);
+    const present = await this.actionRequest(lab);
     const on = node === null ? 'lab' : 'node';
     const actions = present.recipe.actions.filter(({ info }) => info.on === on);
     return actions.filter((action) => isPossible(action, { ...present, node })).map(({ info }) => info.id);

@@ -3,7 +3,8 @@ import { LabError } from '../../shared/errors.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { Parameter, Setting } from '../../shared/model/request.ts';
-import type { ActionRequest, RecipeAction } from '../recipes/recipe.ts';
+import type { ActionRequest } from '../recipes/lab.ts';
+import type { RecipeAction } from '../recipes/recipe.ts';
 import { isPossible } from './possible-action.ts';
 
 const asked = { node: 'node-1', view: null } as unknown as Omit<ActionRequest, 'settings'>;

@@ -2,7 +2,8 @@ import { LabError } from '../../shared/errors.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { Parameter, Setting } from '../../shared/model/request.ts';
 import { hasNoCopies, stopsWrites } from '../../shared/verdict/strip-cell.ts';
-import type { ActionRequest, RecipeAction } from '../recipes/recipe.ts';
+import type { ActionRequest } from '../recipes/lab.ts';
+import type { RecipeAction } from '../recipes/recipe.ts';
 import type { Step } from '../steps/step.ts';
 import { withinCuts } from './refuse-cuts.ts';
 

@@ -7,9 +7,11 @@ import { labelledRequest } from '../labs/lab-view.ts';
 import { withNodeNames } from '../labs/left-behind.ts';
 import { requestOf } from '../labs/request-of.ts';
 import { subnetsOf } from '../engines/subnets.ts';
-import type { Lab, LabNow, Recipe } from '../recipes/recipe.ts';
+import type { Lab, LabNow } from '../recipes/lab.ts';
+import type { Recipe } from '../recipes/recipe.ts';
 import type { RunsDeps } from './deps.ts';
 import { knownRecipeOf, recipeOf } from '../recipes/catalogue.ts';
+import { imageOf } from '../recipes/node-setup.ts';
 
 /** Milliseconds for the nodes of a lab to respond before a plan is made. 10 s were not enough on a busy machine, and a plan needs the whole view. */
 export const inspectTimeout = 30_000;
@@ -35,7 +37,7 @@ export async function readLab(deps: RunsDeps, lab: string): Promise<LabWithRecip
       fix: `Finish or destroy ${lab}.`,
     });
   }
-  return { recipe, request, subnets, found, view, ...(await imageTags(deps.images, recipe)) };
+  return { recipe, request, subnets, found, view, ...(await imageTags(deps.images, recipe, request)) };
 }
 
 /** What the engine has of a lab, and a fresh view. Also works if its recipe is unknown or its networks are missing. */
@@ -54,10 +56,12 @@ export async function inspectLab(
 /** The names in the engine of a recipe's images. */
 export async function imageTags(
   images: Pick<Images, 'tag'>,
-  { image, otherImages = [] }: Pick<Recipe, 'image' | 'otherImages'>,
+  recipe: Pick<Recipe, 'image' | 'otherImages' | 'versions'>,
+  request: LabRequest,
 ): Promise<Pick<Lab, 'image' | 'otherImages'>> {
+  const { otherImages = [] } = recipe;
   const tags = otherImages.map(async (folder) => [folder, await images.tag(folder)] as const);
-  return { image: await images.tag(image), otherImages: new Map(await Promise.all(tags)) };
+  return { image: await images.tag(imageOf(recipe, request)), otherImages: new Map(await Promise.all(tags)) };
 }
 
 /** The roles of a lab's networks. Each network has its own subnet. */

@@ -9,6 +9,7 @@ import type { Found } from '../engines/found.ts';
 import { linksOf } from '../labs/found-links.ts';
 import { beyondCut, cutError, quorumBeyondCut } from '../recipes/across-cuts.ts';
 import type { Step } from '../steps/step.ts';
+import type { Leaving } from '../recipes/lab.ts';
 
 /** The nodes on which an operator would type the commands of a step. */
 function nodesOf(step: Step): readonly string[] {
@@ -57,7 +58,7 @@ export function withinCuts(
 export function removalWithinCuts(
   view: LabView | null,
   steps: readonly Step[],
-  { node, force }: { readonly node: string; readonly force: boolean },
+  { node, force }: Leaving,
 ): readonly Step[] {
   if (view === null) return steps;
   for (const database of view.databases.filter(hasVotes)) {

@@ -8,6 +8,7 @@ import type { Step } from '../steps/step.ts';
 import type { FollowUps } from './follow-ups.ts';
 import type { Inventory } from './lab-inventory.ts';
 import type { Remedy } from '../../shared/verdict/remedy.ts';
+import type { OpenChange } from './recovery/open-changes.ts';
 
 /** Adds steps to a run and runs them. Their ids must be new. */
 export interface Conductor {
@@ -43,7 +44,9 @@ export interface RunPlan {
    * @returns null if the steps stay the same
    */
   readonly replan: (failed: LabError | null) => Promise<readonly Step[] | null>;
-  /** The plan after these steps, if it can only be made then. */
+  /** What `finish` has to do if it is interrupted. Stored before its first step. */
+  readonly open?: OpenChange;
+  /** The plan after these steps, if it can only be made then. Its undo leaves these steps as they are. */
   readonly becomes?: () => Promise<RunPlan>;
   /** Takes the place of `steps`. */
   readonly conducted?: Conducted;

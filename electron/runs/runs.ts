@@ -29,6 +29,11 @@ import { refuseUnapproved } from './approval.ts';
 import { knownRecipeOf, recipeOf } from '../recipes/catalogue.ts';
 import { planWayBack } from './recovery/way-back.ts';
 import { actionRemedy } from '../../shared/verdict/remedy.ts';
+import { noteOpenChange, planRest } from './recovery/rest-of-change.ts';
+import { planReplace, replaceTitle } from './replace-member.ts';
+import { diskTitle } from '../../shared/model/disk.ts';
+import { listed } from '../../shared/text/sentences.ts';
+import { breakSteps, type DiskBreak } from './disks/break-disks.ts';
 
 /** Everything that users can ask to be changed in a lab. */
 export class Runs extends LiveRuns {
@@ -72,7 +77,10 @@ export class Runs extends LiveRuns {
         return { ...run, steps: [step], replan: () => Promise.resolve(null), becomes, closeTerminals: () => 0 };
       };
       const plan = async () =>
-        (await this.deps.trials?.planEnd(deps, plans, lab)) ?? (await planWayBack(deps, lab)) ?? afterRows();
+        (await this.deps.trials?.planEnd(deps, plans, lab)) ??
+        (await planWayBack(deps, lab)) ??
+        (await planRest(deps, plans, lab)) ??
+        afterRows();
       const planned = await planWhenIdle(deps, run, plan);
       return { ...planned, asRemedy: { do: 'finish' } };
     });
@@ -103,11 +111,23 @@ export class Runs extends LiveRuns {
     const isThere = found.nodes.some((one) => one.node === node);
     if (!isThere && !membersWithoutContainer(found, (await inspectLab(this.deps, lab)).view).includes(node))
       throw unknownNode(lab, node, found.nodes);
-    const plan = (plans: Plans) => plans.removeMember(lab, node, force);
+    const plan = (plans: Plans) => plans.removeMember(lab, { node, force });
     const asRemedy = { do: 'remove-member', node, ...(force ? { force } : {}) } as const;
     return {
       runId: await this.change({ kind: 'remove-node', lab, title: `Remove ${node} from ${lab}`, asRemedy }, plan),
     };
+  }
+
+  /** @throws LabError as {@link removeMember} */
+  async replaceMember(lab: string, node: string, force: boolean): Promise<{ readonly runId: string }> {
+    const asRemedy = { do: 'replace-member', node, ...(force ? { force } : {}) } as const;
+    const run = { kind: 'remove-node', lab, title: replaceTitle(lab, node), asRemedy } as const;
+    return { runId: await this.change(run, (plans, deps) => planReplace(deps, plans, lab, { node, force })) };
+  }
+
+  /** See `RecipeAction.caution`. @throws LabError 'input/*' */
+  async caution(lab: string, asked: ActionInput): Promise<string | null> {
+    return (await this.#plansOf(lab)).caution(lab, asked);
   }
 
   /** Runs an action of the recipe. @throws LabError 'input/*' before anything runs */
@@ -124,7 +144,10 @@ export class Runs extends LiveRuns {
 
   /** Removes everything with the lab's label. */
   async destroy(lab: string, keepSnapshots = false): Promise<{ readonly runId: string }> {
-    const ended = async () => this.deps.trials?.destroyed(lab);
+    const ended = async () => {
+      await this.deps.trials?.destroyed(lab);
+      await this.deps.openChanges?.forget(lab);
+    };
     const plan: Prepare = async (plans, deps) => {
       await this.deps.trials?.announce(deps, lab, 'destroy');
       return { ...(await plans.destroy(lab, keepSnapshots)), ended };
@@ -177,6 +200,16 @@ export class Runs extends LiveRuns {
     return { runId: await this.change(loadRun(lab, file), (_plans, deps) => planLoad(deps, lab, file)) };
   }
 
+  /** Gives disks a fault, or cuts the power of nodes. @throws LabError 'input/*' before anything is changed */
+  async breakDisks(lab: string, asked: DiskBreak): Promise<{ readonly runId: string }> {
+    const run = { kind: 'action', lab, title: diskTitle(asked.fault, listed(asked.nodes)) } as const;
+    const plan: Prepare = async (_plans, deps) => {
+      const steps = () => breakSteps(deps, lab, asked);
+      return { ...run, steps: await steps(), replan: steps, closeTerminals: () => 0 };
+    };
+    return { runId: await this.change(run, plan) };
+  }
+
   /** See {@link guardStop} and {@link guardReturn}. */
   async guardNodes(lab: string, action: NodeAction, nodes?: readonly string[]): Promise<void> {
     const deps = await this.depsOf(lab);
@@ -208,6 +241,7 @@ export class Runs extends LiveRuns {
       const planned = await planWhenIdle(deps, run, () => plan(plans, deps));
       await forgetRestore(deps.engine, lab);
       await this.deps.trials?.changed(deps, lab);
+      await noteOpenChange(deps, lab, planned);
       return asRemedy === undefined ? planned : { ...planned, asRemedy };
     });
   }

@@ -96,6 +96,7 @@ export const parts = [
     files: 'engine/keep-writing',
     images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic etcd patroni valkey net',
   },
+  { name: 'operations', files: 'engine/operations-*', images: 'etcd postgres ovn ovn-previous' },
   { name: 'etcd', files: 'endurance/recipe-test-etcd', images: 'etcd net' },
   {
     name: 'recipe-folders',

@@ -111,7 +111,9 @@ export async function undoExecution(
   which: 'all' | 'at once' = 'all',
   from = 0,
 ): Promise<readonly { readonly step: string; readonly why: string }[]> {
-  const begun = record.steps.slice(from).filter(({ state, made }) => state !== 'todo' || made.length > 0);
+  const begun = record.steps
+    .slice(from)
+    .filter(({ state, made, isFinal }) => !isFinal && (state !== 'todo' || made.length > 0));
   const isDue = ({ step, isUndone }: StepRecord) => (undoesAtOnce(step) ? !isUndone : which === 'all');
   if (which === 'at once' && !begun.some(isDue)) return [];
   const execution = await openExecution(record, deps, { signal: new AbortController().signal, changed });

@@ -35,6 +35,8 @@ export interface StepRecord {
   made: string[];
   /** Its undo has run. A step that has failed keeps its state then. */
   isUndone: boolean;
+  /** It belongs to an earlier plan of the run, and is never undone. */
+  isFinal?: true;
 }
 
 /** The steps of one run, finished and planned. */

@@ -12,6 +12,9 @@ import { leftWords, Trial } from './trial.ts';
 import { whenSafeToReturn } from './faults/guard.ts';
 import { isOfProof, mustRestore } from '../runs/snapshots/of-proofs.ts';
 import { removeStep } from '../runs/snapshots/restore.ts';
+import { recreateMissing } from '../runs/recovery/finish.ts';
+import { planReplace } from '../runs/replace-member.ts';
+import { Disks } from './faults/disks.ts';
 
 /**
  * What `finish` does after an interrupted trial: it is a trial without a schedule, which never erases the user's data. Null if there was none.
@@ -28,6 +31,8 @@ export async function planEnd(deps: RunsDeps, plans: Plans, open: OpenTrials, na
   // Going back to a snapshot ends the trial, too.
   if (snapshots.some(mustRestore)) return null;
   const ofProof = snapshots.find(isOfProof);
+  // An upgrade may have ended between two containers of a node.
+  await recreateMissing(deps, name);
   const lab = await readTrialLab(deps, name);
   const clients = record.clients.filter((node) => lab.found.nodes.some((one) => one.node === node));
   const trial = new Trial(deps, lab, { ...record, clients, process: thisProcess() }, open);
@@ -38,7 +43,8 @@ export async function planEnd(deps: RunsDeps, plans: Plans, open: OpenTrials, na
       isBack: () => trial.isBack,
       conduct: async (stage) => {
         const actions = new Actions(stage, trial, (asked) => plans.actionSteps(name, asked), false);
-        const takeover = new Takeover(stage, trial, actions);
+        const disks = new Disks(stage, trial, (node) => planReplace(deps, plans, name, { node, force: false }));
+        const takeover = new Takeover(stage, trial, actions, disks);
         await runTrial(stage, trial, {
           schedule: () => Promise.resolve(),
           undo: async (attempt) =>

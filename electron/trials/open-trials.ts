@@ -39,6 +39,10 @@ const record = v.object({
   links: v.nullable(v.pipe(v.array(link), v.readonly())),
   /** The nodes that it may have stopped, paused or disconnected, or whose server it may have killed. */
   broken: names,
+  /** The nodes whose disks it may have given a fault that lasts. */
+  disks: v.exactOptional(names),
+  /** The nodes whose data it may have erased. */
+  wiped: v.exactOptional(names),
   /** The leader at its beginning, if there is one, then each node that it may have promoted. */
   leaders: names,
   /** A digest of the data that all nodes had at the beginning, apart from the clients' rows. Null if that is not known. */

@@ -78,9 +78,10 @@ async function putBack(stage: Stage, trial: Trial, plan: TrialPlan, isComplete: 
 }
 
 /** Whether the lab was destroyed or restored meanwhile, together with the faults and rows. */
-async function isGone({ deps, name, lab }: Trial): Promise<boolean> {
+async function isGone({ deps, name, lab, sockets }: Trial): Promise<boolean> {
+  const own = [...lab.found.nodes.map(({ id }) => id), ...sockets.replaced.values()];
   try {
-    return !(await deps.labs.find(name)).nodes.some(({ id }) => lab.found.nodes.some((one) => one.id === id));
+    return !(await deps.labs.find(name)).nodes.some(({ id }) => own.includes(id));
   } catch (error) {
     return error instanceof LabError && error.code === 'input/unknown';
   }

@@ -52,6 +52,14 @@ export class Trial {
     await this.open.write(this.name, this.record);
   }
 
+  /** After an action that may have given nodes other containers. */
+  async followContainers(): Promise<void> {
+    const known = this.record.containers ?? [];
+    const added = (await this.deps.labs.find(this.name)).nodes.filter(({ id }) => !known.includes(id));
+    for (const { node, id } of added) this.sockets.replaced.set(node, id);
+    if (added.length > 0) await this.note({ containers: [...known, ...added.map(({ id }) => id)] });
+  }
+
   /** Whether the client of a node only uses the server there. In a split, one that finds its server itself can reach either side. */
   isTied(node: string): boolean {
     return this.record.clients.includes(node) && this.clients.parts.on(node).local?.node !== null;

@@ -9,13 +9,21 @@ import type {
 import { proofTitle, type ProofAsked, type ProofPreview } from '../../shared/model/proof.ts';
 import type { Runs } from '../runs/runs.ts';
 import { planDrill } from './drill/plan-drill.ts';
-import { cardOf, readShipped } from './experiment/file/sources.ts';
+import { cardOf, readShipped, readSource, type NamedExperiment } from './experiment/file/sources.ts';
 import { planExperiment } from './experiment/plan-experiment.ts';
 import { fittingExperiments, previewExperiment } from './experiment/preview.ts';
 import type { OpenTrials } from './open-trials.ts';
 import { previewProof } from './proof/preview.ts';
 import { planProof } from './proof/proof.ts';
 import type { Results } from './results.ts';
+import { upgradeId } from '../../shared/model/recipe.ts';
+import { requestOf } from '../labs/request-of.ts';
+import { recipeOf } from '../recipes/catalogue.ts';
+import { forceParameter } from '../recipes/losses.ts';
+import type { ActionInput } from '../requests/read-next.ts';
+import type { Plans } from '../runs/plans.ts';
+import { upgradeExperiment } from './experiment/upgrade.ts';
+import { planReplace } from '../runs/replace-member.ts';
 
 /** What trials store. */
 export interface TrialStores {
@@ -62,13 +70,33 @@ export class Trials {
   }
 
   /** Runs a schedule of faults while a client on every node writes. @throws LabError 'input/*' | 'lab/busy' before anything is changed */
-  async experiment(lab: string, { source, force }: ExperimentAsked): Promise<Started> {
-    const runId = await this.runs.change({ kind: 'experiment', lab, title: `Experiment on ${lab}` }, (plans, deps) =>
-      planExperiment(deps, lab, source, {
-        ...this.stores,
-        force,
-        planAction: (asked) => plans.actionSteps(lab, asked),
-      }),
+  experiment(lab: string, { source, force }: ExperimentAsked): Promise<Started> {
+    return this.#experiment(lab, force, () => readSource(source));
+  }
+
+  /** Upgrades all nodes while clients write. Null if another action is meant, or one node. @throws LabError as {@link experiment} */
+  async upgradeAll(lab: string, { action, node, settings = {} }: ActionInput): Promise<Started | null> {
+    if (action !== upgradeId || node !== undefined) return null;
+    const deps = await this.runs.depsOf(lab);
+    const found = await deps.labs.find(lab);
+    const { versions } = recipeOf(deps.recipes, requestOf(lab, found), found);
+    if (versions === undefined) return null;
+    const force = String(settings[forceParameter.key]) === 'true';
+    return this.#experiment(lab, force, async (plans) =>
+      upgradeExperiment(versions, { ...(await plans.actionRequest(lab)), node: null, settings }),
+    );
+  }
+
+  async #experiment(lab: string, force: boolean, read: (plans: Plans) => Promise<NamedExperiment>): Promise<Started> {
+    const runId = await this.runs.change(
+      { kind: 'experiment', lab, title: `Experiment on ${lab}` },
+      async (plans, deps) =>
+        planExperiment(deps, lab, await read(plans), {
+          ...this.stores,
+          force,
+          planAction: (asked) => plans.actionSteps(lab, asked),
+          planReplace: (node) => planReplace(deps, plans, lab, { node, force }),
+        }),
     );
     return { runId };
   }

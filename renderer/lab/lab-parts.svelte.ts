@@ -25,6 +25,7 @@ import { TestState } from './test/test-state.svelte.ts';
 import { PointMenus } from './point-menus.svelte.ts';
 import { Upload } from './upload/upload.svelte.ts';
 import { WritingState } from './writing/writing-state.svelte.ts';
+import { DiskTasks } from './breaking/disk-tasks.svelte.ts';
 
 /** Everything that acts on the lab of a screen, connected with each other. */
 export class LabParts {
@@ -91,7 +92,7 @@ export class LabParts {
       openBreak: (node) => requestAnimationFrame(() => this.breaks.open(node)),
       bringBack: (node) => this.repairs.bringBack(node),
     });
-    this.breaks = new BreakState(lab, this.tasks, this.drills, this.links);
+    this.breaks = new BreakState(lab, this.tasks, this.drills, this.links, new DiskTasks(shell, lab));
     this.menus = new PointMenus(lab, this);
     this.first = new FirstState(lab, this, localStorage);
     this.walkthrough = new WalkthroughState(shell, lab, this, localStorage);

@@ -34,9 +34,11 @@ export function remedyTitle(remedy: Remedy, actions: readonly ActionInfo[]): str
     case 'add-member':
       return 'Add node…';
     case 'heal':
-      return 'Heal links';
+      return remedy.of === 'disks' ? 'Heal disks' : 'Heal links';
     case 'remove-member':
       return `Remove ${remedy.node}${remedy.force === true ? ' by force' : ''}…`;
+    case 'replace-member':
+      return `Replace ${remedy.node}${remedy.force === true ? ' by force' : ''}…`;
     case 'snapshots':
       return 'Snapshots…';
     default: {

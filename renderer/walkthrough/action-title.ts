@@ -1,4 +1,5 @@
 import { assertNever } from '../../shared/errors.ts';
+import { diskTitle } from '../../shared/model/disk.ts';
 import { actionTitle as recipeActionTitle } from '../../shared/text/action-title.ts';
 import { capturePlace } from '../../shared/text/capture-words.ts';
 import { partitionWords, nodeOrRole } from '../../shared/text/link-words.ts';
@@ -19,10 +20,14 @@ export function actionTitle(action: LabAction, names: ActionNames): string {
   switch (action.verb) {
     case 'node':
       return `${nodeVerbs[action.action]} ${action.node === null ? text.allNodes : nodeOrRole(action.node)}`;
+    case 'disk':
+      return diskTitle(action.fault, action.node === null ? text.allNodes : nodeOrRole(action.node));
     case 'add-member':
       return text.add;
     case 'remove-member':
       return text.remove(nodeOrRole(action.node), action.force);
+    case 'replace-member':
+      return text.replace(nodeOrRole(action.node), action.force);
     case 'do': {
       const settings = Object.entries(action.settings).map(([key, value]) => `${key}=${value}`);
       return text.do(

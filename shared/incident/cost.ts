@@ -5,7 +5,7 @@ import { copyWords, logSize } from '../verdict/copy-words.ts';
 import type { Judged } from '../verdict/judged.ts';
 import { isCutOffAlone, promotionForecast } from '../verdict/promotion-forecast.ts';
 import { tallyOf } from '../verdict/quorum.ts';
-import type { Remedy } from '../verdict/remedy.ts';
+import { takesOut, type Remedy } from '../verdict/remedy.ts';
 
 /**
  * What a repair can cost in this lab, in whole sentences: a second primary, or acknowledged writes. Null if it is safe. A safe action can still
@@ -13,7 +13,7 @@ import type { Remedy } from '../verdict/remedy.ts';
  */
 export function costOf(lab: Judged, remedy: Remedy, actions: readonly ActionInfo[]): string | null {
   if ('caution' in remedy && remedy.caution !== undefined) return remedy.caution;
-  if (remedy.do === 'remove-member')
+  if (takesOut(remedy))
     return remedy.force === true ? `Removes ${remedy.node} with its data, also if no other node has it.` : null;
   if (remedy.do !== 'action') return null;
   const { node, settings = {} } = remedy;

@@ -73,7 +73,8 @@ export function faultsOf(lab: Lab, events: readonly LabEvent[]): Faults {
   );
   const isOfAway = ({ node, peers = [] }: Warning) => [node ?? '', ...peers].some((one) => away.includes(one));
   const followsKnown = (warning: Warning) =>
-    warning.code !== 'database/split' && (isOfAway(warning) || (known.length > 0 && isSymptom(warning)));
+    !['database/split', 'disk/fault'].includes(warning.code) &&
+    (isOfAway(warning) || (known.length > 0 && isSymptom(warning)));
   const candidates = rest.filter((warning) => !followsKnown(warning));
   const own = candidates.filter((warning) => !effects.includes(warning.code) && !isSymptom(warning));
   const suspects = candidates.filter((warning) => !effects.includes(warning.code));

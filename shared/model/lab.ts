@@ -4,6 +4,7 @@ import type { LinkState } from './link.ts';
 import type { LabRequest } from './request.ts';
 import type { WarningCode } from './warning-codes.ts';
 import type { Millis, Observed } from './observed.ts';
+import type { DiskFaults } from './disk.ts';
 
 export type { LinkState, Millis, Observed };
 
@@ -64,6 +65,10 @@ export interface NodeView {
   readonly addresses: readonly NodeAddress[];
   /** Services as the product lists them, e.g. `central`, `chassis`, `switch`. If it has no such list, those that respond, and `chassis` while the Southbound has one. So a node that is down can have all, some or none. */
   readonly services: readonly string[];
+  /** By program: the version that it reports while it runs. Missing if none does. */
+  readonly versions?: Readonly<Record<string, string>>;
+  /** The faults that its disk was given. Missing if it has none, and while the node is not running. */
+  readonly disk?: DiskFaults;
   /** Null while it is not measured. */
   readonly usage: NodeUsage | null;
   /** Its memory limit, according to the engine. */

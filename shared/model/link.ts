@@ -89,6 +89,8 @@ export interface LinksChanged {
   readonly title: string;
   /** All faults of the lab afterwards. */
   readonly links: readonly LabLink[];
+  /** After a heal: the nodes whose disks had a fault. Missing if none had. */
+  readonly disks?: readonly string[];
   /** Nodes change one by one: the first not before `startedAt`, and the last not after `endedAt`. */
   readonly startedAt: Millis;
   readonly endedAt: Millis;

@@ -39,6 +39,8 @@ export interface RecipeInfo {
   readonly canResize: boolean;
   /** Its labs have a logical network, which can be drawn and traced (`network/network.ts`). */
   readonly hasNetwork?: true;
+  /** What can happen to the disk of a node. The faults apart from a wipe need the setting `diskFaults`. */
+  readonly disk?: 'can fail' | 'can be wiped';
   /** Actions for running labs, in the order of the menu. */
   readonly actions: readonly ActionInfo[];
   /**
@@ -121,6 +123,8 @@ export interface ActionInfo {
   readonly on: 'lab' | 'node';
   /** Which node to choose, e.g. `The standby to promote.` Missing if the title says it. */
   readonly whichNode?: string;
+  /** Set if it can also be started without a node: what it does then, in a sentence. */
+  readonly forAll?: string;
   /** Set for the action that starts a stopped server, and for the one that makes an old primary a standby. */
   readonly repairs?: 'server' | 'old primary' | 'quorum';
   /** Set for the action with which a person promotes its node. */
@@ -130,6 +134,8 @@ export interface ActionInfo {
   readonly parameters: readonly Parameter[];
   /** The data that will be lost, for the question before it runs. Missing if none will. */
   readonly loses?: string;
+  /** It can have a warning that depends on the state of the lab (`action.caution`). */
+  readonly warns?: true;
   /** The setting that a lab needs for this action. Other labs refuse it (`RecipeAction.check`). */
   readonly where?: Where;
 }
@@ -166,3 +172,9 @@ export interface RemovedImage {
 }
 
 export type ImageState = 'ready' | 'to-build' | 'building' | 'unknown';
+
+/** Id of the action that lets one node go on after a majority is lost for good. */
+export const recoverQuorumId = 'recover-quorum';
+
+/** Id of the action that moves a node to the current version of its product. */
+export const upgradeId = 'upgrade';

@@ -8,6 +8,8 @@ export type WarningCode = `${string}/${string}`;
 
 /** The warnings that are not specific to a product. */
 export const genericWarnings: WarningCodes = {
+  'change/interrupted':
+    'A change was interrupted between two steps that belong together. Finishing the lab completes it.',
   'client/refused': 'A server refuses the login or the write of a client on another node.',
   'client/unreachable': 'A server works, but clients on other nodes cannot reach it.',
   'database/commits-wait': 'Commits wait for synchronous standbys that the lab does not have.',
@@ -16,6 +18,7 @@ export const genericWarnings: WarningCodes = {
   'database/no-active': 'No server of a database without votes takes writes.',
   'database/no-quorum': 'Fewer voters than needed respond.',
   'database/split': 'Several servers of a database without votes take writes.',
+  'disk/fault': 'The disk of a node was made slow, full or failing. Healing the lab ends that.',
   'host/away': 'A host does not respond. Its nodes may still run.',
   'drill/interrupted': 'A drill did not bring its node back. Finishing the lab does.',
   'experiment/interrupted': 'An experiment did not end its faults, or remove its rows. Finishing the lab does.',

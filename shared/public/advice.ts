@@ -47,9 +47,9 @@ export type Remedy =
   | { readonly do: 'add-member' }
   | { readonly do: 'heal' }
   | {
-      readonly do: 'remove-member';
+      readonly do: 'remove-member' | 'replace-member';
       readonly node: string;
-      /** Removes the member even if it does not respond. */
+      /** Also if it does not respond, or has data that no other node has. */
       readonly force?: true;
     }
   | {

@@ -45,6 +45,17 @@ export interface Node {
   readonly addresses: readonly NodeAddress[];
   /** Services as the product lists them, e.g. `central`, `chassis`, `switch`. If it has no such list, those that respond, and `chassis` while the Southbound has one. So a node that is down can have all, some or none. */
   readonly services: readonly string[];
+  /** By program: the version that it reports while it runs. Missing if none does. */
+  readonly versions?: Readonly<Record<string, string>>;
+  /** The faults that its disk was given. Missing if it has none, and while the node is not running. */
+  readonly disk?: {
+    /** Each sync takes this much longer. */
+    readonly slowMs?: number;
+    /** No file can grow. */
+    readonly full?: true;
+    /** Each sync fails. */
+    readonly errors?: true;
+  };
   /** Null while it is not measured. */
   readonly usage: NodeUsage | null;
   /** Its memory limit, according to the engine. */

@@ -58,17 +58,17 @@ export interface Outputs {
   readonly actions: readonly Action[];
   /** `quorate do LAB ACTION`. */
   readonly do: Run;
-  /** `quorate member add` and `quorate member remove`. */
+  /** `quorate member add`, `remove` and `replace`. */
   readonly member: { readonly lab: string; readonly node: string };
   /** `quorate trace`. */
   readonly trace: Trace;
   /** `quorate graph`. */
   readonly graph: Graph;
-  /** `quorate kill`, `stop`, `start`, `restart`, `pause`, `resume`, `cut` and `reconnect`, whose `action` is `restore`. */
+  /** `quorate kill`, `stop`, `start`, `restart`, `pause`, `resume`, `cut`, `disk`, and `reconnect`, whose `action` is `restore`. */
   readonly 'node-change': {
     readonly lab: string;
     readonly nodes: readonly string[];
-    readonly action: 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'resume' | 'cut' | 'restore';
+    readonly action: 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'resume' | 'cut' | 'restore' | 'disk' | 'wipe';
   };
   /** `quorate link`. `faults` are all that the lab has afterwards. */
   readonly link: { readonly lab: string; readonly links: readonly AskedLink[]; readonly faults: readonly LabLink[] };

@@ -46,6 +46,7 @@ import type { LabRecipe, RecipeCard } from '../model/recipe-card.ts';
 import type { TerminalInfo } from '../model/terminal.ts';
 import { labName, runId, terminalId, walkthroughName } from './names.ts';
 import type { TopicInput, TopicName, TopicValue } from './topics.ts';
+import { diskBreak } from '../model/disk.ts';
 
 /**
  * The RPC contract between the backend and its clients: browser, desktop app and command line. A *call* takes
@@ -53,6 +54,13 @@ import type { TopicInput, TopicName, TopicValue } from './topics.ts';
  * Terminals are byte streams. The backend checks all inputs against these schemas.
  */
 
+const leavingMember = v.strictObject({ lab: v.string(), node: v.string(), force: v.optional(v.boolean()) });
+const askedAction = v.strictObject({
+  lab: v.string(),
+  action: v.string(),
+  node: v.optional(v.string()),
+  settings: v.optional(settingsInput),
+});
 const snapshotName = v.strictObject({ lab: v.string(), name: v.string() });
 /** A step of the walkthrough of a lab, by its index. */
 const walkthroughStep = v.strictObject({ lab: v.string(), step: v.pipe(v.number(), v.integer(), v.minValue(0)) });
@@ -184,14 +192,14 @@ export const callSchemas = {
   /** The same for a capture in Results, by the id of its result. */
   'result.file': v.strictObject({ id: v.string(), from: index }),
   'member.add': labName,
-  'member.remove': v.strictObject({ lab: v.string(), node: v.string(), force: v.optional(v.boolean()) }),
+  'member.remove': leavingMember,
+  'member.replace': leavingMember,
   /** Runs an action of the recipe (`RecipeInfo.actions`). */
-  'lab.action': v.strictObject({
-    lab: v.string(),
-    action: v.string(),
-    node: v.optional(v.string()),
-    settings: v.optional(settingsInput),
-  }),
+  'lab.action': askedAction,
+  /** What the user has to know before an action with `warns` runs now. Refused as the action would be. */
+  'action.caution': askedAction,
+  /** Breaks the disk of a node, or cuts its power. `links.heal` ends the faults that last. */
+  'disk.break': diskBreak,
   /** Which actions can be started now on a node, or without a node for the whole lab, e.g. none that restores a node that is not evacuated. */
   'lab.possibleActions': v.strictObject({ lab: v.string(), node: v.optional(v.string()) }),
   /** Breaks a node while a canary writes. The run's `drill` has the result. */
@@ -353,7 +361,10 @@ interface Outputs {
   'result.file': FilePart;
   'member.add': { readonly runId: string; readonly node: string };
   'member.remove': { readonly runId: string };
+  'member.replace': { readonly runId: string };
   'lab.action': { readonly runId: string };
+  'action.caution': { readonly caution: string | null };
+  'disk.break': { readonly runId: string };
   /** Ids, as in `RecipeInfo.actions`. */
   'lab.possibleActions': readonly string[];
   'lab.drill': { readonly runId: string };

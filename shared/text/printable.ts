@@ -12,6 +12,11 @@ export function printable(text: string): string {
 
 /** A user's word in a message: short, and without characters that a terminal would act on. */
 export function shown(text: string): string {
-  const plain = text.slice(0, 41).replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, '?');
-  return text.length > 40 ? `${plain.slice(0, 40)}…` : plain;
+  return shownUpTo(text, 40);
+}
+
+/** The same for a longer text. */
+export function shownUpTo(text: string, longest: number): string {
+  const plain = text.slice(0, longest + 1).replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, '?');
+  return text.length > longest ? `${plain.slice(0, longest)}…` : plain;
 }

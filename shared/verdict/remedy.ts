@@ -40,11 +40,15 @@ export type Remedy =
       readonly from?: number;
     }
   | { readonly do: 'add-member' }
-  | { readonly do: 'heal' }
   | {
-      readonly do: 'remove-member';
+      readonly do: 'heal';
+      /** What it is offered for, if that is not links. It heals both. */
+      readonly of?: 'disks';
+    }
+  | {
+      readonly do: 'remove-member' | 'replace-member';
       readonly node: string;
-      /** Removes the member even if it does not respond. */
+      /** Also if it does not respond, or has data that no other node has. */
       readonly force?: true;
     }
   | {
@@ -59,6 +63,10 @@ export const actionRemedy = (action: string, node?: string): Remedy => ({
   action,
   ...(node === undefined ? {} : { node }),
 });
+
+/** Whether it deletes a node with its data. */
+export const takesOut = (remedy: Remedy): remedy is Extract<Remedy, { do: 'remove-member' | 'replace-member' }> =>
+  remedy.do === 'remove-member' || remedy.do === 'replace-member';
 
 /** `exec` starts no shell, so the user's own would run what comes after `&&`, and expand `$(…)` and `*` on the wrong machine. */
 const onNode = (command: string): string =>
@@ -94,7 +102,10 @@ export function commandOf(lab: string, remedy: Remedy): string {
     case 'heal':
       return `quorate heal ${lab}`;
     case 'remove-member':
-      return `quorate member remove ${lab} ${remedy.node}${remedy.force === true ? ' --force' : ''}`;
+    case 'replace-member': {
+      const verb = remedy.do === 'remove-member' ? 'remove' : 'replace';
+      return `quorate member ${verb} ${lab} ${remedy.node}${remedy.force === true ? ' --force' : ''}`;
+    }
     case 'snapshots':
       return `quorate snapshot ${remedy.remove === undefined ? `list ${lab}` : `remove ${lab} ${remedy.remove}`}`;
     default:
@@ -146,6 +157,8 @@ function remedyOf(verb: string, words: readonly string[]): Remedy | null {
       return { do: 'add-member' };
     case 'member remove':
       return { do: 'remove-member', node: first, ...(second === undefined ? {} : { force: true }) };
+    case 'member replace':
+      return { do: 'replace-member', node: first, ...(second === undefined ? {} : { force: true }) };
     case 'snapshot list':
       return { do: 'snapshots' };
     case 'snapshot remove':

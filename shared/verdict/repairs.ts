@@ -1,7 +1,7 @@
 import { hasVotes } from '../model/database.ts';
 import { quorumOf } from './quorum.ts';
-import type { ActionInfo } from '../model/recipe.ts';
-import { commandOf, repairKey, type Remedy } from './remedy.ts';
+import { recoverQuorumId, type ActionInfo } from '../model/recipe.ts';
+import { commandOf, repairKey, takesOut, type Remedy } from './remedy.ts';
 import { promotionForecast } from './promotion-forecast.ts';
 import { bringBack, secondPrimary, secondPrimaryBy } from './second-primary.ts';
 import { verdictOf } from './verdict.ts';
@@ -21,6 +21,7 @@ export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
   // Any other repair would be discarded by that.
   if (lab.warnings?.some(({ code }) => code === 'proof/interrupted') === true) return [{ do: 'finish' }];
   const all: readonly Remedy[] = [
+    ...(lab.warnings?.some(({ code }) => code === 'change/interrupted') === true ? [{ do: 'finish' } as const] : []),
     // Starting a node that was never started does not let it join.
     ...(lab.nodes.some(({ state }) => state === 'created') ? [{ do: 'finish' } as const] : []),
     ...lab.nodes.flatMap(({ name, state, outside }) =>
@@ -32,11 +33,12 @@ export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
       .toSorted((a, b) => Number(a.remedies?.[0]?.do === 'finish') - Number(b.remedies?.[0]?.do === 'finish'))
       .flatMap(({ remedies = [] }) => remedies),
     ...serverRepairs(lab, actions),
+    ...lastResort(lab, actions),
     ...(lab.state === 'incomplete' && verdictOf(lab, 0).mark !== 'ok' ? [{ do: 'finish' } as const] : []),
   ];
   const distinct = [...new Map(all.map((remedy) => [commandOf('', remedy), remedy])).values()];
   // A server that can only come back as a new member would fail to start.
-  const toRemove = distinct.flatMap((remedy) => (remedy.do === 'remove-member' ? [remedy.node] : []));
+  const toRemove = distinct.flatMap((remedy) => (takesOut(remedy) ? [remedy.node] : []));
   const isInVain = (remedy: Remedy) =>
     remedy.do === 'action' &&
     toRemove.includes(remedy.node ?? '') &&
@@ -87,6 +89,20 @@ function nodeRepairs(lab: Judged): readonly Remedy[] {
       ...(second?.nodes.map((node) => ({ do: way, nodes: [node], caution: second.caution })) ?? []),
     ];
   });
+}
+
+/** The recovery of a quorum whose missing voters have all ended. One that only hangs or is cut off is not lost. */
+function lastResort({ databases }: Judged, actions: Actions): readonly Remedy[] {
+  const database = databases.find((one) => hasVotes(one) && quorumOf(one).state === 'lost');
+  if (database === undefined || actions.every(({ id }) => id !== recoverQuorumId)) return [];
+  const voters = database.replicas.filter(({ node }) => quorumOf(database).members.includes(node));
+  const left = voters.filter(({ kind }) => kind !== 'gone');
+  const leads = (node: string) =>
+    Number(databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind === 'active')));
+  const [best] = left.toSorted((a, b) => leads(b.node) - leads(a.node) || (b.index ?? -1) - (a.index ?? -1));
+  if (best === undefined || left.length >= quorumOf(database).needed || left.some(({ answers }) => !answers)) return [];
+  const caution = `Only if the other voters are lost for good. They are removed, and ${best.node} goes on with its own copy.`;
+  return [{ do: 'action', action: recoverQuorumId, node: best.node, caution }];
 }
 
 /** Starts servers that are down on running members. Without an active copy, the warning about that knows which one to start. */

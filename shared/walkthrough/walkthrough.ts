@@ -5,6 +5,7 @@ import type { LabRequest, RequestInput } from '../model/request.ts';
 import type { NodeAction } from '../model/node-action.ts';
 import type { Privilege } from '../model/recipe.ts';
 import { plural } from '../text/sentences.ts';
+import type { DiskFault } from '../model/disk.ts';
 
 /**
  * A walkthrough: text that teaches something on a real lab, with commands to run and checks that see what was done. It is written as one
@@ -107,8 +108,10 @@ export interface CommandBlock {
 export type LabAction =
   /** Without a node it applies to all. */
   | { readonly verb: 'node'; readonly action: NodeAction; readonly node: string | null }
+  /** Only a power failure can be for all nodes. */
+  | { readonly verb: 'disk'; readonly node: string | null; readonly fault: DiskFault; readonly force: boolean }
   | { readonly verb: 'add-member' }
-  | { readonly verb: 'remove-member'; readonly node: string; readonly force: boolean }
+  | { readonly verb: 'remove-member' | 'replace-member'; readonly node: string; readonly force: boolean }
   | {
       readonly verb: 'do';
       /** Of an action of the recipe. */

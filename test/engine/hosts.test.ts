@@ -3,6 +3,7 @@ import { createIncusEngine } from '../../electron/engines/incus/incus.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { IncusCluster } from './incus-cluster.ts';
+import { ok } from './operated-lab.ts';
 import { answer, buildCli, inspected, quorate } from './quorate.ts';
 import { until } from './until.ts';
 
@@ -62,6 +63,39 @@ it('a lab is spread over the hosts, and can lose any one of them', async () => {
   // The workloads reach each other through tunnels between the hosts.
   expect((await quorate('exec', lab, 'node-1', 'ping', '-c1', '-W5', '-I', 'vm1', '10.0.0.3')).exitCode).toBe(0);
 });
+
+/** Milliseconds, or null if no answer came. */
+async function pingTime(from: string, to: string): Promise<number | null> {
+  const { stdout } = await quorate('exec', lab, from, 'ping', '-c1', '-W2', to);
+  const [, time] = /time=([\d.]+)/.exec(stdout) ?? [];
+  return time === undefined ? null : Number(time);
+}
+const shownLinks = async () => (await inspect()).networks.flatMap(({ links = [] }) => links).length;
+
+it('a partition cuts packets, also after a node was killed and started, until it is healed', async () => {
+  await ok('partition', lab, 'node-3');
+  expect([await pingTime('node-1', 'node-3'), await pingTime('node-1', 'node-2')]).toEqual([null, expect.any(Number)]);
+  const shown = await shownLinks();
+  await ok('kill', lab, 'node-3');
+  await ok('start', lab, 'node-3');
+  expect([await pingTime('node-1', 'node-3'), await shownLinks()]).toEqual([null, shown]);
+  await ok('pause', lab, 'node-3');
+  await ok('heal', lab);
+  await ok('resume', lab, 'node-3');
+  expect([await pingTime('node-1', 'node-3'), await shownLinks()]).toEqual([expect.any(Number), 0]);
+  expect(await cluster.hosts.ok(1, 'incus profile list --project tests --format csv')).not.toContain('-links');
+}, 300_000);
+
+it('a delay holds packets back, and ends by itself', async () => {
+  await ok('link', lab, 'node-1', 'node-2', '--delay', '300ms', '--for', '15s');
+  expect(await pingTime('node-1', 'node-2')).toBeGreaterThanOrEqual(300);
+  await expect.poll(shownLinks, { timeout: 60_000, interval: 1000 }).toBe(0);
+  await expect.poll(() => pingTime('node-1', 'node-2'), { timeout: 10_000 }).toBeLessThan(300);
+}, 180_000);
+
+it('a capture has the messages between the servers', async () => {
+  expect(await ok('capture', lab, 'node-1', 'tcp port 6643', '--list', '--for', '5s')).toContain('append_request');
+}, 180_000);
 
 it('another user can neither see the lab nor kill its nodes', async () => {
   await cluster.hosts.ok(1, 'incus project create other -c restricted=true');

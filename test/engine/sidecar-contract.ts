@@ -17,7 +17,7 @@ export function testSidecars(at: ContractLab, lab: LinkLab): void {
   };
 
   it('the kernel can do all that they need', async () => {
-    expect(await at.engine.links.check(await lab.image())).toMatchObject([
+    expect(await at.engine.links.check?.(await lab.image())).toMatchObject([
       { works: true },
       { works: true },
       { works: true },

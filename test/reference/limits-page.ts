@@ -80,8 +80,20 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'A node that you kill or start during a trial is not in its result, and can make it meaningless.',
     'LXD and Incus':
       'On a machine where the daemon cannot commit five writes a second, a drill does not start, or ends at its limit. The time of a new leader can be a quarter of a second late.',
-    'recipe tests':
-      'They try no partitions apart from a blocked port, and run actions with their default settings. On an Incus cluster, no link can be delayed, so the group `data` only gives warnings.',
+    'recipe tests': 'They try no partitions apart from a blocked port, and run actions with their default settings.',
+  },
+  Disks: {
+    'the filter':
+      'It needs Linux 5.8, on x86-64 or 64-bit Arm. It only sees the database server, and not its `mmap` or asynchronous writes.',
+    '`--full`': 'Only writes that make a file grow fail. etcd reserves 64 MB for its log, so it can go on for long.',
+    '`kill --power`':
+      'A write counts as synced after 30 s, as Linux would have written it back. Creating, renaming, truncating and deleting a file count at once. Writes are taken back when the server starts, so its files show them until then.',
+  },
+  'Upgrades and data': {
+    'Open vSwitch': '`ovs-vswitchd` keeps its older version until its node restarts.',
+    downgrades: 'There are none. Take a snapshot first.',
+    '`member replace`': 'With TLS, node-1 of `ovn-raft` has the certificate authority, and cannot be replaced.',
+    '`data save`': 'The files of etcd and Valkey include the keys of Keep writing, if that is on.',
   },
   'Faults of links': {
     'cuts and loss': 'They need Linux 5.13 with nftables.',
@@ -161,6 +173,11 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'Incus clusters': {
     '`quorate script`': 'It prints the commands for Docker.',
+    'faults of links, captures':
+      'Their first use copies about 100 MB of programs into the node, and they count for its memory. `quorate doctor --links` does not check the kernels of the hosts.',
+    'faults of a paused node':
+      'A change takes effect when Quorate resumes it. A fault whose program you kill in a node is listed until it is healed.',
+    'a capture on several hosts': 'Packets are merged by the clocks of their hosts, so they can be out of order.',
     'exit codes of nodes': 'Incus does not record them.',
     'virtual machines':
       'Incus only reaches the files of a machine that runs. Start all nodes before you end the recording of a walkthrough.',

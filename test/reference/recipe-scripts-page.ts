@@ -6,7 +6,8 @@ import { folderLimits, type ReviewedPrivilege } from '../../shared/model/recipe-
 import { code, page, size, table } from './markdown.ts';
 
 const scripts: Readonly<Record<ScriptKind, string>> = {
-  node: "services, `status`, `kill`, `unreplicated`, `empty`, the canary's `digest`",
+  node: "services, `status`, `kill`, `unreplicated`, `empty`, `install`, the canary's `digest`",
+  file: 'the scripts of `data`, and `lastWrite`',
   step: 'steps, `run` of a test',
   move: 'the moves of a trouble',
   client: "the canary's `prepare` and `list`",
@@ -32,11 +33,14 @@ const variables: Readonly<Record<(typeof variablesOf)[ScriptKind][number], strin
   drill: 'the name of a series of writes: lower-case letters, digits and dots',
   n: 'a number from 1 to below 2³¹. No pair of `drill` and `n` is written twice',
   server: 'the address of a server',
+  file: 'the path of the file, or for `lastWrite` of the folder. What a script creates beside it is removed with it',
+  loadId: 'for `load`: the same text on all members, and another one for each load',
 };
 
 const statusFields: Readonly<Record<keyof Status, string>> = {
   role: 'Required: `none` (not set up), `stopped`, `joining`, `learner` (has no vote yet), `candidate` (has no leader, or no group), `follower` or `leader`.',
   word: "The product's word for the role.",
+  version: 'The version that the running server reports, e.g. `3.5.16`. `upgrade` needs it.',
   id: 'The id of the server, as a string, because JSON numbers lose digits.',
   cluster: 'The id of its cluster, as a string. A voter of another cluster is not counted.',
   term: 'A number. Of two leaders of a `majority`, the higher term counts.',
@@ -57,7 +61,7 @@ const statusFields: Readonly<Record<keyof Status, string>> = {
     'Why clients cannot write, although there is a leader. For a follower of a `primary`, why they could not if it were promoted. In a database that `promotedBy.needs` names, it means that nothing can be promoted.',
   warning: 'Any other problem.',
   repair:
-    'The id of the action that is offered for `outage` or `warning`, or `remove-member`. In a split, if it names the action with `repairs: old primary`, that is offered for this node only.',
+    'The id of the action that is offered for `outage` or `warning`, or `remove-member`, for which the node is replaced. In a split, if it names the action with `repairs: old primary`, that is offered for this node only.',
   facts: 'Labels with values, for the side panel.',
 };
 

@@ -109,6 +109,22 @@ export async function removeMember(
   print(cli, 'member', { lab, node }, () => [`${lab} ${node}: removed`]);
 }
 
+/** Removes a node, and lets an empty one with its name and addresses join. Asks first, because its data is lost. */
+export async function replaceMember(
+  cli: Cli,
+  lab: string,
+  word: string,
+  options: ApprovalOptions & { readonly force?: true },
+): Promise<void> {
+  await needEngine(cli);
+  const node = await namedNode(cli, lab, word);
+  await requireConsent(cli, options, `Replace ${node} in ${lab}? Its data is deleted.`, 'Nothing was replaced.');
+  const asked = { lab, node, force: options.force === true };
+  const { runId } = await withApproval(cli, options, () => cli.client.call('member.replace', asked));
+  await followRun(cli, runId, { keep: true, lines: false });
+  print(cli, 'member', { lab, node }, () => [`${lab} ${node}: replaced`]);
+}
+
 /**
  * Completes a lab that is only partly deployed, and runs the remaining actions of its `then:` list.
  * @throws LabError 'input/invalid' with field `from` if the user has to say where to continue
@@ -134,7 +150,8 @@ function readFrom(text: string): number {
   });
 }
 
-async function allNodes(cli: Cli, lab: string): Promise<string[]> {
+/** The names of a lab's nodes. @throws LabError 'input/unknown' */
+export async function allNodes(cli: Cli, lab: string): Promise<string[]> {
   const found = (await labSummaries(cli)).find((candidate) => candidate.name === lab);
   if (found) return found.nodes.map((node) => node.name);
   throw unknownLab(lab);

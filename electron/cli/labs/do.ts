@@ -3,12 +3,13 @@ import { actionTitle } from '../../../shared/text/action-title.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
-import { requireConsent, needEngine, print, type Cli } from '../cli.ts';
+import { requireConsent, needEngine, note, print, type Cli } from '../cli.ts';
 import { warnOfSecondPrimary } from './change.ts';
 import { readSet } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
 import { actionLines } from './show.ts';
 import { namedNode } from '../nodes/find-node.ts';
+import { followExperiment } from './experiment.ts';
 
 export interface DoOptions {
   /** `key=value` */
@@ -20,6 +21,7 @@ export interface DoOptions {
 /**
  * Runs an action of the lab's recipe, and prints the output of its commands. Without an action, it lists the available ones.
  * An action that loses data asks first.
+ * @returns for the upgrade of all nodes, the exit code of an experiment
  * @throws LabError 'input/*' before anything was done; the error of the run; 'cancelled'
  */
 export async function doAction(
@@ -28,7 +30,7 @@ export async function doAction(
   action: string | undefined,
   word: string | undefined,
   options: DoOptions,
-): Promise<void> {
+): Promise<number | void> {
   await needEngine(cli);
   const actions = await actionsOf(cli, lab);
   if (action === undefined) return print(cli, 'actions', actions, () => listLines(lab, actions));
@@ -36,12 +38,16 @@ export async function doAction(
   if (info === undefined) throw unknownAction(lab, action, actions);
   // The backend refuses any node for an action of the whole lab.
   const node = info.on === 'lab' ? word : await namedNode(cli, lab, word);
-  const question = `${actionTitle(info, node ?? null)}? ${info.loses ?? ''}`.trimEnd();
-  if (info.loses !== undefined) await requireConsent(cli, options, question, 'Nothing was changed.');
   const settings = Object.fromEntries(options.set.map((text) => readSet(text)));
   const asked = { lab, action, ...(node === undefined ? {} : { node }), settings };
+  const isForAll = info.forAll !== undefined && node === undefined;
+  const caution = info.warns && !isForAll ? (await cli.client.call('action.caution', asked, cli.signal)).caution : null;
+  if (caution !== null) note(cli, `warning: ${caution}`);
+  const question = `${actionTitle(info, isForAll ? 'all nodes' : (node ?? null))}? ${info.loses ?? ''}`.trimEnd();
+  if (info.loses !== undefined) await requireConsent(cli, options, question, 'Nothing was changed.');
   if (info.repairs === 'server' && node !== undefined) await warnOfSecondPrimary(cli, 'restart', lab, [node]);
   const { runId } = await cli.client.call('lab.action', asked);
+  if (isForAll) return followExperiment(cli, runId);
   const run = await followRun(cli, runId, { keep: options.keep === true, lines: false });
   print(cli, 'do', run, () => transcript(run));
 }

@@ -51,6 +51,11 @@ export async function experiment(
   const warning = force && preview.mayErase ? ' It can erase your own data.' : '';
   await requireConsent(cli, options, `Run "${title}" on ${lab}?${warning}`, 'Nothing was changed.');
   const { runId } = await cli.client.call('lab.experiment', { lab, source, force });
+  return followExperiment(cli, runId, options);
+}
+
+/** Prints the report of an experiment when it has ended. @returns the exit code @throws LabError of the run; 'cancelled' */
+export async function followExperiment(cli: Cli, runId: string, options: ReportOptions = {}): Promise<number> {
   let ended: RunView | undefined;
   try {
     ended = await followRun(cli, runId, { keep: true, lines: false, failed: (run) => (ended = run) });

@@ -21,6 +21,7 @@ import type { Quote } from '../../../shared/model/quote.ts';
 import { quoteSource } from '../../../shared/text/quote-words.ts';
 import { recipeLines } from './recipe-lines.ts';
 import { knownRecipeOf } from '../../recipes/catalogue.ts';
+import { versionWords } from '../../../shared/text/version-words.ts';
 
 const logLine = (lab: string, { node, log }: Quote): string[] =>
   log === undefined
@@ -46,19 +47,21 @@ async function recipeOfLab(cli: Cli, { name: lab, request }: LabView): Promise<L
 function viewLines(view: Inspection): string[] {
   const outside = new Set(view.nodes.filter((node) => isOutside(view, node)).map(({ name }) => name));
   const hasHosts = view.nodes.some(({ host }) => host !== undefined);
+  const hasVersions = view.nodes.some(({ versions }) => versions !== undefined);
   return [
     `${view.name} (${view.recipeTitle}), ${view.state}${view.place === undefined ? '' : `, on ${view.place}`}`,
     ...headlineLines(view),
     ...recipeLines(view.recipe),
     '',
     ...table([
-      ['NODE', ...(hasHosts ? ['HOST'] : []), 'STATE', 'ADDRESSES', 'SERVICES'],
+      ['NODE', ...(hasHosts ? ['HOST'] : []), 'STATE', 'ADDRESSES', 'SERVICES', ...(hasVersions ? ['VERSION'] : [])],
       ...view.nodes.map((node) => [
         node.name,
         ...(hasHosts ? [node.host ?? ''] : []),
         node.cut ? `${node.state}, disconnected` : node.state,
         node.addresses.map(({ address }) => address).join(' '),
         node.services.join(' '),
+        ...(hasVersions ? [versionWords(node)] : []),
       ]),
     ]),
     ...(labLinks(view).length === 0 ? [] : ['', ...linkLines(labLinks(view))]),

@@ -56,11 +56,18 @@ export async function partition(
   printChange(cli, lab, await showingBuild(cli, () => cli.client.call('links.partition', input, cli.signal)));
 }
 
-/** Ends all faults of links. */
+/** Ends all faults of links and disks. */
 export async function heal(cli: Cli, lab: string, options: { readonly force?: true } = {}): Promise<void> {
   await needEngine(cli);
-  const { links: faults, ...change } = await cli.client.call('links.heal', { lab, ...forceOf(options) }, cli.signal);
-  print(cli, 'partition', { lab, ...change, faults }, () => [`${lab}: all links are normal`]);
+  const {
+    links: faults,
+    disks = [],
+    ...change
+  } = await cli.client.call('links.heal', { lab, ...forceOf(options) }, cli.signal);
+  print(cli, 'partition', { lab, ...change, faults }, () => [
+    ...disks.map((node) => `${lab} ${node}: the disk is normal`),
+    `${lab}: all links are normal`,
+  ]);
 }
 
 function printChange(cli: Cli, lab: string, { links: faults, ...change }: LinksChanged): void {

@@ -7,6 +7,7 @@ import type { DrillOptions } from '../labs/drill.ts';
 import type { ProveOptions } from '../labs/prove.ts';
 import { addLinkVerbs } from './link-verbs.ts';
 import { json, wantsJson, yes, type Options, type Runner, nodeHelp } from './verb-parts.ts';
+import type { DiskOptions } from '../labs/disk.ts';
 
 /** In the order of the help. */
 const actionHelp: Readonly<Record<NodeAction, string>> = {
@@ -31,12 +32,31 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
       .argument('[node]', `${nodeHelp}; default: all nodes of the lab`);
     if (isWayBack(action)) command.option('--force', 'also if the other nodes would copy its empty or old data');
     if (action === 'stop') command.option('--force', 'also if writes are only in the memory of these nodes');
+    if (action === 'kill')
+      command.option('--power', 'as a power failure: the servers also lose what they have not synced');
     command
       .addOption(json())
-      .action((lab: string, node: string | undefined, options: Options<{ force: true }>) =>
-        runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.change(cli, action, lab, node, options)),
+      .action((lab: string, node: string | undefined, options: Options<{ force: true; power: true }>) =>
+        runner.withWorkbench(wantsJson(options), (cli, verbs) =>
+          options.power ? verbs.cutPower(cli, lab, node) : verbs.change(cli, action, lab, node, options),
+        ),
       );
   }
+  program
+    .command('disk')
+    .description('make the disk of a node slow, full or failing, or erase its data')
+    .argument('<lab>')
+    .argument('<node...>', nodeHelp)
+    .option('--slow <duration>', 'each sync takes this much longer, in ms or with a unit')
+    .option('--full', 'no file of the servers can grow')
+    .option('--errors', 'each sync fails with an I/O error')
+    .option('--wipe', 'erase the data of its servers, and restart the node; asks first')
+    .option('--force', 'with --wipe: also if the node may have the only copy of something')
+    .addOption(yes())
+    .addOption(json())
+    .action((lab: string, nodes: readonly string[], options: Options<DiskOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.disk(cli, lab, nodes, options)),
+    );
   addLinkVerbs(program, runner);
   program
     .command('drill')

@@ -158,7 +158,11 @@ export const guides: Readonly<Record<string, Guide>> = {
     notes: [
       'A stopped or killed node is removed without `--force`, unless it has data of its own, or may have. The error then says what would be lost (`docs/headline.md`).',
     ],
-    examples: { 'member add demo': 'one more node', 'member remove demo node-2': 'one less' },
+    examples: {
+      'member add demo': 'one more node',
+      'member remove demo node-2': 'one less',
+      'member replace demo node-3': 'a new node-3, which copies the data from the others',
+    },
   },
   capture: {
     notes: [

@@ -55,7 +55,7 @@ export function addLinkVerbs(program: Command, runner: Runner): void {
     );
   program
     .command('heal')
-    .description('end all partitions and other faults of links')
+    .description('end all partitions, and the faults of links and disks')
     .argument('<lab>')
     .addOption(force())
     .addOption(json())

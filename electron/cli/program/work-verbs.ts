@@ -84,7 +84,7 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     .action((lab: string, action: string | undefined, node: string | undefined, options: Options<DoOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.doAction(cli, lab, action, node, options)),
     );
-  const member = program.command('member').description('add or remove nodes');
+  const member = program.command('member').description('add, remove or replace nodes');
   member
     .command('add')
     .description("add a node with the product's own commands")
@@ -106,6 +106,18 @@ export function addWorkVerbs(program: Command, runner: Runner): void {
     .addOption(json())
     .action((lab: string, node: string, options: Options<{ force?: true; yes?: true }>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.removeMember(cli, lab, node, options)),
+    );
+  member
+    .command('replace')
+    .description('replace a dead, wiped or foreign node by an empty one with its name and address')
+    .argument('<lab>')
+    .argument('<node>', nodeHelp)
+    .option('--force', 'also if the node may have the only copy of something')
+    .addOption(yes())
+    .addOption(allow())
+    .addOption(json())
+    .action((lab: string, node: string, options: Options<{ force?: true; yes?: true }>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.replaceMember(cli, lab, node, options)),
     );
   addDataVerbs(program, runner);
 }

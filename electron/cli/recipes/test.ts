@@ -82,10 +82,11 @@ interface Target {
 }
 
 function builtIn({ recipes }: Cli, target: string, choice: Choice): Target | null {
-  const { info, troubles } = recipes.get(target) ?? {};
-  if (info === undefined || troubles === undefined) return null;
-  const tested = testedOf(info, troubles);
-  const plan = planBuiltIn(tested, troubles.troubles, choice);
+  const recipe = recipes.get(target);
+  const troubles = recipe?.troubles;
+  if (recipe === undefined || troubles === undefined) return null;
+  const tested = testedOf(recipe.info, troubles);
+  const plan = planBuiltIn(tested, recipe, troubles.troubles, choice);
   return { tested, plan, file: null, approved: () => Promise.resolve(null) };
 }
 

@@ -140,8 +140,10 @@ export class EventReader {
     const isGone = action === 'profile-deleted';
     const record = this.records.get(name) ?? (isGone ? null : await this.#find(name));
     if (isGone && record?.kind !== 'node') this.records.delete(name);
+    const lab = record?.labels[label.lab] ?? '';
+    if (record?.kind === 'links')
+      return [{ at, kind: 'network', action: 'links', lab, name, id: name, exitCode: null }];
     if (record?.kind !== 'network' || !(isGone || action === 'profile-created')) return [];
-    const lab = record.labels[label.lab] ?? '';
     return [{ at, kind: 'network', action: isGone ? 'destroy' : 'create', lab, name, id: name, exitCode: null }];
   }
 

@@ -32,8 +32,8 @@ export interface ClusterImage extends ImageProperties {
 export const aliasOf = (tag: string, isMachine = false): string =>
   tag.replaceAll(/[/:]/g, '-') + (isMachine ? '-vm' : '');
 
-/** Base images are only needed to build others, so they stay in the container engine. */
-const isBase = (tag: string) => /^(quorate\/base|debian):/.test(tag);
+/** No node starts from a base image or from that of sidecars, so they stay in the container engine. */
+const staysHere = (tag: string) => /^(quorate\/(base|net)|debian):/.test(tag);
 
 /** The node images of a project. They are built by the container engine of this computer, and copied to the cluster once. */
 export class ClusterImages {
@@ -48,7 +48,7 @@ export class ClusterImages {
   ) {}
 
   async has(tag: string): Promise<boolean> {
-    return isBase(tag) ? this.containers.has(tag) : (await this.#ask(aliasOf(tag))) !== null;
+    return staysHere(tag) ? this.containers.has(tag) : (await this.#ask(aliasOf(tag))) !== null;
   }
 
   /** @throws LabError 'image/unavailable' */
@@ -72,6 +72,7 @@ export class ClusterImages {
     if (!(await this.containers.has(tag))) await this.containers.build(source, onLine, signal);
     const files = await filesOf(this.containers, tag);
     await refuseForeign(this.api, tag, files.architecture);
+    if (staysHere(tag)) return;
     onLine(`Copy ${tag} to the cluster`);
     await this.#upload(aliasOf(tag), await packImage(tag, files, signal), signal);
   }

@@ -2,7 +2,6 @@ import { compareNames } from '../../../shared/text/name-order.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine, EngineImages } from '../engine.ts';
-import { noLinks, noSidecars } from '../links.ts';
 import { NodeAgents } from '../commands/agents.ts';
 import { attach } from '../commands/attach.ts';
 import { exec } from '../commands/exec.ts';
@@ -17,6 +16,9 @@ import { ClusterImages } from './images.ts';
 import { IncusApi } from './api.ts';
 import { IncusSessions } from './sessions.ts';
 import { incusLines } from './lines.ts';
+import { ClusterLinks } from './links.ts';
+import { NodeTools } from './node-tools.ts';
+import type { NodeAccess } from '../node-access.ts';
 import { list } from './list.ts';
 import { hostsForMachines } from './machines.ts';
 import { createNetwork, listNetworks, removeNetwork } from './networks.ts';
@@ -66,8 +68,14 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
       .filter(({ state }) => state === 'running' || state === 'paused' || state === 'unreachable')
       .flatMap(({ node, attached }) => attached.map(({ network }) => ({ node, network })));
 
+  const access: Pick<NodeAccess, 'exec' | 'attach'> = {
+    exec: (id, command, options) => exec({ sessions, agents }, id, command, options),
+    attach: (id, command, options) => attach({ sessions, agents }, id, command, options),
+  };
+  const tools = new NodeTools(access, containers);
+  const links = new ClusterLinks({ api, tools, nodes: access, list: listLab, look: (id) => nodes.look(id) });
+
   let lacks: readonly Lack[] = [];
-  const whyNoLinks = 'Links between nodes on an Incus cluster cannot be changed.';
   return {
     get traits() {
       return {
@@ -75,7 +83,7 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
         cli: 'incus',
         lines: incusLines,
         script,
-        whyNoLinks,
+        hasSidecars: true,
         lacks,
         timeoutFactor: api.timeoutFactor,
       } as const;
@@ -92,15 +100,15 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
       remove: (name) => removeNetwork(api, name, attachedNodes),
       subnets: async () => listNetworks(await listRecords(api)).map(({ subnet, name }) => ({ subnet, name })),
     },
-    links: noLinks(whyNoLinks),
-    sidecars: noSidecars('Nodes on an Incus cluster'),
+    links,
+    sidecars: tools,
     nodes: {
       create: (spec, signal) => maker.create(spec, signal),
-      start: (id) => nodes.start(id).then(() => sessions.booted(id)),
+      start: (id, onCommand) => links.wake(id, () => nodes.start(id).then(() => sessions.booted(id)), onCommand),
       stop: (id, graceSeconds) => nodes.stop(id, graceSeconds),
       kill: (id) => nodes.kill(id),
       pause: (id) => nodes.pause(id),
-      unpause: (id) => nodes.unpause(id),
+      unpause: (id) => links.wake(id, () => nodes.unpause(id)),
       remove: (id, options) => nodes.remove(id, options),
       connect: (id, network, address) => nodes.connect(id, network, address),
       disconnect: (id, network) => nodes.disconnect(id, network),
@@ -115,8 +123,7 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
     },
     snapshots: new ClusterSnapshots(api, volumes, images),
 
-    exec: (id, command, options) => exec({ sessions, agents }, id, command, options),
-    attach: (id, command, options) => attach({ sessions, agents }, id, command, options),
+    ...access,
     copyInto: (id, written) => files.write(id, written),
     copyLargeInto: () => Promise.resolve(false),
     copyFrom: (id, path) => files.read(id, path),

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { NodeState } from '../../../shared/model/lab.ts';
+import { macOf } from '../../../shared/network/mac-address.ts';
 import type { FoundNode } from '../found.ts';
 import type { NodeSpec } from '../specs.ts';
 import { label } from '../labels.ts';
@@ -61,6 +62,7 @@ export function foundNode(record: ObjectRecord, instance: InstanceAnswer | null,
     labels,
     timeoutFactor,
     host: instance?.location ?? facts['host'] ?? '',
+    macs: Object.fromEntries(Object.entries(addresses).map(([network, address]) => [network, macOf(address)])),
     attached: Object.entries(addresses)
       .filter(([network]) => devices === undefined || devices?.[network]?.['type'] === 'nic')
       .map(([network, address]) => ({ network, address }))

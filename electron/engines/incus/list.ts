@@ -3,6 +3,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { Found, FoundNode } from '../found.ts';
 import { label } from '../labels.ts';
 import type { IncusApi } from './api.ts';
+import { withHeldLinks } from './held-links.ts';
 import { findInstance, foundNode, type InstanceAnswer } from './instance.ts';
 import { listNetworks } from './networks.ts';
 import { isCode, listRecords, type ObjectRecord } from './records.ts';
@@ -14,7 +15,8 @@ const listTimeout = 4000;
 export async function list(api: IncusApi, place: string, lab?: string): Promise<Found> {
   try {
     const records = (await listRecords(api)).filter(({ labels }) => lab === undefined || labels[label.lab] === lab);
-    return { nodes: await listNodes(api, records), networks: listNetworks(records), missing: [] };
+    const nodes = await listNodes(api, records);
+    return { nodes, networks: withHeldLinks(listNetworks(records), nodes, records), missing: [] };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     return { nodes: [], networks: [], missing: [`${place}: ${error.message}`] };

@@ -97,7 +97,8 @@ export async function removeNetwork(
   await removeRecord(api, claimName(network.facts['bridge'] ?? ''));
   // What killed processes have left of nodes of this network.
   const leftovers = records.filter(
-    ({ kind, isUsed, labels }) => kind === 'node' && !isUsed && name in readAddresses(labels),
+    ({ kind, isUsed, labels }) =>
+      (kind === 'node' && !isUsed && name in readAddresses(labels)) || (kind === 'links' && labels[label.lab] === lab),
   );
   for (const record of leftovers) await removeRecord(api, record.name);
 }

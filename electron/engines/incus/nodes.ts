@@ -5,6 +5,7 @@ import type { FoundNode } from '../found.ts';
 import type { ExecResult } from '../node-access.ts';
 import { label } from '../labels.ts';
 import { networkOf } from './create-node.ts';
+import { forgetHeld } from './held-links.ts';
 import { hostAway, listHosts } from './hosts.ts';
 import type { IncusApi, IncusCall } from './api.ts';
 import { nic } from './instance-body.ts';
@@ -113,6 +114,7 @@ export class ClusterNodes {
       const call = { method: 'DELETE', path: instancePath(id), what: 'remove the node', timeout: 60_000 } as const;
       await ignoreMissing(this.#named(id, this.api.operation(call)));
     }
+    await forgetHeld(this.api, record);
     await removeRecord(this.api, record.name);
     const volumes = keepVolumes ? [] : (JSON.parse(record.labels[label.volumes] ?? '[]') as readonly string[]);
     for (const name of volumes) await this.volumes.remove(name);

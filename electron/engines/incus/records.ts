@@ -7,7 +7,7 @@ import type { IncusApi } from './api.ts';
 export interface ObjectRecord {
   /** Name of the profile, and of the object. */
   readonly name: string;
-  readonly kind: 'node' | 'network' | 'claim' | 'snapshot' | 'saved' | 'note';
+  readonly kind: 'node' | 'network' | 'claim' | 'snapshot' | 'saved' | 'note' | 'links';
   /** Text by name, e.g. `host`. Each kind has its own. */
   readonly facts: Readonly<Record<string, string>>;
   readonly labels: Readonly<Record<string, string>>;
@@ -25,7 +25,7 @@ interface ProfileAnswer {
 const factPrefix = 'user.quorate.';
 const labelPrefix = 'user.quorate-label.';
 
-const kinds: readonly ObjectRecord['kind'][] = ['node', 'network', 'claim', 'snapshot', 'saved', 'note'];
+const kinds: readonly ObjectRecord['kind'][] = ['node', 'network', 'claim', 'snapshot', 'saved', 'note', 'links'];
 
 /** All records of the project. */
 export async function listRecords(api: IncusApi): Promise<readonly ObjectRecord[]> {
@@ -72,6 +72,13 @@ export async function createRecord(
     },
     ...(signal === undefined ? {} : { signal }),
   });
+}
+
+/** Changes these facts, and keeps the others. */
+export async function setFacts(api: IncusApi, name: string, facts: ObjectRecord['facts']): Promise<void> {
+  const config = Object.fromEntries(Object.entries(facts).map(([key, value]) => [factPrefix + key, value]));
+  const path = `/profiles/${encodeURIComponent(name)}`;
+  await api.json({ method: 'PATCH', path, body: { config }, what: `change the record of ${name}` });
 }
 
 /** Succeeds if there is none. */

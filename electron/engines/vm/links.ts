@@ -38,6 +38,5 @@ export function switchLinks(api: DockerApi, socketPath: string): EngineLinks {
         return wanted;
       }),
     lines: async (lab, edit) => (await plan(lab, edit)).calls.map(({ line }) => line),
-    check: () => Promise.resolve([]),
   };
 }

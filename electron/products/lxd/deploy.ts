@@ -3,7 +3,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { NodeCommand, Step, StepOf } from '../../steps/step.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf } from '../../recipes/lab-objects.ts';
-import type { Lab, LabNow } from '../../recipes/recipe.ts';
+import type { Lab, LabNow } from '../../recipes/lab.ts';
 import { foreignVoterGuard } from '../../recipes/guard/foreign-voter.ts';
 import { commandsStep, on } from '../../recipes/commands.ts';
 import { retryBootstrap, joinTimeout, retryJoin, retryToken } from './retry.ts';
@@ -39,7 +39,7 @@ export function deploySteps(dialect: Dialect, lab: Lab): readonly Step[] {
   const ran = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
   const interrupted = missing.filter(({ node }) => ran.has(node));
   return [
-    ...interrupted.flatMap(({ node }) => foreignVoterGuard(lab, node, false)),
+    ...interrupted.flatMap(({ node }) => foreignVoterGuard({ ...lab, node, force: false })),
     ...ground,
     ...(interrupted.length === 0 ? [] : [resetStep(dialect, interrupted, members.size > 0 ? first.node : null)]),
     ...(members.size > 0

@@ -15,7 +15,7 @@ const errors: readonly Known[] = [
     new RegExp(wouldErase),
     (node) => ({
       message: `${node} is not a member, but has instances or volumes. To join, it would have to be erased.`,
-      fix: `Copy what you need from ${node}, then remove it and add a new node.`,
+      fix: `Copy what you need from ${node}, then replace it.`,
     }),
   ],
   [

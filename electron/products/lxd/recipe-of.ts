@@ -1,7 +1,8 @@
-import { observeWith } from '../../observe/observed-lab.ts';
+import { observeWith } from '../../observe/life-cycle.ts';
 import { watchLxd } from './observe/observe-lxd.ts';
 import { incusSources, lxdSources } from './observe/sources.ts';
-import { defineRecipe, type Recipe } from '../../recipes/recipe.ts';
+import { defineRecipe } from '../../recipes/define-recipe.ts';
+import type { Recipe } from '../../recipes/recipe.ts';
 import { on } from '../../recipes/commands.ts';
 import { deploySteps } from './deploy.ts';
 import type { Dialect } from './dialect.ts';
@@ -15,6 +16,8 @@ import { apiClient } from './test-client.ts';
 import { logOf } from './logs.ts';
 import { apiPort } from './commands.ts';
 import { troublesOf } from './troubles/troubles.ts';
+import { versionsOf } from './actions/upgrade.ts';
+import { keepStored } from './stored.ts';
 
 /** The recipe for LXD or Incus. They have the same plans with different names. */
 export function recipeOf(dialect: Dialect): Recipe {
@@ -25,6 +28,12 @@ export function recipeOf(dialect: Dialect): Recipe {
     logs: [logOf(dialect.kind)],
     ports: () => [{ transport: 'TCP', port: apiPort, name: 'API, dqlite' }],
     upgrade: { image: `${dialect.kind}-next`, trace: { file: dialect.localDatabase, text: dialect.nextPatch } },
+    versions: versionsOf(dialect),
+    disk: {
+      parts: [{ folders: [dialect.folder], user: null }],
+      whyNotReal: 'dqlite writes its log with asynchronous I/O, which Quorate can neither delay nor take back',
+      beforeWipe: (lab, consent) => keepStored(dialect, lab, 'unknown', consent),
+    },
     check: (request) => checkSettings(dialect, request),
     settingsFrom: (text) => settingsFrom(dialect, text),
     networks: lxdNetworks,

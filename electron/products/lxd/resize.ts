@@ -4,7 +4,7 @@ import { label } from '../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../steps/step.ts';
 import { refuseQuorumLoss, missingVoteRemoval } from '../../recipes/database-health.ts';
 import { nodesStep, placeOf, viewOf } from '../../recipes/lab-objects.ts';
-import type { Lab, LabNow } from '../../recipes/recipe.ts';
+import type { Lab, LabNow } from '../../recipes/lab.ts';
 import { commandsStep } from '../../recipes/commands.ts';
 import { retryOnLeaderLoss } from './retry.ts';
 import { client, removePendingRow, removeServer, locked, removeMember } from './commands.ts';
@@ -18,6 +18,8 @@ import { lxdNode } from './nodes.ts';
 import { waitingMembers, removeLastOutdated } from './remove-last-outdated.ts';
 import { readSettings } from './settings.ts';
 import { keepStored } from './stored.ts';
+import type { Leaving } from '../../recipes/lab.ts';
+import { isPutOut } from '../../recipes/removal.ts';
 
 /** Creates a node, which joins with a token. If there is no cluster, it does not join. */
 export function addSteps(dialect: Dialect, lab: Lab & { readonly node: string }): readonly Step[] {
@@ -50,11 +52,9 @@ export function addSteps(dialect: Dialect, lab: Lab & { readonly node: string })
  * of an unfinished join is removed.
  * @throws LabError 'input/invalid' if the database would lose its quorum
  */
-export function removeSteps(
-  dialect: Dialect,
-  lab: Lab & { readonly node: string; readonly force: boolean },
-): readonly Step[] {
-  const { request, subnets, node, force } = lab;
+export function removeSteps(dialect: Dialect, lab: Lab & Leaving): readonly Step[] {
+  const { request, subnets, node } = lab;
+  const force = isPutOut(lab);
   const view = viewOf(lab);
   const remove: Step = {
     kind: 'remove-nodes',

@@ -5,9 +5,10 @@ import type { Loss } from '../../recipes/guard/copies.ts';
 import { guardSteps, uncompared } from '../../recipes/guard/guard.ts';
 import { giveUpStored } from '../../recipes/guard/stored.ts';
 import { consentToRemove, ifReadable } from '../../recipes/losses.ts';
-import type { Lab } from '../../recipes/recipe.ts';
+import type { Lab } from '../../recipes/lab.ts';
 import type { Dialect } from './dialect.ts';
 import { wouldErase } from './explain.ts';
+import type { Leaving } from '../../recipes/lab.ts';
 
 /** The kinds of entities that exist only on their member. */
 export const storedKinds = ['instance', 'custom volume'] as const;
@@ -27,11 +28,11 @@ export const refuseWithStored = (dialect: Dialect, node: string): NodeCommand =>
  */
 export function keepStored(
   dialect: Dialect,
-  lab: Lab & { readonly node: string; readonly force: boolean },
+  lab: Lab & Leaving,
   inventory: 'known' | 'unknown',
+  consent = consentToRemove(lab),
 ): readonly Step[] {
-  const { node, request, force, found } = lab;
-  const consent = consentToRemove(request.name, node, force);
+  const { node, found } = lab;
   if (inventory === 'known')
     return giveUpStored(lab, storedKinds, consent, 'Move them to another member, or delete them.');
   const runs = found.nodes.some((one) => one.node === node && one.state === 'running');

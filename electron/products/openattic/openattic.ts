@@ -1,5 +1,5 @@
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
-import { observeWith } from '../../observe/observed-lab.ts';
+import { observeWith } from '../../observe/life-cycle.ts';
 import { watchOpenattic } from './observe/observe-openattic.ts';
 import { untilEnded } from '../../recipes/commands.ts';
 import { canaryOf } from '../postgres/canary.ts';
@@ -8,7 +8,8 @@ import { networks } from '../postgres/commands.ts';
 import { forms } from '../postgres/deploy.ts';
 import { replayAction, startServerAction } from '../postgres/actions/servers.ts';
 import { sqlClient } from '../postgres/test-client.ts';
-import { defineRecipe, needing } from '../../recipes/recipe.ts';
+import { defineRecipe } from '../../recipes/define-recipe.ts';
+import { needing } from '../../recipes/recipe.ts';
 import { client, useDatabaseOn } from './commands.ts';
 import { deploySteps } from './deploy.ts';
 import { createMirrorAction, deleteMirrorAction } from './actions/mirrors.ts';
@@ -22,6 +23,7 @@ import { streaming } from '../postgres/traits.ts';
 import { openatticWarnings } from './warning-codes.ts';
 import { psql } from '../postgres/psql.ts';
 import { troubles } from './troubles.ts';
+import { postgresDisk } from '../postgres/disk.ts';
 
 const database = { id: 'postgres', title: 'Shared database', short: 'Database', ...streaming } as const;
 
@@ -108,5 +110,6 @@ export const openattic = defineRecipe({
     // pg_hba.conf only lists the other hosts.
     client: (from) => sqlClient(from, client, '127.0.0.1'),
   },
+  disk: postgresDisk,
   observe: observeWith((lab) => watchOpenattic(lab, database)),
 });

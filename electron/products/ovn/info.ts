@@ -3,7 +3,7 @@ import type { LabRequest, Parameter } from '../../../shared/model/request.ts';
 import type { OvnSources } from './observe/sources.ts';
 import type { NodeKind, NodeAddresses } from '../../recipes/lab-objects.ts';
 import type { Subnets } from '../../engines/subnets.ts';
-import type { Lab } from '../../recipes/recipe.ts';
+import type { Lab } from '../../recipes/lab.ts';
 import { datapathEnvironment } from './datapath.ts';
 import { ovsdbRaft } from './traits.ts';
 

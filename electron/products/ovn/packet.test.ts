@@ -5,7 +5,7 @@ import { recipes } from '../index.ts';
 import { joinedPacketStep } from './packet.ts';
 import { placeOf } from '../../recipes/lab-objects.ts';
 import { found, labOf, names, running, subnets, typed, viewOf } from '../../../test/fakes/products/plans.ts';
-import type { Lab } from '../../recipes/recipe.ts';
+import type { Lab } from '../../recipes/lab.ts';
 
 const fresh = { found: found(), view: null };
 const deploy = (lab: Lab): readonly Step[] => recipes.get(lab.request.recipe)?.deploy(lab) ?? [];

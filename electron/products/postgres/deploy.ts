@@ -6,7 +6,7 @@ import { listed } from '../../../shared/text/sentences.ts';
 import type { NodeCommand, Step } from '../../steps/step.ts';
 import { commandsStep } from '../../recipes/commands.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, type NodeKind } from '../../recipes/lab-objects.ts';
-import type { Lab } from '../../recipes/recipe.ts';
+import type { Lab } from '../../recipes/lab.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import {
   allowClients,

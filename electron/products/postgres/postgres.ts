@@ -1,11 +1,11 @@
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { advise } from '../../../shared/verdict/remedy.ts';
-import { observeWith } from '../../observe/observed-lab.ts';
+import { observeWith } from '../../observe/life-cycle.ts';
 import { watchPostgres } from './observe/observe-postgres.ts';
 import type { Clients } from './observe/clients.ts';
 import { passwordIn } from './password-file.ts';
 import { on } from '../../recipes/commands.ts';
-import { defineRecipe } from '../../recipes/recipe.ts';
+import { defineRecipe } from '../../recipes/define-recipe.ts';
 import { canaryOf } from './canary.ts';
 import { postgresCopies } from './copies/copies.ts';
 import { clientPasswordFile, networks } from './commands.ts';
@@ -17,6 +17,8 @@ import { serverLog } from './logs.ts';
 import { streaming } from './traits.ts';
 import { psql } from './psql.ts';
 import { troublesOf } from './troubles.ts';
+import { postgresDisk } from './disk.ts';
+import { postgresData } from './data.ts';
 
 const database = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', ...streaming } as const;
 
@@ -105,5 +107,7 @@ export const postgres = defineRecipe({
   canary: canaryOf(client),
   troubles: troublesOf(client),
   copies: () => postgresCopies,
+  disk: postgresDisk,
+  data: postgresData(database.id, client),
   observe: observeWith((lab) => watchPostgres(lab, database, clientsOf(lab.request.name))),
 });

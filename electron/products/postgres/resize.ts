@@ -5,12 +5,13 @@ import type { Step } from '../../steps/step.ts';
 import { guardSteps } from '../../recipes/guard/guard.ts';
 import { nodesStep } from '../../recipes/lab-objects.ts';
 import { consentToRemove } from '../../recipes/losses.ts';
-import type { Lab } from '../../recipes/recipe.ts';
+import type { Lab } from '../../recipes/lab.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import { postgresCopies } from './copies/copies.ts';
 import { copyStep, nodeKind, passwordStep } from './deploy.ts';
 import { healthStep } from './health-step.ts';
 import { databaseOf, placeAt, primaryOf } from './server-state.ts';
+import type { Leaving } from '../../recipes/lab.ts';
 
 /** A new node becomes another standby. */
 export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {
@@ -24,7 +25,7 @@ export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] 
   ];
 }
 
-type Removal = Lab & { readonly node: string; readonly force: boolean };
+type Removal = Lab & Leaving;
 
 /**
  * Nothing has to be changed on the others, because no server has a list of standbys.
@@ -37,7 +38,7 @@ export function removeSteps(lab: Removal): readonly Step[] {
   const database = databaseOf(lab);
   const { leaders } = quorumOf(database);
   if (leaders.length === 1 && leaders[0] === node) throw refuse(`${node} is the primary.`, 'Promote a standby first.');
-  if (database.commitsNeed?.includes(node) === true)
+  if (database.commitsNeed?.includes(node) === true && lab.isReplaced !== true)
     throw refuse(
       `Commits wait for ${node}, so clients could no longer write.`,
       'Add another standby, or turn off synchronous replication first.',
@@ -49,12 +50,13 @@ export function removeSteps(lab: Removal): readonly Step[] {
 }
 
 /** Makes sure that another node has every commit of this one. */
-function keepWrites({ node, request, found, force }: Removal, database: DatabaseView): readonly Step[] {
+function keepWrites(lab: Removal, database: DatabaseView): readonly Step[] {
+  const { node, found } = lab;
   const isNew = found.nodes.some((one) => one.node === node && one.state === 'created');
   if (isNew || replicaOn(database, node)?.kind === 'none') return [];
   return guardSteps('compare', {
     changes: [{ does: 'erase', database, node }],
     copies: postgresCopies,
-    consent: consentToRemove(request.name, node, force),
+    consent: consentToRemove(lab),
   });
 }

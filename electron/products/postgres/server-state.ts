@@ -3,7 +3,8 @@ import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { placeOf } from '../../recipes/lab-objects.ts';
 import type { Subnets } from '../../engines/subnets.ts';
-import type { Lab, LabNow, Recipe } from '../../recipes/recipe.ts';
+import type { Lab, LabNow } from '../../recipes/lab.ts';
+import type { Recipe } from '../../recipes/recipe.ts';
 import { onlyActive, type RoleWords } from '../../recipes/promote-by-hand.ts';
 import { dataFolder, type Server } from './commands.ts';
 

@@ -1,4 +1,4 @@
-import type { Lab } from '../../recipes/recipe.ts';
+import type { Lab } from '../../recipes/lab.ts';
 import { on } from '../../recipes/commands.ts';
 import { newSeries } from '../../recipes/series.ts';
 import type { NodeCommand, Operator } from '../../steps/step.ts';

@@ -3,7 +3,7 @@ import { name, path, port, user } from './common-keys.ts';
 import type { FileDatabase } from './recipe-file.ts';
 import { optional, required, section } from '../../files/shape/section.ts';
 import { mapOf, mapped, shortOrLong } from '../../files/shape/shape.ts';
-import { line, oneOf, script, truth } from '../../files/shape/values.ts';
+import { line, oneOf, script, truth, word } from '../../files/shape/values.ts';
 
 const roleWord = line(24);
 const words = section('`words`', {
@@ -62,7 +62,12 @@ export const database = section(
     data: optional(
       path,
       null,
-      'The folder with its files. The test of the recipe then also wipes it, and fills its disk.',
+      'The folder with its files, for `quorate disk --wipe`. The test of the recipe then also wipes it, and fills its disk.',
+    ),
+    writtenBy: optional(
+      word('program', /^[\w/][\w./-]{0,199}$/, 'a name or an absolute path'),
+      null,
+      "The server's program, if it changes `data` with `write` and syncs with `fsync`, and not through `mmap` or asynchronous I/O. Adds the setting `diskFaults`.",
     ),
     user: user('`status`, `kill`, `unreplicated` and `empty`, and the owner of `data`'),
     words: optional(words, words.blank, 'What the product calls its roles.'),

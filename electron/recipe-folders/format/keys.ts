@@ -14,53 +14,14 @@ import {
   withRoleWords,
 } from './common-keys.ts';
 import { database, databaseOf } from './database-keys.ts';
-import {
-  effects,
-  type FileAction,
-  type FilePort,
-  type FileStep,
-  type FileTest,
-  type RecipeFile,
-} from './recipe-file.ts';
+import { effects, type FileAction, type FilePort, type FileTest, type RecipeFile } from './recipe-file.ts';
 import { settings, variableName } from './settings.ts';
 import { optional, required, section } from '../../files/shape/section.ts';
 import { listOf, mapOf, mapped, shortOrLong, type Shape } from '../../files/shape/shape.ts';
 import { integer, line, numberOr, oneOf, script, truth, word } from '../../files/shape/values.ts';
 import { causes, troubles } from './trouble-keys.ts';
-
-const step: Shape<FileStep> = section(
-  'a step',
-  {
-    title: required(title, 'What the step does, e.g. `Add a learner`.'),
-    run: required(script, 'Its commands. An exit code other than 0 fails the step.'),
-    on: optional(
-      withRoleWords('node', 'peer', 'leader', 'others', 'all'),
-      'node',
-      '`node`: the node that is set up, removed or acted on. `peer`: one working member; in `bootstrap`, only the first node. `others`, `all`: the running members without or with that node, one after the other.',
-    ),
-    user: user('the script'),
-    save: optional(variableName, null, 'A variable that has the output of this step in the later steps of the run.'),
-    retry: optional(
-      shortOrLong(truth, texts),
-      false,
-      'Repeats the step after a failure, until `timeout`. With a list: only if its output contains one of the texts.',
-    ),
-    timeout: optional(integer(1, 3600, 's'), 60, 'The step fails after this time.'),
-  },
-  {
-    synonyms: {
-      name: 'title',
-      command: 'run',
-      cmd: 'run',
-      script: 'run',
-      shell: 'run',
-      register: 'save',
-      retries: 'retry',
-    },
-  },
-);
-
-const steps = (least?: 1) => listOf(step, 'a list of steps', { most: 40, ...(least && { least }) });
+import { data, recovery, upgrade } from './operation-keys.ts';
+import { steps } from './step-keys.ts';
 
 const service = section(
   'a service',
@@ -244,6 +205,21 @@ const recipe = section(
       mapOf(name, action, 'actions by id', { most: 40 }),
       [],
       'Entries for menus and the command line.',
+    ),
+    upgrade: optional(
+      upgrade,
+      null,
+      'Adds the setting `version` and the action `upgrade`. The Dockerfile needs a line `ARG VERSION=current`, which is `previous` for the older image.',
+    ),
+    recoverQuorum: optional(
+      recovery,
+      null,
+      'Adds the action `recover-quorum`. Quorate compares the copies, and deletes all other members first.',
+    ),
+    data: optional(
+      data,
+      null,
+      'Scripts for `quorate data`. They get the path of a file as `$file`, and run on the leader.',
     ),
     canary: optional(canary, null, 'The test client. Drills, proofs, experiments and the test of the recipe need it.'),
     tests: optional(listOf(test, 'a list of tests', { most: 30 }), [], 'More states for the test of the recipe.'),

@@ -52,6 +52,9 @@ export interface RecipeFile {
   /** After that. None of these steps is `on: node`. */
   readonly forget: readonly FileStep[];
   readonly actions: readonly FileAction[];
+  readonly upgrade: FileUpgrade | null;
+  readonly recoverQuorum: FileRecovery | null;
+  readonly data: FileData | null;
   /** Without it, the recipe has no drills, proofs or experiments. */
   readonly canary: FileCanary | null;
   readonly console: readonly string[];
@@ -100,6 +103,8 @@ export interface FileDatabase {
   readonly kill: Script | null;
   /** The folder with its files. `user`: its owner. */
   readonly data: { readonly path: string; readonly user: string | null } | null;
+  /** See `DiskPart.writtenBy`. Only with `data`. */
+  readonly writtenBy: string | null;
   readonly words: RoleWords;
   /** TCP. Both can be the same port. */
   readonly ports: { readonly peers: number; readonly clients: number | null } | null;
@@ -188,6 +193,33 @@ export interface FileAction {
   readonly effect: Effect | null;
   /** At least one. */
   readonly steps: readonly FileStep[];
+}
+
+/** From the image that is built with `VERSION=previous` to the usual one, in a running node. */
+export interface FileUpgrade {
+  /** How the `version` of status lines begins, before and after. */
+  readonly from: string;
+  readonly to: string;
+  readonly install: Script;
+  readonly steps: readonly FileStep[];
+  /** Why the leader comes last. Null if any order is right. */
+  readonly leaderLast: string | null;
+}
+
+/** How one node goes on after the others were deleted. */
+export interface FileRecovery {
+  readonly steps: readonly FileStep[];
+  /** For the main database, if it has votes. Without it, its copies cannot be compared. */
+  readonly log: { readonly folder: string; readonly lastWrite: Script } | null;
+}
+
+/** See `DataScripts`. They are for the main database. */
+export interface FileData {
+  readonly save: Script;
+  readonly check: Script;
+  readonly load: Script;
+  readonly switch: readonly FileStep[];
+  readonly user: string | null;
 }
 
 /** The test client. Its scripts can run on any node. Exit code 0 means yes. */

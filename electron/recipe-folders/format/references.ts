@@ -9,17 +9,19 @@ import {
   type FileStep,
   type RecipeFile,
 } from './recipe-file.ts';
-import { phases, scriptsOf } from './scripts-of.ts';
+import { operationSteps, phases, scriptsOf } from './scripts-of.ts';
 import { shown } from '../../../shared/text/printable.ts';
 import { suggest } from '../../files/shape/shape.ts';
 import type { Path } from '../../files/shape/tree.ts';
 import { variablesOf } from './variables.ts';
+import { diskFaultsKey } from '../../../shared/model/disk.ts';
+import { recoverQuorumId, upgradeId } from '../../../shared/model/recipe.ts';
 
 /** Actions that Quorate adds to every recipe. */
 const ownActions = [memberActions.add.id, memberActions.remove.id, startServicesId];
-/** Released recipes can have a setting with a name that only moves get. */
+/** Released recipes can have a setting with a name that only newer kinds of scripts get. */
 const ownVariables: readonly string[] = Object.entries(variablesOf).flatMap(([kind, names]) =>
-  kind === 'move' ? [] : names,
+  kind === 'move' || kind === 'file' ? [] : names,
 );
 
 /** Refuses a name that nothing in the recipe has. Null is no name. @param offset of the name in a script */
@@ -62,6 +64,8 @@ export function checkReferences(recipe: RecipeFile, found: Findings): void {
   for (const database of databases) checkDatabase(database, recipe, found);
   for (const phase of phases) checkSteps(recipe[phase], [phase], settings, recipe, found);
   for (const action of actions) checkAction(action, recipe, found);
+  for (const { path, steps } of operationSteps(recipe)) checkSteps(steps, path, settings, recipe, found);
+  checkOperations(recipe, found);
   checkMembers(recipe, found);
   checkCanary(recipe, found);
   checkUsers(recipe, found);
@@ -173,6 +177,34 @@ function checkAction(action: FileAction, recipe: RecipeFile, found: Findings): v
     found.refuse(at('onlyReads'), ['An action with this `effect` does not only read.', 'Remove one of the two keys.']);
   if (action.onlyReads && action.loses !== null)
     found.refuse(at('onlyReads'), ['An action that `loses` data does not only read.', 'Remove one of the two keys.']);
+}
+
+/** What a key adds must not exist already. */
+function checkOperations(
+  { upgrade, recoverQuorum, databases, actions, settings, join }: RecipeFile,
+  found: Findings,
+): void {
+  const added = [
+    [upgrade !== null, 'upgrade', upgradeId, 'version'],
+    [recoverQuorum !== null, 'recoverQuorum', recoverQuorumId, null],
+    [databases.some(({ writtenBy }) => writtenBy !== null), 'writtenBy', null, diskFaultsKey],
+  ] as const;
+  for (const [, key, action, setting] of added.filter(([isThere]) => isThere)) {
+    if (action !== null && actions.some(({ id }) => id === action))
+      found.refuse(['actions', action], [`\`${key}\` adds the action "${action}" itself.`, 'Choose another id.']);
+    if (setting !== null && settings.some((one) => one.key === setting))
+      found.refuse(['settings', setting], [`\`${key}\` adds the setting "${setting}" itself.`, 'Choose another name.']);
+  }
+  for (const { id } of databases.filter(({ data, writtenBy }) => data === null && writtenBy !== null))
+    found.refuse(
+      ['databases', id, 'writtenBy'],
+      ['`writtenBy` needs the folder that the program writes.', 'Add `data`.'],
+    );
+  if (recoverQuorum === null) return;
+  if (databases.every(({ kind }) => kind === 'primary') && found.wasRead(['databases']))
+    found.refuse(['recoverQuorum'], ['The recipe has no database with a quorum.', 'Remove it.']);
+  if (join.length === 0 && found.wasRead(['join']))
+    found.refuse(['recoverQuorum'], ['Without `join`, the lab could never get its members back.', 'Add `join`.']);
 }
 
 function checkMembers(recipe: RecipeFile, found: Findings): void {

@@ -2,7 +2,7 @@ import { didYouMean } from '../../lib/did-you-mean.ts';
 import type { Outline, Use } from './bash-outline.ts';
 import type { Finding, Findings } from '../../files/shape/findings.ts';
 import { effectOf, type FileStep, type RecipeFile } from './recipe-file.ts';
-import { phases, type RecipeScript } from './scripts-of.ts';
+import { operationSteps, phases, type RecipeScript } from './scripts-of.ts';
 import { shown } from '../../../shared/text/printable.ts';
 import { variablesOf } from './variables.ts';
 
@@ -23,10 +23,14 @@ export function variablesIn(
   const action = recipe.actions.find(({ id }) => path[0] === 'actions' && id === path[1]);
   const phase = phases.find((one) => one === path[0]);
   const earlier = runsAfter[phase ?? ''];
-  const steps = action?.steps ?? (phase === undefined ? [] : recipe[phase]);
+  const operation = operationSteps(recipe).find((one) => one.path[0] === path[0] && one.path[1] === path[1]);
+  const steps = action?.steps ?? operation?.steps ?? (phase === undefined ? [] : recipe[phase]);
   const saved = savedBy([...(earlier === undefined ? [] : recipe[earlier]), ...steps.slice(0, Number(path.at(-2)))]);
   const settings = [...recipe.settings, ...(action?.settings ?? [])];
-  const isGuarded = phase === 'leave' || (action !== undefined && effectOf(recipe, action) !== 'none');
+  const isGuarded =
+    phase === 'leave' ||
+    (path[0] === 'upgrade' && kind === 'step') ||
+    (action !== undefined && effectOf(recipe, action) !== 'none');
   return {
     all: [...variablesOf[kind], ...settings.map(({ key }) => key), ...saved, ...(isGuarded ? ['force'] : [])],
     texts: [...settings.flatMap(({ key, type }) => (type === 'text' ? key : [])), ...saved],

@@ -16,6 +16,17 @@ export interface RecipeScript {
 /** The lists of steps that a recipe can have, apart from those of actions. */
 export const phases = ['prepare', 'bootstrap', 'join', 'leave', 'forget'] as const;
 
+/** The lists of steps under `upgrade`, `recoverQuorum` and `data`. */
+export const operationSteps = ({
+  upgrade,
+  recoverQuorum,
+  data,
+}: RecipeFile): readonly { readonly path: Path; readonly steps: readonly FileStep[] }[] => [
+  { path: ['upgrade', 'steps'], steps: upgrade?.steps ?? [] },
+  { path: ['recoverQuorum', 'steps'], steps: recoverQuorum?.steps ?? [] },
+  { path: ['data', 'switch'], steps: data?.switch ?? [] },
+];
+
 const canaryScripts = {
   prepare: 'client',
   write: 'write',
@@ -28,7 +39,7 @@ const canaryScripts = {
 
 /** Everything of `recipe.yaml` that runs in nodes. */
 export function scriptsOf(recipe: RecipeFile): readonly RecipeScript[] {
-  const { services, databases, actions, canary, tests, troubles } = recipe;
+  const { services, databases, actions, canary, tests, troubles, upgrade, recoverQuorum, data } = recipe;
   const one = (path: Path, title: string, text: Script | null, rest: Pick<RecipeScript, 'kind' | 'user'>) =>
     text === null ? [] : [{ path, title, text, ...rest }];
   const ofSteps = (path: Path, of: string, steps: readonly FileStep[]) =>
@@ -49,6 +60,15 @@ export function scriptsOf(recipe: RecipeFile): readonly RecipeScript[] {
     ),
     ...phases.flatMap((phase) => ofSteps([phase], phase, recipe[phase])),
     ...actions.flatMap(({ id, steps }) => ofSteps(['actions', id, 'steps'], `action ${id}`, steps)),
+    ...one(['upgrade', 'install'], 'upgrade: install', upgrade?.install ?? null, { kind: 'node', user: null }),
+    ...operationSteps(recipe).flatMap(({ path, steps }) => ofSteps(path, String(path[0]), steps)),
+    ...one(['recoverQuorum', 'log', 'lastWrite'], 'recoverQuorum: lastWrite', recoverQuorum?.log?.lastWrite ?? null, {
+      kind: 'file',
+      user: null,
+    }),
+    ...(['save', 'check', 'load'] as const).flatMap((key) =>
+      one(['data', key], `data: ${key}`, data?.[key] ?? null, { kind: 'file', user: data?.user ?? null }),
+    ),
     ...Object.entries(canaryScripts).flatMap(([key, kind]) =>
       one(['canary', key], `canary: ${key}`, canary?.[key as keyof typeof canaryScripts] ?? null, {
         kind,

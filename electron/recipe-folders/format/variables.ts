@@ -12,6 +12,8 @@ export const variablesOf = {
   step: [...ofClient, 'leader', 'leaderAddress'],
   /** The moves of a trouble. */
   move: [...ofClient, 'leader', 'leaderAddress', 'follower', 'followerAddress', 'other', 'otherAddress'],
+  /** The scripts of `data`, and `lastWrite`. */
+  file: [...ofClient, 'file', 'loadId'],
   /** The canary's `prepare` and `list`. A client has to find the leader itself. */
   client: ofClient,
   /** The canary's `remove`. */

@@ -55,11 +55,11 @@ it('says that a server keeps crashing, quotes the line before its stack, and doe
       {
         code: 'replica/crashing',
         message: 'raft keeps crashing on node-3.',
-        fix: 'It has lost its data. Remove node-3, and add a new node: `quorate member remove a node-3`',
+        fix: 'It has lost its data. Replace node-3: `quorate member replace a node-3`',
         quote: { text: 'panic: tocommit(9) is out of range' },
       },
     ],
-    repairs: ['quorate member remove a node-3'],
+    repairs: ['quorate member replace a node-3'],
   });
 });
 

@@ -65,7 +65,7 @@ export class Diagnosis {
   repair(id: string | null | undefined, node: string): Advice | null {
     const { lab, file } = this;
     if (id === memberActions.remove.id && file.join.length > 0)
-      return advise(lab, `Remove ${node}, and add a new node`, { do: 'remove-member', node });
+      return advise(lab, `Replace ${node}`, { do: 'replace-member', node });
     if (id === startServicesId) return advise(lab, 'Start the services', actionRemedy(id, node));
     const action = file.actions.find((one) => one.id === id);
     if (action === undefined) return null;

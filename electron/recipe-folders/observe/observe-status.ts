@@ -7,7 +7,8 @@ import { addressOn } from '../../nodes/addresses.ts';
 import type { Lasts } from '../../observe/lasting.ts';
 import { Leaderless } from '../../observe/leaderless.ts';
 import type { NodeSources, WatchedNode } from '../../observe/node-sources.ts';
-import { observeWith, type ObservedLab, type Watch } from '../../observe/observed-lab.ts';
+import { observeWith } from '../../observe/life-cycle.ts';
+import type { ObservedLab, Watch } from '../../observe/observed-lab.ts';
 import type { Observations, ObserveContext, Observer } from '../../observe/observer.ts';
 import { observedBy } from '../../observe/poll-nodes.ts';
 import { mainDatabase, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
@@ -109,6 +110,17 @@ class StatusWatch implements Watch {
     return {
       databases: seen.map(({ view }) => view),
       services: new Map(names.map((node) => [node, [...new Set(servicesOn(node))]])),
+      versions: new Map(
+        names.map((node) => [
+          node,
+          Object.fromEntries(
+            seen.map(({ database, reports }) => [
+              database.service ?? database.id,
+              reports.find(({ name, answers }) => name === node && answers)?.report?.version,
+            ]),
+          ),
+        ]),
+      ),
       answers: new Map(names.map((node) => [node, answersOf(reportsOf(node))])),
       otherMembers: seen.flatMap(({ view }) => unlistedMembers(view)),
       unfinished,

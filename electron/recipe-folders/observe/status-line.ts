@@ -40,6 +40,7 @@ const member = v.pipe(
 const schema = v.strictObject({
   role: v.picklist(statusRoles, `must be one of ${statusRoles.join(', ')}`),
   word: v.optional(text(30)),
+  version: v.optional(text(40)),
   id: v.optional(id),
   cluster: v.optional(id),
   term: v.optional(whole(0)),

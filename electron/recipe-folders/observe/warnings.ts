@@ -73,7 +73,11 @@ function voteWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
       warnings.push({
         code: 'member/no-container',
         message: `${short} counts ${node} as a member, but its container is gone.`,
-        ...advise(lab, 'Remove it from the cluster', { do: 'remove-member', node }),
+        fix: `Replace it: ${quoted(lab, { do: 'replace-member', node })}. Or go on without it: ${quoted(lab, { do: 'remove-member', node })}`,
+        remedies: [
+          { do: 'replace-member', node },
+          { do: 'remove-member', node },
+        ],
         node,
         unfinished: true,
       });

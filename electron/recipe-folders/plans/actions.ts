@@ -7,7 +7,8 @@ import { commandsStep, on } from '../../recipes/commands.ts';
 import { viewOf } from '../../recipes/lab-objects.ts';
 import { forceParameter } from '../../recipes/losses.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
-import { nodeAction, type ActionRequest, type RecipeAction } from '../../recipes/recipe.ts';
+import type { ActionRequest } from '../../recipes/lab.ts';
+import { nodeAction, type RecipeAction } from '../../recipes/recipe.ts';
 import type { Step, StepOf } from '../../steps/step.ts';
 import {
   effectOf,

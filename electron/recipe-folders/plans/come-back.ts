@@ -6,7 +6,7 @@ import { commandsStep, on } from '../../recipes/commands.ts';
 import type { GuardStep } from '../../recipes/guard/guard.ts';
 import { viewOf } from '../../recipes/lab-objects.ts';
 import { replicaOn, responds } from '../../recipes/promote-by-hand.ts';
-import type { ActionRequest } from '../../recipes/recipe.ts';
+import type { ActionRequest } from '../../recipes/lab.ts';
 import type { Step, StepOf } from '../../steps/step.ts';
 import { mainDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { mainIn } from './members.ts';

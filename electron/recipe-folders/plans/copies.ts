@@ -9,7 +9,7 @@ import { on } from '../../recipes/commands.ts';
 import type { Copies, Digest, Loss, Pair } from '../../recipes/guard/copies.ts';
 import { hasOnlyTestRows } from '../../recipes/guard/own-data.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
-import type { Lab } from '../../recipes/recipe.ts';
+import type { Lab } from '../../recipes/lab.ts';
 import type { Operator } from '../../steps/step.ts';
 import { TestWrite } from '../client/test-write.ts';
 import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';

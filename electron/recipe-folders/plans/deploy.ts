@@ -4,7 +4,7 @@ import { listed } from '../../../shared/text/sentences.ts';
 import { quoted } from '../../../shared/verdict/remedy.ts';
 import { commandsStep } from '../../recipes/commands.ts';
 import { imageAndNetworkSteps, nodesStep, placeOf, requestedNodes } from '../../recipes/lab-objects.ts';
-import type { Lab } from '../../recipes/recipe.ts';
+import type { Lab } from '../../recipes/lab.ts';
 import type { NodeCommand, Step, StepOf } from '../../steps/step.ts';
 import type { RecipeFile } from '../format/recipe-file.ts';
 import { FileSteps } from './file-steps.ts';
@@ -97,10 +97,9 @@ const founding = (nodes: readonly string[]): Members => ({ all: nodes, usable: n
 function refuseRemoved({ request, view }: Lab, open: readonly string[]): void {
   const removed = view?.nodes.find(({ name, outside }) => outside === true && !open.includes(name));
   if (removed === undefined) return;
-  const [remove, add] = [{ do: 'remove-member', node: removed.name }, { do: 'add-member' }] as const;
   throw new LabError('input/invalid', `${removed.name} was a member, and cannot join again with its old data.`, {
     field: 'lab',
-    fix: `Replace it: ${quoted(request.name, remove)}, then ${quoted(request.name, add)}`,
+    fix: `Replace it: ${quoted(request.name, { do: 'replace-member', node: removed.name })}`,
   });
 }
 

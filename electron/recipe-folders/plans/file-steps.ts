@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import { hasMachines, type Setting } from '../../../shared/model/request.ts';
 import { commandsStep, on } from '../../recipes/commands.ts';
-import type { Lab } from '../../recipes/recipe.ts';
+import type { Lab } from '../../recipes/lab.ts';
 import { isSecret } from '../../secrets/is-secret.ts';
 import type { NodeCommand, StepOf, Word } from '../../steps/step.ts';
 import type { FileStep } from '../format/recipe-file.ts';

@@ -6,7 +6,7 @@ import { guardSteps, type GuardStep } from '../../recipes/guard/guard.ts';
 import { viewOf } from '../../recipes/lab-objects.ts';
 import { consentTo, consentToRemove } from '../../recipes/losses.ts';
 import { responds } from '../../recipes/promote-by-hand.ts';
-import type { ActionRequest } from '../../recipes/recipe.ts';
+import type { ActionRequest } from '../../recipes/lab.ts';
 import type { Step } from '../../steps/step.ts';
 import { effectOf, type FileAction, type RecipeFile } from '../format/recipe-file.ts';
 import { FolderCopies } from './copies.ts';
@@ -68,11 +68,11 @@ export function startGuard(file: RecipeFile, action: string, asked: ActionReques
 
 /** The guard in front of removing or replacing a node, for these of its databases. */
 export function removalGuard(file: RecipeFile, lab: Removal, databases: readonly DatabaseView[]): readonly Step[] {
-  const { node, force, request } = lab;
+  const { node } = lab;
   const isNew = !viewOf(lab).nodes.some(({ name, unfinished }) => name === node && unfinished !== true);
   const changes = databases.map((database): Change =>
     isOnlyPrimary(database, node) ? { does: 'promote', database } : { does: 'erase', database, node, isNew },
   );
-  const consent = consentToRemove(request.name, node, force);
+  const consent = consentToRemove(lab);
   return guardSteps(`guard:${node}`, { changes, copies: new FolderCopies(file, lab), consent });
 }

@@ -4,7 +4,7 @@ import { followers } from '../../../shared/verdict/activity.ts';
 import { writingNode } from '../../../shared/verdict/roles.ts';
 import { bestLinked } from '../../recipes/across-cuts.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
-import type { Lab } from '../../recipes/recipe.ts';
+import type { Lab } from '../../recipes/lab.ts';
 import { mainDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { addressOf, valuesOfNodes } from '../run-script.ts';
 

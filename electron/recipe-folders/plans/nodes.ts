@@ -1,7 +1,7 @@
 import type { LabRequest, Parameter } from '../../../shared/model/request.ts';
 import { commandsStep, on } from '../../recipes/commands.ts';
 import type { NodeKind } from '../../recipes/lab-objects.ts';
-import type { Lab } from '../../recipes/recipe.ts';
+import type { Lab } from '../../recipes/lab.ts';
 import type { NodeCommand, StepOf } from '../../steps/step.ts';
 import type { RecipeFile, Script } from '../format/recipe-file.ts';
 import { network } from '../run-script.ts';

@@ -7,15 +7,16 @@ import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { actionRemedy, quoted } from '../../../shared/verdict/remedy.ts';
 import { refuseQuorumLoss } from '../../recipes/database-health.ts';
 import { viewOf } from '../../recipes/lab-objects.ts';
-import type { ActionRequest, Lab } from '../../recipes/recipe.ts';
+import type { ActionRequest, Lab } from '../../recipes/lab.ts';
 import type { FileAction, RecipeFile } from '../format/recipe-file.ts';
 import { heirsIn, membersIn } from './members.ts';
 import { forms } from './nodes.ts';
 import { acceptLosses } from '../../recipes/guard/accept.ts';
 import { consentTo } from '../../recipes/losses.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
+import type { Leaving } from '../../recipes/lab.ts';
 
-export type Removal = Lab & { readonly node: string; readonly force: boolean };
+export type Removal = Lab & Leaving;
 
 const refusal = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'node', fix });
 
@@ -56,7 +57,7 @@ export function refuseRemoval(file: RecipeFile, lab: Removal): void {
   const { all } = membersIn(file, view);
   if (all.every((one) => one === node))
     throw refusal(`${node} is the only member.`, `Destroy ${request.name} instead.`);
-  if (all.includes(node) && all.length <= file.nodes.min && forms(request))
+  if (all.includes(node) && all.length <= file.nodes.min && forms(request) && lab.isReplaced !== true)
     throw refusal(`${file.title} needs at least ${file.nodes.min} nodes.`, 'Add a node first.');
   refuseQuorumLoss(
     view,
@@ -70,7 +71,7 @@ export function refuseRemoval(file: RecipeFile, lab: Removal): void {
 export const isOnlyPrimary = (database: DatabaseView, node: string): boolean =>
   !hasVotes(database) && tallyOf(database).leader === node;
 
-function refuseEndOfWrites(file: RecipeFile, { node, request }: Removal, database: DatabaseView): void {
+function refuseEndOfWrites(file: RecipeFile, { node, request, isReplaced }: Removal, database: DatabaseView): void {
   const { short, needsFollowers } = database;
   const { theActive, backup } = copyWords(database);
   const isPrimary = isOnlyPrimary(database, node);
@@ -82,6 +83,8 @@ function refuseEndOfWrites(file: RecipeFile, { node, request }: Removal, databas
     const how = promote === null ? '.' : `: ${quoted(request.name, actionRemedy(promote, heir))}`;
     throw refusal(`${node} is ${theActive} of ${short}.`, `Promote a ${backup} first${how}`);
   }
+  // Its successor confirms the writes again.
+  if (isReplaced && !isPrimary) return;
   const confirming = inSync(database).map((one) => one.node);
   if ((isPrimary || confirming.includes(node)) && confirming.length <= (needsFollowers?.count ?? 0))
     throw refusal(

@@ -6,7 +6,7 @@ import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { commandsStep } from '../../recipes/commands.ts';
 import { viewOf } from '../../recipes/lab-objects.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
-import type { Lab } from '../../recipes/recipe.ts';
+import type { Lab } from '../../recipes/lab.ts';
 import type { Step, StepOf } from '../../steps/step.ts';
 import type { RecipeFile } from '../format/recipe-file.ts';
 import { addressOf, mentions } from '../run-script.ts';
@@ -16,6 +16,7 @@ import { removalGuard } from './guarded.ts';
 import { leaderIn, membersIn, withMember, withoutMember } from './members.ts';
 import { forms, mark, unmark } from './nodes.ts';
 import { formTimeout, missingIn, workingIn } from './waits.ts';
+import { isPutOut } from '../../recipes/removal.ts';
 
 /** @throws LabError 'input/invalid' if the cluster could not go on without the node */
 export function removeSteps(file: RecipeFile, lab: Removal): readonly Step[] {
@@ -124,12 +125,12 @@ class Departure {
     ];
   }
 
-  /** With `force`, a node is only asked if it has to hand over. */
+  /** A node that is put out is only asked if it has to hand over. */
   isAway(node: string): boolean {
     const own = this.#view.nodes.find(({ name }) => name === node);
     if (own?.state !== 'running' || own.cut) return true;
     const handsOver = (one: DatabaseView) => isOnlyPrimary(one, node) && replicaOn(one, node)?.cutFrom === undefined;
-    return this.lab.force && !this.#view.databases.some(handsOver);
+    return isPutOut({ ...this.lab, node }) && !this.#view.databases.some(handsOver);
   }
 
   leave(node: string): readonly Step[] {

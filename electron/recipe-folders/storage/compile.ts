@@ -5,7 +5,7 @@ import type { Step } from '../../steps/step.ts';
 import { readRecipeFile, type ReadRecipe } from '../format/read-recipe-file.ts';
 import type { RecipeFile } from '../format/recipe-file.ts';
 import { toRecipe } from '../to-recipe.ts';
-import { checkDockerfile } from './dockerfile.ts';
+import { checkDockerfile, hasVersionLine } from './dockerfile.ts';
 import { isRecipeFile, problemIn, textOf, type FolderFiles } from './folder-files.ts';
 import { imageName } from './recipe-images.ts';
 import { carriedOf, hashOf, type Carried } from './version.ts';
@@ -55,6 +55,17 @@ export function compileFolder({ files, problems }: FolderFiles, readText?: ReadT
     ...(dockerfile === undefined
       ? missing('Dockerfile', 'The smallest has one line: `FROM quorate/node`.')
       : checkDockerfile(textOf(dockerfile.content) ?? '')),
+    ...(read?.version?.file.upgrade != null &&
+    dockerfile !== undefined &&
+    !hasVersionLine(textOf(dockerfile.content) ?? '')
+      ? [
+          problemIn(
+            'Dockerfile',
+            '`upgrade` needs an image with the older version.',
+            'Add `ARG VERSION=current`, and install the older version if it is `previous`.',
+          ),
+        ]
+      : []),
     ...problems,
   ];
   return { version: all.length > 0 ? null : (read?.version ?? null), problems: all, warnings: read?.warnings ?? [] };

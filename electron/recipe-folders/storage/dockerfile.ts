@@ -21,6 +21,15 @@ type Refusal = readonly [message: string, fix: string];
 /** The Dockerfile with the tag that its parent has in the engine. */
 export const withParent = (text: string, tag: string): string => text.replaceAll(fromParent, `$1${tag}`);
 
+const versionLine = /^([ \t]*ARG[ \t]+VERSION=)current(?=[ \t\r]*$)/gm;
+
+/** Whether it can build the older image of `upgrade`. */
+export const hasVersionLine = (text: string): boolean => text.search(versionLine) !== -1;
+
+/** The Dockerfile of the older image, or of the usual one. */
+export const inVersion = (text: string, isPrevious: boolean): string =>
+  isPrevious ? text.replaceAll(versionLine, '$1previous') : text;
+
 /** Everything in a Dockerfile that Quorate does not build, or that would break its nodes. Earlier stages can begin with any image. */
 export function checkDockerfile(text: string): readonly FolderProblem[] {
   // All of it is shown before an approval.

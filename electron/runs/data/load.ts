@@ -25,7 +25,7 @@ export function loadOrPutBack(load: DataLoad, database: string, before: LabView,
     wayBack: `Repair the lab, then load its earlier data from \`${rescue}\`.`,
     conduct: async (conductor) => {
       const file = new StateFile(rescue);
-      const keep = async (earlier: string) => {
+      const keep = async (earlier: string | Uint8Array) => {
         await file.write(earlier);
         isBack = false;
       };
@@ -52,6 +52,7 @@ export function loadOrPutBack(load: DataLoad, database: string, before: LabView,
 
 /** The load may have failed because its server has, so each attempt asks who takes the writes now. */
 async function putBack(conductor: Conductor, load: DataLoad, database: string, attempt = 1): Promise<void> {
+  if (load.undo('').length === 0) return;
   const since = Date.now();
   let writer = '';
   const unmet = (view: LabView) => {

@@ -9,6 +9,9 @@ import type { LinkEdit } from '../../engines/links.ts';
 import { healLinks, partitionLab, setLinks, type LinkDeps, type LinkOptions } from '../../links/change-links.ts';
 import type { History } from './history.ts';
 import { DirectEntry } from './direct-entry.ts';
+import { listed, plural } from '../../../shared/text/sentences.ts';
+import { diskFiles } from '../../nodes/disk-files.ts';
+import { healDisks } from '../disks/heal-disks.ts';
 
 /** What can refuse a change of links. Each throws LabError. */
 interface LinkChecks {
@@ -48,12 +51,22 @@ export class DirectChanges {
     );
   }
 
-  /** See {@link healLinks}. */
-  heal(input: CallInput<'links.heal'>, signal: AbortSignal): Promise<LinksChanged> {
+  /** See {@link healDisks} and {@link healLinks}. */
+  async heal(input: CallInput<'links.heal'>, signal: AbortSignal): Promise<LinksChanged> {
     const { lab } = input;
-    return this.#changeLinks(input, `\`quorate heal ${lab} --force\``, signal, (deps, options) =>
+    await this.checks?.refuseDuringTrial(lab);
+    const engine = await this.deps.engine.of(lab);
+    const disks = await healDisks({ engine, labs: this.deps.labs }, lab);
+    const title = `Heal the ${plural(disks.length, 'disk', 'disks')} of ${listed(disks)}`;
+    if (disks.length > 0) {
+      const entry = new DirectEntry(title, (next) => this.history.keep(lab, next));
+      for (const node of disks) entry.add([`# ${node}: ${diskFiles.faults} is emptied`], Promise.resolve());
+      await entry.until(Promise.resolve());
+    }
+    const changed = await this.#changeLinks(input, `\`quorate heal ${lab} --force\``, signal, (deps, options) =>
       healLinks(deps, lab, options),
     );
+    return disks.length === 0 ? changed : { ...changed, disks };
   }
 
   async #changeLinks(

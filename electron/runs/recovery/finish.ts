@@ -48,7 +48,7 @@ export async function finishSteps(
   const view = isRunning(found) ? await whenNodesRespond(labs, lab, recipe) : null;
   const roles = networkRoles(recipe, request);
   const subnets = subnetsOf(found, roles) ?? (await subnetChoice.choose(lab, roles, []));
-  const present = { request, subnets, found, view, ...(await imageTags(images, recipe)) };
+  const present = { request, subnets, found, view, ...(await imageTags(images, recipe, request)) };
   const kept = await keptImage(engine, recipe, present);
   const plan =
     kept === null
@@ -56,7 +56,7 @@ export async function finishSteps(
       : recipe.deploy({ ...present, image: kept }).filter(({ kind }) => kind !== 'image');
   const steps = reuseVolumes(plan, { found, volumes }, reused);
   // In the middle of an upgrade the lab cannot become healthy: upgraded nodes wait for the others.
-  const { upgraded } = await imagesOf(deps, recipe, found);
+  const { upgraded } = await imagesOf(deps, recipe, { request, found });
   const isMixed = upgraded.length > 0 && upgraded.length < found.nodes.length;
   return isMixed ? steps.filter(({ kind }) => kind === 'nodes') : steps;
 }
@@ -89,7 +89,7 @@ export async function recreateMissing(deps: RunsDeps, lab: string): Promise<void
   const recipe = recipeOf(deps.recipes, request, found);
   const subnets = subnetsOf(found, networkRoles(recipe, request));
   if (recipe.upgrade === undefined || subnets === null) return;
-  const images = await imagesOf(deps, recipe, found);
+  const images = await imagesOf(deps, recipe, { request, found });
   const remains = { recipe, request, subnets, found, volumes, images };
   if (!needsRecreation(remains)) return;
   const view = isRunning(found) ? await whenNodesRespond(deps.labs, lab, recipe) : null;

@@ -7,7 +7,8 @@ import type { ExecResult } from '../../engines/node-access.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf, type NodeKind } from '../../recipes/lab-objects.ts';
 import { microovn } from '../../products/ovn/microovn/microovn.ts';
 import { ovnPacemaker } from '../../products/ovn/pacemaker/ovn-pacemaker.ts';
-import { defineRecipe, type RecipeAction } from '../../recipes/recipe.ts';
+import { defineRecipe } from '../../recipes/define-recipe.ts';
+import type { RecipeAction } from '../../recipes/recipe.ts';
 import { Runs } from '../runs.ts';
 
 const kind: NodeKind = {

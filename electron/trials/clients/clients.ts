@@ -111,6 +111,8 @@ export class Clients {
 /** One command in each node, through which all connections from that node go. */
 export class LabSockets {
   readonly #open = new Map<string, NodeSockets>();
+  /** By node: its container, if an upgrade has replaced the first one. */
+  readonly replaced = new Map<string, string>();
 
   constructor(
     private readonly engine: NodeAccess,
@@ -118,7 +120,8 @@ export class LabSockets {
   ) {}
 
   of(node: string): NodeSockets {
-    const sockets = this.#open.get(node) ?? new NodeSockets(this.engine, foundNode(this.lab, node).id);
+    const attach: NodeAccess['attach'] = (id, ...rest) => this.engine.attach(this.replaced.get(node) ?? id, ...rest);
+    const sockets = this.#open.get(node) ?? new NodeSockets({ attach }, foundNode(this.lab, node).id);
     this.#open.set(node, sockets);
     return sockets;
   }
@@ -140,7 +143,10 @@ export function openClients(
   const holders = [...new Set([...holdersIn(lab), ...nodes])].toSorted();
   const exec: ClientNode['exec'] = async (node, words, options) => {
     const there = foundNode(lab, node);
-    return engine.exec(there.id, words, { ...options, timeout: options.timeout * (there.timeoutFactor ?? 1) });
+    return engine.exec(sockets.replaced.get(node) ?? there.id, words, {
+      ...options,
+      timeout: options.timeout * (there.timeoutFactor ?? 1),
+    });
   };
   return new Clients({
     id,

@@ -19,6 +19,7 @@ import type { ScheduleStep } from './file/schedule.ts';
 import { mayErase, type FittedExperiment } from './preview.ts';
 import { reportOf, viewOf, type Progress } from './report.ts';
 import { Steps } from './steps.ts';
+import { Disks, type PlanReplace } from '../faults/disks.ts';
 
 /** In ms. `view`: while the clients write, it is at most this old, since each one checks the whole history. `read`: for the rows at the end. */
 const times = { view: 500, read: 60_000 } as const;
@@ -26,6 +27,7 @@ const times = { view: 500, read: 60_000 } as const;
 /** What an experiment gets from outside. */
 export interface ExperimentParts {
   readonly planAction: PlanAction;
+  readonly planReplace: PlanReplace;
   readonly results: Pick<Results, 'keepExperiment'>;
   /** Whether the user accepts that their data is erased. */
   readonly force: boolean;
@@ -58,7 +60,8 @@ export class ExperimentRun implements Conducting {
   async conduct(stage: Stage): Promise<void> {
     const { trial, parts } = this;
     const actions = new Actions(stage, trial, parts.planAction, parts.force);
-    const takeover = new Takeover(stage, trial, actions);
+    const disks = new Disks(stage, trial, parts.planReplace);
+    const takeover = new Takeover(stage, trial, actions, disks);
     const whenSafe = async (ending?: Ending) => {
       if (!parts.force) await whenSafeToReturn(trial, ending);
     };
@@ -66,6 +69,8 @@ export class ExperimentRun implements Conducting {
       whenSafe,
       actions,
       takeover,
+      disks,
+      force: parts.force,
       isViewOld: () => Date.now() > (this.#view?.until ?? 0),
     });
     await stage.run(this.#guard());
@@ -87,9 +92,12 @@ export class ExperimentRun implements Conducting {
     return faultGuard(
       this.trial.lab,
       {
-        promotes: ({ promotedBy }) => (promotedBy === undefined ? has('failover') : has('node', 'link', 'partition')),
+        promotes: ({ promotedBy }) =>
+          promotedBy === undefined ? has('failover') : has('node', 'disk', 'link', 'partition'),
         afterFaults: true,
-        crashes: steps.some((step) => step.kind === 'node' && ['kill', 'stop', 'restart'].includes(step.action)),
+        crashes:
+          has('disk') ||
+          steps.some((step) => step.kind === 'node' && ['kill', 'stop', 'restart'].includes(step.action)),
       },
       { force: this.parts.force, howToForce: 'start the experiment with `--force` in a shell' },
     );

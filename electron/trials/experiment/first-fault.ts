@@ -26,7 +26,10 @@ export function firstFault(
       const links = planPartition(view, partitionOf(step)).links.map((link) => ({ ...link, ...where }));
       return { title, links, how: 'partition' };
     }
-    const isLoss = step.kind === 'node' && ['kill', 'stop', 'pause', 'cut'].includes(step.action);
+    const isLoss =
+      step.kind === 'disk'
+        ? step.fault.is !== 'bad'
+        : step.kind === 'node' && ['kill', 'stop', 'pause', 'cut'].includes(step.action);
     return isLoss ? { title, lost: step.nodes } : null;
   } catch (thrown) {
     // The step itself waits for the role, and says so if nobody gets it.

@@ -1,5 +1,4 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { ExperimentSource } from '../../../shared/model/experiment.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { errorOf } from '../../files/mistakes.ts';
 import type { RunsDeps } from '../../runs/deps.ts';
@@ -9,17 +8,16 @@ import { trialRun } from '../run-trial.ts';
 import { readTrialLab, servingIn, wholeDatabase, type TrialLab } from '../trial-lab.ts';
 import { Trial } from '../trial.ts';
 import { ExperimentRun, type ExperimentParts } from './experiment-run.ts';
-import { readSource } from './file/sources.ts';
+import type { NamedExperiment } from './file/sources.ts';
 import { fit } from './preview.ts';
 
 /** @throws LabError 'input/*' with all mistakes | 'lab/busy', before anything is changed */
 export async function planExperiment(
   deps: RunsDeps,
   name: string,
-  source: ExperimentSource,
+  named: NamedExperiment,
   parts: ExperimentParts & { readonly open: OpenTrials },
 ): Promise<RunPlan> {
-  const named = await readSource(source);
   const lab = await readTrialLab(deps, name);
   await parts.open.refuseOthers(name, lab.found);
   const fitted = fit(deps, lab, named, parts.force);

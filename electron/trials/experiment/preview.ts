@@ -21,12 +21,11 @@ export interface FittedExperiment extends NamedExperiment {
 export function fit(deps: RunsDeps, lab: TrialLab, named: NamedExperiment, force: boolean): FittedExperiment {
   const { engine } = deps;
   const lacks: StepsLab['lacks'] = {
-    links: engine.traits.whyNoLinks ?? null,
     pause: lackOf(engine, ['pause'])?.message ?? null,
   };
   const nodes = usableNodes({ nodes: lab.view.nodes.filter(({ auxiliary }) => auxiliary === undefined) });
   const { schedule } = named.experiment;
-  const drawnFor = { nodes, hasLinks: lacks.links === null, canPause: lacks.pause === null };
+  const drawnFor = { nodes, canPause: lacks.pause === null };
   const steps = 'steps' in schedule ? schedule.steps : drawSteps(schedule.seed, schedule.faults, drawnFor);
   return { ...named, steps, mistakes: [...named.mistakes, ...checkWithLab(steps, { ...lab, lacks, force })] };
 }

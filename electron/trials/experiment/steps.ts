@@ -11,12 +11,17 @@ import type { Stage } from '../stage.ts';
 import type { Trial } from '../trial.ts';
 import { linksOf, partitionOf, stepWords, type ScheduleStep } from './file/schedule.ts';
 import { Roles } from './roles.ts';
+import type { Disks } from '../faults/disks.ts';
+import { nodeOrRole } from '../../../shared/text/link-words.ts';
 
 type LinkStep = Extract<ScheduleStep, { kind: 'link' | 'partition' }>;
 
 interface StepParts {
   readonly actions: Actions;
   readonly takeover: Takeover;
+  readonly disks: Disks;
+  /** Whether the user accepts that their data is erased. */
+  readonly force: boolean;
   /** The guard in front of the end of faults. */
   readonly whenSafe: (ending?: Ending) => Promise<void>;
   /** Whether a wait should show what the clients have written meanwhile. */
@@ -62,7 +67,14 @@ export class Steps {
         const { nodes } = await stage.work('do', title, (task) => named(step, task));
         return parts.actions.run({ action: step.action, node: nodes[0], settings: step.settings });
       }
+      case 'disk': {
+        const { nodes } = await stage.work('disk', `Find ${listed(step.nodes.map(nodeOrRole))}`, (task) =>
+          named(step, task),
+        );
+        return parts.disks.break(nodes, step.fault, parts.force);
+      }
       case 'heal':
+        await parts.disks.heal();
         return stage.work('heal', title, async (_task, onCommand) => {
           await parts.whenSafe({ nodes: [], links: 'heal' });
           await trial.faults.heal(onCommand);
@@ -83,11 +95,13 @@ export class Steps {
     const { leaders } = trial.record;
     const held = trial.clients.onNodes.filter(({ node }) => leaders.includes(node) && node !== leaders.at(-1));
     for (const client of held) client.isHeld = true;
+    await this.parts.disks.heal();
     await takeover.startServers();
     await stage.work('recover', title, async (_task, onCommand) => {
       await this.parts.whenSafe();
       await trial.faults.end(onCommand);
     });
+    await this.parts.disks.replaceWiped();
     await takeover.settle();
     await takeover.reunite();
     for (const client of held) client.isHeld = false;

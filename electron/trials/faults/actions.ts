@@ -85,6 +85,7 @@ export class Actions {
     if (node !== null && asked.action === trial.lab.canary.byHand?.promote)
       await trial.note({ leaders: [...trial.record.leaders, node] });
     await trial.timeline.during(title, node, () => stage.run(steps, { whole: true }));
+    if (steps.some(({ kind }) => kind === 'nodes')) await trial.followContainers();
   }
 
   async #atStake(asked: ActionInput, replaced: Replaced | undefined): Promise<string | null> {

@@ -13,6 +13,7 @@ import type { Attempt } from '../run-trial.ts';
 import { usableNodes, writtenIn } from '../trial-lab.ts';
 import type { Trial } from '../trial.ts';
 import type { Stage } from '../stage.ts';
+import type { Disks } from './disks.ts';
 
 /** In ms: until a cluster has chosen another leader, and until all servers are back after the faults. */
 const limits = { election: 60_000, settle: 120_000 } as const;
@@ -29,16 +30,19 @@ export class Takeover {
     private readonly stage: Stage,
     private readonly trial: Trial,
     private readonly actions: Actions,
+    private readonly disks: Disks,
   ) {}
 
   /** Ends all faults, and makes all servers follow one leader, as a `TrialPlan.undo`. It needs nothing but the record. */
   async undo(attempt: Attempt): Promise<boolean> {
     const { stage, trial } = this;
     if (!trial.record.hasBegun) return true;
+    const areHealed = await attempt('Not all disks were healed', () => this.disks.heal());
     await attempt('A server did not start', () => this.startServers());
-    const hasEnded = await attempt('Not all faults were ended', () =>
-      stage.work('end', 'End all faults', (_task, onCommand) => trial.faults.end(onCommand)),
-    );
+    const hasEnded = await attempt('Not all faults were ended', async () => {
+      await stage.work('end', 'End all faults', (_task, onCommand) => trial.faults.end(onCommand));
+      await this.disks.replaceWiped();
+    });
     await attempt('The lab has not recovered', async () => {
       const why = await this.settle();
       if (why !== null) throw new LabError('step/timeout', why);
@@ -47,7 +51,7 @@ export class Takeover {
       await this.#clearRivals();
       await this.reunite();
     });
-    return hasEnded;
+    return hasEnded && areHealed;
   }
 
   /** Reaching the limit is a result, not an error. @throws LabError of the promotion */

@@ -4,8 +4,11 @@ import type { Millis } from '../../../shared/model/lab.ts';
 import type { LabLink, LinksChanged } from '../../../shared/model/link.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 
+/** What is done to a node. `bad` and `wipe` are faults of its disk. */
+type Cause = NodeAction | 'bad' | 'wipe';
+
 /** The faults that each action on a node ends. */
-const ends: Readonly<Partial<Record<NodeAction, readonly NodeAction[]>>> = {
+const ends: Readonly<Partial<Record<Cause, readonly NodeAction[]>>> = {
   start: ['kill', 'stop', 'pause'],
   restart: ['kill', 'stop'],
   resume: ['pause'],
@@ -16,7 +19,7 @@ const ends: Readonly<Partial<Record<NodeAction, readonly NodeAction[]>>> = {
 
 /** When the faults and actions of an experiment began and ended. */
 export class Timeline {
-  readonly #entries: { readonly span: FaultSpan; readonly cause: NodeAction | readonly LabLink[] | null }[] = [];
+  readonly #entries: { readonly span: FaultSpan; readonly cause: Cause | readonly LabLink[] | null }[] = [];
 
   /** @param origin the moment from which the times count */
   spans(origin: Millis): readonly FaultSpan[] {
@@ -30,13 +33,18 @@ export class Timeline {
   }
 
   /** An action on a node has returned. @param from when it was started */
-  onNode(node: string, action: NodeAction, title: string, from: Millis): void {
+  onNode(node: string, action: Cause, title: string, from: Millis): void {
     const now = Date.now();
     const open = this.#entries.filter(({ span }) => span.kind === 'node' && span.to === null && span.nodes[0] === node);
     for (const { span, cause } of open) if (ends[action]?.some((ended) => ended === cause)) span.to = now;
     if (['start', 'resume', 'reconnect'].includes(action) || open.some(({ cause }) => cause === action)) return;
     const to = action === 'restart' ? now : null;
     this.#entries.push({ span: { kind: 'node', title, nodes: [node], from, inPlace: now, to }, cause: action });
+  }
+
+  /** A fault of a disk is over. */
+  ended(node: string, fault: 'bad' | 'wipe'): void {
+    for (const { span, cause } of this.#entries) if (cause === fault && span.nodes[0] === node) span.to ??= Date.now();
   }
 
   /**

@@ -33,6 +33,7 @@ test('the full test has every group and state, each setting the other way, and f
       ),
       ...inGroup('data', 'remove-leader remove-follower'),
       ...inGroup('members', 'add remove-leader remove-dead leave-twice verdict'),
+      'operations/replace',
       ...inGroup('lab', 'restart snapshot destroy'),
     ],
   });

@@ -15,6 +15,8 @@ import { troublesOf } from '../../recipe-folders/troubles.ts';
 import type { Trouble } from '../../recipes/troubles/trouble.ts';
 import { troubleCases } from './cases/troubles.ts';
 import type { Tested } from './tested.ts';
+import { toRecipe } from '../../recipe-folders/to-recipe.ts';
+import { operationCases } from './cases/operations.ts';
 
 /** The cases of one run, as data. */
 export interface TestPlan {
@@ -53,16 +55,25 @@ export function planTest(file: RecipeFile, lineOf: LineOf, choice: Choice): Test
     series: [
       ...apart(bound([...states, ...troubleCases(troublesOf(file)), ...dataCases(file)])),
       { cases: bound(memberCases(file)), usesUpLab: true },
+      ...apart(operationCases(toRecipe(file, { image: '' }))),
       { cases: labCases, usesUpLab: true },
     ],
   });
 }
 
 /** The test of a built-in recipe, which has no scripts to check. @throws LabError as {@link planTest} */
-export const planBuiltIn = (recipe: Tested, troubles: readonly Trouble[], choice: Choice): TestPlan =>
+export const planBuiltIn = (
+  recipe: Tested,
+  own: Parameters<typeof operationCases>[0],
+  troubles: readonly Trouble[],
+  choice: Choice,
+): TestPlan =>
   choose(recipe, choice, {
     basics: [],
-    series: [...apart([healthyCase(recipe), ...troubleCases(troubles)]), { cases: labCases, usesUpLab: true }],
+    series: [
+      ...apart([healthyCase(recipe), ...troubleCases(troubles), ...operationCases(own)]),
+      { cases: labCases, usesUpLab: true },
+    ],
   });
 
 const apart = (cases: readonly Case[]): readonly Series[] => cases.map((one) => ({ cases: [one] }));

@@ -2,7 +2,17 @@ import type { RecipeTestResult } from '../../../shared/model/recipe-folder.ts';
 import { printable } from '../../../shared/text/printable.ts';
 
 /** The groups of cases, in the order of a report. */
-export const groups = ['file', 'status', 'canary', 'verdict', 'troubles', 'data', 'members', 'lab'] as const;
+export const groups = [
+  'file',
+  'status',
+  'canary',
+  'verdict',
+  'troubles',
+  'data',
+  'members',
+  'operations',
+  'lab',
+] as const;
 
 /** One claim, and what became of it. */
 export interface Check {

@@ -29,10 +29,18 @@ export async function performAction(
       await Promise.all(nodes.map((node) => client.call('node.act', { lab, node, action: action.action })));
       return;
     }
+    case 'disk': {
+      const nodes = action.node === null ? await nodesOf(client, lab) : [action.node];
+      return done(
+        await client.call('disk.break', { lab, nodes: [...nodes], fault: action.fault, force: action.force }),
+      );
+    }
     case 'add-member':
       return done(await client.call('member.add', { lab }));
     case 'remove-member':
       return done(await client.call('member.remove', { lab, node: action.node, force: action.force }));
+    case 'replace-member':
+      return done(await client.call('member.replace', { lab, node: action.node, force: action.force }));
     case 'do': {
       const { id, node, settings } = action;
       return done(await client.call('lab.action', { lab, action: id, settings, ...(node === null ? {} : { node }) }));

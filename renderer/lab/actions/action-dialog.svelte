@@ -21,6 +21,7 @@
   import { valuesOf } from './choices.ts';
   import Forecast from './forecast.svelte';
   import type { RequestedAction, ActionTasks } from './action-tasks.svelte.ts';
+  import { Caution } from './caution.svelte.ts';
 
   interface Props {
     asked: RequestedAction;
@@ -43,7 +44,7 @@
       untrack(() => asked.settings),
     ),
   );
-  let node = $state(untrack(() => asked.node ?? nodes[0] ?? ''));
+  let node = $state(untrack(() => asked.node ?? (action.forAll === undefined ? nodes[0] : '') ?? ''));
   let error = $state.raw<WireError | null>(null);
   let busy = $state(false);
   let form = $state<HTMLFormElement | null>(null);
@@ -53,6 +54,7 @@
   const errorText = $derived(error === null ? '' : inTitles(error.message, titlesOf(action.parameters)));
   const errorAt = (key: string) => (wrong === key ? errorText : undefined);
   const fixAt = (key: string) => (wrong === key ? error?.fix : undefined);
+  const isForAll = $derived(action.forAll !== undefined && node === '');
   const isForced = $derived(String(values['force']) === 'true');
   const forecast = $derived.by(() => {
     const [{ promotes }, { live }] = [action, lab];
@@ -66,6 +68,7 @@
   /** Force only changes something if the node is compared with another. */
   const parameters = $derived(
     action.parameters.flatMap((one) => {
+      if (isForAll && one.key !== 'force') return [];
       if (one.key !== 'force' || forecast === null || asked.settings['force'] !== undefined) return [one];
       if (forecast.compared.length > 0)
         return [{ ...one, help: words.forceOver(node, listed(forecast.compared, 'or')) }];
@@ -76,12 +79,18 @@
   const usualLoss = $derived(forecast !== null && action.promotes?.ends.length !== 0 ? undefined : action.loses);
   /** A refusal has counted the writes of its own node. */
   const loses = $derived(isForced && asked.refusal !== '' && node === (asked.node ?? node) ? asked.refusal : usualLoss);
+  const caution = new Caution(lab, action);
+  $effect(() => caution.follow(isForAll ? null : node, filledIn(values, action.parameters)));
   const asksNothing = $derived(action.parameters.length === 0 && action.on === 'lab');
 
   async function start(): Promise<void> {
     busy = true;
     try {
-      await tasks.start(action, action.on === 'node' ? node : null, filledIn(values, action.parameters));
+      await tasks.start(
+        action,
+        action.on === 'node' && !isForAll ? node : null,
+        filledIn(values, isForAll ? parameters : action.parameters),
+      );
     } catch (thrown) {
       error = toWireError(thrown);
       await tick();
@@ -90,7 +99,8 @@
     busy = false;
   }
 
-  const go = $derived(isForced ? words.forced(menuTitle(action, node)) : menuTitle(action, node));
+  const plainGo = $derived(isForAll ? actionTitle(action, words.allNodes) : menuTitle(action, node));
+  const go = $derived(isForced ? words.forced(plainGo) : plainGo);
 
   function answer(chosen: 'yes' | 'no' | 'instead'): void {
     if (chosen === 'yes') return void start();
@@ -107,7 +117,7 @@
 
 <Dialog
   open
-  title={actionTitle(action, asked.node === null ? null : node, ' · ')}
+  title={actionTitle(action, isForAll ? words.allNodes : asked.node === null ? null : node, ' · ')}
   lead={forecast?.lead ?? action.help}
   width={action.parameters.some((one) => one.type === 'text' && one.lines) ? 640 : second === null ? 520 : 640}
   onClose={() => tasks.close()}
@@ -128,9 +138,15 @@
     {#if split !== null}<Notice kind="danger" title={words.split} text={split} />{/if}
     {#if forecast !== null}<Forecast {forecast} also={action.promotes?.also} />{/if}
     {#if action.on === 'node'}
-      <Field title={words.node} help={action.whichNode ?? ''} error={errorAt('node')} fix={fixAt('node')}>
+      <Field
+        title={words.node}
+        help={(isForAll ? action.forAll : action.whichNode) ?? ''}
+        error={errorAt('node')}
+        fix={fixAt('node')}
+      >
         {#snippet control({ id, describedBy, invalid })}
           <select {id} class="all" bind:value={node} aria-describedby={describedBy} aria-invalid={invalid}>
+            {#if action.forAll !== undefined}<option value="">{words.allNodes}</option>{/if}
             {#each nodes as name (name)}<option value={name}>{name}</option>{/each}
           </select>
         {/snippet}
@@ -146,6 +162,7 @@
         onValue={(value) => set(parameter.key, value)}
       />
     {/each}
+    {#if caution.text !== null}<Notice kind="warn" title={words.caution} text={caution.text} />{/if}
     {#if loses !== undefined}<Notice kind={isForced ? 'danger' : 'warn'} title={words.loses} text={loses} />{/if}
     {#if error !== null && wrong === null}
       <Notice kind="danger" urgent title={words.notStarted} text="{errorText} {error.fix ?? ''}" />

@@ -75,7 +75,7 @@ export class ActionTasks {
       ...(node === null ? {} : { node }),
       ...(Object.keys(settings).length === 0 ? {} : { settings }),
     });
-    this.shell.follow(name, runId, 'action');
+    this.shell.follow(name, runId, node === null && action.forAll !== undefined ? 'experiment' : 'action');
     this.#asked = null;
   }
 
@@ -100,13 +100,18 @@ export class ActionTasks {
   #offered(node: string | null): readonly ActionInfo[] {
     if (this.lab.live?.runId !== null) return [];
     const on = node === null ? 'lab' : 'node';
-    return this.#actions.filter((action) => action.on === on && this.#possible.has(action.id, node));
+    const isForAll = ({ forAll }: ActionInfo) => node === null && forAll !== undefined;
+    return this.#actions.filter(
+      (action) => isForAll(action) || (action.on === on && this.#possible.has(action.id, node)),
+    );
   }
 
   #lines(node: string | null): readonly MenuEntry[] {
     const line = (action: ActionInfo): MenuItem => ({
       id: `action ${action.id}`,
-      title: words.asks(menuTitle(action, node)),
+      title: words.asks(
+        node === null && action.on === 'node' ? actionTitle(action, words.allNodes) : menuTitle(action, node),
+      ),
       run: () => this.ask(action, node),
     });
     return groupsOf(this.#offered(node)).flatMap(({ title, actions, folded }): readonly MenuEntry[] =>

@@ -82,6 +82,7 @@ export class RepairTasks {
     } else if (remedy.do === 'type') this.#type(remedy.command, remedy.node);
     else if (remedy.do === 'add-member') await tasks.askToAddMember();
     else if (remedy.do === 'remove-member') await tasks.removeMember(remedy.node, remedy.force);
+    else if (remedy.do === 'replace-member') await tasks.replaceMember(remedy.node, remedy.force);
     else if ('nodes' in remedy) for (const node of remedy.nodes) await tasks.act(node, remedy.do);
   }
 

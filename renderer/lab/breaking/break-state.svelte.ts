@@ -1,5 +1,8 @@
 import type { LucideIcon } from '@lucide/svelte';
 import Activity from '@lucide/svelte/icons/activity';
+import Eraser from '@lucide/svelte/icons/eraser';
+import HardDrive from '@lucide/svelte/icons/hard-drive';
+import PowerOff from '@lucide/svelte/icons/power-off';
 import Focus from '@lucide/svelte/icons/focus';
 import OctagonX from '@lucide/svelte/icons/octagon-x';
 import Pause from '@lucide/svelte/icons/pause';
@@ -18,6 +21,7 @@ import { labWords } from '../words.ts';
 import { breaking, forecast, leadersOf } from './expect.ts';
 import type { NodeTasks } from './node-tasks.svelte.ts';
 import { isolationOutlook, lossOutlook, type Outlook } from './outlook.ts';
+import type { DiskTasks, DiskWay } from './disk-tasks.svelte.ts';
 
 const words = labWords.break;
 
@@ -52,6 +56,7 @@ export class BreakState {
     private readonly tasks: NodeTasks,
     private readonly drills: DrillTasks,
     private readonly links: LinkTasks,
+    private readonly disks: DiskTasks,
   ) {}
 
   get isOpen(): boolean {
@@ -110,7 +115,7 @@ export class BreakState {
       };
     });
     return {
-      node: ways.filter(({ id }) => id !== 'cut'),
+      node: [...ways.filter(({ id }) => id !== 'cut'), ...this.#diskRows(view, node, outlook)],
       links: [...ways.filter(({ id }) => id === 'cut'), ...this.#linkRows(view, node)],
     };
   }
@@ -120,6 +125,35 @@ export class BreakState {
     return [
       ...breaking.filter((action) => allowed.includes(action)),
       ...(this.drills.can('process', node.name) ? (['process'] as const) : []),
+    ];
+  }
+
+  #diskRows(view: LabView, node: NodeView, lost: Outlook): readonly BreakRow[] {
+    const { disks } = this;
+    const ways = disks.waysOf(view, node);
+    const more = disks.needsSetting ? [words.disk.needsSetting] : [];
+    const run = (way: DiskWay) => () => void disks.ask(node.name, way);
+    const row = (way: 'power' | 'wipe', icon: LucideIcon): BreakRow => ({
+      id: way,
+      title: words.asks(words.disk.titles[way]),
+      icon,
+      outlook: lost,
+      details: () => [words.disk.means[way], ...(way === 'power' ? forecast(view, [node.name], false) : more)],
+      run: run(way),
+    });
+    const lasting = ways.filter((way) => way !== 'power' && way !== 'wipe');
+    const bad: BreakRow = {
+      id: 'disk',
+      title: words.disk.item,
+      icon: HardDrive,
+      outlook: { text: words.disk.kinds },
+      details: () => [words.disk.effects, words.disk.lasts],
+      items: lasting.map((way) => ({ id: way, title: words.asks(words.disk.titles[way]), run: run(way) })),
+    };
+    return [
+      ...(ways.includes('power') ? [row('power', PowerOff)] : []),
+      ...(ways.includes('wipe') ? [row('wipe', Eraser)] : []),
+      ...(lasting.length > 0 ? [bad] : []),
     ];
   }
 

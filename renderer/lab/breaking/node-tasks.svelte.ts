@@ -4,6 +4,7 @@ import OctagonX from '@lucide/svelte/icons/octagon-x';
 import Pause from '@lucide/svelte/icons/pause';
 import Plug from '@lucide/svelte/icons/plug';
 import Radar from '@lucide/svelte/icons/radar';
+import Replace from '@lucide/svelte/icons/replace';
 import RotateCw from '@lucide/svelte/icons/rotate-cw';
 import Square from '@lucide/svelte/icons/square';
 import SquareTerminal from '@lucide/svelte/icons/square-terminal';
@@ -134,6 +135,23 @@ export class NodeTasks {
     if (started !== undefined) this.shell.follow(this.lab.name, started.runId);
   }
 
+  async replaceMember(node: string, force = false): Promise<void> {
+    const { name: lab, live } = this.lab;
+    const isThere = live?.nodes.some(({ name, state }) => name === node && state !== 'gone') === true;
+    const agreed = await this.shell.questions.ask({
+      title: words.replace(node),
+      lead: words.replaceLead(node),
+      ...(isThere ? { facts: [[words.removes, words.container(lab, node)]] } : {}),
+      ...(force ? { note: words.forced(node) } : {}),
+      keep: words.cancel,
+      go: words.replaceGo(node),
+      danger: true,
+    });
+    if (!agreed) return;
+    const started = await this.shell.attempt(this.shell.callApproved('member.replace', { lab, node, force }));
+    if (started !== undefined) this.shell.follow(lab, started.runId);
+  }
+
   /** A short title for a button next to the node's name, e.g. `Reconnect`. */
   shortTitle(node: string, action: NodeAction): string {
     return this.#marked(words.titles[action], node, action);
@@ -167,15 +185,21 @@ export class NodeTasks {
     };
   }
 
-  #removeItem({ name: node, auxiliary }: NodeView): readonly MenuItem[] {
+  #memberItems({ name: node, auxiliary }: NodeView): readonly MenuItem[] {
     if (this.lab.recipe?.canResize !== true || auxiliary !== undefined) return [];
     return [
+      {
+        id: 'replace',
+        title: words.replaceItem,
+        icon: Replace,
+        separator: true,
+        run: () => void this.replaceMember(node),
+      },
       {
         id: 'remove',
         title: words.removeItem,
         icon: UserMinus,
         danger: true,
-        separator: true,
         run: () => void this.removeMember(node),
       },
     ];
@@ -208,7 +232,7 @@ export class NodeTasks {
       ...(seen.state === 'running' ? [upload] : []),
       ...this.#recipeItem(seen),
       ...changes.map((item, index) => ({ ...item, separator: index === 0 })),
-      ...this.#removeItem(seen),
+      ...this.#memberItems(seen),
     ];
   }
 
@@ -223,7 +247,10 @@ export class NodeTasks {
     return [
       ...this.#bringBackItem(node),
       ...actions,
-      ...this.#removeItem(seen).map((item) => ({ ...item, title: labWords.lab.columns.removeOf(node) })),
+      ...this.#memberItems(seen).map((item) => ({
+        ...item,
+        title: item.id === 'remove' ? labWords.lab.columns.removeOf(node) : words.asks(words.replaceGo(node)),
+      })),
     ];
   }
 }

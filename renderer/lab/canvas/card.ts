@@ -2,6 +2,7 @@ import { hasVotes, type Replica } from '../../../shared/model/database.ts';
 import type { LabView, NodeView } from '../../../shared/model/lab.ts';
 import { isOutside } from '../../../shared/model/members.ts';
 import { listed } from '../../../shared/text/sentences.ts';
+import { versionWords } from '../../../shared/text/version-words.ts';
 import { beliefs } from '../side/beliefs.ts';
 import { clockTime } from '../../lib/format.ts';
 import { labWords } from '../words.ts';
@@ -228,7 +229,7 @@ function cardOf(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit
           ? ''
           : `last seen ${clockTime(seen)}`
         : node.services.join(' · '),
-    footerEnd: ended && node.exitCode !== null ? `exit ${String(node.exitCode)}` : '',
+    footerEnd: ended && node.exitCode !== null ? `exit ${String(node.exitCode)}` : shortVersion(node),
     label: [
       node.name,
       ...(node.host === undefined ? [] : [`on ${node.host}`]),
@@ -238,4 +239,9 @@ function cardOf(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit
       ...(holds === null ? [] : [holds.label]),
     ].join(', '),
   };
+}
+
+/** A card has no room for the version of each program. The side panel has them. */
+function shortVersion(node: NodeView): string {
+  return new Set(Object.values(node.versions ?? {})).size > 1 ? 'mixed versions' : versionWords(node);
 }

@@ -1,5 +1,6 @@
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import type { LabView, MemberView, NodeView } from '../../../shared/model/lab.ts';
+import { versionWords } from '../../../shared/text/version-words.ts';
 import type { Card } from '../canvas/card.ts';
 import { networkService } from '../canvas/logical/services.ts';
 import { labWords } from '../words.ts';
@@ -72,8 +73,10 @@ export function containerFacts(
   const { facts } = words;
   const addresses = node.addresses.map((one) => (one.connected ? one.address : facts.cutAddress(one.address)));
   const limit = node.memoryLimitMiB;
+  const version = versionWords(node);
   return {
     main: [
+      ...(version === '' ? [] : [{ name: facts.version, value: version }]),
       { name: facts.addresses, value: addresses.join(', ') || facts.none },
       ...(node.usage === null
         ? [{ name: facts.memory, value: facts.atMost(limit) }]

@@ -18,6 +18,8 @@ export const actionWords = {
     forceOver: (node: string, others: string) =>
       `Without it, the promotion is refused if ${node} lacks writes of ${others}.`,
     cancel: 'Cancel',
+    allNodes: 'all nodes',
+    caution: 'Before you go on',
     notStarted: 'Not started',
     close: 'Close the steps',
   },

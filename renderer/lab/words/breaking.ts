@@ -30,6 +30,39 @@ export const breakWords = {
     link: 'Slow or lossy link to',
     linkKinds: 'Delay, loss, rate or one port',
     linkMeans: 'Degrades or cuts the link to one other node. The next step has its forecast',
+    disk: {
+      item: 'Bad disk',
+      kinds: 'Slow, full or failing',
+      effects:
+        'A slow disk delays its commits. On a full or failing one, a write of its server fails, so the headline no longer counts on it',
+      needsSetting:
+        'A slow, full or failing disk, and a power failure, need a lab that was deployed with Faults of disks',
+      lasts: 'The fault lasts until you heal the lab, also after a restart of the node',
+      titles: {
+        power: 'Cut the power',
+        slow: 'Slow: 300 ms for each sync',
+        stall: 'Stalled: 3 s for each sync',
+        full: 'Full',
+        errors: 'I/O errors',
+        wipe: 'Wipe the data',
+      },
+      does: {
+        power: (node: string) => `Cut the power of ${node}`,
+        slow: (node: string) => `Slow the disk of ${node}`,
+        stall: (node: string) => `Stall the disk of ${node}`,
+        full: (node: string) => `Fill the disk of ${node}`,
+        errors: (node: string) => `Let the disk of ${node} fail`,
+        wipe: (node: string) => `Wipe the data of ${node}`,
+      },
+      means: {
+        power: 'SIGKILL, and the servers lose what they have not synced',
+        slow: 'Each sync of the servers takes 300 ms longer',
+        stall: 'Each sync of the servers takes 3 s longer',
+        full: 'No file of the servers can grow. Your own disk is not filled',
+        errors: 'Each sync of the servers fails with an I/O error',
+        wipe: 'The data of the servers is erased, and the node restarts. Refused if no other node has it',
+      },
+    },
     otherNode: (node: string) => `Node to break: ${node}`,
     outlook: {
       unknown: 'Not known now',
@@ -89,6 +122,11 @@ export const breakWords = {
     removeGo: (node: string) => `Remove ${node}`,
     shell: 'Shell',
     logs: 'Logs',
+    replace: (node: string) => `Replace ${node}?`,
+    replaceLead: (node: string) =>
+      `${node} leaves the cluster. An empty node with its name and addresses joins, and copies the data from the others.`,
+    replaceGo: (node: string) => `Replace ${node}`,
+    replaceItem: 'Replace…',
     removeItem: 'Remove from the cluster…',
 
     keeps: (databases: number, left: number, voters: number, elects: boolean) =>

@@ -97,6 +97,7 @@ export const sideWords = {
       none: 'none',
       memory: 'Memory',
       cpu: 'CPU',
+      version: 'Version',
       lastExit: 'Last exit',
       container: 'Container',
       engineId: 'Engine ID',

@@ -121,6 +121,7 @@ export const walkthroughWords = {
     action: {
       allNodes: 'all nodes',
       add: 'Add a node',
+      replace: (node: string, force: boolean) => `Replace ${node}${force ? ' by force' : ''}`,
       remove: (node: string, force: boolean) => `Remove ${node} from the cluster${force ? ' by force' : ''}`,
       do: (title: string, details: readonly string[]) =>
         details.length === 0 ? title : `${title} (${details.join(', ')})`,
@@ -130,7 +131,7 @@ export const walkthroughWords = {
         return `${drillVerbs[fault]} ${article}${named} and measure the failover`;
       },
       link: linksTitle,
-      heal: 'Heal all links',
+      heal: 'Heal all links and disks',
       experiment: (source: { readonly shipped: string } | { readonly seed: number }) =>
         'seed' in source ? `Run random faults from the seed ${source.seed}` : `Run the experiment ${source.shipped}`,
       capture: (place: string) => `Capture packets ${place}`,
@@ -138,13 +139,15 @@ export const walkthroughWords = {
     },
     actionLead: {
       node: 'This affects every node of the lab.',
+      disk: 'Only the data of the lab is affected, never the disk of this computer.',
       'add-member': 'A new node joins the cluster.',
       'remove-member': 'The node leaves the cluster, and its data is removed.',
+      'replace-member': 'The node and its data are removed, and an empty one with its name joins.',
       do: 'This is an action of the recipe.',
       drill: 'A test client keeps writing, and Quorate measures how long its writes stop.',
       link: 'The fault lasts until the link is repaired or healed.',
       partition: 'The nodes keep running, but packets between the sides are dropped.',
-      heal: 'All faults of links end.',
+      heal: 'All faults of links and disks end.',
       experiment:
         'A client on every node writes while the faults run. Afterwards, the faults are ended and the rows removed.',
       capture: 'This replaces the last capture of the lab.',

@@ -16,6 +16,7 @@ RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d \
 
 # with ../ovn/shell
 COPY root/ shell/ /
+COPY older/ /usr/local/sbin/
 
 # Modes are set here because a build context may come from a file system without them.
 RUN chmod 0755 /usr/local/*bin/*

@@ -14,6 +14,8 @@ RUN apt-get update \
 
 # with ../ovn/shell
 COPY root/ shell/ /
+# with ../../recipes/patroni/data
+COPY data/ /usr/local/bin/
 
 # Modes are set here because a build context may come from a file system without them.
 # Nodes have no privilege to ignore file modes. So that root can still change the settings, it is in the group postgres, which may write them.

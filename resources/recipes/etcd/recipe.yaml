@@ -34,6 +34,7 @@ databases:
     service: etcd
     ports: { peers: 2380, clients: 2379 }
     data: /var/lib/etcd
+    writtenBy: etcd
     forwardsWrites: true
     words: { id: Member ID }
     status: |
@@ -71,7 +72,7 @@ databases:
         | ([$s.errors[]? | capture("alarm:(?<name>\\w+)").name] | unique | join(" and ")) as $alarms | {
         role: (if $s.isLearner then "learner" elif $s.leader == null then "candidate"
                elif $s.leader == $s.header.member_id then "leader" else "follower" end),
-        id: $s.header.member_id, cluster: $s.header.cluster_id, leader: $s.leader,
+        version: $s.version, id: $s.header.member_id, cluster: $s.header.cluster_id, leader: $s.leader,
         term: ($s.raftTerm | tonumber? // null), index: ($s.raftAppliedIndex | tonumber? // null),
         members: [$members[] | {id: (.id | tostring), address: .peerURLs[0], votes: (.isLearner | not)}],
         outage: (if $alarms != "" then "etcd has raised the alarm \($alarms)"
@@ -176,6 +177,65 @@ actions:
           [[ $said == *compacted* ]]
       - { title: Shrink the files, on: all, run: etcdctl --command-timeout=50s defrag }
       - { title: Clear the alarm, run: etcdctl alarm disarm }
+
+# etcd can be upgraded in any order, one member at a time. The cluster keeps the older protocol until all have the newer version.
+upgrade:
+  from: '3.4'
+  to: '3.5'
+  install: dpkg --install /var/cache/upgrade/*.deb
+  steps:
+    - { title: Restart etcd, run: systemctl restart etcd }
+
+recoverQuorum:
+  log: { folder: /var/lib/etcd/member/wal, lastWrite: last-write "$file" }
+  steps:
+    # With the option in its file, every later start would throw the other members out again.
+    - title: Start etcd once as a new cluster
+      timeout: 120
+      run: |
+        systemctl stop etcd
+        etcd --config-file <(grep -v ^force-new-cluster /etc/etcd.yaml; echo 'force-new-cluster: true') &>/var/log/etcd-recovery.log &
+        trap 'kill $! 2>/dev/null && wait $! || true; systemctl start etcd' EXIT
+        until etcdctl --command-timeout=1s endpoint health 2>/dev/null; do
+          kill -0 $! 2>/dev/null || { tail -n 3 /var/log/etcd-recovery.log >&2; exit 1; }
+          sleep 0.2
+        done
+
+data:
+  save: etcdctl --command-timeout=300s snapshot save "$file" 2>&1 | tail -n 1
+  # Only a server can tell whether it starts from a snapshot, and how many keys that has.
+  check: |
+    refuse() { echo "$*" >&2; exit 1; }
+    size=$(stat -c %s "$file")
+    [ "$(od -An -tx4 -j16 -N4 "$file" 2>/dev/null)" = ' ed0cdaed' ] || refuse 'it is not a snapshot of etcd'
+    [ $((size % 512)) = 32 ] || refuse 'it does not end with a checksum, so it is truncated, or not from "etcdctl snapshot save"'
+    [ "$size" -lt $((quota * 1024 * 1024)) ] || refuse "it is larger than the quota of this lab. Deploy one with --set quota=$((size / 524288 + 1))"
+    said=$(etcdctl snapshot restore "$file" --data-dir "$file.etcd" 2>&1) || refuse "it is damaged: ${said##*Error: }"
+    (cd "${file%/*}" && exec etcd --data-dir "$file.etcd" --listen-peer-urls unix://peer:0 --listen-client-urls unix://client:0 \
+      --advertise-client-urls unix://client:0 --heartbeat-interval 10 --election-timeout 100 &>log) &
+    trap 'kill -KILL $! 2>/dev/null || true' EXIT
+    count() { etcdctl "$@" get --prefix '' --keys-only --limit 1 -w json | jq '.count // 0'; }
+    until [ -S "${file%/*}/client:0" ]; do kill -0 $! 2>/dev/null || refuse "etcd does not start from it: $(tail -n 1 "${file%/*}/log")"; sleep 0.1; done
+    keys=$(cd "${file%/*}" && count --endpoints unix://client:0 --command-timeout 30s 2>&1) || refuse "its keys cannot be read: ${keys##*Error: }"
+    echo "format snapshot"
+    echo "has $keys keys"
+    echo "replaces $(count) keys"
+    echo "left-out Its members: The lab keeps its own."
+  load: |
+    list=
+    for member in $members; do list+=",${member%=*}=http://${member#*=}:2380"; done
+    rm -rf /var/lib/etcd.part /var/lib/etcd.new
+    etcdctl snapshot restore "$file" --data-dir /var/lib/etcd.part --name "$node" --initial-advertise-peer-urls "http://$address:2380" \
+      --initial-cluster "${list#,}" --initial-cluster-token "$lab-$loadId" 2>&1 | tail -n 1
+    mv /var/lib/etcd.part /var/lib/etcd.new
+  switch:
+    - { title: Stop etcd, on: all, run: '[ ! -d /var/lib/etcd.new/member ] || systemctl stop etcd' }
+    - title: Put the restored data in place
+      on: all
+      run: |
+        if [ -d /var/lib/etcd.new/member ]; then rm -rf /var/lib/etcd/member && mv /var/lib/etcd.new/member /var/lib/etcd/; fi
+        rm -rf /var/lib/etcd.new
+    - { title: Start etcd, on: all, run: systemctl start etcd }
 
 canary:
   failover: 15
@@ -286,7 +346,7 @@ troubles:
           for wal in /var/lib/etcd/member/wal/*.wal; do printf damaged | dd of="$wal" bs=1 seek=40 conv=notrunc; done
           systemctl start etcd
     about: follower
-    says: [keeps crashing, member remove]
+    says: [keeps crashing, member replace]
     expect: 0
   founder-wiped:
     title: The first member has lost its data, and was set up again with a new token

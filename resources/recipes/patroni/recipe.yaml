@@ -53,6 +53,7 @@ databases:
     kill: pkill -KILL -F /var/lib/postgresql/data/postmaster.pid
     ports: 5432
     data: /var/lib/postgresql/data
+    writtenBy: /usr/lib/postgresql/17/bin/postgres
     words: { leader: primary, follower: standby, term: timeline }
     # Before it promotes, a standby asks the others for their positions.
     promotedBy: { title: Patroni, needs: etcd, choosesNewest: true }
@@ -136,6 +137,8 @@ databases:
     kind: majority
     label: Raft
     ports: { peers: 2380, clients: 2379 }
+    data: /var/lib/etcd
+    writtenBy: etcd
     forwardsWrites: true
     words: { id: Member ID }
     status: |
@@ -452,6 +455,36 @@ actions:
           echo "$said"
           [[ $said == *Success* ]]
       - *streams
+
+recoverQuorum:
+  steps:
+    # With the option in its file, every later start would throw the other members out again.
+    - title: Start etcd once as a new cluster
+      timeout: 120
+      run: |
+        systemctl stop etcd
+        etcd --config-file <(grep -v ^force-new-cluster /etc/etcd.yaml; echo 'force-new-cluster: true') &>/var/log/etcd-recovery.log &
+        trap 'kill $! 2>/dev/null && wait $! || true; systemctl start etcd' EXIT
+        until etcdctl --command-timeout=1s endpoint health 2>/dev/null; do
+          kill -0 $! 2>/dev/null || { tail -n 3 /var/log/etcd-recovery.log >&2; exit 1; }
+          sleep 0.2
+        done
+    # Patroni would wait for the lock to expire, and promote no standby that was behind or not synchronous.
+    - title: Remove what etcd says about the lost nodes
+      retry: true
+      run: |
+        for key in leader sync status failsafe; do etcdctl del "/service/lab/$key"; done
+        for key in $(etcdctl get --prefix --keys-only /service/lab/members/); do [ "$key" = "/service/lab/members/$node" ] || etcdctl del "$key"; done
+    - title: Let Patroni use only this etcd
+      run: |
+        sed -i "s/^etcd3:.*/etcd3: { hosts: \"$address:2379\" }/" /etc/patroni/config.yml
+        if systemctl -q is-active patroni; then systemctl kill --signal=KILL patroni; fi
+        systemctl enable --now patroni
+
+data:
+  save: pg-data save "$file"
+  check: pg-data check "$file" postgres
+  load: pg-data load "$file" postgres
 
 # libpq finds the primary among the addresses. Each dead one costs a second, so in a fixed order two of them would stop all writes.
 canary:

@@ -4,6 +4,12 @@ RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends valkey-server valkey-sentinel inotify-tools \
  && apt-get clean && rm -rf /var/lib/apt/lists/* /etc/valkey /var/lib/valkey \
  && mkdir /etc/valkey /var/lib/valkey
-COPY ask-valkey primary-address run-valkey /usr/local/bin/
+COPY ask-valkey primary-address run-valkey valkey-data /usr/local/bin/
 COPY password.bash /usr/local/lib/
 ENV BASH_ENV=/usr/local/lib/password.bash
+ARG VERSION=current
+# With these overrides, the packages give no file to the user valkey, which root could not do in a node.
+RUN [ "$VERSION" = current ] || { \
+      for path in /etc/valkey /var/lib/valkey /var/log/valkey; do dpkg-statoverride --force-all --update --add root root 755 $path; done \
+   && for name in valkey sentinel; do dpkg-statoverride --force-all --add root root 644 /etc/valkey/$name.conf; done \
+   && older-packages bookworm-backports valkey-server valkey-sentinel valkey-tools && rm -f /etc/valkey/*; }

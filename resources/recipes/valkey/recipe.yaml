@@ -49,6 +49,7 @@ databases:
     service: valkey
     ports: 6379
     data: /var/lib/valkey
+    writtenBy: valkey-server
     promotedBy: { title: Sentinel, needs: sentinel }
     indexCounts: bytes
     onDisk:
@@ -61,7 +62,7 @@ databases:
     unreplicated: |
       [[ $(ask-valkey 6379 'INFO replication') != *slave_read_only:0* ]] || echo 'what clients have written to this writable replica'
     status: |
-      if ! server=$(ask-valkey 6379 'INFO replication' 'CONFIG GET min-replicas-to-write min-replicas-max-lag maxmemory' \
+      if ! server=$(ask-valkey 6379 'INFO server replication' 'CONFIG GET min-replicas-to-write min-replicas-max-lag maxmemory' \
         'ACL DRYRUN default SET key value' 'ACL DRYRUN default SLAVEOF NO ONE'); then
         systemctl -q is-enabled valkey || exec echo '{"role":"none"}'
         systemctl -q is-active valkey || exec echo '{"role":"stopped"}'
@@ -79,7 +80,7 @@ databases:
       exec jq -Rsc --argjson known $known --arg denied "$denied" 'split("\r\n") | ([.[] | split(":") | select(length == 2) | {(.[0]): .[1]}] | add) as $info |
         if $info.role == null then error(.[0]) end |
         def setting($name): .[index($name) + 2] | tonumber;
-        {needsFollowers: (if setting("min-replicas-max-lag") == 0 then 0 else setting("min-replicas-to-write") end), index: ($info.master_repl_offset | tonumber)} +
+        {version: $info.valkey_version, needsFollowers: (if setting("min-replicas-max-lag") == 0 then 0 else setting("min-replicas-to-write") end), index: ($info.master_repl_offset | tonumber)} +
         if $info.role == "master" then {role: "leader"}
         else {role: "follower", leader: $info.master_host, connected: ($info.master_link_status == "up"), facts: {Priority: $info.slave_priority},
           outage: (if $info.maxmemory_policy == "noeviction" and ($info.used_memory | tonumber) > setting("maxmemory") then "it has more data than its maxmemory"
@@ -95,18 +96,18 @@ databases:
     withoutQuorum: freezes
     words: { follower: sentinel, term: epoch, id: Run ID }
     status: |
-      if ! reply=$(ask-valkey 26379 'SENTINEL MYID' 'INFO sentinel' 'SENTINEL PRIMARY lab' 'SENTINEL SENTINELS lab'); then
+      if ! reply=$(ask-valkey 26379 'SENTINEL MYID' 'INFO server sentinel' 'SENTINEL PRIMARY lab' 'SENTINEL SENTINELS lab'); then
         systemctl -q is-enabled sentinel || exec echo '{"role":"none"}'
         systemctl -q is-active sentinel || exec echo '{"role":"stopped"}'
         exit 1
       fi
       # The primary and each other Sentinel are a list of keys and values, each after a line with its length.
       # After a pause of 2 s, a Sentinel distrusts its clock for 30 s (TILT), and reports no primary as down.
-      exec jq -Rsc --arg address "$address" 'contains("sentinel_tilt:1") as $tilt | split("\r\n*") | map(split("\r\n")) | .[0][1] as $id |
+      exec jq -Rsc --arg address "$address" 'contains("sentinel_tilt:1") as $tilt | (split("valkey_version:")[1] // "" | split("\r")[0]) as $version | split("\r\n*") | map(split("\r\n")) | .[0][1] as $id |
         [.[1:][] | [range(2; length - 2; 4) as $at | {(.[$at]): .[$at + 2]}] | add | values] | .[0] as $primary | .[1:] as $others |
         ($primary["down-after-milliseconds"] | tonumber / 1000) as $wait | {
         role: (if $tilt or $wait > 60 then "candidate" else "follower" end), word: (if $tilt then "tilt" elif $wait > 60 then "too slow" else null end),
-        id: $id, term: ($primary["config-epoch"] | tonumber),
+        version: $version, id: $id, term: ($primary["config-epoch"] | tonumber),
         members: ([{id: $id, address: $address}] +
           [$others[] | {id: .runid, address: .ip, reachable: (.flags | contains("s_down") or contains("disconnected") | not)}]),
         needed: ([($primary.quorum | tonumber), (($others | length) + 1) / 2 + 1 | floor] | max),
@@ -162,13 +163,25 @@ join:
       systemctl enable --now valkey
   - *replicate
   - *sentinel
+  - title: Look whether a recovery has lowered the quorum
+    on: peer
+    run: '[ ! -e /etc/valkey/quorum-lowered ] || echo yes'
+    save: lowered
+  - title: Raise the quorum again, if so
+    on: all
+    retry: true
+    run: |
+      [ -n "$lowered" ] || exit 0
+      count=$(wc -w <<<"$addresses")
+      valkey-cli -e -p 26379 SENTINEL SET lab quorum $((count < quorum ? count : quorum))
+      if [ "$count" -lt "$quorum" ]; then touch /etc/valkey/quorum-lowered; else rm -f /etc/valkey/quorum-lowered; fi
 
 leave:
   # SENTINEL FAILOVER alone loses what the old primary acknowledges until it is told.
   - title: Refuse writes and hand over, if it is the primary
     run: &handOver |
       own=$(valkey-cli -e CONFIG GET replica-announce-ip | sed -n 2p) || exit 0
-      [ "$(primary-address $addresses)" = "$own" ] || exit 0
+      [[ $(primary-address $addresses) == "$own" && $addresses == *' '* ]] || exit 0
       within() { local end=$((SECONDS + $1)); until "${@:3}"; do [ $SECONDS -lt $end ] || { echo "$2" >&2; exit 1; }; sleep 0.2; done; }
       # Sentinel chooses by priority first, and also takes a replica that has never been connected.
       copied() {
@@ -265,6 +278,61 @@ actions:
         run: |
           valkey-cli -e CONFIG SET min-replicas-to-write "$count"
           valkey-cli -e CONFIG REWRITE
+
+upgrade:
+  from: '8.0'
+  to: '8.1'
+  leaderLast: Valkey documents the replicas first, since an older replica may not read what a newer primary sends.
+  install: dpkg --install --force-confold /var/cache/upgrade/*.deb
+  steps:
+    - { title: 'Refuse writes and hand over, if it is the primary', run: *handOver, timeout: 90 }
+    - { title: Restart Valkey, run: systemctl restart valkey }
+    - *replicate
+    - { title: Restart Sentinel, run: systemctl restart sentinel }
+
+recoverQuorum:
+  steps:
+    # SENTINEL FAILOVER asks no other Sentinel.
+    - title: Promote this node, unless it is the primary
+      retry: [INPROG, NOGOODSLAVE]
+      run: |
+        systemctl start valkey sentinel
+        [ "$(primary-address)" = "$address" ] || valkey-cli -e -p 26379 SENTINEL FAILOVER lab
+    - title: Wait for the end of the failover
+      retry: true
+      run: valkey-cli -e -p 26379 --json SENTINEL PRIMARY lab | jq -e --arg own "$address" '.ip == $own and .flags == "master"'
+    - title: Let Sentinel forget the others, and decide alone
+      run: |
+        touch /etc/valkey/quorum-lowered
+        valkey-cli -e -p 26379 SENTINEL SET lab quorum 1
+        valkey-cli -e -p 26379 SENTINEL RESET lab
+
+data:
+  save: valkey-cli -e --rdb "$file" 2>&1 | tail -n 1
+  check: |
+    refuse() { echo "$*" >&2; exit 1; }
+    magic=$(head -c 9 "$file" | tr -cd 'A-Z0-9')
+    [[ $magic =~ ^(REDIS|VALKEY)0*([0-9]+)$ ]] || refuse 'it is not an RDB file'
+    said=$(valkey-check-rdb "$file") || refuse "it is damaged, or too new: $(grep -A1 'RDB ERROR' <<<"$said" | tail -n 1)"
+    echo "format RDB ${BASH_REMATCH[2]}"
+    read=$(sed -n 's/^\[info\] \([0-9]*\) keys read/\1/p' <<<"$said") expired=$(sed -n 's/^\[info\] \([0-9]*\) already expired/\1/p' <<<"$said")
+    echo "has $((read - expired)) keys"
+    now=$(valkey-cli -e INFO keyspace memory | tr -d '\r')
+    awk -F '[=,]' '/^db/ { keys += $2 } END { print "replaces", keys + 0, "keys" }' <<<"$now"
+    # A second server reads the file, and each one holds the whole transaction beside its data.
+    used=$(sed -n "s/.*used-mem = '\([0-9]*\)'/\1/p" <<<"$said")
+    echo "memory $((30 + (2 * ${used:-0} + $(sed -n 's/^used_memory://p' <<<"$now")) / 1048576))"
+  load: |
+    cd "${file%/*}"
+    valkey-server --port 0 --unixsocket socket --dbfilename file --save '' --logfile log &
+    trap 'kill -KILL $! 2>/dev/null || :' EXIT
+    until [ "$(env -u REDISCLI_AUTH valkey-cli -s socket PING 2>/dev/null)" = PONG ]; do
+      kill -0 $! 2>/dev/null || { tail -n 1 log >&2; exit 1; }
+      sleep 0.1
+    done
+    valkey-data socket >commands
+    kill -KILL $!
+    said=$(valkey-cli --pipe --pipe-timeout 0 <commands 2>&1) || { grep -vm1 'All data' <<<"$said" >&2; exit 1; }
 
 # Without -e, valkey-cli ends with 0 after an error.
 canary:

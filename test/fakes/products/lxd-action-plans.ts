@@ -7,8 +7,11 @@ import type { Setting } from '../../../shared/model/request.ts';
 import type { FoundNode } from '../../../electron/engines/found.ts';
 import { ledger } from '../../../electron/steps/ledger.ts';
 import type { Step, StepOf } from '../../../electron/steps/step.ts';
-import type { ActionRequest, RecipeAction } from '../../../electron/recipes/recipe.ts';
+import type { ActionRequest } from '../../../electron/recipes/lab.ts';
+import type { RecipeAction } from '../../../electron/recipes/recipe.ts';
 import { lxdDialect, type Dialect } from '../../../electron/products/lxd/dialect.ts';
+import { upgradeAction } from '../../../electron/recipes/upgrade.ts';
+import { versionsOf } from '../../../electron/products/lxd/actions/upgrade.ts';
 import { lxdActions } from '../../../electron/products/lxd/actions/index.ts';
 
 /** How a node of the lab is: what it is in the database, or that it is dead. */
@@ -80,7 +83,7 @@ export const three: readonly NodeRole[] = ['leader', 'voter', 'voter'];
 
 /** @throws when there is no such action */
 export function actionOf(id: string, dialect: Dialect = lxdDialect): RecipeAction {
-  const action = lxdActions(dialect).find(({ info }) => info.id === id);
+  const action = [...lxdActions(dialect), upgradeAction(versionsOf(dialect))].find(({ info }) => info.id === id);
   if (action === undefined) throw new Error(`No action ${id}`);
   return action;
 }

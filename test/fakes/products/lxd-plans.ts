@@ -5,7 +5,8 @@ import type { Found, FoundNode } from '../../../electron/engines/found.ts';
 import { ledger } from '../../../electron/steps/ledger.ts';
 import type { Step } from '../../../electron/steps/step.ts';
 import { readRequest } from '../../../electron/requests/request.ts';
-import type { LabNow, Recipe } from '../../../electron/recipes/recipe.ts';
+import type { LabNow } from '../../../electron/recipes/lab.ts';
+import type { Recipe } from '../../../electron/recipes/recipe.ts';
 import { dqlite } from '../shared/traits.ts';
 
 export const subnets = { mgmt: '172.28.0' };

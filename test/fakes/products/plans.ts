@@ -5,7 +5,7 @@ import type { Found, FoundNode } from '../../../electron/engines/found.ts';
 import { ledger } from '../../../electron/steps/ledger.ts';
 import type { Step } from '../../../electron/steps/step.ts';
 import { recipes } from '../../../electron/products/index.ts';
-import type { Lab, LabNow } from '../../../electron/recipes/recipe.ts';
+import type { Lab, LabNow } from '../../../electron/recipes/lab.ts';
 import { replicationOf } from '../shared/traits.ts';
 
 export const subnets = { mgmt: '172.28.0', underlay: '172.28.1' };

@@ -9,7 +9,9 @@ import {
   placeOf,
   type NodeKind,
 } from '../../../electron/recipes/lab-objects.ts';
-import { defineRecipe, type ActionRequest, type RecipeAction } from '../../../electron/recipes/recipe.ts';
+import { defineRecipe } from '../../../electron/recipes/define-recipe.ts';
+import type { ActionRequest } from '../../../electron/recipes/lab.ts';
+import type { RecipeAction } from '../../../electron/recipes/recipe.ts';
 
 const info = (id: string, on: ActionInfo['on'], keys: readonly string[] = []): ActionInfo => ({
   id,

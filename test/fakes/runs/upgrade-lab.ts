@@ -12,7 +12,8 @@ import {
   placeOf,
   type NodeKind,
 } from '../../../electron/recipes/lab-objects.ts';
-import { defineRecipe, type RecipeAction } from '../../../electron/recipes/recipe.ts';
+import { defineRecipe } from '../../../electron/recipes/define-recipe.ts';
+import type { RecipeAction } from '../../../electron/recipes/recipe.ts';
 import { Runs } from '../../../electron/runs/runs.ts';
 
 const info: ActionInfo = { id: 'upgrade', title: 'Upgrade', help: '', group: '', on: 'node', parameters: [] };

@@ -1,10 +1,10 @@
 import type { ContainerInspectInfo } from 'dockerode';
-import * as v from 'valibot';
 import { sortedLinks } from '../../../../shared/links/change.ts';
 import { linksIn, networkWith } from '../../../../shared/links/reach.ts';
-import { linkInput, type LabLink } from '../../../../shared/model/link.ts';
+import type { LabLink } from '../../../../shared/model/link.ts';
 import type { Found, FoundNode } from '../../found.ts';
 import { label } from '../../labels.ts';
+import { lasting, readStoredLinks } from '../../link-program.ts';
 import type { DockerApi } from '../api.ts';
 import type { ListedSidecar } from './containers.ts';
 
@@ -24,12 +24,6 @@ export interface ContainerFacts extends Pick<ContainerInspectInfo, 'Created'> {
 }
 
 type NodeFacts = Pick<ContainerFacts, 'State'>;
-
-const storedLinks = v.pipe(
-  v.string(),
-  v.parseJson(),
-  v.array(v.object({ ...linkInput.entries, network: v.string(), until: v.optional(v.number()) })),
-);
 
 /** Whether it is a sidecar for faults. */
 export const hasLinks = ({ labels }: ListedSidecar): boolean => labels[label.links] !== undefined;
@@ -72,18 +66,14 @@ export async function readHeld(
   const read = async (sidecar: ListedSidecar) => {
     const found = nodes.find(({ lab, node }) => lab === sidecar.lab && node === sidecar.node);
     const [own, node] = await Promise.all([inspectContainer(api, sidecar.id), nodeFacts(api, found)]);
-    const links = v.safeParse(storedLinks, sidecar.labels[label.links]);
-    if (own === null || !links.success || !counts(own, node)) return [];
-    return [{ sidecar, image: own.Config.Image, links: links.output as LabLink[], createdAt: Date.parse(own.Created) }];
+    const links = readStoredLinks(sidecar.labels[label.links]);
+    if (own === null || links === null || !counts(own, node)) return [];
+    return [{ sidecar, image: own.Config.Image, links, createdAt: Date.parse(own.Created) }];
   };
   const all = (await Promise.all(sidecars.filter(hasLinks).map(read))).flat();
   const oldestFirst = all.toSorted((a, b) => a.createdAt - b.createdAt);
   return [...new Map(oldestFirst.map((held) => [`${held.sidecar.lab} ${held.sidecar.node}`, held])).values()];
 }
-
-/** The faults that have not ended. */
-export const lasting = (links: readonly LabLink[], now = Date.now()): readonly LabLink[] =>
-  links.filter(({ until = Infinity }) => until > now);
 
 /** A listing with the faults between its nodes in their networks. */
 export function withHeldLinks(found: Found, held: readonly Held[]): Found {

@@ -21,8 +21,8 @@ import {
   type ListedSidecar,
   type NamedSidecar,
 } from './containers.ts';
-import { hasLinks, lasting, readHeld } from './held-links.ts';
-import { untilReady } from './link-program.ts';
+import { hasLinks, readHeld } from './held-links.ts';
+import { lasting, untilReady } from '../../link-program.ts';
 import { heldBy, linksOf, plan, sidecarFor, type LabFaults, type Replacement } from './plan.ts';
 import { startSidecar } from './run.ts';
 
@@ -66,7 +66,7 @@ export class SidecarLinks implements EngineLinks {
     ]);
   };
 
-  readonly check: EngineLinks['check'] = (image) => checkKernel(this.api, this.kind, image);
+  readonly check: NonNullable<EngineLinks['check']> = (image) => checkKernel(this.api, this.kind, image);
 
   /** Starts a node, and gives its new network the faults that it had. */
   async startNode(id: string, start: () => Promise<void>, onCommand?: LinkWork['onCommand']): Promise<void> {

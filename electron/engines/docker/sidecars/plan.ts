@@ -1,11 +1,10 @@
-import { LabError } from '../../../../shared/errors.ts';
 import { sortedLinks } from '../../../../shared/links/change.ts';
 import type { LabLink } from '../../../../shared/model/link.ts';
 import type { Found, FoundNode } from '../../found.ts';
-import { label, labelledAddresses } from '../../labels.ts';
+import { label } from '../../labels.ts';
 import type { ListedSidecar, NamedSidecar } from './containers.ts';
-import { lasting, type Held } from './held-links.ts';
-import { holderOf, linkProgram, linksPurpose } from './link-program.ts';
+import type { Held } from './held-links.ts';
+import { holderOf, lasting, linkProgram, linksPurpose } from '../../link-program.ts';
 
 /** A lab with its faults. */
 export interface LabFaults extends Omit<Found, 'missing'> {
@@ -58,13 +57,6 @@ export function plan(
 
 /** The next sidecar of a node. @throws LabError 'input/invalid' if a peer has no address */
 export function sidecarFor(lab: LabFaults, node: FoundNode, links: readonly LabLink[], image: string): NamedSidecar {
-  const addressOf = (name: string, role: string) => {
-    const peer = lab.nodes.find((one) => one.node === name);
-    const network = lab.networks.find(({ labels }) => labels[label.role] === role);
-    const address = peer && labelledAddresses(peer.labels)[network?.name ?? ''];
-    if (address !== undefined) return address;
-    throw new LabError('input/invalid', `${name} has no address in the network ${role}.`, { field: 'network' });
-  };
   const numbers = lab.sidecars
     .filter((one) => one.node === node.node)
     .map(({ name }) => Number(/\d+$/.exec(name) ?? 0));
@@ -73,7 +65,7 @@ export function sidecarFor(lab: LabFaults, node: FoundNode, links: readonly LabL
     node,
     purpose: linksPurpose,
     image,
-    ...linkProgram(links, addressOf),
+    ...linkProgram(links, lab),
     labels: { [label.links]: JSON.stringify(links) },
     isApart: node.state !== 'running' && node.state !== 'paused',
     joinsByPath: lab.kind === 'podman' && node.state === 'paused',

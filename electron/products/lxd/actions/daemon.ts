@@ -1,5 +1,6 @@
 import type { NodeCommand } from '../../../steps/step.ts';
-import { nodeAction, type NodeActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
+import type { NodeActionRequest } from '../../../recipes/lab.ts';
+import { nodeAction, type RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { waitReady } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';

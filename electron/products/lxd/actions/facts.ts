@@ -5,7 +5,7 @@ import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../shared/model/quorum.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import type { NodeCommand, StepOf } from '../../../steps/step.ts';
-import type { ActionRequest } from '../../../recipes/recipe.ts';
+import type { ActionRequest } from '../../../recipes/lab.ts';
 import { admin } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { serving, withBlocked } from '../members.ts';

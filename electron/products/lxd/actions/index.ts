@@ -11,7 +11,6 @@ import { leftoverActions } from './leftover.ts';
 import { recoverAction } from './recover.ts';
 import { roleActions } from './roles.ts';
 import { settingActions } from './settings.ts';
-import { upgradeAction } from './upgrade.ts';
 import { volumeActions } from './volumes.ts';
 
 /** The tasks in LXD's documentation on clustering. Menus use this order, so each group must be in one place. */
@@ -27,7 +26,6 @@ export const lxdActions = (dialect: Dialect): readonly RecipeAction[] => [
   ...certificateActions(dialect),
   addressAction(dialect),
   ...needing('dqlite', leftoverActions(dialect)),
-  upgradeAction(dialect),
   ...needing('dqlite', [
     ...poolActions(dialect),
     ...volumeActions(dialect),

@@ -1,7 +1,8 @@
 import { actionField, LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../steps/step.ts';
-import { nodeAction, type ActionRequest, type NodeActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../recipes/lab.ts';
+import { nodeAction, type RecipeAction } from '../../../recipes/recipe.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
 import { giveUpStored } from '../../../recipes/guard/stored.ts';
 import { consentTo, forceParameter } from '../../../recipes/losses.ts';

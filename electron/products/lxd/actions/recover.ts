@@ -1,8 +1,8 @@
-import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../steps/step.ts';
 import { placeOf } from '../../../recipes/lab-objects.ts';
-import { nodeAction, type ActionRequest, type NodeActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../recipes/lab.ts';
+import { nodeAction, type RecipeAction } from '../../../recipes/recipe.ts';
 import { forceParameter } from '../../../recipes/losses.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { admin, apiPort, client, removeMember, waitReady } from '../commands.ts';
@@ -12,16 +12,13 @@ import { byNode, memberOn } from '../members.ts';
 import { answered, databaseOf, quorumIn, undoneBy } from './facts.ts';
 import { startAgain } from './daemon.ts';
 import { compareStep } from './recovery-losses.ts';
+import { recoveryInfo, refuseRecovery } from '../../../recipes/recover-quorum.ts';
 
 /** The documented way to recover if a majority of the voters is lost for good. */
 export function recoverAction(dialect: Dialect): RecipeAction {
   return nodeAction({
     info: {
-      id: 'recover-quorum',
-      title: 'Recover the quorum with NODE',
-      help: 'Use this only if a majority of the voters is lost for good. Makes this node the only voter, and removes the lost members.',
-      group: 'Recovery',
-      whichNode: 'The surviving voter that keeps its copy of the database.',
+      ...recoveryInfo,
       parameters: [
         {
           key: 'containers',
@@ -41,7 +38,9 @@ export function recoverAction(dialect: Dialect): RecipeAction {
 
 function recover(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
   const { node } = lab;
-  refuseWhileSafe(lab, node);
+  // Members that wait for an upgrade still vote.
+  const voted = databaseOf(lab.view);
+  refuseRecovery({ ...lab, view: lab.view && { ...lab.view, databases: voted === undefined ? [] : [voted] } });
   const lost = lostNodes(lab, node);
   const containers = lab.settings.containers === true && lost.length > 0;
   return [
@@ -133,25 +132,4 @@ function lostNodes(lab: ActionRequest, survivor: string): readonly string[] {
   const members = view === null ? [] : byNode(view).members;
   const known = new Set([...members.map(({ name }) => name), ...found.nodes.map(({ node }) => node)]);
   return [...known].filter((one) => one !== survivor && !(running.has(one) && answering.has(one))).toSorted();
-}
-
-/** @throws LabError 'input/invalid' if there is a majority, or this node cannot recover it */
-function refuseWhileSafe(lab: ActionRequest, node: string): void {
-  const { found, view } = lab;
-  const fail = (message: string, fix: string) => {
-    throw new LabError('input/invalid', message, { field: 'node', fix });
-  };
-  if (found.nodes.find((one) => one.node === node)?.state !== 'running')
-    fail(`${node} is not running.`, 'Choose a running node.');
-  const quorum = quorumIn(view);
-  if (quorum?.state === 'quorum' || quorum?.state === 'no-leader') {
-    const count = `${quorum.answering} of ${quorum.voters} voters respond, ${quorum.needed} are needed`;
-    fail(`There is still a majority (${count}).`, 'To practise this, kill voters until there is none.');
-  }
-  const running = found.nodes.filter(({ state }) => state === 'running').length;
-  if (quorum?.state !== 'lost' && running * 2 > found.nodes.length)
-    fail('It is not known yet whether there is a majority.', 'Wait for the response of the nodes.');
-  const role = databaseOf(view)?.replicas.find((replica) => replica.node === node);
-  if (role?.kind === 'spare' || role?.kind === 'none')
-    fail(`${node} has no copy of the database.`, 'Choose a running voter or stand-by.');
 }

@@ -7,7 +7,7 @@ import type { Change } from '../../../recipes/guard/changes.ts';
 import type { Copies } from '../../../recipes/guard/copies.ts';
 import { guard } from '../../../recipes/guard/guard.ts';
 import { consentTo } from '../../../recipes/losses.ts';
-import type { NodeActionRequest } from '../../../recipes/recipe.ts';
+import type { NodeActionRequest } from '../../../recipes/lab.ts';
 import type { Operator, Step } from '../../../steps/step.ts';
 import { compareCopies, storedOn, type Comparison, type Copy } from '../copies/compare.ts';
 import { readRaftLog } from '../copies/raft-log.ts';

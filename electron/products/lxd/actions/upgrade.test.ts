@@ -2,7 +2,10 @@ import { expect, it } from 'vitest';
 import type { FoundNode } from '../../../engines/found.ts';
 import { incusDialect, lxdDialect } from '../dialect.ts';
 import { lines, plan, refusal, viewOf, type NodeRole } from '../../../../test/fakes/products/lxd-action-plans.ts';
-import { upgradeAction } from './upgrade.ts';
+import { upgradeAction as actionOf } from '../../../recipes/upgrade.ts';
+import { versionsOf } from './upgrade.ts';
+
+const upgradeAction = (dialect: typeof lxdDialect) => actionOf(versionsOf(dialect));
 
 it('replaces the container by one of the next image and keeps the data', () => {
   const steps = plan('upgrade', { node: 'node-2' });
@@ -27,10 +30,10 @@ it('refuses a node with data in its container, and an upgraded one, except for a
   const kept = { node: 'node-1', labels: { 'io.quorate.volumes': '["a-node-1-data"]' } } as unknown as FoundNode;
   const now = { found: { ...found, nodes: [kept] }, view: null };
   expect(() => upgradeAction(lxdDialect).plan({ ...lab, ...now, upgraded: ['node-1'] })).toThrow(
-    'node-1 already has the next version of LXD.',
+    'node-1 already has LXD 5.0.2+git.',
   );
   const again = upgradeAction(lxdDialect).plan({ ...lab, ...now, upgraded: ['node-1'], again: true });
-  expect(again.map(({ id }) => id)).toEqual(['nodes:node-1', 'begun']);
+  expect(again.map(({ id }) => id)).toEqual(['nodes:node-1', 'begun', 'serving']);
 });
 
 it('refuses to start while another member does not respond', () => {
@@ -48,5 +51,5 @@ it('upgrades the last member, even if it is stopped and no other responds', () =
   const nodes = view.nodes.map((node) => ({ ...node, answers: { ...node.answers, answers: false } }));
   const given = { node: 'node-3', roles: ['leader', 'voter', 'dead'] as const, view: { ...view, nodes } };
   const steps = plan('upgrade', { ...given, upgraded: ['node-1', 'node-2'] });
-  expect(steps.map(({ id }) => id)).toEqual(['image', 'container', 'nodes:node-3', 'begun']);
+  expect(steps.map(({ id }) => id)).toEqual(['image', 'container', 'nodes:node-3', 'begun', 'serving']);
 });

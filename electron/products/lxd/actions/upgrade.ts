@@ -3,7 +3,9 @@ import { listed, plural } from '../../../../shared/text/sentences.ts';
 import { label } from '../../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../../steps/step.ts';
 import { nodeSpec, nodesStep, placeOf } from '../../../recipes/lab-objects.ts';
-import { nodeAction, type ActionRequest, type NodeActionRequest, type RecipeAction } from '../../../recipes/recipe.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../recipes/lab.ts';
+import type { Versions } from '../../../recipes/versions.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { sql } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
@@ -15,32 +17,42 @@ import { startAgain, stopDaemon } from './daemon.ts';
 /** The daemon logs this while other members have an older version (lxd/daemon.go, LXD 5.0, Incus 6.0 and 7.0). */
 const waits = 'Wait for other cluster nodes to upgrade their versions';
 
-/** Upgrades one member: replaces its container by one with the next version and the same data. */
-export function upgradeAction(dialect: Dialect): RecipeAction {
-  const { title } = dialect;
+/** An upgrade replaces the container of a member by one with the next version and the same data. */
+export function versionsOf(dialect: Dialect): Versions {
   const outdated =
     dialect.kind === 'incus'
       ? 'Incus calls members with the older version Blocked'
       : 'LXD 5.0 should call members with the older version Blocked, but does not because of a bug';
-  return nodeAction({
-    info: {
-      id: 'upgrade',
-      title: `Upgrade ${title} on NODE`,
-      help: `Replaces the container by one with the next version and keeps the data. The member then waits until all others are upgraded, and serves no requests until then. ${outdated}.`,
-      group: 'Upgrade',
-      parameters: [
-        {
-          key: 'force',
-          title: 'Upgrade although other members do not respond',
-          help: 'Upgraded members serve no requests until the others are back and upgraded, or removed by force.',
-          type: 'boolean',
-          default: false,
-        },
-      ],
-      loses: 'The option to downgrade: the older version cannot read the upgraded database.',
-    },
-    plan: (lab) => upgrade(dialect, lab),
-  });
+  return {
+    product: dialect.title,
+    ...(dialect.kind === 'incus' ? { previous: '6.0', current: '7.0' } : { previous: '5.0.2', current: '5.0.2+git' }),
+    other: { is: 'current', image: `${dialect.kind}-next` },
+    help: `Replaces the container by one with the next version and keeps the data. The member then waits until all others are upgraded, and serves no requests until then. ${outdated}.`,
+    older: ({ found, upgraded = [] }) => found.nodes.map(({ node }) => node).filter((node) => !upgraded.includes(node)),
+    steps: (lab, older) => [
+      ...upgrade(dialect, lab),
+      ...(older.every((one) => one === lab.node) ? [servingStep(lab)] : []),
+    ],
+  };
+}
+
+/** The last member lets all others go on. Those that are stopped were left out by force. */
+function servingStep({ found, node }: NodeActionRequest): Step {
+  const running = found.nodes.filter((one) => one.state === 'running' || one.node === node).map((one) => one.node);
+  const unmet = (view: LabView) => {
+    const waiting = running.filter((one) => !serving(view).includes(one));
+    return waiting.length === 0
+      ? null
+      : `${listed(waiting)} ${plural(waiting.length, 'serves', 'serve')} no requests yet`;
+  };
+  return {
+    kind: 'wait',
+    id: 'serving',
+    title: 'Wait until all members serve requests',
+    timeout: 180_000,
+    unmet,
+    script: [],
+  };
 }
 
 function upgrade(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
@@ -49,9 +61,6 @@ function upgrade(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
   if (nextImage === undefined) throw new LabError('internal', `There is no next image of ${dialect.title}.`);
   refuseWithoutData(lab, node);
   const isDone = lab.upgraded?.includes(node) === true;
-  if (isDone && lab.again !== true) {
-    throw new LabError('input/invalid', `${node} already has the next version of ${dialect.title}.`, { field: 'node' });
-  }
   if (lab.again !== true && lab.settings.force !== true) refuseWithoutOthers(lab, node);
   const kind = { ...lxdNode(request, nextImage), takesOver: true };
   const place = placeOf(node, subnets);

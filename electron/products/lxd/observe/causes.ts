@@ -53,10 +53,9 @@ export function knownCauses({ lab, evidence, leader }: CauseFacts, node: string)
     { pattern: /no space left on device|disk is full/i, advice: () => ({ fix: `Free space on the disk of ${node}.` }) },
     // Without another member that leads, this copy may be the last one.
     ...when(leader !== null && leader !== node, /raft_start\(\): .*(?:load|corrupt)/, () =>
-      advise(lab, `Its Raft log is damaged. Save its instances, remove ${node}, and add a new node`, {
-        do: 'remove-member',
+      advise(lab, `Its Raft log is damaged. Save its instances, then replace ${node}`, {
+        do: 'replace-member',
         node,
-        force: true,
       }),
     ),
     {

@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
 import type { Millis } from '../../../../shared/model/lab.ts';
 import type { NodeAccess } from '../../../engines/node-access.ts';
@@ -14,6 +15,7 @@ import { waitsForUpgrade } from './log-errors.ts';
 import type { RaftNode } from './raft-node.ts';
 import { readRaftMetadata, type RaftMetadata } from './raft-metadata.ts';
 import type { LxdSources } from './sources.ts';
+import { ifReadable } from '../../../recipes/losses.ts';
 
 /**
  * Milliseconds.
@@ -36,6 +38,10 @@ const pace = {
 /** Milliseconds after the start of a node in which its daemon may not listen yet. */
 const starting = 5000;
 
+/** While a daemon does not tell its version, every so many questions include that one, which then takes its whole time limit. */
+const versionPace = 20;
+const withVersion = v.object({ environment: v.object({ server_version: v.string() }) });
+
 export interface DaemonOptions extends SourceOptions {
   readonly engine: NodeAccess;
   readonly sources: LxdSources;
@@ -54,9 +60,12 @@ export interface DaemonOptions extends SourceOptions {
  * its dqlite server. It is asked at intervals, and immediately when a connection ends. If it does not respond, its file is read once.
  */
 export class DaemonSource extends PolledSource {
+  /** As the daemon reports it once it serves requests. A node only gets another one with another container. */
+  version: string | null = null;
   readonly #dqlite: DqliteSource;
   readonly #events: LifecycleEvents;
   #absent = false;
+  #versionAsks = 0;
   /** The file of a daemon that does not respond was read. */
   #hasRead = false;
   /** Stays true until the daemon ends. */
@@ -176,6 +185,7 @@ export class DaemonSource extends PolledSource {
       const answer = await askDaemon(sockets, sources.socket, { path: '/internal/sql', body: localQuestion, timeout });
       this.#local = readLocalFacts(answer);
       this.#isReady ||= await this.#asksReady();
+      if (this.#isReady) this.version ??= await this.#askVersion();
       if (!this.#isReady && this.self !== null)
         this.#waitsForUpgrade ||= waitsForUpgrade((await lastLines(sockets, this.node, sources.log)) ?? [], now());
       this.#present();
@@ -215,6 +225,14 @@ export class DaemonSource extends PolledSource {
       if (!(error instanceof LabError)) throw error;
       return false;
     }
+  }
+
+  /** Null if it does not say, e.g. because it has no quorum. */
+  async #askVersion(): Promise<string | null> {
+    const { sockets, sources } = this.options;
+    if (this.#versionAsks++ % versionPace !== 0) return null;
+    const server = await ifReadable(askDaemon(sockets, sources.socket, { path: '/1.0', timeout: pace.file }));
+    return v.is(withVersion, server) ? server.environment.server_version : null;
   }
 
   async #missing(error: LabError): Promise<void> {

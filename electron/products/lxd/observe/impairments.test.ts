@@ -182,7 +182,7 @@ describe('a cause', () => {
     expect(after(line).impairments.size).toBe(0);
     expect(after(line, line).impairments.get('node-3')).toMatchObject({
       cause: 'damaged',
-      remedies: [{ do: 'remove-member', node: 'node-3', force: true }],
+      remedies: [{ do: 'replace-member', node: 'node-3' }],
       quote: { node: 'node-3', text: line.text, log: { file: 'lxd', at: line.at } },
     });
   });

@@ -182,6 +182,7 @@ class LxdWatch implements Watch {
       members: (members.value ?? []).map((member) => memberView(member, about)),
       entities,
       services: new Map(running.map((node) => [node, [this.sources.service]])),
+      versions: new Map(running.map((node) => [node, { [this.sources.service]: this.#daemons.of(node)?.version }])),
       answers,
       warnings: [...warnings, ...probed.warnings.filter(({ node }) => !isSilent(node))],
     };

@@ -3,7 +3,8 @@ import { hasMachines } from '../../../../shared/model/request.ts';
 import type { EntityView, LabView } from '../../../../shared/model/lab.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { hostOf } from '../../postgres/server-state.ts';
-import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
+import type { ActionRequest } from '../../../recipes/lab.ts';
+import type { RecipeAction } from '../../../recipes/recipe.ts';
 import { group, megs, name, nameFrom } from './parameters.ts';
 
 /** As in openATTIC: devices are numbered from 10, and each uses the port 7700 plus its number. */

@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { NodeCommand, Step } from '../../../steps/step.ts';
 import { imageAndNetworkSteps, nodesStep, requestedNodes, type NodeKind } from '../../../recipes/lab-objects.ts';
-import type { Lab, LabNow } from '../../../recipes/recipe.ts';
+import type { Lab, LabNow } from '../../../recipes/lab.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { replicaOn } from '../../../recipes/promote-by-hand.ts';
 import {

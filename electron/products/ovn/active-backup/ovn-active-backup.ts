@@ -1,10 +1,10 @@
-import { observeWith } from '../../../observe/observed-lab.ts';
+import { observeWith } from '../../../observe/life-cycle.ts';
 import { watchOvn } from '../observe/observe-ovn.ts';
 import type { OvnSources } from '../observe/sources.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { ovnPurpose } from '../info.ts';
 import { northboundData } from '../data/northbound-data.ts';
-import { defineRecipe } from '../../../recipes/recipe.ts';
+import { defineRecipe } from '../../../recipes/define-recipe.ts';
 import { canary } from './canary.ts';
 import { networks } from './commands.ts';
 import { deploySteps } from './deploy.ts';
@@ -18,6 +18,7 @@ import { ovnPorts } from '../traffic/ports.ts';
 import { ovnConnection } from '../connections.ts';
 import { activeBackupCopies } from './copies.ts';
 import { troubles } from './troubles.ts';
+import { ovsdbDisk } from '../disk.ts';
 
 const northbound = {
   id: 'nb',
@@ -111,5 +112,6 @@ export const ovnActiveBackup = defineRecipe({
   canary,
   data: northboundData({ idleMiB: 20 }),
   copies: () => activeBackupCopies,
+  disk: ovsdbDisk('/var/lib/ovn'),
   observe: observeWith((lab) => watchOvn(lab, sources)),
 });

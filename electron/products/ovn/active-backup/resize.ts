@@ -4,7 +4,7 @@ import { listed } from '../../../../shared/text/sentences.ts';
 import type { Step } from '../../../steps/step.ts';
 import { nodesStep } from '../../../recipes/lab-objects.ts';
 import type { Subnets } from '../../../engines/subnets.ts';
-import type { Lab } from '../../../recipes/recipe.ts';
+import type { Lab } from '../../../recipes/lab.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
 import { guardSteps } from '../../../recipes/guard/guard.ts';
 import { consentToRemove } from '../../../recipes/losses.ts';
@@ -13,6 +13,7 @@ import { formChain, nodeKind, type Active } from './deploy.ts';
 import { activeBackupCopies } from './copies.ts';
 import { healthStep } from './health-step.ts';
 import { activeNodes, activeOf, places as placesOf, runningNodes, viewOf } from './server-state.ts';
+import type { Leaving } from '../../../recipes/lab.ts';
 
 /** A new node becomes another backup. */
 export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {
@@ -31,7 +32,7 @@ export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] 
   ];
 }
 
-type Removal = Lab & { readonly node: string; readonly force: boolean };
+type Removal = Lab & Leaving;
 
 /**
  * Removing a backup needs no preparation, because nothing counts it.
@@ -61,13 +62,14 @@ export function removeSteps(lab: Removal): readonly Step[] {
 }
 
 /** Makes sure that another node has every write of this one. */
-function keepWrites({ node, force, found }: Removal, view: LabView): readonly Step[] {
+function keepWrites(lab: Removal, view: LabView): readonly Step[] {
+  const { node, found } = lab;
   if (found.nodes.some((one) => one.node === node && one.state === 'created')) return [];
   const changes = view.databases.map((database) => ({ does: 'erase', database, node }) as const);
   return guardSteps('compare', {
     changes,
     copies: activeBackupCopies,
-    consent: consentToRemove(view.name, node, force),
+    consent: consentToRemove(lab),
   });
 }
 

@@ -10,6 +10,7 @@ import type { Contents } from './contents.ts';
 import { isLoaded } from './loaded-mark.ts';
 import { fitInto, fromInput, northboundData } from './northbound-data.ts';
 import { readDatabase } from './read-database.ts';
+import type { DataServer } from '../../../recipes/data.ts';
 
 const lab = () => readDatabase(northboundFile('lab-25.03-standalone'));
 const site = { name: 'site.db', content: northboundFile('site-23.03-clustered') };
@@ -118,10 +119,11 @@ it.each([
   );
 });
 
-const serverWith = ({ content }: { readonly content: Buffer }) => ({
-  node: 'node-1',
-  operator: { read: async () => content.toString() } as unknown as Operator,
-});
+const serverWith = ({ content }: { readonly content: Buffer }) =>
+  ({
+    node: 'node-1',
+    operator: { read: async () => content.toString() } as unknown as Operator,
+  }) as DataServer;
 
 it('saves neither the rows of test clients nor the mark of a load', async () => {
   const { contents } = fitInto(lab(), site);

@@ -52,7 +52,8 @@ const identityOf = (backup: string) => [...readOwnBackup(backup).rows('NB_Global
 
 /** Saves and loads the Northbound with `ovsdb-client backup` and `restore`. A restore is one transaction. */
 export function northboundData({ idleMiB, socket = '/var/run/ovn/ovnnb_db.sock', prefix = '' }: Setup): RecipeData {
-  const backup = ({ node, operator }: DataServer) => operator.read(on(node, ...backupWords(northbound, socket)));
+  const backup = ({ node, operator }: Pick<DataServer, 'node' | 'operator'>) =>
+    operator.read(on(node, ...backupWords(northbound, socket)));
   const present = async (server: DataServer) => readOwnBackup(await backup(server));
 
   function restore(node: string, name: string, text: string): NodeCommand {

@@ -11,8 +11,16 @@ const changedRows = v.record(v.string(), v.nullable(object));
 const entryData = v.tuple([v.nullable(schemaShape), v.nullable(object)]);
 type Entry = v.InferOutput<typeof entryData>;
 
-const raftHeader = v.object({ prev_index: v.optional(v.number(), 0), prev_data: v.optional(entryData) });
-const raftRecord = v.object({ index: v.optional(v.number()), data: v.optional(entryData) });
+const raftHeader = v.object({
+  prev_term: v.optional(v.number(), 0),
+  prev_index: v.optional(v.number(), 0),
+  prev_data: v.optional(entryData),
+});
+const raftRecord = v.object({
+  term: v.optional(v.number(), 0),
+  index: v.optional(v.number()),
+  data: v.optional(entryData),
+});
 
 /**
  * Replays a standalone or clustered database file, or a backup (ovsdb(5), up to Open vSwitch 3.5). Of a clustered file it takes every entry of the
@@ -47,20 +55,31 @@ function* standaloneEntries(file: Buffer): Generator<Entry> {
   }
 }
 
-function raftEntries(file: Buffer): readonly Entry[] {
+const raftEntries = (file: Buffer): readonly Entry[] =>
+  raftLog(file).flatMap(({ data }) => (data === undefined ? [] : [data]));
+
+/** One entry of a Raft log. Those of elections and of changes of the servers have no data. */
+export interface RaftEntry {
+  readonly term: number;
+  readonly index: number;
+  readonly data: Entry | undefined;
+}
+
+/** The log of a clustered file. The first entry is its snapshot. @throws UnreadableFile, ValiError */
+export function raftLog(file: Buffer): readonly RaftEntry[] {
   const [first, ...records] = recordsOf(file);
-  const { prev_index: start, prev_data: snapshot } = v.parse(raftHeader, first);
-  const log = [snapshot];
+  const { prev_index: start, prev_term: firstTerm, prev_data: snapshot } = v.parse(raftHeader, first);
+  const log: RaftEntry[] = [{ term: firstTerm, index: start, data: snapshot }];
   for (const record of records) {
-    const { index, data } = v.parse(raftRecord, record);
+    const { term, index, data } = v.parse(raftRecord, record);
     if (index === undefined) continue;
     if (index <= start || index > start + log.length)
       throw new UnreadableFile(`is damaged: entry ${index} of its Raft log is out of order`, howToBackUp);
     // A new leader has overwritten what an earlier one could not commit.
     log.length = index - start;
-    log.push(data);
+    log.push({ term, index, data });
   }
-  return log.filter((entry) => entry !== undefined);
+  return log;
 }
 
 function apply(contents: Contents, transaction: Readonly<Record<string, unknown>>): void {

@@ -14,7 +14,7 @@ import { ovnNode, type OvnPlace, type OvnLab } from '../info.ts';
 import { exampleSteps } from '../workloads/example.ts';
 import { packetSteps } from '../packet.ts';
 import { mtuCommand } from '../workloads/mtu.ts';
-import type { LabNow } from '../../../recipes/recipe.ts';
+import type { LabNow } from '../../../recipes/lab.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import {
   addMember,

@@ -1,4 +1,4 @@
-import { observeWith } from '../../../observe/observed-lab.ts';
+import { observeWith } from '../../../observe/life-cycle.ts';
 import { watchOvn } from '../observe/observe-ovn.ts';
 import type { OvnSources } from '../observe/sources.ts';
 import { MembersWatch } from './observe/members-watch.ts';
@@ -9,7 +9,8 @@ import { checkDatapath, datapathParameter } from '../datapath.ts';
 import { addWorkload } from '../workloads/add-workload.ts';
 import { exampleParameter } from '../workloads/example.ts';
 import { northboundData } from '../data/northbound-data.ts';
-import { defineRecipe, type ClientSpec } from '../../../recipes/recipe.ts';
+import { defineRecipe } from '../../../recipes/define-recipe.ts';
+import type { ClientSpec } from '../../../recipes/recipe.ts';
 import { common } from './commands.ts';
 import { deploySteps, readSettings } from './deploy.ts';
 import { addSteps, removeSteps } from './resize.ts';
@@ -24,6 +25,8 @@ import { ovsLogs } from '../logs.ts';
 import { troubles } from './troubles.ts';
 import { withStoppedDaemons } from './observe/stopped-daemons.ts';
 import { withFormerMembers } from './observe/former-members.ts';
+import { recover } from './recover.ts';
+import { ovsdbDisk } from '../disk.ts';
 
 const cluster = {
   id: 'cluster',
@@ -190,7 +193,8 @@ export const microovn = defineRecipe({
   removeMember: removeSteps,
   // The command `microovn` runs for as long as a bootstrap or a join.
   waitUntilIdle: untilEnded('microovn', 90),
-  actions: [addWorkload('microovn.')],
+  actions: [addWorkload('microovn.'), recover],
+  disk: ovsdbDisk(`${common}/data/central/db`, `${common}/state/database`),
   troubles,
   canary,
   data: northboundData({ idleMiB: 60, socket: northboundServer.socket, prefix: 'microovn.' }),

@@ -6,7 +6,7 @@ import type { NodeCommand, Step } from '../../../steps/step.ts';
 import { nodesStep, placeOf, viewOf } from '../../../recipes/lab-objects.ts';
 import { refuseQuorumLoss } from '../../../recipes/database-health.ts';
 import { hasNoLeader, missingRemoval } from '../health.ts';
-import type { LabNow } from '../../../recipes/recipe.ts';
+import type { LabNow } from '../../../recipes/lab.ts';
 import type { OvnLab } from '../info.ts';
 import { joinedPacketStep } from '../packet.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
@@ -15,6 +15,8 @@ import { workloadStep, joinStep, membersOf, nodeKind, readSettings, readyStep, t
 import { explain } from './explain.ts';
 import { joinedStep } from './health.ts';
 import { quorumBeyondCut } from '../../../recipes/across-cuts.ts';
+import type { Leaving } from '../../../recipes/lab.ts';
+import { isPutOut } from '../../../recipes/removal.ts';
 
 /** Lets a new node join with MicroOVN's own commands. */
 export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
@@ -39,8 +41,9 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
  * documentation, with `cluster/kick` and `chassis-del`.
  * @throws LabError 'input/invalid' if a database would lose its quorum or its only copy
  */
-export function removeSteps(lab: OvnLab & { readonly node: string; readonly force: boolean }): readonly Step[] {
-  const { request, node, force } = lab;
+export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
+  const { request, node } = lab;
+  const force = isPutOut(lab);
   const { demo } = readSettings(request);
   const view = viewOf(lab);
   const runs = lab.found.nodes.some((found) => found.node === node && found.state === 'running');

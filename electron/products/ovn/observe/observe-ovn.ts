@@ -18,6 +18,7 @@ import { NorthdWatch } from './northd/watch.ts';
 import type { Member, Membership, OvnSources } from './sources.ts';
 import { withUnfinished } from './unfinished.ts';
 import { SchemaCheck } from './schemas.ts';
+import { withUpgradeFirst } from './versions.ts';
 
 /** Watches a lab with OVN: its databases, its chassis, and the logical network. */
 export function watchOvn(lab: ObservedLab, sources: OvnSources): Watch {
@@ -133,6 +134,7 @@ class OvnWatch implements Watch {
         },
         find,
       ) ?? {};
+    const northds = new Map(names.map((node) => [node, this.#northd.versionOn(node)]));
     const servicesOf = (node: string) =>
       members === null ? this.#responding(node, databases, chassis) : listed(members, node);
     return {
@@ -148,11 +150,19 @@ class OvnWatch implements Watch {
       logical: { ...logical, chassis: logical.chassis.map((view) => this.#withConnection(view)) },
       network,
       services: new Map(names.map((node) => [node, servicesOf(node)])),
+      versions: new Map(
+        names.map((node) => [
+          node,
+          { 'ovn-northd': northds.get(node), 'ovn-controller': this.#chassis?.versionOn(node) },
+        ]),
+      ),
       answers: new Map(names.map((node) => [node, this.#answers(node)])),
       warnings: [
         ...this.#databases.warnings(lasts, find),
         ...probed.flatMap((one) => one.warnings),
-        ...databases.flatMap((one) => this.#schemas.get(one.id)?.warnings(quorumOf(one).leader) ?? []),
+        ...databases
+          .flatMap((one) => this.#schemas.get(one.id)?.warnings(quorumOf(one).leader) ?? [])
+          .map((one) => withUpgradeFirst(this.lab.request.name, one, northds)),
         ...northd.warnings,
         ...warnings,
       ],

@@ -7,6 +7,7 @@ import type { ServiceLooks } from '../../../recipes/service-looks.ts';
 import { deathLines } from './daemons/daemon-advice.ts';
 import type { FindQuote } from './daemons/log-quotes.ts';
 import type { OvnDatabase } from './ovsdb/database-server.ts';
+import { upgradeAdvice } from './versions.ts';
 
 /** Milliseconds. runit starts a server that was killed again in less. */
 const delay = 2000;
@@ -45,16 +46,25 @@ export function stoppedWarnings(
   });
 }
 
-/** The patterns are messages of ovsdb-server 3.5. */
+/** The patterns are messages of ovsdb-server 3.5, and one of 3.1. */
 const crashCauses = (lab: string, node: string): readonly KnownCause[] => [
   { pattern: /No space left on device/, advice: () => ({ fix: `Free some space on ${node}.` }) },
+  {
+    pattern: /assertion txn_json failed/,
+    advice: () =>
+      upgradeAdvice(
+        lab,
+        'A newer server has converted the schema, which this one cannot read. Upgrade it',
+        node,
+        'central',
+      ),
+  },
   {
     pattern: /ovsdb error|syntax error|I\/O error|SHA-1/,
     advice: () =>
       advise(lab, 'Its database file is missing or damaged. The others have its writes, so replace the node', {
-        do: 'remove-member',
+        do: 'replace-member',
         node,
-        force: true,
       }),
   },
 ];

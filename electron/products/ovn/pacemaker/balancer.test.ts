@@ -7,7 +7,7 @@ import type { Found, FoundNode } from '../../../engines/found.ts';
 import { label } from '../../../engines/labels.ts';
 import { ledger } from '../../../steps/ledger.ts';
 import type { Step } from '../../../steps/step.ts';
-import type { Lab } from '../../../recipes/recipe.ts';
+import type { Lab } from '../../../recipes/lab.ts';
 import { dialledBy } from '../../../../test/fakes/trials/dialled.ts';
 import { missingPromotion } from './health.ts';
 import { ovnPacemaker } from './ovn-pacemaker.ts';

@@ -9,7 +9,7 @@ import type { NodeCommand, Step } from '../../../steps/step.ts';
 import type { Backend } from './haproxy/facts.ts';
 import { nodeSpec, placeOf, type NodeKind } from '../../../recipes/lab-objects.ts';
 import { ovnNetworks, northbound, southbound, type OvnLab, type OvnSubnets } from '../info.ts';
-import type { Lab } from '../../../recipes/recipe.ts';
+import type { Lab } from '../../../recipes/lab.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { masterIp } from './commands.ts';
 import { haproxyConfig, type BalancedServer, type ServerCheck } from './haproxy-config.ts';

@@ -5,7 +5,7 @@ import type { OvnLab, OvnPlace } from '../info.ts';
 import { packetSteps } from '../packet.ts';
 import { mtuCommand } from '../workloads/mtu.ts';
 import { logicalPorts } from '../raft/commands.ts';
-import type { LabNow } from '../../../recipes/recipe.ts';
+import type { LabNow } from '../../../recipes/lab.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import {
   balancer,

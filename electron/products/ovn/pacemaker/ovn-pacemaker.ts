@@ -2,13 +2,15 @@ import { watchBalancer } from './haproxy/observe-balancer.ts';
 import { watchClients } from './observe/clients.ts';
 import { membership } from './observe/membership.ts';
 import { watchPacemaker } from './observe/observe-pacemaker.ts';
-import { observeWith, type OpenWatch } from '../../../observe/observed-lab.ts';
+import { observeWith } from '../../../observe/life-cycle.ts';
+import type { OpenWatch } from '../../../observe/observed-lab.ts';
 import { watchOvn } from '../observe/observe-ovn.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { untilEnded } from '../../../recipes/commands.ts';
 import { northbound, ovnNetworks, ovnSources, southbound } from '../info.ts';
 import { northboundData } from '../data/northbound-data.ts';
-import { defineRecipe, type ClientSpec } from '../../../recipes/recipe.ts';
+import { defineRecipe } from '../../../recipes/define-recipe.ts';
+import type { ClientSpec } from '../../../recipes/recipe.ts';
 import { on } from '../../../recipes/commands.ts';
 import { backends, balancer, balancerDocuments, balancerImage, hasBalancer } from './balancer.ts';
 import { masterIp, remotes, resource } from './commands.ts';
@@ -28,6 +30,8 @@ import { ovnPorts } from '../traffic/ports.ts';
 import { byProtocol } from '../connections.ts';
 import { pacemakerCopies } from './takeover.ts';
 import { troubles } from './troubles.ts';
+import { recover } from './actions/recover.ts';
+import { ovsdbDisk } from '../disk.ts';
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'ovn-pacemaker',
@@ -131,7 +135,8 @@ export const ovnPacemaker = defineRecipe({
   removeMember: removeSteps,
   // The time limit for pcs to set up a cluster.
   waitUntilIdle: untilEnded('pcs', 180),
-  actions: pacemakerActions,
+  actions: [...pacemakerActions, recover],
+  disk: ovsdbDisk('/var/lib/ovn'),
   troubles,
   canary,
   data: northboundData({ idleMiB: 190 }),

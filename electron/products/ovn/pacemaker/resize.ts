@@ -6,7 +6,7 @@ import { membership } from './observe/membership.ts';
 import { refuseQuorumLoss, missingMembership, missingVoteRemoval } from '../../../recipes/database-health.ts';
 import { nodesStep, placeOf, viewOf } from '../../../recipes/lab-objects.ts';
 import { consentToRemove, noConsent } from '../../../recipes/losses.ts';
-import type { LabNow } from '../../../recipes/recipe.ts';
+import type { LabNow } from '../../../recipes/lab.ts';
 import type { OvnLab } from '../info.ts';
 import { joinedPacketStep } from '../packet.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
@@ -22,6 +22,8 @@ import { returnSteps } from './takeover.ts';
 import { refuseUnresponsive } from './unresponsive.ts';
 import { refuseAuthority, tlsSteps } from './tls.ts';
 import { bestLinked } from '../../../recipes/across-cuts.ts';
+import type { Leaving } from '../../../recipes/lab.ts';
+import { isPutOut } from '../../../recipes/removal.ts';
 
 /** Adds a node to a running cluster: `pcs cluster node add` changes Corosync's configuration on all nodes and starts the new one. */
 export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
@@ -69,8 +71,9 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
  * last, so that an interrupted removal can be seen and repeated.
  * @throws LabError 'input/invalid' if the cluster would lose its quorum
  */
-export function removeSteps(lab: OvnLab & { readonly node: string; readonly force: boolean }): readonly Step[] {
-  const { request, subnets, node, force } = lab;
+export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
+  const { request, subnets, node } = lab;
+  const force = isPutOut(lab);
   if (node === balancer)
     throw new LabError('input/invalid', `All clients and backups of ${request.name} connect through the ${balancer}.`, {
       field: 'node',
@@ -88,7 +91,7 @@ export function removeSteps(lab: OvnLab & { readonly node: string; readonly forc
   refuseAuthority(settings, node);
   const others = [...configured].filter((name) => name !== node);
   return [
-    ...compareSteps(view, { from: node }, consentToRemove(request.name, node, force)),
+    ...compareSteps(view, { from: node }, consentToRemove(lab)),
     ...(configured.has(node)
       ? [
           commandsStep(

@@ -1,4 +1,4 @@
-import { observeWith } from '../../../observe/observed-lab.ts';
+import { observeWith } from '../../../observe/life-cycle.ts';
 import { watchOvn } from '../observe/observe-ovn.ts';
 import { actionRemedy } from '../../../../shared/verdict/remedy.ts';
 import { nodeLimits, type LabRequest } from '../../../../shared/model/request.ts';
@@ -17,7 +17,8 @@ import { checkDatapath, datapathParameter } from '../datapath.ts';
 import { addWorkload } from '../workloads/add-workload.ts';
 import { exampleParameter } from '../workloads/example.ts';
 import { northboundData } from '../data/northbound-data.ts';
-import { defineRecipe, type ClientSpec } from '../../../recipes/recipe.ts';
+import { defineRecipe } from '../../../recipes/define-recipe.ts';
+import type { ClientSpec } from '../../../recipes/recipe.ts';
 import { deploySteps, readSettings } from './deploy.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { hasServers } from './servers.ts';
@@ -30,6 +31,9 @@ import { workloads } from '../client/workloads.ts';
 import { ovnRaftPorts } from '../traffic/ports.ts';
 import { byProtocol } from '../connections.ts';
 import { troubles } from './troubles.ts';
+import { recover } from './recover.ts';
+import { versions } from './versions.ts';
+import { ovsdbDisk } from '../disk.ts';
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'ovn-raft',
@@ -111,7 +115,9 @@ export const ovnRaft = defineRecipe({
   deploy: deploySteps,
   addMember: addSteps,
   removeMember: removeSteps,
-  actions: [addWorkload(''), renewCertificate],
+  actions: [addWorkload(''), renewCertificate, recover],
+  versions,
+  disk: ovsdbDisk('/var/lib/ovn'),
   troubles,
   canary,
   data: northboundData({ idleMiB: 35 }),

@@ -7,7 +7,7 @@ import { ovnNode, type OvnPlace, type OvnSubnets, type OvnLab } from '../info.ts
 import { refuseQuorumLoss, serversOn } from '../../../recipes/database-health.ts';
 import { endChassisStep } from '../end-chassis.ts';
 import { hasNoLeader, missingRemoval } from '../health.ts';
-import type { LabNow } from '../../../recipes/recipe.ts';
+import type { LabNow } from '../../../recipes/lab.ts';
 import { joinedPacketStep } from '../packet.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import {
@@ -24,6 +24,8 @@ import {
 import { formChain, healthStep, readSettings } from './deploy.ts';
 import { hasServers, serversAmong } from './servers.ts';
 import { authority, certificateSteps } from './tls.ts';
+import type { Leaving } from '../../../recipes/lab.ts';
+import { isPutOut } from '../../../recipes/removal.ts';
 
 /** Lets a new node join both databases, and gives its address to all other nodes. */
 export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
@@ -77,8 +79,9 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
  * A running node leaves with `cluster/leave`. If it does not run, or with `force`, another node removes it with `cluster/kick`.
  * @throws LabError 'input/invalid' if a database would lose its quorum
  */
-export function removeSteps(lab: OvnLab & { readonly node: string; readonly force: boolean }): readonly Step[] {
-  const { request, subnets, node, force } = lab;
+export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
+  const { request, subnets, node } = lab;
+  const force = isPutOut(lab);
   const { transport, demo } = readSettings(request);
   const view = viewOf(lab);
   refuseQuorumLoss(view, node, ['nb', 'sb']);
@@ -177,11 +180,11 @@ function updateAddresses(place: OvnPlace, all: readonly OvnPlace[], transport: T
   return [setRemotes(place, all, transport), on(place.node, 'sv', 'term', 'ovn-northd')];
 }
 
-function setRemotes(place: OvnPlace, all: readonly OvnPlace[], transport: Transport): NodeCommand {
+export function setRemotes(place: OvnPlace, all: readonly OvnPlace[], transport: Transport): NodeCommand {
   return on(place.node, 'ovs-vsctl', 'set', 'open_vswitch', '.', ...remoteSettings(all, transport));
 }
 
-function forget(peer: string, node: string, demo: boolean): readonly NodeCommand[] {
+export function forget(peer: string, node: string, demo: boolean): readonly NodeCommand[] {
   return [
     on(peer, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node),
     ...(demo ? [on(peer, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', node.replace('node-', 'vm'))] : []),

@@ -55,7 +55,7 @@ ovsdb-tool join-cluster ${file} OVN_Northbound "$own" "$remote"\n${start}`,
         { on: 'follower', run: `ovsdb-tool db-local-address ${file}`, save: 'server' },
         { on: 'leader', run: `${control(layout)} cluster/kick OVN_Northbound "$server"` },
       ],
-      says: { about: 'follower', code: 'replica/kicked', texts: ['member remove'] },
+      says: { about: 'follower', code: 'replica/kicked', texts: ['member replace'] },
     },
   ];
 }

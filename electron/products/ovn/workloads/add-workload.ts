@@ -5,7 +5,8 @@ import { contains } from '../../../lib/ip.ts';
 import type { NodeCommand, Step } from '../../../steps/step.ts';
 import { commandsStep, on, procedureStep } from '../../../recipes/commands.ts';
 import { hasNoLeader, missingChassis } from '../health.ts';
-import type { ActionRequest, RecipeAction } from '../../../recipes/recipe.ts';
+import type { ActionRequest } from '../../../recipes/lab.ts';
+import type { RecipeAction } from '../../../recipes/recipe.ts';
 import { chooseWorkload } from './choose-workload.ts';
 import { installedCommand, interfaceOf, logicalPort, plugCommands, type Prefix, type Workload } from './workload.ts';
 

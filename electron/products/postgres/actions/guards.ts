@@ -1,7 +1,7 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
-import type { ActionRequest, NodeActionRequest } from '../../../recipes/recipe.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../recipes/lab.ts';
 import { databaseOf } from '../server-state.ts';
 import { replicaOn, responds } from '../../../recipes/promote-by-hand.ts';
 

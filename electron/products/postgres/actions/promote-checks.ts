@@ -9,7 +9,7 @@ import type { Change } from '../../../recipes/guard/changes.ts';
 import type { Copies } from '../../../recipes/guard/copies.ts';
 import { guard } from '../../../recipes/guard/guard.ts';
 import { consentTo } from '../../../recipes/losses.ts';
-import type { ActionRequest } from '../../../recipes/recipe.ts';
+import type { ActionRequest } from '../../../recipes/lab.ts';
 import { asPostgres, rewindTo, startServer, stopServer } from '../commands.ts';
 import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
 import { endsBefore, forkOf, timelineOf, type Copy } from '../copies/history.ts';

@@ -9,7 +9,8 @@ import type { Step } from '../../../steps/step.ts';
 import { commandsStep } from '../../../recipes/commands.ts';
 import { wasPrimary } from '../../../recipes/guard/promotion.ts';
 import { forceParameter } from '../../../recipes/losses.ts';
-import { nodeAction, type NodeActionRequest } from '../../../recipes/recipe.ts';
+import type { NodeActionRequest } from '../../../recipes/lab.ts';
+import { nodeAction } from '../../../recipes/recipe.ts';
 import {
   asPostgres,
   dataFolder,

@@ -12,6 +12,7 @@ import { readRequestedAction, type RecipeRules } from '../../../requests/read-ne
 import { shorten } from '../../../requests/read-settings.ts';
 import { partitionOf, type ScheduleStep } from './schedule.ts';
 import { usableNodes } from '../../trial-lab.ts';
+import { diskFor } from '../../../runs/disks/break-disks.ts';
 
 /** What the steps of an experiment are checked against. */
 export interface StepsLab {
@@ -19,7 +20,7 @@ export interface StepsLab {
   readonly request: LabRequest;
   readonly view: Pick<LabView, 'name' | 'nodes' | 'networks'>;
   /** Why the engine cannot do this, in a sentence. Null if it can. */
-  readonly lacks: Readonly<Record<'links' | 'pause', string | null>>;
+  readonly lacks: Readonly<Record<'pause', string | null>>;
   /** Whether the user accepts that data is erased. */
   readonly force: boolean;
 }
@@ -68,8 +69,8 @@ export function checkWithLab(steps: readonly ScheduleStep[], lab: StepsLab): rea
     if (step.as !== undefined && all.includes(step.as)) refuse('as', `"${step.as}" is the name of a node.`);
     if (step.kind === 'node' && step.action === 'pause' && lacks.pause !== null) refuse('step', lacks.pause);
     if (step.kind === 'action') checkAction(step, lab, refuse);
+    if (step.kind === 'disk') checkDisk(step, lab, refuse);
     if (step.kind !== 'link' && step.kind !== 'partition') return;
-    if (lacks.links !== null) refuse('step', lacks.links);
     const { network } = step.kind === 'link' ? step.fault : step;
     if (network !== undefined && !networks.includes(network))
       refuse('network', `${view.name} has no network "${shorten(network)}".`, `It has ${networks.join(', ')}.`);
@@ -104,6 +105,18 @@ function checkShape(step: Extract<ScheduleStep, { kind: 'partition' }>, { view }
     if (!(error instanceof LabError)) throw error;
     refuse('step', error.message);
   }
+}
+
+function checkDisk(
+  { fault }: Extract<ScheduleStep, { kind: 'disk' }>,
+  { recipe, request }: StepsLab,
+  refuse: Refuse,
+): void {
+  const errors = new AllErrors();
+  errors.of(() => diskFor(recipe, request, fault), undefined);
+  for (const { message, fix } of errors.all) refuse('step', message, fix);
+  if (fault.is === 'wipe' && !recipe.info.canResize)
+    refuse('step', `${recipe.info.title} cannot replace a node, so the lab could not be put back.`);
 }
 
 function checkAction(step: ActionStep, { recipe, request, force }: StepsLab, refuse: Refuse): void {

@@ -5,16 +5,11 @@ import type { ScheduleStep } from './schedule.ts';
 export interface DrawnFor {
   /** The members that run. */
   readonly nodes: readonly string[];
-  readonly hasLinks: boolean;
   readonly canPause: boolean;
 }
 
 /** One fault after the other, each with a failover and a recovery. The same input gives the same steps on every machine. */
-export function drawSteps(
-  seed: number,
-  faults: number,
-  { nodes, hasLinks, canPause }: DrawnFor,
-): readonly ScheduleStep[] {
+export function drawSteps(seed: number, faults: number, { nodes, canPause }: DrawnFor): readonly ScheduleStep[] {
   let drawn = 0;
   const below = (count: number) => createHash('sha256').update(`${seed} ${drawn++}`).digest().readUInt32BE() % count;
   const oneOf = <T>(choices: readonly T[]) => choices[below(choices.length)] as T;
@@ -38,8 +33,7 @@ export function drawSteps(
     oneWay: false,
     nodes: [],
   });
-  const needed = (members: number, ...draws: (() => ScheduleStep)[]) =>
-    hasLinks && nodes.length >= members ? draws : [];
+  const needed = (members: number, ...draws: (() => ScheduleStep)[]) => (nodes.length >= members ? draws : []);
   const kinds = [
     onNode('kill'),
     ...(canPause ? [onNode('pause')] : []),

@@ -85,7 +85,7 @@ test('the shipped experiments have no mistakes', async () => {
 });
 
 test('a seed gives the same steps in every version, and only faults that the lab can have', () => {
-  const lab = { nodes: ['node-1', 'node-2', 'node-3'], hasLinks: true, canPause: true };
+  const lab = { nodes: ['node-1', 'node-2', 'node-3'], canPause: true };
   const faults = (seed: number, count: number, facts = {}) =>
     drawSteps(seed, count, { ...lab, ...facts })
       .filter(({ kind }) => kind === 'node' || kind === 'link' || kind === 'partition')
@@ -98,5 +98,5 @@ test('a seed gives the same steps in every version, and only faults that the lab
     ]
   `);
   expect(faults(8, 3)).not.toEqual(faults(7, 3));
-  expect(faults(7, 20, { hasLinks: false, canPause: false }).filter((words) => !words.startsWith('Kill'))).toEqual([]);
+  expect(faults(7, 20, { canPause: false }).filter((words) => words.startsWith('Pause'))).toEqual([]);
 });

@@ -6,6 +6,7 @@ import type { Setting } from '../../../../shared/model/request.ts';
 import { actionTitle } from '../../../../shared/text/action-title.ts';
 import { faultWords, nodeOrRole, partitionWords } from '../../../../shared/text/link-words.ts';
 import { nodeVerbs } from '../../../../shared/text/node-verbs.ts';
+import { diskTitle, type DiskFault } from '../../../../shared/model/disk.ts';
 
 /** `waits`: of all steps together, in ms. `faults`: that are drawn from a seed. */
 export const scheduleLimits = { steps: 200, waits: 600_000, faults: { usual: 3, most: 20 } } as const;
@@ -24,6 +25,7 @@ export type StepWork =
   /** Without nodes, it is for all links. */
   | { readonly kind: 'link'; readonly fault: Omit<LinkInput, 'from' | 'to'>; readonly oneWay: boolean }
   | { readonly kind: 'action'; readonly action: string; readonly settings: Readonly<Record<string, Setting>> }
+  | { readonly kind: 'disk'; readonly fault: DiskFault }
   | { readonly kind: 'heal' | 'failover' | 'recover' };
 
 export type ScheduleStep = StepWork & {
@@ -70,6 +72,8 @@ export function stepWords(step: ScheduleStep, actions: readonly Pick<ActionInfo,
       return `Wait ${step.ms / 1000} s`;
     case 'node':
       return `${nodeVerbs[step.action]} ${first}`;
+    case 'disk':
+      return diskTitle(step.fault, first);
     case 'partition':
       return `${partitionWords(partitionOf(step))}${whereWords(step)}`;
     case 'link': {

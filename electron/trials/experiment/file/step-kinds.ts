@@ -7,6 +7,7 @@ import type { Section, Shape, Spot } from '../../../files/shape/shape.ts';
 import { amount, phrase, settingValues, truth } from '../../../files/shape/values.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
 import { scheduleLimits, type ScheduleStep, type StepWork } from './schedule.ts';
+import { slowDisk } from '../../../../shared/model/disk.ts';
 
 /** A step without its places. Null if it is not clear what it does. */
 export type ReadStep = (StepWork & Pick<ScheduleStep, 'nodes' | 'as'>) | null;
@@ -139,8 +140,52 @@ const action = kind(
     action === undefined ? null : { kind: 'action', action, settings, nodes: on === undefined ? [] : [on] },
 );
 
+const kill = kind(
+  {
+    kill: required(node, 'The same as `quorate kill`.'),
+    power: optional(truth, null, 'As a power failure: what was not synced is lost.'),
+    as,
+  },
+  ({ kill: name, power }) => {
+    if (name === undefined) return null;
+    return power === true
+      ? { kind: 'disk', fault: { is: 'power' }, nodes: [name] }
+      : { kind: 'node', action: 'kill', nodes: [name] };
+  },
+);
+
+const disk = kind(
+  {
+    disk: required(node, 'The same as `quorate disk`. `heal` ends its faults.'),
+    slow: optional(amount({ ...slowDisk, needsUnit: true }), null, 'Each sync takes this much longer, e.g. `300ms`.'),
+    full: optional(truth, null, 'No file of the servers can grow.'),
+    errors: optional(truth, null, 'Each sync fails.'),
+    wipe: optional(
+      truth,
+      null,
+      'Erases the data of its servers. `recover`, or the end of the experiment, replaces the node.',
+    ),
+    as,
+  },
+  ({ disk: name, slow: slowMs, full, errors, wipe }, refuse, { path, found }) => {
+    const faults = {
+      ...(slowMs === undefined ? {} : { slowMs }),
+      ...(full === true && { full }),
+      ...(errors === true && { errors }),
+    };
+    const lasts = Object.keys(faults).length > 0;
+    if (lasts && wipe === true) return refuse('wipe', '`wipe` cannot be used with another fault.');
+    if (!lasts && wipe !== true)
+      return found.wasRead([...path, 'slow'])
+        ? refuse('disk', '`disk` needs a fault.', 'Add `slow: 300ms`, or `full`, `errors` or `wipe` with `true`.')
+        : null;
+    return name === undefined
+      ? null
+      : { kind: 'disk', fault: lasts ? { is: 'bad', ...faults } : { is: 'wipe' }, nodes: [name] };
+  },
+);
+
 const nodeSteps: Readonly<Record<string, NodeAction>> = {
-  kill: 'kill',
   stop: 'stop',
   pause: 'pause',
   cut: 'cut',
@@ -162,12 +207,14 @@ export const stepKinds: ReadonlyMap<string, Shape<ReadStep>> = new Map([
   ['partition', partition],
   ['link', link],
   ['do', action],
+  ['disk', disk],
+  ['kill', kill],
   ...Object.entries(nodeSteps).map(([key, one]) => [key, onNode(key, one)] as const),
 ]);
 
 /** The steps that are one word, each with its help. */
 export const plainSteps = {
-  heal: 'Puts the links back as they were before the experiment.',
+  heal: 'Puts the links back as they were before the experiment, and ends its faults of disks.',
   failover:
     'Where a person promotes: if the leader is down or has no majority on its side, promotes the best standby on the largest other side. Elsewhere: waits until a client on the largest side can write.',
   recover: 'Ends all faults, waits until all servers are back, and makes an old primary follow the new one.',

@@ -1,9 +1,9 @@
 import { mainDatabase, type RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
-import { checkOf, type FolderCase, type FolderTrying } from '../case.ts';
+import type { FolderCase, FolderTrying } from '../case.ts';
 import { shapeOf, type Shape } from '../lab/shape.ts';
 import type { CanaryClient } from '../writing/canary-client.ts';
 import { writtenLab } from '../writing/faults.ts';
-import { lackWords, lostWords } from '../writing/judge.ts';
+import { checkChange } from '../writing/check-change.ts';
 import { tryRounds } from '../writing/rounds.ts';
 import { writeDuring } from '../writing/writes.ts';
 
@@ -37,30 +37,6 @@ function firstRemoved(recipe: RecipeFile): 'leader' | 'follower' {
   const { kind, leaderless, promotedBy } = mainDatabase(recipe);
   const handsOver = kind === 'majority' ? !leaderless : promotedBy !== null && recipe.leave.length > 0;
   return handsOver ? 'leader' : 'follower';
-}
-
-/** Reports whether the lab works after a change, with all its earlier writes on all copies. @param meanwhile the writes that were acknowledged during the change */
-async function checkChange(
-  { bench, report }: FolderTrying,
-  client: CanaryClient,
-  what: string,
-  meanwhile: readonly number[] = [],
-): Promise<void> {
-  const wrong = (await bench.whyNotBack()) ?? (await whyNotWritten(client)) ?? (await client.whyNotListed(meanwhile));
-  report(checkOf(what, 'the lab is healthy, and has all writes', wrong, client.lastFailure));
-}
-
-async function whyNotWritten(client: CanaryClient): Promise<string | null> {
-  client.lastFailure = [];
-  const n = await client.write();
-  if (n === null) return 'no write works';
-  const lost = await client.lostRows();
-  if (lost !== 0) return lost === null ? 'no node can list the writes' : lostWords(lost);
-  for (const row of [...client.rows, n]) {
-    const lacking = await client.lacking(row);
-    if (lacking.length > 0) return lackWords(lacking);
-  }
-  return null;
 }
 
 /** A lab to which a node was added, now or by the case before. */

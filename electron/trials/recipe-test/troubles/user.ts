@@ -1,6 +1,6 @@
 import { assertNever, LabError } from '../../../../shared/errors.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
-import type { Remedy } from '../../../../shared/verdict/remedy.ts';
+import { takesOut, type Remedy } from '../../../../shared/verdict/remedy.ts';
 import { repairsOf } from '../../../../shared/verdict/repairs.ts';
 import { stripRepairs } from '../../../../shared/verdict/strip-repairs.ts';
 import { allEnded } from '../../../lib/all-ended.ts';
@@ -33,7 +33,7 @@ export class User {
 
   /** @throws LabError of the command */
   async follow(remedy: Remedy): Promise<void> {
-    this.hasForced ||= remedy.do === 'remove-member' && remedy.force === true;
+    this.hasForced ||= takesOut(remedy) && remedy.force === true;
     try {
       await this.#do(remedy, false);
     } catch (error) {
@@ -70,9 +70,12 @@ export class User {
       case 'add-member':
         return tested.perform(() => client.call('member.add', { lab }));
       case 'remove-member':
+      case 'replace-member': {
+        const call = remedy.do === 'remove-member' ? 'member.remove' : 'member.replace';
         return tested.perform(() =>
-          client.call('member.remove', { lab, node: remedy.node, force: force || remedy.force === true }),
+          client.call(call, { lab, node: remedy.node, force: force || remedy.force === true }),
         );
+      }
       case 'heal':
         return tested.change(() => client.call('links.heal', { lab, force }));
       case 'snapshots':

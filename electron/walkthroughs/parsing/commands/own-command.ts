@@ -26,11 +26,13 @@ export function readOwn(
   for (const name of variablesIn(text))
     if (reading.saved.has(name)) add(`Commands of Quorate cannot use saved outputs such as $${name}.`);
   if (action.verb === 'deploy') return readDeploy(action.input, reading, add);
-  if (recipe?.canResize === false && (action.verb === 'add-member' || action.verb === 'remove-member'))
+  if (recipe?.canResize === false && action.verb.endsWith('-member'))
     add(`Nodes cannot be added to or removed from ${recipe.title}.`);
   if (action.verb === 'add-member') {
     const added = nodeNames(nodeLimits.max).find((name) => !nodes.includes(name) || removed.has(name));
     if (added !== undefined && !removed.delete(added)) nodes.push(added);
+  } else if (action.verb === 'replace-member' && removed.has(action.node)) {
+    removed.delete(action.node);
   } else if (action.verb === 'do') {
     if (recipe !== null) refuseUnknownAction(action, reading, recipe, add);
   } else for (const word of wordsIn(action)) if (!isAuxiliary(word, reading)) refuseUnknownWord(word, reading, add);

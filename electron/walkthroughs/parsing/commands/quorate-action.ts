@@ -10,6 +10,7 @@ import { didYouMean } from '../../../lib/did-you-mean.ts';
 import { experimentOf, linkOf, partitionOf } from './fault-actions.ts';
 import { parse, tooMany } from './options.ts';
 import { shellWords } from './shell-text.ts';
+import { diskFaultOf, type DiskFlags } from '../../../requests/disk-fault.ts';
 
 const verbs = [
   ...nodeActions,
@@ -19,6 +20,7 @@ const verbs = [
   'drill',
   'link',
   'partition',
+  'disk',
   'heal',
   'experiment',
   'capture',
@@ -68,10 +70,15 @@ function checked(read: () => AskedAction | string): AskedAction | string {
 function actionOf(verb: string, sub: string, args: string[]): AskedAction | string {
   const action = nodeActions.find((known) => known === (verb === 'restore' ? 'reconnect' : verb));
   if (action !== undefined) {
-    const [node = null, ...more] = parse(args, {}).positionals;
-    return more.length > 0 ? tooMany(more) : { verb: 'node', action, node };
+    const { values, positionals } = parse(args, action === 'kill' ? { power: { type: 'boolean' } } : {});
+    const [node = null, ...more] = positionals;
+    if (more.length > 0) return tooMany(more);
+    return 'power' in values
+      ? { verb: 'disk', node, fault: { is: 'power' }, force: false }
+      : { verb: 'node', action, node };
   }
   if (verb === 'member') return memberOf(sub, args);
+  if (verb === 'disk') return diskOf(args);
   if (verb === 'capture') return captureOf(args);
   if (verb === 'link') return linkOf(args);
   if (verb === 'partition') return partitionOf(args);
@@ -117,6 +124,16 @@ function deployOf(args: string[]): AskedAction | string {
   return { verb: 'deploy', input: { recipe, settings, ...(typeof nodes === 'string' ? { nodes } : {}) } };
 }
 
+function diskOf(args: string[]): AskedAction | string {
+  const flag = { type: 'boolean' } as const;
+  const options = { slow: { type: 'string' }, full: flag, errors: flag, wipe: flag, force: flag } as const;
+  const { values, positionals } = parse(args, { ...options, yes: { ...flag, short: 'y' } });
+  const [node, ...more] = positionals;
+  if (node === undefined) return '`quorate disk` needs a node.';
+  if (more.length > 0) return tooMany(more);
+  return { verb: 'disk', node, fault: diskFaultOf(values as DiskFlags), force: values['force'] === true };
+}
+
 function captureOf(args: string[]): AskedAction | string {
   const { values, positionals } = parse(args, { link: { type: 'boolean' }, network: { type: 'string' } });
   const [nodes, ...filter] = positionals;
@@ -132,11 +149,12 @@ function memberOf(sub: string, args: string[]): AskedAction | string {
     const { positionals: names } = parse(args, { keep: { type: 'boolean' }, json: { type: 'boolean' } });
     return names.length > 0 ? `${tooMany(names)} The new node gets the first free name.` : { verb: 'add-member' };
   }
-  if (sub !== 'remove') return 'Use `quorate member add $lab` or `quorate member remove $lab NODE`.';
+  if (sub !== 'remove' && sub !== 'replace')
+    return 'Use `quorate member add $lab`, or `remove` or `replace` with `$lab NODE`.';
   const { values, positionals } = parse(args, { force: { type: 'boolean' }, yes: { type: 'boolean', short: 'y' } });
   const [node, ...more] = positionals;
-  if (node === undefined) return 'Which node is to be removed?';
-  return more.length > 0 ? tooMany(more) : { verb: 'remove-member', node, force: values['force'] === true };
+  if (node === undefined) return `Which node is to be ${sub}d?`;
+  return more.length > 0 ? tooMany(more) : { verb: `${sub}-member`, node, force: values['force'] === true };
 }
 
 function recipeActionOf(args: string[]): AskedAction | string {

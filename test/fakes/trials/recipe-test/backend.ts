@@ -157,6 +157,7 @@ export class SimulatedBackend implements Backend {
         cluster.change(one, { ...changes[action], serves: this.flaws.cannotStartCold !== true });
     if (name === 'member.add') return { ...run, node: cluster.add() };
     if (name === 'member.remove') cluster.remove(node);
+    if (name === 'member.replace') cluster.change(node, { state: 'running', serves: true });
     if (name === 'lab.action' && this.flaws.actionsErase) cluster.rows.clear();
     if (name === 'snapshot.take') this.#saved.set(lab, new Set(cluster.rows));
     if (name === 'snapshot.restore') cluster.rows = new Set(this.#saved.get(lab));

@@ -1,6 +1,6 @@
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { NodeCommand, Step } from '../../../../steps/step.ts';
-import type { ActionRequest } from '../../../../recipes/recipe.ts';
+import type { ActionRequest } from '../../../../recipes/lab.ts';
 import { commandsStep, on } from '../../../../recipes/commands.ts';
 import {
   appctl,

@@ -1,6 +1,7 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Step } from '../../../../steps/step.ts';
-import { nodeAction, type ActionRequest, type NodeActionRequest } from '../../../../recipes/recipe.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../../recipes/lab.ts';
+import { nodeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../../recipes/commands.ts';
 import { appctl, databases } from '../commands.ts';
 import { activeNodes, databaseIn } from '../server-state.ts';

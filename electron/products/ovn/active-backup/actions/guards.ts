@@ -1,7 +1,7 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { Parameter } from '../../../../../shared/model/request.ts';
-import type { ActionRequest } from '../../../../recipes/recipe.ts';
+import type { ActionRequest } from '../../../../recipes/lab.ts';
 import { databases, type OvnDatabase, type Server } from '../commands.ts';
 import { databaseIn, places, viewOf } from '../server-state.ts';
 import { responds } from '../../../../recipes/promote-by-hand.ts';

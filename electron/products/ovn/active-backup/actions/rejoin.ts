@@ -8,7 +8,8 @@ import { commandsStep, on, procedureStep } from '../../../../recipes/commands.ts
 import { guard } from '../../../../recipes/guard/guard.ts';
 import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
 import { replicaOn, responds } from '../../../../recipes/promote-by-hand.ts';
-import { nodeAction, type NodeActionRequest } from '../../../../recipes/recipe.ts';
+import type { NodeActionRequest } from '../../../../recipes/lab.ts';
+import { nodeAction } from '../../../../recipes/recipe.ts';
 import type { Step } from '../../../../steps/step.ts';
 import { isHeld, nowhere } from '../../observe/sync/held.ts';
 import {

@@ -1,12 +1,8 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import type { Step } from '../../../../steps/step.ts';
-import {
-  nodeAction,
-  type ActionRequest,
-  type NodeActionRequest,
-  type RecipeAction,
-} from '../../../../recipes/recipe.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../../recipes/lab.ts';
+import { nodeAction, type RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep } from '../../../../recipes/commands.ts';
 import { guardSteps } from '../../../../recipes/guard/guard.ts';
 import { consentTo, forceParameter } from '../../../../recipes/losses.ts';

@@ -8,6 +8,7 @@ import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { ChassisSettings } from './settings.ts';
 import type { ChassisDaemon, ChassisFault } from './source.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
+import { isOlderRelease, upgradeAdvice } from '../versions.ts';
 
 /** A node that is meant to work as a chassis, and is running and connected to its networks. */
 export interface ChassisFacts extends TimedNode {
@@ -23,6 +24,8 @@ export interface ChassisFacts extends TimedNode {
   readonly settings: ChassisSettings | null;
   /** Its address on the network of the tunnels. */
   readonly underlay: string | null;
+  /** That of its ovn-controller, e.g. `25.03.0`. */
+  readonly version?: string | null;
 }
 
 export interface ChassisContext {
@@ -39,7 +42,7 @@ export interface ChassisContext {
 
 export type ChassisProblem =
   | ChassisFault
-  | { readonly is: 'unregistered' | 'unconfigured' }
+  | { readonly is: 'unregistered' | 'unconfigured' | 'older' }
   | { readonly is: 'other-version'; readonly quote: Quote }
   | { readonly is: 'behind'; readonly has: number };
 
@@ -89,11 +92,19 @@ export function explainChassis(
       return {
         message: `ovn-controller on ${node} has another version than northd, and waits for the same one. ${stale}`,
         quote: problem.quote,
-        ...advise(lab, 'Finish the upgrade. A chassis that is newer than northd can also go on without this check', {
-          do: 'type',
-          node,
-          command: 'ovs-vsctl remove open_vswitch . external_ids ovn-match-northd-version',
-        }),
+        ...(isOlderThanNorthd(context, chassis)
+          ? upgradeAdvice(lab, 'Upgrade it', node, 'chassis')
+          : advise(lab, 'Finish the upgrade. A chassis that is newer than northd can also go on without this check', {
+              do: 'type',
+              node,
+              command: 'ovs-vsctl remove open_vswitch . external_ids ovn-match-northd-version',
+            })),
+      };
+    case 'older':
+      return {
+        message: `ovn-controller on ${node} has ${chassis.version}, which is older than northd. It drops the flows that it cannot parse, so its workloads can lose traffic.`,
+        ...logged([/error parsing (?:actions|match)/]),
+        ...upgradeAdvice(lab, 'Upgrade it', node, 'chassis'),
       };
     case 'no-bridge':
       return {
@@ -133,6 +144,10 @@ export function encapAdvice({ lab, chassis }: ChassisContext, node: string): Adv
     ? null
     : setting(lab, one, 'ovn-encap-type', 'geneve', 'the tunnels of this lab use geneve');
 }
+
+/** By their releases, e.g. 23.03 and 25.03. False unless both are known. */
+export const isOlderThanNorthd = ({ northdVersion }: ChassisContext, { version }: ChassisFacts): boolean =>
+  isOlderRelease(version, northdVersion);
 
 /** The line by which a chassis with `ovn-match-northd-version` has said that it waits, since its last start and for this northd (ovn-controller(8)). */
 export function versionMismatch(

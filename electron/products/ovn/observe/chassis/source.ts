@@ -46,6 +46,11 @@ export class ChassisSource extends PolledSource {
     return this.#checked ? this.#fault : null;
   }
 
+  /** That of ovn-controller. See `DaemonLink.version`. */
+  get version(): string | null {
+    return this.#links.controller.version;
+  }
+
   /** It was checked, and has no fault. */
   get works(): boolean {
     return this.#checked && this.#fault === null;
@@ -86,7 +91,7 @@ export class ChassisSource extends PolledSource {
     const isFirst = !this.#checked;
     this.#checked = true;
     this.#checks += 1;
-    if (this.isNews(this.#fault) || isFirst) this.options.onChange();
+    if (this.isNews(this.#fault, this.version) || isFirst) this.options.onChange();
   }
 
   async #askDatabase(): Promise<ChassisFault | null> {

@@ -5,6 +5,7 @@ import type { IsDue } from '../daemons/delays.ts';
 import {
   encapAdvice,
   explainChassis,
+  isOlderThanNorthd,
   versionMismatch,
   type ChassisContext,
   type ChassisFacts,
@@ -50,6 +51,7 @@ function problemOf(context: ChassisContext, chassis: ChassisFacts): ChassisProbl
   if (fault !== null) return fault;
   const quote = versionMismatch(context, chassis);
   if (quote !== null) return { is: 'other-version', quote };
+  if (isOlderThanNorthd(context, chassis)) return { is: 'older' };
   if (settings !== null && !(settings.has('ovn-encap-ip') && settings.has('ovn-encap-type')))
     return { is: 'unconfigured' };
   if (!registered) return { is: 'unregistered' };
@@ -57,7 +59,7 @@ function problemOf(context: ChassisContext, chassis: ChassisFacts): ChassisProbl
 }
 
 function delayOf({ is }: ChassisProblem): Parameters<IsDue>[1] {
-  if (is === 'paused' || is === 'frozen' || is === 'other-version') return 'certain';
+  if (is === 'paused' || is === 'frozen' || is === 'other-version' || is === 'older') return 'certain';
   if (is === 'stopped' || is === 'failing' || is === 'no-bridge' || is === 'unconfigured') return 'absent';
   return is === 'silent' ? 'busy' : 'slow';
 }

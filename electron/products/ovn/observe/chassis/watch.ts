@@ -75,6 +75,11 @@ export class ChassisWatch implements Part {
     return this.#chassis.of(node)?.works === true;
   }
 
+  /** That of its ovn-controller. */
+  versionOn(node: string): string | null {
+    return this.#chassis.of(node)?.version ?? null;
+  }
+
   /** See `GatewayChassis.bfd`. */
   bfdOf(node: string): 'up' | 'down' | null {
     const { nodes } = this.lab;
@@ -154,6 +159,7 @@ export class ChassisWatch implements Part {
       lag: lags.get(name) ?? null,
       settings,
       underlay: addressOn(found, 'underlay'),
+      version: source?.version ?? null,
     };
   }
 

@@ -38,6 +38,7 @@ export class DaemonLink {
   /** It has responded, or somebody had stopped its service before the first look. Otherwise its first start may be still to come. */
   hasRun = false;
   #session: JsonRpcSession | null = null;
+  #version: string | null = null;
   #hasSeenService = false;
   #closed = false;
 
@@ -47,6 +48,11 @@ export class DaemonLink {
     private readonly daemon: Daemon,
     private readonly onEnd: () => void = () => {},
   ) {}
+
+  /** E.g. `25.03.0`. Null unless it is connected. */
+  get version(): string | null {
+    return this.#session?.closed === false ? this.#version : null;
+  }
 
   /** @returns the trimmed answer to each command, or why there is none */
   async ask(...commands: readonly string[]): Promise<readonly string[] | Silence> {
@@ -100,6 +106,10 @@ export class DaemonLink {
     session.onClose(() => {
       if (this.#session === session) this.onEnd();
     });
+    this.#version = null;
+    // E.g. `ovn-northd 25.03.0`, and the version of its library in the next line.
+    const said = await session.call('version', [], this.#limit);
+    this.#version = typeof said === 'string' ? (/\d+\.\d[\w.]*/.exec(said)?.[0] ?? null) : null;
     return session;
   }
 

@@ -37,6 +37,11 @@ export class NorthdSource extends PolledSource {
     return this.#link.hasRun;
   }
 
+  /** See `DaemonLink.version`. */
+  get version(): string | null {
+    return this.#link.version;
+  }
+
   /** Whether it has a process. */
   get runs(): boolean {
     return this.open && this.state !== null && this.state !== 'stopped' && this.state !== 'failing';
@@ -59,7 +64,7 @@ export class NorthdSource extends PolledSource {
   }
 
   protected asked(): void {
-    if (this.isNews(this.state, this.hasRun)) this.options.onChange();
+    if (this.isNews(this.state, this.hasRun, this.version)) this.options.onChange();
   }
 
   protected pause(): number {

@@ -63,6 +63,10 @@ export class NorthdWatch implements Part {
     return this.#sources.of(node)?.runs === true;
   }
 
+  versionOn(node: string): string | null {
+    return this.#sources.of(node)?.version ?? null;
+  }
+
   /** @param contents `revision` changes with the databases */
   look(
     databases: readonly DatabaseView[],

@@ -4,8 +4,8 @@ import { quoteOf } from '../../../../recipes/causes.ts';
 
 /** Why an ovsdb-server does not work, as its log file says. */
 export interface LoggedError {
-  /** `write`: an entry could not be written. `open`: the database could not be opened, so the server does not start. */
-  readonly of: 'write' | 'open';
+  /** `write`: an entry could not be written. `sync`: it could not be synced. `open`: the database could not be opened, so the server does not start. */
+  readonly of: 'write' | 'sync' | 'open';
   /** E.g. `No space left on device`. */
   readonly reason: string;
   readonly quote: Quote;
@@ -15,6 +15,7 @@ export const noSpace = 'No space left on device';
 
 const errors = [
   { of: 'write', line: /write failed \((.+?)\)/ },
+  { of: 'sync', line: /fsync failed \((.+?)\)/ },
   { of: 'open', line: /failed to open database '[^']*': (?:ovsdb error: )?(.+)/ },
 ] as const;
 

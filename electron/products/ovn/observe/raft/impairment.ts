@@ -42,6 +42,7 @@ export function impairmentOf(problems: ServerProblems): Impairment | null {
   if (leader === null || leader === node) return null;
   if (problem === null) return isDiskFull ? cannotWrite({ fix: `Free disk space on ${node}.` }) : null;
   if (failed !== null || isDiskFull) return cannotWrite(rewrite(`Free disk space on ${node}.`, node, database));
+  if (error?.of === 'sync') return cannotSync(problems, error);
   return problem === 'unreachable'
     ? {
         cause: 'unreachable',
@@ -55,15 +56,28 @@ export function impairmentOf(problems: ServerProblems): Impairment | null {
       };
 }
 
-/** Only a file whose contents are damaged is given up: a wrong permission or a lock leaves it intact. */
+/** A follower only answers when its entries are synced, and tries that again with the next write (ovsdb/log.c). */
+function cannotSync({ node, database }: ServerProblems, { quote }: LoggedError): Impairment {
+  const command = restart(database);
+  return {
+    cause: 'cannot-write',
+    message: `${node} could not sync its file of ${database.short}, and has stopped answering the leader`,
+    fix: `When the disk of ${node} works again, restart the server there: \`${command}\``,
+    remedies: [{ do: 'type', node, command }],
+    quote,
+  };
+}
+
+/** Only a file that is gone, or whose contents are damaged, is given up: a wrong permission or a lock leaves it intact. */
 function cannotStart({ node, database }: ServerProblems, { reason, quote }: LoggedError): Impairment {
   const message = `${database.short} does not start on ${node}`;
-  if (!damage.test(reason)) return { cause: 'damaged', message, ...unknownCause(), quote };
+  const isMissing = /open failed \(No such file/.test(`${reason} ${quote?.text}`);
+  if (!isMissing && !damage.test(reason)) return { cause: 'damaged', message, ...unknownCause(), quote };
   return {
     cause: 'damaged',
-    message: `${message}, because its file is damaged`,
-    fix: `Remove ${node}, then add a node.`,
-    remedies: [{ do: 'remove-member', node }],
+    message: `${message}, because its file is ${isMissing ? 'missing' : 'damaged'}`,
+    fix: `Replace ${node}.`,
+    remedies: [{ do: 'replace-member', node }],
     quote,
   };
 }

@@ -3,7 +3,7 @@ import type { Warning } from '../../../../../shared/model/lab.ts';
 import { leftoverName, leftoversOf } from '../../../../../shared/verdict/leftovers.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../../shared/model/quorum.ts';
-import { quoted, type Advice, type Remedy } from '../../../../../shared/verdict/remedy.ts';
+import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import type { Lasts } from '../../../../observe/lasting.ts';
 import { disagreement, foreignWarnings, impairments, remedies } from '../../../../observe/quorum-remedies.ts';
 import { unknownCause } from '../../../../recipes/causes.ts';
@@ -61,13 +61,10 @@ function kicked({ lab, database, isMember }: DatabaseFacts, quorum: Quorum, last
   const { id, short, replicas } = database;
   const servers = replicas.find(({ node }) => node === quorum.leader)?.servers ?? [];
   if (servers.length === 0) return [];
-  // The majority has every acknowledged write.
-  const remove = (node: string): Remedy => ({ do: 'remove-member', node, force: true });
   const warning = (node: string, rest: string): Warning => ({
     code: 'replica/kicked',
     message: `${node} was removed from ${short}, but ${rest}.`,
-    fix: `Replace ${node}: ${quoted(lab, remove(node))}, then ${quoted(lab, { do: 'add-member' })}`,
-    remedies: [remove(node)],
+    ...advise(lab, `Replace ${node}`, { do: 'replace-member', node }),
     node,
     database: id,
   });

@@ -3,7 +3,8 @@ import type { LabView } from '../../../../../shared/model/lab.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import type { NodeCommand, Step } from '../../../../steps/step.ts';
 import type { OvnSubnets } from '../../info.ts';
-import type { ActionRequest, RecipeAction } from '../../../../recipes/recipe.ts';
+import type { ActionRequest } from '../../../../recipes/lab.ts';
+import type { RecipeAction } from '../../../../recipes/recipe.ts';
 import { commandsStep, on } from '../../../../recipes/commands.ts';
 import {
   backends,

@@ -1,7 +1,7 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { StepOf } from '../../../../steps/step.ts';
-import type { ActionRequest, NodeActionRequest } from '../../../../recipes/recipe.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../../recipes/lab.ts';
 import { on } from '../../../../recipes/commands.ts';
 import { balancer } from '../balancer.ts';
 import { configuredOf } from '../deploy.ts';

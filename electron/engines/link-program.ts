@@ -1,7 +1,10 @@
-import { LabError } from '../../../../shared/errors.ts';
-import type { LabLink } from '../../../../shared/model/link.ts';
-import type { Attached } from '../../node-access.ts';
-import type { SidecarSpec } from '../../specs.ts';
+import * as v from 'valibot';
+import { LabError } from '../../shared/errors.ts';
+import { linkInput, type LabLink } from '../../shared/model/link.ts';
+import type { Found } from './found.ts';
+import { label, labelledAddresses } from './labels.ts';
+import type { Attached } from './node-access.ts';
+import type { SidecarSpec } from './specs.ts';
 
 /** `SidecarSpec.purpose` of the sidecars that run `resources/images/net/root/usr/local/bin/quorate-links`. */
 export const linksPurpose = 'links';
@@ -19,11 +22,34 @@ const isAtSender = ({ delayMs, rateKbit, network }: LabLink): boolean =>
 /** The node whose sidecar applies a fault. */
 export const holderOf = (link: LabLink): string => (isAtSender(link) ? link.from : link.to);
 
-/** What a sidecar runs for the faults of its node. @param addressOf of a node in the network with that role */
+const storedLinks = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.array(v.object({ ...linkInput.entries, network: v.string(), until: v.optional(v.number()) })),
+);
+
+/** The faults that an engine keeps as JSON. Null if the text is something else. */
+export function readStoredLinks(text: string | undefined): readonly LabLink[] | null {
+  const links = v.safeParse(storedLinks, text);
+  return links.success ? (links.output as LabLink[]) : null;
+}
+
+/** The faults that have not ended. */
+export const lasting = (links: readonly LabLink[], now = Date.now()): readonly LabLink[] =>
+  links.filter(({ until = Infinity }) => until > now);
+
+/** What a sidecar runs for the faults of its node. @throws LabError 'input/invalid' if a peer has no address */
 export function linkProgram(
   links: readonly LabLink[],
-  addressOf: (node: string, network: string) => string,
+  lab: Pick<Found, 'nodes' | 'networks'>,
 ): Pick<SidecarSpec, 'command' | 'needs'> {
+  const addressOf = (name: string, role: string) => {
+    const peer = lab.nodes.find((one) => one.node === name);
+    const network = lab.networks.find(({ labels }) => labels[label.role] === role);
+    const address = peer && labelledAddresses(peer.labels)[network?.name ?? ''];
+    if (address !== undefined) return address;
+    throw new LabError('input/invalid', `${name} has no address in the network ${role}.`, { field: 'network' });
+  };
   const faults = links.map((link) => {
     const { from, to, network, loss, delayMs: delay, jitterMs: jitter, rateKbit: rate, port, until } = link;
     const peer = isAtSender(link) ? `to=${addressOf(to, network)}` : `from=${addressOf(from, network)}`;

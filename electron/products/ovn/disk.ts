@@ -1,0 +1,6 @@
+import type { Disk } from '../../recipes/disk.ts';
+
+/** The disk of a node whose OVSDB servers have their files in these folders. */
+export const ovsdbDisk = (...folders: readonly string[]): Disk => ({
+  parts: [{ folders, user: null, writtenBy: 'ovsdb-server' }],
+});

@@ -1,0 +1,76 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { commandsStep, on } from '../../../recipes/commands.ts';
+import { replicaOn } from '../../../recipes/promote-by-hand.ts';
+import { recoverQuorum } from '../../../recipes/recover-quorum.ts';
+import { hasNoLeader } from '../health.ts';
+import { fileCopies } from '../recovery/file-copies.ts';
+import { newCluster, stopServers } from '../recovery/new-cluster.ts';
+import { common, ovnDatabases } from './commands.ts';
+import { readSettings } from './deploy.ts';
+
+const fileOf = (id: string) =>
+  id === 'cluster' ? `${common}/state/database/microovn.db` : `${common}/data/central/db/ovn${id}_db.db`;
+
+const servers = ['cluster', ...ovnDatabases.map(({ id }) => `ovn-ovsdb-server-${id}`)];
+
+/** Its own list of members only says who is there, and the lost ones are removed from it anyway. */
+export const recover = recoverQuorum({
+  byFiles: [],
+  madeAgain: ['cluster'],
+  copies: () => fileCopies(fileOf),
+  steps: ({ node, view, found, request, gaveUp }, lost) => {
+    const without = view?.databases.find((database) => replicaOn(database, node)?.votes === false);
+    if (without !== undefined && gaveUp === undefined)
+      throw new LabError('input/invalid', `${node} has no vote in ${without.short}, and so no copy of its own.`, {
+        field: 'node',
+        fix: 'Choose a voter.',
+      });
+    const staying = found.nodes.filter((one) => one.state === 'running' && !lost.includes(one.node));
+    const client = (program: string, ...words: readonly string[]) =>
+      on(node, `microovn.ovn-${program}`, '--timeout=20', '--if-exists', ...words);
+    return [
+      commandsStep('stop', `Stop the daemon and the servers of ${node}`, [stopServers(node, ['daemon', ...servers])]),
+      commandsStep(
+        'recover',
+        'Make a new cluster of each database',
+        ['cluster', 'nb', 'sb'].map((id) => newCluster(view, node, id, fileOf(id))),
+        {
+          note: "MicroOVN has no command for this. Its own database is OVSDB only in Quorate's re-creation, and dqlite in the snap.",
+        },
+      ),
+      commandsStep(
+        'start',
+        `Start the daemon and the servers of ${node}`,
+        [[on(node, 'sv', 'up', ...servers, 'daemon'), on(node, 'microovn', 'waitready', '--timeout', '100')]],
+        { timeout: 120_000 },
+      ),
+      commandsStep(
+        'remove',
+        'Remove the lost members',
+        [
+          lost.map((one) =>
+            on(node, 'sh', '-c', `! microovn cluster list | grep -qw ${one} || microovn cluster remove ${one} --force`),
+          ),
+        ],
+        { timeout: 180_000 },
+      ),
+      commandsStep(
+        'clients',
+        'Connect the daemons to the new clusters',
+        staying.map(({ node: name }) => [on(name, 'sv', 'kill', 'ovn-northd', 'chassis')]),
+        { note: 'They remember the id of the old cluster. A killed ovn-controller leaves its flows in place.' },
+      ),
+      commandsStep(
+        'forget',
+        'Remove the lost chassis',
+        [
+          lost.flatMap((one) => [
+            client('sbctl', 'chassis-del', one),
+            ...(readSettings(request).demo ? [client('nbctl', 'lsp-del', one.replace('node-', 'vm'))] : []),
+          ]),
+        ],
+        { timeout: 90_000, busy: hasNoLeader },
+      ),
+    ];
+  },
+});

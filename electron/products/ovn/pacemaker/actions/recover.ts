@@ -1,0 +1,48 @@
+import { commandsStep, on } from '../../../../recipes/commands.ts';
+import { recoverQuorum } from '../../../../recipes/recover-quorum.ts';
+import type { OvnSubnets } from '../../info.ts';
+import { fileCopies } from '../../recovery/file-copies.ts';
+import { configureStep } from '../balancer.ts';
+import { forgetMember, pcs } from '../commands.ts';
+import { missingPromotion } from '../health.ts';
+import { settingsOf } from '../settings.ts';
+
+/** Corosync is told to expect one vote (corosync-quorumtool(8)), and pcs takes the lost nodes out of its configuration. */
+export const recover = recoverQuorum({
+  byFiles: ['nb'],
+  madeAgain: ['corosync', 'sb'],
+  copies: () => fileCopies((id) => `/var/lib/ovn/ovn${id}_db.db`),
+  steps: ({ node, view, request, subnets }, lost) => {
+    const settings = settingsOf(request);
+    const configured = lost.filter((one) => view?.members.some(({ name }) => name === one) !== false);
+    const removal = pcs(node, 'cluster node remove', ...configured, '--force', '--skip-offline');
+    return [
+      commandsStep('votes', 'Expect one vote', [[on(node, 'corosync-quorumtool', '-e', '1')]]),
+      commandsStep(
+        'remove',
+        'Remove the lost nodes from the cluster',
+        [[...(configured.length === 0 ? [] : [removal]), ...lost.map((one) => forgetMember(node, one))]],
+        { timeout: 180_000 },
+      ),
+      ...(settings.balanced
+        ? [configureStep('Remove them from HAProxy', [node], subnets as OvnSubnets, settings, { reload: true })]
+        : []),
+      {
+        kind: 'wait',
+        id: 'promoted',
+        title: `Wait until Pacemaker has promoted ${node}`,
+        timeout: 120_000,
+        unmet: missingPromotion,
+        script: [],
+      },
+      commandsStep('forget', 'Remove the lost chassis', [
+        lost.flatMap((one) => [
+          on(node, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', one),
+          ...(settings.demo
+            ? [on(node, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', one.replace('node-', 'vm'))]
+            : []),
+        ]),
+      ]),
+    ];
+  },
+});

@@ -1,0 +1,43 @@
+import { commandsStep, on } from '../../../recipes/commands.ts';
+import { placeOf } from '../../../recipes/lab-objects.ts';
+import { recoverQuorum } from '../../../recipes/recover-quorum.ts';
+import { hasNoLeader } from '../health.ts';
+import type { OvnSubnets } from '../info.ts';
+import { fileCopies } from '../recovery/file-copies.ts';
+import { newCluster, stopServers } from '../recovery/new-cluster.ts';
+import { databaseFile, databases, services } from './commands.ts';
+import { readSettings } from './deploy.ts';
+import { forget, setRemotes } from './resize.ts';
+
+/** Each database becomes a new cluster with the survivor's log. */
+export const recover = recoverQuorum({
+  byFiles: [],
+  madeAgain: [],
+  copies: () => fileCopies((id) => `/var/lib/ovn/ovn${id}_db.db`),
+  steps: ({ node, view, found, request, subnets }, lost) => {
+    const { transport, demo } = readSettings(request);
+    const place = (name: string) => placeOf(name, subnets as OvnSubnets);
+    const staying = found.nodes.filter((one) => one.state === 'running' && !lost.includes(one.node));
+    return [
+      commandsStep('stop', `Stop the servers of ${node}`, [stopServers(node, services.servers)]),
+      commandsStep(
+        'recover',
+        'Make a new cluster of each database',
+        databases.map((database) => newCluster(view, node, database.id, databaseFile(database))),
+      ),
+      commandsStep('start', `Start the servers of ${node}`, [[on(node, 'sv', 'up', ...services.servers)]]),
+      commandsStep(
+        'clients',
+        'Connect the daemons to the new clusters',
+        staying.map(({ node: name }) => [
+          setRemotes(place(name), [place(node)], transport),
+          on(name, 'sv', 'kill', ...(name === node ? services.clients : ['ovn-controller'])),
+        ]),
+        { note: 'They remember the id of the old cluster. A killed ovn-controller leaves its flows in place.' },
+      ),
+      commandsStep('forget', 'Remove the lost chassis', [lost.flatMap((one) => forget(node, one, demo))], {
+        busy: hasNoLeader,
+      }),
+    ];
+  },
+});

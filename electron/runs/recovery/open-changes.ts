@@ -1,0 +1,61 @@
+import { join } from 'node:path';
+import * as v from 'valibot';
+import type { Warning } from '../../../shared/model/lab.ts';
+import { advise } from '../../../shared/verdict/remedy.ts';
+import type { Found } from '../../engines/found.ts';
+import { StateFile } from '../../state/state-file.ts';
+
+const names = v.pipe(v.array(v.string()), v.readonly());
+
+const record = v.object({
+  /** Of its run. */
+  title: v.string(),
+  /** The ids of the containers that the lab has from its point of no return. With any others, it has not got there, or the user has gone on. */
+  containers: names,
+  rest: v.variant('do', [
+    v.object({ do: v.literal('replace-member'), node: v.string() }),
+    v.object({ do: v.literal('action'), action: v.string(), node: v.nullable(v.string()), gaveUp: names }),
+    v.object({ do: v.literal('load-data') }),
+  ]),
+});
+
+/** A change that cannot be undone from some point on, so that `finish` has to complete it. */
+export type OpenChange = v.InferOutput<typeof record>;
+
+/** The ids of a lab's containers, without those of some nodes. */
+export const containersOf = ({ nodes }: Pick<Found, 'nodes'>, without: readonly string[] = []): readonly string[] =>
+  nodes.flatMap(({ node, id }) => (without.includes(node) ? [] : id)).toSorted();
+
+/** The changes that have not ended, as a file for each lab. The lock of a lab keeps two processes from writing one at the same time. */
+export class OpenChanges {
+  /** @param state the user's state folder */
+  constructor(private readonly state: string) {}
+
+  /** Null if the lab has none that is past its point of no return. @param find is only called if there is a record */
+  async of(lab: string, find: () => Promise<Pick<Found, 'nodes'>>): Promise<OpenChange | null> {
+    const read = v.safeParse(record, await this.#file(lab).readJson());
+    if (!read.success) return null;
+    return containersOf(await find()).join() === read.output.containers.join() ? read.output : null;
+  }
+
+  /** @throws Error of the file system */
+  note(lab: string, change: OpenChange): Promise<void> {
+    return this.#file(lab).write(JSON.stringify(change));
+  }
+
+  async forget(lab: string): Promise<void> {
+    // Removing would create its folder.
+    if ((await this.#file(lab).read()) !== null) await this.#file(lab).remove();
+  }
+
+  #file(lab: string): StateFile {
+    return new StateFile(join(this.state, 'changes', `${encodeURIComponent(lab)}.json`));
+  }
+}
+
+/** The warning about such a change, when no process runs it any more. */
+export const interruptedWarning = (lab: string, { title }: OpenChange): Warning => ({
+  code: 'change/interrupted',
+  message: `"${title}" has not run to its end.`,
+  ...advise(lab, 'Complete it', { do: 'finish' }),
+});

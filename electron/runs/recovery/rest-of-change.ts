@@ -1,0 +1,29 @@
+import { assertNever } from '../../../shared/errors.ts';
+import { planRestOfLoad } from '../data/lab-data.ts';
+import type { RunsDeps } from '../deps.ts';
+import type { Plans } from '../plans.ts';
+import { planReplace } from '../replace-member.ts';
+import type { RunPlan } from '../run-plan.ts';
+
+/** Before a run changes a lab. A record that does not apply now is removed, since this run could make it apply by chance. */
+export async function noteOpenChange({ openChanges, labs }: RunsDeps, lab: string, { open }: RunPlan): Promise<void> {
+  if (open !== undefined) await openChanges?.note(lab, open);
+  else if ((await openChanges?.of(lab, () => labs.find(lab))) === null) await openChanges?.forget(lab);
+}
+
+/** What `finish` does after a change that was interrupted past its point of no return. Null if there was none. */
+export async function planRest(deps: RunsDeps, plans: Plans, lab: string): Promise<RunPlan | null> {
+  const { rest, title = '' } = (await deps.openChanges?.of(lab, () => deps.labs.find(lab))) ?? {};
+  switch (rest?.do) {
+    case undefined:
+      return null;
+    case 'replace-member':
+      return planReplace(deps, plans, lab, { node: rest.node, force: false });
+    case 'action':
+      return plans.action(lab, { action: rest.action, node: rest.node ?? undefined }, rest.gaveUp);
+    case 'load-data':
+      return planRestOfLoad(deps, lab, title);
+    default:
+      return assertNever(rest);
+  }
+}

@@ -1,0 +1,61 @@
+import { diskFaultsKey, type DiskFault } from '../../../shared/model/disk.ts';
+import type { LabView, NodeView } from '../../../shared/model/lab.ts';
+import { hasMachines } from '../../../shared/model/request.ts';
+import type { Shell } from '../../lib/shell.svelte.ts';
+import type { LabState } from '../lab-state.svelte.ts';
+import { labWords } from '../words.ts';
+import { consequences } from './expect.ts';
+
+const words = labWords.break.disk;
+
+/** What Break offers for the disk of a node. */
+export type DiskWay = keyof typeof faults;
+
+const faults = {
+  power: { is: 'power' },
+  slow: { is: 'bad', slowMs: 300 },
+  stall: { is: 'bad', slowMs: 3000 },
+  full: { is: 'bad', full: true },
+  errors: { is: 'bad', errors: true },
+  wipe: { is: 'wipe' },
+} as const satisfies Readonly<Record<string, DiskFault>>;
+
+/** The faults of disks, with their confirmations. */
+export class DiskTasks {
+  constructor(
+    private readonly shell: Shell,
+    private readonly lab: LabState,
+  ) {}
+
+  /** Whether the recipe could have more faults than this lab has. Reactive. */
+  get needsSetting(): boolean {
+    return this.lab.recipe?.disk === 'can fail' && this.lab.live?.request.settings[diskFaultsKey] !== true;
+  }
+
+  /** Those that are real for this node now. Reactive. */
+  waysOf({ request, runId }: LabView, { state, auxiliary }: NodeView): readonly DiskWay[] {
+    const disk = this.lab.recipe?.disk;
+    if (disk === undefined || state !== 'running' || auxiliary !== undefined || runId !== null) return [];
+    if (disk === 'can be wiped' || this.needsSetting) return ['wipe'];
+    // Each kill of a machine is a power failure.
+    return (Object.keys(faults) as DiskWay[]).filter((way) => way !== 'power' || !hasMachines(request));
+  }
+
+  async ask(node: string, way: DiskWay): Promise<void> {
+    const { live: view, name: lab } = this.lab;
+    if (view === null) return;
+    const fault = faults[way];
+    const agreed = await this.shell.questions.ask({
+      title: labWords.break.question(words.does[way](node)),
+      lead: fault.is === 'bad' ? `${words.lasts}.` : consequences(view, node, false),
+      facts: [[labWords.break.how, words.means[way]]],
+      keep: labWords.break.cancel,
+      go: words.does[way](node),
+      danger: true,
+    });
+    if (!agreed) return;
+    this.lab.past.live();
+    const started = await this.shell.attempt(this.lab.client.call('disk.break', { lab, nodes: [node], fault }));
+    if (started !== undefined) this.shell.follow(lab, started.runId, 'action');
+  }
+}

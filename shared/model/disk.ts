@@ -1,0 +1,53 @@
+import * as v from 'valibot';
+import { listed } from '../text/sentences.ts';
+
+/** The setting of a lab that every fault of a disk needs, apart from a wipe. */
+export const diskFaultsKey = 'diskFaults';
+
+/** How much longer a sync can be made to take. */
+export const slowDisk = { unit: 'ms', min: 1, max: 60_000 } as const;
+
+/** The faults of one disk that last until they are healed. */
+export interface DiskFaults {
+  /** Each sync takes this much longer. */
+  readonly slowMs?: number;
+  /** No file can grow. */
+  readonly full?: true;
+  /** Each sync fails. */
+  readonly errors?: true;
+}
+
+const fault = v.variant('is', [
+  v.strictObject({
+    is: v.literal('bad'),
+    slowMs: v.exactOptional(v.pipe(v.number(), v.integer(), v.minValue(slowDisk.min), v.maxValue(slowDisk.max))),
+    full: v.exactOptional(v.literal(true)),
+    errors: v.exactOptional(v.literal(true)),
+  }),
+  v.strictObject({ is: v.picklist(['wipe', 'power']) }),
+]);
+
+/** What is done to a disk. `wipe`: its data is erased. `power`: its node is killed, and loses what was not synced. */
+export type DiskFault = v.InferOutput<typeof fault>;
+
+/** The input of `disk.break`. `force`: a wipe may erase the only copy of something. */
+export const diskBreak = v.strictObject({
+  lab: v.string(),
+  nodes: v.pipe(v.array(v.string()), v.minLength(1)),
+  fault,
+  force: v.optional(v.boolean()),
+});
+
+/** E.g. `is slow (300 ms for each sync) and is full`, after "The disk". */
+export const diskWords = ({ slowMs, full, errors }: DiskFaults): string =>
+  listed([
+    ...(slowMs === undefined ? [] : [`is slow (${slowMs} ms for each sync)`]),
+    ...(full ? ['is full'] : []),
+    ...(errors ? ['fails each sync'] : []),
+  ]);
+
+/** What such a change is called. @param nodes in words */
+export function diskTitle(fault: DiskFault, nodes: string): string {
+  if (fault.is === 'bad') return `The disk of ${nodes} ${diskWords(fault)}`;
+  return fault.is === 'wipe' ? `Wipe the data of ${nodes}` : `Cut the power of ${nodes}`;
+}

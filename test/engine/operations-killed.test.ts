@@ -1,0 +1,56 @@
+import { rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { killedAfter } from './killed-backend.ts';
+import { ok, operatedLab } from './operated-lab.ts';
+import { buildCli } from './quorate.ts';
+
+beforeAll(buildCli, 300_000);
+
+const killedAt = async (title: RegExp, ...words: string[]) =>
+  expect(await killedAfter((step) => title.test(step), new Promise(() => {}), ...words, '--yes')).toMatchObject({
+    over: false,
+  });
+
+test('`finish` completes a replacement, a recovery and a load that were killed', { timeout: 900_000 }, async () => {
+  const lab = await operatedLab('killed', 'etcd');
+  const value = (node: string) => lab.read(node, 'etcdctl get greeting --print-value-only');
+  const finished = async () => {
+    await lab.seen(({ warnings }) => warnings.some(({ code }) => code === 'change/interrupted'));
+    await ok('finish', lab.name);
+  };
+  await lab.read('node-1', 'etcdctl put greeting saved');
+  const file = join(tmpdir(), `${lab.name}.db`);
+  onTestFinished(() => rm(file, { force: true }));
+  await ok('data', 'save', lab.name, file);
+
+  await ok('kill', lab.name, 'node-3');
+  await killedAt(/^Remove (the container|node-3$)|^Delete/, 'member', 'replace', lab.name, 'node-3');
+  await finished();
+  expect((await lab.green()).nodes).toHaveLength(3);
+
+  await lab.read('node-1', 'etcdctl put greeting later');
+  await killedAt(/^Stop etcd/, 'data', 'load', lab.name, file);
+  await finished();
+  await lab.green();
+  expect(await value('node-3')).toBe('saved');
+
+  for (const node of ['node-1', 'node-2']) await ok('kill', lab.name, node);
+  await lab.seen(({ databases }) => databases.every(({ replicas }) => replicas.every(({ kind }) => kind !== 'leader')));
+  await killedAt(/^Delete/, 'do', lab.name, 'recover-quorum', 'node-3');
+  await finished();
+  expect(await value('node-3')).toBe('saved');
+  for (const node of ['node-1', 'node-2']) await ok('member', 'replace', lab.name, node, '--yes');
+  expect((await lab.green()).nodes).toHaveLength(3);
+});
+
+test('an upgrade that was killed goes on where it was', { timeout: 600_000 }, async () => {
+  const lab = await operatedLab('killed-upgrade', 'etcd', '--set', 'version=previous');
+  await lab.read('node-1', 'etcdctl put greeting hello');
+  await killedAt(/^Install/, 'do', lab.name, 'upgrade', 'node-2');
+  expect(await ok('do', lab.name, 'upgrade', '--yes')).toMatch(/lost/);
+  const { nodes } = await lab.green();
+  expect(nodes).toMatchObject([1, 2, 3].map(() => ({ versions: { etcd: expect.stringMatching(/^3\.5/) } })));
+  expect(await lab.read('node-2', 'etcdctl get greeting --print-value-only')).toBe('hello');
+});
