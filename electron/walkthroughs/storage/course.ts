@@ -16,6 +16,7 @@ export const course: readonly { readonly title: string; readonly names: readonly
     names: ['postgres-failover', 'split-brain', 'shared-database', 'patroni-without-etcd'],
   },
   { title: 'etcd and Valkey: know their traps', names: ['etcd-traps', 'sentinel-lost-writes'] },
+  { title: 'Upgrades, lost nodes and bad disks', names: ['upgrade-ovn', 'lost-quorum', 'fsync'] },
 ];
 
 /** The steps that had another title in a release: by the name of the walkthrough, today's id for each earlier one. */
