@@ -20,6 +20,7 @@ import { benchStart } from './bench-page.ts';
 import { benchSizes } from './bench-sizes.ts';
 import { benchSnapshots } from './bench-snapshots.ts';
 import { benchTerminal } from './bench-terminal.ts';
+import { benchUpgrade } from './bench-upgrade.ts';
 import { benchWalkthrough } from './bench-walkthrough.ts';
 import { benchWatching } from './bench-watching.ts';
 import type { Result } from './measure.ts';
@@ -46,6 +47,7 @@ export const allParts: readonly Parts[] = [
   { names: ['deploy-ovn-active-backup'], run: benchActiveBackup },
   { names: ['deploy-ovn-pacemaker'], run: benchPacemaker },
   { names: ['snapshot', 'restore'], run: benchSnapshots },
+  { names: ['upgrade'], run: benchUpgrade },
   { names: ['links'], run: benchLinks },
   { names: ['forward'], run: benchForward },
   { names: ['jump', 'walkthrough'], run: benchWalkthrough },
