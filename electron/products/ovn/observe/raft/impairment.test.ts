@@ -43,6 +43,19 @@ test.each([
   ['it still leads with a full disk', { isDiskFull: true, leader: 'node-2' }, null],
   ['it does not respond', { answers: false }, null],
   [
+    'a sync has failed',
+    { problem: 'unreachable', error: { of: 'sync', reason: 'Input/output error', quote } },
+    'node-2 could not sync its file of OVN NB, and has stopped answering the leader',
+  ],
+  [
+    'its file is gone',
+    {
+      answers: false,
+      error: { of: 'open', reason: 'I/O error: /nb.db: open failed (No such file or directory)', quote },
+    },
+    'OVN NB does not start on node-2, because its file is missing',
+  ],
+  [
     'it cannot start',
     { answers: false, error: damaged },
     'OVN NB does not start on node-2, because its file is damaged',

@@ -71,7 +71,7 @@ function cannotSync({ node, database }: ServerProblems, { quote }: LoggedError):
 /** Only a file that is gone, or whose contents are damaged, is given up: a wrong permission or a lock leaves it intact. */
 function cannotStart({ node, database }: ServerProblems, { reason, quote }: LoggedError): Impairment {
   const message = `${database.short} does not start on ${node}`;
-  const isMissing = /open failed \(No such file/.test(`${reason} ${quote?.text}`);
+  const isMissing = /open failed \(No such file/.test(reason);
   if (!isMissing && !damage.test(reason)) return { cause: 'damaged', message, ...unknownCause(), quote };
   return {
     cause: 'damaged',
