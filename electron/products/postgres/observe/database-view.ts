@@ -23,6 +23,8 @@ export interface ServerFacts {
   readonly lastAnswerAt: Millis | null;
   /** Why it is stopped. */
   readonly stop?: Stop | null;
+  /** See `ServerSource.hasLostData`. */
+  readonly hasLostData?: boolean;
   readonly lowDisk?: LowDisk | null;
   /** See `withStalls`. */
   readonly isStalled?: boolean;

@@ -114,6 +114,7 @@ function serversOf(sources: NodeSources<ServerSource>): readonly ServerFacts[] {
       absence: source?.absence ?? 'unknown',
       startsAsPrimary: source?.startsAsPrimary ?? null,
       stop: source?.stop ?? null,
+      hasLostData: source?.hasLostData === true,
       lowDisk: source?.lowDisk ?? null,
       refusal: source?.refusal ?? null,
       report: source?.report ?? null,

@@ -4,6 +4,8 @@ import { PostgresClient } from './postgres-client.ts';
 import { readReport, reportQuery, type ServerReport } from './report.ts';
 import { findLowDisk, hasFile, isPrimaryByFiles, runningServer, type LowDisk } from './server-files.ts';
 import { StopReason, type ServerOptions, type Stop } from './stop-reason.ts';
+import { lastLines } from '../../../recipes/causes.ts';
+import { serverLog } from '../logs.ts';
 
 /** All in milliseconds. */
 const intervals = {
@@ -32,6 +34,7 @@ export class ServerSource extends PolledSource {
   #refusal: string | null = null;
   #socket = usualSocket;
   #stop: StopReason | null = null;
+  #hasLostData: boolean | null = null;
   #lowDisk: LowDisk | null = null;
   #measuredAt = Number.NEGATIVE_INFINITY;
 
@@ -63,6 +66,11 @@ export class ServerSource extends PolledSource {
     return this.#stop?.found ?? null;
   }
 
+  /** It has no data, but the log of a server that ran here. */
+  get hasLostData(): boolean {
+    return this.#hasLostData === true;
+  }
+
   get lowDisk(): LowDisk | null {
     return this.#lowDisk;
   }
@@ -85,6 +93,7 @@ export class ServerSource extends PolledSource {
     await Promise.all([this.#askServer(), this.#measure()]);
     this.#stop = this.#absence === 'stopped' ? (this.#stop ?? new StopReason(this.options)) : null;
     void this.#stop?.refresh();
+    this.#hasLostData = this.#absence === 'none' ? (this.#hasLostData ?? (await this.#hasLog())) : null;
   }
 
   protected asked(): void {
@@ -128,6 +137,10 @@ export class ServerSource extends PolledSource {
       this.#absence = absence;
       this.silent();
     }
+  }
+
+  async #hasLog(): Promise<boolean> {
+    return ((await lastLines(this.options.sockets, this.options.node, serverLog)) ?? []).length > 0;
   }
 
   async #measure(): Promise<void> {

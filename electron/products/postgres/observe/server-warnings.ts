@@ -11,6 +11,7 @@ import { noSpace, roomAdvice, roomAdviceFor, sentenceOf } from './low-disk.ts';
 import { commitsWaitFor, waitsForStandbys } from './report.ts';
 import { canStart, stoppedAdvice } from './stop-causes.ts';
 import { setLine, typed } from './typed.ts';
+import { advise } from '../../../../shared/verdict/remedy.ts';
 
 /** Milliseconds that a problem must last: a restart, a recovery and the first confirmation of a standby take a moment. */
 const delays = { stopped: 1000, refusal: 8000, confirmation: 1500 };
@@ -28,6 +29,7 @@ export function serverWarnings(facts: WarningFacts, lasts: Lasts): readonly Warn
   return running.flatMap((server) =>
     [
       stopped(server, facts, lasts),
+      emptied(server, facts, lasts),
       refusing(server, lasts),
       lowOnDisk(server),
       readOnlyStandby(server, facts),
@@ -53,6 +55,23 @@ function stopped({ node: { name }, stop }: ServerFacts, { lab, database }: Warni
     ...stoppedAdvice({ lab, replica, stop, primary: leaders[0] ?? null, rivals }),
     // Deploys and actions stop servers on purpose.
     ...(stop.neverRan || stop.quote?.text.includes('shutdown request') === true ? { unfinished: true } : {}),
+  };
+}
+
+/** Without a primary, there is nothing to copy, and that has its own warning. */
+function emptied(
+  { node: { name }, hasLostData }: ServerFacts,
+  { lab, database }: WarningFacts,
+  lasts: Lasts,
+): Warning | null {
+  if (hasLostData !== true || quorumOf(database).leaders.length !== 1) return null;
+  if (!lasts(`${name} emptied`, delays.stopped)) return null;
+  return {
+    code: 'replica/damaged',
+    message: `The server on ${name} has lost its data.`,
+    ...advise(lab, `Replace ${name}`, { do: 'replace-member', node: name }),
+    // An action empties a server before it copies the primary.
+    unfinished: true,
   };
 }
 
