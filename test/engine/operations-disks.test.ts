@@ -37,8 +37,9 @@ test.for(products)(
     await lab.read('node-1', prepare);
     expect(await keptOf('synced', '--power')).toBe(20);
     for (let node = 1; node <= nodes; node++) await lab.read(`node-${node}`, stopSyncing);
-    expect(await keptOf('killed')).toBe(20);
+    // In this order, since a power failure after a checkpoint without syncs leaves PostgreSQL unable to start.
     expect(await keptOf('unsynced', '--power')).toBeLessThan(20);
+    expect(await keptOf('killed')).toBe(20);
   },
 );
 

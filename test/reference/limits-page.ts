@@ -87,7 +87,7 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'It needs Linux 5.8, on x86-64 or 64-bit Arm. It only sees the database server, and not its `mmap` or asynchronous writes.',
     '`--full`': 'Only writes that make a file grow fail. etcd reserves 64 MB for its log, so it can go on for long.',
     '`kill --power`':
-      'A write counts as synced after 30 s, as Linux would have written it back. Creating, renaming, truncating and deleting a file count at once. Writes are taken back when the server starts, so its files show them until then.',
+      'A write counts as synced after 30 s, as Linux would have written it back. Creating, renaming, truncating and deleting a file count at once. Writes are taken back when the server starts, so its files show them until then. A server that does not sync can be left unable to start, as on a real disk.',
   },
   'Upgrades and data': {
     'Open vSwitch': '`ovs-vswitchd` keeps its older version until its node restarts.',

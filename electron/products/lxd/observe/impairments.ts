@@ -96,6 +96,13 @@ function ofMember(
       ...advise(lab, '', actionRemedy('upgrade', node)),
     };
   if (status !== 'Offline' || (secondsSinceHeartbeat(message) ?? Infinity) < offlineThreshold + late) return null;
+  const own = facts.database.replicas.find((one) => one.node === node);
+  if (own?.answers === true && own.servers.length === 0)
+    return {
+      cause: 'offline',
+      message: `${product} calls ${node} Offline: its daemon has lost its data, and knows no cluster`,
+      ...advise(lab, `Replace ${node}`, { do: 'replace-member', node }),
+    };
   return {
     cause: 'offline',
     message: `${product} calls ${node} Offline: the leader gets no heartbeat from it`,

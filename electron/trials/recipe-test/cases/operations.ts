@@ -14,6 +14,7 @@ import { checkChange } from '../writing/check-change.ts';
 import { writtenLab } from '../writing/faults.ts';
 import { writeDuring } from '../writing/writes.ts';
 import { diskCases } from './disks.ts';
+import { tallyOf } from '../../../../shared/verdict/quorum.ts';
 
 /** What an operator rehearses, as far as the recipe offers it. */
 export function operationCases({ info, data, versions }: Pick<Recipe, 'info' | 'data' | 'versions'>): readonly Case[] {
@@ -58,8 +59,12 @@ async function tryReplace(trying: Trying): Promise<void> {
   const node = roles.followers.at(-1) ?? lab.members.findLast((one) => one !== roles.leader) ?? '';
   trying.note(`kill ${node}, and replace it`);
   await killForGood(client, [node]);
+  // It may have led another database.
+  await lab.until(client.timeout, () => lab.view.databases.every((one) => tallyOf(one).state === 'quorum'));
   // The copy of a dead node cannot always be compared.
-  if ((await refusalOf(replace(lab, node)))?.reason === 'loses-data')
+  const refusal = await refusalOf(replace(lab, node));
+  if (refusal !== null && refusal.reason !== 'loses-data') throw refusal;
+  if (refusal !== null)
     await lab.perform((backend) => backend.call('member.replace', { lab: lab.name, node, force: true }));
   await checkChange(trying, client, `kill ${node}, and replace it`);
 }

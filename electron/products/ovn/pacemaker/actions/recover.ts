@@ -17,7 +17,11 @@ export const recover = recoverQuorum({
     const configured = lost.filter((one) => view?.members.some(({ name }) => name === one) !== false);
     const removal = pcs(node, 'cluster node remove', ...configured, '--force', '--skip-offline');
     return [
-      commandsStep('votes', 'Expect one vote', [[on(node, 'corosync-quorumtool', '-e', '1')]]),
+      commandsStep('votes', 'Expect one vote', [[on(node, 'corosync-quorumtool', '-e', '1')]], {
+        timeout: 60_000,
+        // Corosync still counts the lost nodes until its token has timed out.
+        busy: (output) => output.includes('CS_ERR_INVALID_PARAM'),
+      }),
       commandsStep(
         'remove',
         'Remove the lost nodes from the cluster',
