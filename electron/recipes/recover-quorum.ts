@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import { hasVotes, type DatabaseView } from '../../shared/model/database.ts';
+import { hasVotes, withoutImpairments, type DatabaseView } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { recoverQuorumId, type ActionInfo } from '../../shared/model/recipe.ts';
 import { compareNames } from '../../shared/text/name-order.ts';
@@ -99,10 +99,15 @@ export function refuseRecovery({ found, view, node }: NodeActionRequest): void {
     throw refusal(`${node} is not running.`, 'Choose a running node.');
   const running = found.nodes.filter(({ state }) => state === 'running').length;
   const voted = view?.databases.filter(hasVotes) ?? [];
-  for (const { state, answering, voters, needed } of voted.map((one) => quorumOf(one))) {
+  for (const database of voted) {
+    // A voter with a full disk, or one that waits or lags, can be repaired with its data.
+    const repaired = withoutImpairments(database, ['cannot-write', 'blocked', 'behind']);
+    const { state, answering, voters, needed } = quorumOf(repaired);
     if (state !== 'quorum' && state !== 'no-leader') continue;
     const count = `${answering} of ${voters} voters respond, ${needed} are needed`;
-    throw refusal(`There is still a majority (${count}).`, 'To practise this, kill voters until there is none.');
+    const practice = 'To practise this, kill voters until there is none.';
+    const [why] = quorumOf(database).state === 'lost' ? quorumOf(database).impaired : [];
+    throw refusal(`There is still a majority (${count}).`, why === undefined ? practice : `Repair that first: ${why}.`);
   }
   if (voted.every((one) => quorumOf(one).state !== 'lost') && running * 2 > found.nodes.length)
     throw refusal('It is not known yet whether there is a majority.', 'Wait for the response of the nodes.');

@@ -356,3 +356,12 @@ export interface DatabaseView extends DatabaseInfo {
   readonly leaderlessSince?: number;
   readonly replicas: readonly Replica[];
 }
+
+/** The database as if nothing of these kinds kept its servers from voting. */
+export function withoutImpairments(database: DatabaseView, causes: readonly Impairment['cause'][]): DatabaseView {
+  const replicas = database.replicas.map((replica) => {
+    const { impaired, ...rest } = replica;
+    return impaired !== undefined && causes.includes(impaired.cause) ? rest : replica;
+  });
+  return { ...database, replicas };
+}

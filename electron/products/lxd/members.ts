@@ -1,4 +1,4 @@
-import type { DatabaseView } from '../../../shared/model/database.ts';
+import { withoutImpairments, type DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView, MemberView } from '../../../shared/model/lab.ts';
 
 /** If a cluster was formed by hand, its members can have any names. Plans use the names of nodes, and commands those of members. */
@@ -20,13 +20,6 @@ export function serving(view: LabView | null): readonly string[] {
 }
 
 /**
- * The database with the votes of members that wait for an upgrade. Clients cannot use them, but they count when a server is removed or a majority is
- * recovered.
+ * The database with the votes of members that wait for an upgrade. Clients cannot use them, but they count when a server is removed.
  */
-export function withBlocked(database: DatabaseView): DatabaseView {
-  const replicas = database.replicas.map((replica) => {
-    const { impaired, ...rest } = replica;
-    return impaired?.cause === 'blocked' ? rest : replica;
-  });
-  return { ...database, replicas };
-}
+export const withBlocked = (database: DatabaseView): DatabaseView => withoutImpairments(database, ['blocked']);

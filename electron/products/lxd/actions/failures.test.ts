@@ -106,15 +106,22 @@ describe('recovery', () => {
     expect(error.message).toContain(says);
   });
 
-  it('is not possible while members wait for an upgrade, because their databases have a majority', () => {
+  it.each([
+    ['blocked', 'node-1 and node-2 wait for the upgrade of node-3'],
+    ['cannot-write', 'node-2 cannot write: disk full'],
+    ['behind', 'node-2 does not keep up'],
+  ] as const)('is not possible while a majority responds, but is %s', (cause, message) => {
     const view = viewOf(['leader', 'voter', 'dead']);
-    const impaired = { cause: 'blocked', message: 'node-1 and node-2 wait for the upgrade of node-3' } as const;
+    const impaired = { cause, message };
     const databases = view.databases.map((one) => ({
       ...one,
       replicas: one.replicas.map((replica) => ({ ...replica, impaired })),
     }));
     const given = { node: 'node-1', roles: ['leader', 'voter', 'dead'] as const, view: { ...view, databases } };
-    expect(refusal('recover-quorum', given).message).toContain('There is still a majority (2 of 3');
+    expect(refusal('recover-quorum', given)).toMatchObject({
+      message: expect.stringContaining('There is still a majority (2 of 3') as string,
+      fix: `Repair that first: ${message}.`,
+    });
   });
 
   it('ends when the node leads and is Online', () => {

@@ -38,9 +38,7 @@ export function recoverAction(dialect: Dialect): RecipeAction {
 
 function recover(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
   const { node } = lab;
-  // Members that wait for an upgrade still vote.
-  const voted = databaseOf(lab.view);
-  refuseRecovery({ ...lab, view: lab.view && { ...lab.view, databases: voted === undefined ? [] : [voted] } });
+  refuseRecovery(lab);
   const lost = lostNodes(lab, node);
   const containers = lab.settings.containers === true && lost.length > 0;
   return [
