@@ -69,6 +69,9 @@ function compare(facts: AssessmentFacts, lasts: Lasts): Assessment {
     product,
     members,
     unreachable,
+    unclustered: servers
+      .filter(({ daemon }) => daemon?.answers === true && daemon.raft?.length === 0)
+      .map(({ node }) => node.node),
     upgrade,
     evidence,
     folder,

@@ -29,6 +29,7 @@ function look(more: Partial<ImpairmentFacts>, serves = true) {
     product: 'LXD',
     offlineThreshold: 20,
     members: null,
+    unclustered: [],
     upgrade: null,
     evidence: evidenceOf(),
     folder: '/db',
@@ -45,6 +46,14 @@ function look(more: Partial<ImpairmentFacts>, serves = true) {
 }
 
 describe('a member that LXD calls Offline', () => {
+  test.each([
+    [['node-2'], true],
+    [[], false],
+  ])('has only lost its data if its daemon says so: %j', (unclustered, isLost) => {
+    const { impairments } = look({ members: members(online, lost(30), online), unclustered });
+    expect(impairments.get('node-2')?.message.includes('has lost its data')).toBe(isLost);
+  });
+
   test('has no vote, although its daemon responds', () => {
     expect(look({ members: members(online, lost(24), online) })).toMatchObject({
       state: 'quorum',

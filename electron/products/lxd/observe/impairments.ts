@@ -22,6 +22,8 @@ export interface ImpairmentFacts {
   readonly members: readonly ClusterMember[] | null;
   /** Addresses of members that the leader cannot reach. */
   readonly unreachable: ReadonlySet<string>;
+  /** Nodes whose daemon says that it is in no cluster. */
+  readonly unclustered: readonly string[];
   readonly upgrade: RollingUpgrade | null;
   readonly evidence: Evidence;
   /** Path of dqlite's folder. */
@@ -96,8 +98,7 @@ function ofMember(
       ...advise(lab, '', actionRemedy('upgrade', node)),
     };
   if (status !== 'Offline' || (secondsSinceHeartbeat(message) ?? Infinity) < offlineThreshold + late) return null;
-  const own = facts.database.replicas.find((one) => one.node === node);
-  if (own?.answers === true && own.servers.length === 0)
+  if (facts.unclustered.includes(node))
     return {
       cause: 'offline',
       message: `${product} calls ${node} Offline: its daemon has lost its data, and knows no cluster`,
