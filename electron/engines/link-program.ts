@@ -1,5 +1,7 @@
 import * as v from 'valibot';
 import { LabError } from '../../shared/errors.ts';
+import { sortedLinks } from '../../shared/links/change.ts';
+import { linksIn, networkWith } from '../../shared/links/reach.ts';
 import { linkInput, type LabLink } from '../../shared/model/link.ts';
 import type { Found } from './found.ts';
 import { label, labelledAddresses } from './labels.ts';
@@ -88,5 +90,20 @@ export function untilReady(program: Attached, node: string, links: readonly LabL
     program.onData(read);
     program.onError(read);
     program.onEnd(() => fail(`The faults of ${node} could not be applied.`, { fix }));
+  });
+}
+
+/** The networks with those of their lab's faults that last, and whose nodes exist. */
+export function withHeldLinks(
+  { networks, nodes }: Pick<Found, 'networks' | 'nodes'>,
+  held: readonly { readonly lab: string; readonly links: readonly LabLink[] }[],
+): Found['networks'] {
+  if (held.length === 0) return networks;
+  return networks.map((network) => {
+    const { lab, labels } = network;
+    const names = new Set(nodes.filter((node) => node.lab === lab).map(({ node }) => node));
+    const ofLab = held.filter((one) => one.lab === lab).flatMap(({ links }) => lasting(links));
+    const between = sortedLinks(ofLab).filter(({ from, to }) => names.has(from) && names.has(to));
+    return networkWith(network, linksIn(between, labels[label.role] ?? ''));
   });
 }

@@ -12,7 +12,7 @@ export async function checkKernel(
   builds: boolean,
   signal: AbortSignal,
 ): Promise<readonly KernelCheck[] | null> {
-  if (engine.traits.hasSidecars !== true || engine.traits.kind === 'incus') return [];
+  if (engine.traits.hasSidecars !== true || engine.links.check === undefined) return [];
   if (!builds && !(await engine.images.has(await images.tag(netImage)))) return null;
-  return (await engine.links.check?.(await images.ensure(netImage, () => undefined, signal, engine))) ?? [];
+  return engine.links.check(await images.ensure(netImage, () => undefined, signal, engine));
 }

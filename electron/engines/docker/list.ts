@@ -8,7 +8,8 @@ import { EngineTimeout } from './errors.ts';
 import { listNetworks } from './networks.ts';
 import { label, labelledAddresses } from '../labels.ts';
 import { listSidecars } from './sidecars/containers.ts';
-import { readHeld, withHeldLinks } from './sidecars/held-links.ts';
+import { withHeldLinks } from '../link-program.ts';
+import { readHeld } from './sidecars/held-links.ts';
 
 /** What is read of a container. */
 interface ContainerAnswer extends Pick<ContainerInspectInfo, 'Id' | 'Name' | 'Created'> {
@@ -29,7 +30,8 @@ export async function list(api: DockerApi, engine: string, lab?: string): Promis
       listNetworks(api, lab),
       listSidecars(api, lab),
     ]);
-    return withHeldLinks({ nodes, networks, missing: [] }, await readHeld(api, sidecars, nodes));
+    const held = (await readHeld(api, sidecars, nodes)).map(({ sidecar, links }) => ({ lab: sidecar.lab, links }));
+    return { nodes, networks: withHeldLinks({ networks, nodes }, held), missing: [] };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     return { nodes: [], networks: [], missing: [`${engine}: ${error.message}`] };

@@ -1,9 +1,7 @@
-import { sortedLinks } from '../../../shared/links/change.ts';
-import { linksIn, networkWith } from '../../../shared/links/reach.ts';
 import type { LabLink } from '../../../shared/model/link.ts';
-import type { FoundNetwork, FoundNode } from '../found.ts';
+import type { FoundNode } from '../found.ts';
 import { label } from '../labels.ts';
-import { lasting, readStoredLinks } from '../link-program.ts';
+import { readStoredLinks } from '../link-program.ts';
 import type { IncusApi } from './api.ts';
 import { createRecord, findRecord, removeRecord, setFacts, type ObjectRecord } from './records.ts';
 
@@ -41,18 +39,3 @@ export async function keepHeld(api: IncusApi, node: Holder, { links, image }: He
 
 export const forgetHeld = (api: IncusApi, node: Pick<Holder, 'name'>): Promise<void> =>
   removeRecord(api, recordName(node));
-
-/** The networks with the faults between their nodes. */
-export function withHeldLinks(
-  networks: readonly FoundNetwork[],
-  nodes: readonly FoundNode[],
-  records: readonly ObjectRecord[],
-): readonly FoundNetwork[] {
-  return networks.map((network) => {
-    const own = nodes.filter(({ lab }) => lab === network.lab);
-    const exists = (name: string) => own.some(({ node }) => node === name);
-    const links = own.flatMap((node) => lasting(heldBy(node, records)?.links ?? []));
-    const between = sortedLinks(links).filter(({ from, to }) => exists(from) && exists(to));
-    return networkWith(network, linksIn(between, network.labels[label.role] ?? ''));
-  });
-}

@@ -3,7 +3,8 @@ import { LabError } from '../../../shared/errors.ts';
 import type { Found, FoundNode } from '../found.ts';
 import { label } from '../labels.ts';
 import type { IncusApi } from './api.ts';
-import { withHeldLinks } from './held-links.ts';
+import { withHeldLinks } from '../link-program.ts';
+import { heldBy } from './held-links.ts';
 import { findInstance, foundNode, type InstanceAnswer } from './instance.ts';
 import { listNetworks } from './networks.ts';
 import { isCode, listRecords, type ObjectRecord } from './records.ts';
@@ -16,7 +17,8 @@ export async function list(api: IncusApi, place: string, lab?: string): Promise<
   try {
     const records = (await listRecords(api)).filter(({ labels }) => lab === undefined || labels[label.lab] === lab);
     const nodes = await listNodes(api, records);
-    return { nodes, networks: withHeldLinks(listNetworks(records), nodes, records), missing: [] };
+    const held = nodes.map((node) => ({ lab: node.lab, links: heldBy(node, records)?.links ?? [] }));
+    return { nodes, networks: withHeldLinks({ networks: listNetworks(records), nodes }, held), missing: [] };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     return { nodes: [], networks: [], missing: [`${place}: ${error.message}`] };

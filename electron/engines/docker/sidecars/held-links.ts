@@ -1,10 +1,8 @@
 import type { ContainerInspectInfo } from 'dockerode';
-import { sortedLinks } from '../../../../shared/links/change.ts';
-import { linksIn, networkWith } from '../../../../shared/links/reach.ts';
 import type { LabLink } from '../../../../shared/model/link.ts';
 import type { Found, FoundNode } from '../../found.ts';
 import { label } from '../../labels.ts';
-import { lasting, readStoredLinks } from '../../link-program.ts';
+import { readStoredLinks } from '../../link-program.ts';
 import type { DockerApi } from '../api.ts';
 import type { ListedSidecar } from './containers.ts';
 
@@ -73,17 +71,4 @@ export async function readHeld(
   const all = (await Promise.all(sidecars.filter(hasLinks).map(read))).flat();
   const oldestFirst = all.toSorted((a, b) => a.createdAt - b.createdAt);
   return [...new Map(oldestFirst.map((held) => [`${held.sidecar.lab} ${held.sidecar.node}`, held])).values()];
-}
-
-/** A listing with the faults between its nodes in their networks. */
-export function withHeldLinks(found: Found, held: readonly Held[]): Found {
-  if (held.length === 0) return found;
-  const networks = found.networks.map((network) => {
-    const { lab, labels } = network;
-    const nodes = new Set(found.nodes.filter((node) => node.lab === lab).map(({ node }) => node));
-    const ofLab = held.filter(({ sidecar }) => sidecar.lab === lab).flatMap(({ links }) => lasting(links));
-    const between = sortedLinks(ofLab).filter(({ from, to }) => nodes.has(from) && nodes.has(to));
-    return networkWith(network, linksIn(between, labels[label.role] ?? ''));
-  });
-  return { ...found, networks };
 }
