@@ -4,6 +4,7 @@ import type { RequestInput } from '../shared/model/request.ts';
 import { withBoundPorts } from '../shared/network/bound-ports.ts';
 import type { TopicValue } from '../shared/rpc/topics.ts';
 import type { Captures } from './captures/captures.ts';
+import type { Challenges } from './challenges/challenges.ts';
 import type { KeptCaptures } from './trials/kept-captures.ts';
 import type { Incidents } from './labs/incidents.ts';
 import { labDocuments } from './labs/documents.ts';
@@ -64,11 +65,13 @@ export interface HandlerParts {
   readonly history: Pick<History, 'keep' | 'watch'>;
   readonly damaged: DamagedFiles;
   readonly walkthroughs: Walkthroughs;
+  readonly challenges: Challenges;
 }
 
 /** Connects each call and topic of the contract with the code that implements it. */
 export function createHandlers(parts: HandlerParts): Handlers {
   const { health, targets, images, recipes, labs, runs, terminals, captures, trials, results, walkthroughs } = parts;
+  const { challenges } = parts;
   const actions = new DirectChanges(parts, parts.history, runs);
   const networks = new Networks(parts);
   const uploads = new Uploads(parts.engine);
@@ -194,6 +197,13 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'terminal.close': ({ terminalId }) => terminals.close(terminalId),
       'terminal.busy': ({ terminalId }) => terminals.busy(terminalId),
       'terminal.list': async ({ lab }) => terminals.list(lab),
+      'challenge.list': async () => challenges.list(),
+      'challenge.start': (input) => challenges.start(input),
+      'challenge.again': ({ lab }, signal) => challenges.again(lab, signal),
+      'challenge.check': ({ lab }, signal) => challenges.check(lab, signal),
+      'challenge.hint': ({ lab }, signal) => challenges.hint(lab, signal),
+      'challenge.giveUp': ({ lab }) => challenges.giveUp(lab),
+      'challenge.close': ({ lab }) => challenges.leave(lab),
       'walkthrough.start': (input) => walkthroughs.start(input),
       'walkthrough.show': (input) => walkthroughs.show(input),
       'walkthrough.jump': (input) => walkthroughs.jump(input),
@@ -237,6 +247,10 @@ export function createHandlers(parts: HandlerParts): Handlers {
       experiments: (_input, push) => results.lines.experiment.watch(push),
       walkthroughs: (_input, push) => walkthroughs.watchCards(push),
       walkthrough: ({ lab }, push) => walkthroughs.watch(lab, push),
+      challenge: ({ lab }, push) => {
+        push(challenges.of(lab));
+        return challenges.onChange(() => push(challenges.of(lab)));
+      },
       recording: ({ lab }, push) => walkthroughs.recorders.watch(lab, push),
       walkthroughFile: ({ name }, push) => walkthroughs.watchFile(name, push),
       terminal: ({ terminalId }, push, end) =>

@@ -2,6 +2,9 @@ import { join } from 'node:path';
 import { allRecipes } from './all-recipes.ts';
 import { Captures } from './captures/captures.ts';
 import { openCapture, type OpenCapture } from './captures/open-capture.ts';
+import { Challenges } from './challenges/challenges.ts';
+import { concealing } from './challenges/conceal.ts';
+import { recordsIn } from './challenges/record.ts';
 import type { Engines } from './engines/engine.ts';
 import { EngineTargets } from './engines/routing/engine-targets.ts';
 import type { EngineWatch } from './engines/routing/engine-watch.ts';
@@ -126,7 +129,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     openChanges,
     trials: trialRules(openTrials, turns),
     onRun,
-    warningsOf: (lab) => labs.productWarnings(lab),
+    warningsOf: async (lab): Promise<readonly Warning[]> => (challenges.conceals(lab) ? [] : labs.productWarnings(lab)),
     // The engine of a caller is not shared with other processes.
     ...(options.watch === undefined ? { lockLab } : {}),
   });
@@ -166,6 +169,8 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const making = options.makesImages === true ? makeAll().catch(() => undefined) : Promise.resolve();
   const client = directClient(() => handlers);
   const walkthroughs = createWalkthroughs({ client, engine, labs, recipes, terminals: terminals.shells });
+  const records = recordsIn(stateFolder(thisHost()));
+  const challenges = new Challenges({ client, engine, openTrials, recipes, records, results, history });
   const handlers = createHandlers({
     engine,
     health,
@@ -184,9 +189,10 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     history,
     damaged: new DamagedFiles(stateFolder(thisHost())),
     walkthroughs,
+    challenges,
   });
   return {
-    handlers,
+    handlers: concealing(handlers, challenges, labs),
     engine,
     recipes,
     openCapture: open,
@@ -194,6 +200,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     close: async () => {
       closing.abort();
       await making;
+      await challenges.close();
       await walkthroughs.close();
       await terminals.dispose();
       await captures.close();

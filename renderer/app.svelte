@@ -27,6 +27,7 @@
   import Palette from './shell/palette.svelte';
   import Toasts from './shell/toasts.svelte';
   import TopBar from './shell/top-bar.svelte';
+  import ChallengeDialog from './challenge/start-dialog.svelte';
   import SnapshotDialogs from './snapshots/dialogs.svelte';
   import WalkthroughDialogs from './walkthrough/dialogs.svelte';
 
@@ -236,6 +237,7 @@
 {#if palette}<Palette {lab} onClose={() => (palette = false)} />{/if}
 <SnapshotDialogs />
 <WalkthroughDialogs />
+{#if shell.asksForChallenge}<ChallengeDialog />{/if}
 {#if shell.recipeDialogs.asked !== null}
   {#key shell.recipeDialogs.asked}<ReviewDialog asked={shell.recipeDialogs.asked} />{/key}
 {/if}

@@ -15,7 +15,7 @@ const rows = [
   ['logs', 'captures', 'runs'],
   ['recipe-folders'],
   ['trials'],
-  ['walkthroughs'],
+  ['walkthroughs', 'challenges'],
   ['products'],
   ['.'],
   ['serve', 'shell'],

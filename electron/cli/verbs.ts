@@ -1,5 +1,7 @@
 /** What the commands do. `program.ts` and the files `*-verbs.ts` only describe them, so that `--help`, `--version` and `exec` need not load all this. */
 export { capture } from './capture/capture.ts';
+export { checkChallenge, giveUpChallenge, hintAtChallenge } from './challenges/play.ts';
+export { challenge } from './challenges/start.ts';
 export { cutPower, disk } from './labs/disk.ts';
 export { addMember, change, finish, removeMember, replaceMember } from './labs/change.ts';
 export { candidates, verbsOf } from './machine/complete.ts';

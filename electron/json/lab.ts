@@ -142,6 +142,7 @@ export const labKeys: Keys<Omit<JudgedView, 'entities'>, Omit<Json.Lab, 'entitie
   connections: [{ title: 'text', port: 'number', forward: 'text', commands: ['text'] }],
   warnings: [warningKeys],
   unsettled: 'flag',
+  concealed: 'flag',
   at: 'number',
   place: 'text',
   cli: 'text',

@@ -11,6 +11,7 @@ import {
 import type { OtherImages } from '../images/build-source.ts';
 import type { Catalogue, RecipeFolders } from '../recipes/catalogue.ts';
 import type { Recipe } from '../recipes/recipe.ts';
+import type { RecipeFile } from './format/recipe-file.ts';
 import { Approvals } from './storage/approvals.ts';
 import type { Compiled, Version } from './storage/compile.ts';
 import { ApprovalStore } from './storage/approval-store.ts';
@@ -87,6 +88,11 @@ export class RecipeStore implements Catalogue {
   /** Undefined for a built-in recipe. */
   versionOf({ version }: Pick<Recipe, 'version'>): RecipeVersion | undefined {
     return version === undefined ? undefined : this.#versions.describe(this.#need(version));
+  }
+
+  /** Null for a built-in recipe. */
+  fileOf({ version }: Pick<Recipe, 'version'>): RecipeFile | null {
+    return version === undefined ? null : this.#need(version).file;
   }
 
   /** Says what has become of a lab's recipe since its deploy. Undefined if nothing has. */

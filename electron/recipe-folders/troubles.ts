@@ -14,7 +14,17 @@ export function troublesOf(file: RecipeFile): readonly Trouble[] {
   ];
   // The client needs a node that is left.
   const possible = file.nodes.default === 1 ? [] : common;
-  return [...possible.filter(({ name }) => file.troubles.every((own) => own.name !== name)), ...file.troubles];
+  return [
+    ...possible.filter(({ name }) => file.troubles.every((own) => own.name !== name)),
+    ...asChallenges(file.troubles),
+  ];
+}
+
+/** A recipe that chooses none offers all. Whether a restart repairs them is unknown, so they are easy. */
+function asChallenges(own: readonly Trouble[]): readonly Trouble[] {
+  if (own.some(({ challenge }) => challenge !== undefined)) return own;
+  // The repair of one that loses writes would need `force`.
+  return own.map((one) => (one.says === null || one.loses === true ? one : { ...one, challenge: { level: 'easy' } }));
 }
 
 function ofService(name: string): readonly Trouble[] {
@@ -25,6 +35,10 @@ function ofService(name: string): readonly Trouble[] {
     stage: [{ on: 'follower', run: `sed -i '1i cat /etc/missing.conf' ${script} && systemctl restart ${name}` }],
     says: { about: 'follower', code: 'replica/crashing', quote: 'missing.conf' },
     mend: [{ on: 'follower', run: `sed -i 1d ${script}` }],
+    challenge: {
+      level: 'medium',
+      look: `See whether ${name} stays up on $follower, and what it logs. It is started by ${script}.`,
+    },
     leavesNoTrace: true,
   };
   const service = { name, stop: `systemctl stop ${name}`, freeze: `systemctl kill --signal=STOP ${name}` };

@@ -133,6 +133,14 @@ export const parts = [
   // It has to build its own images.
   { name: 'fresh-machine', files: 'endurance/fresh-machine', images: '' },
   { name: 'walkthroughs', files: 'engine/walkthrough engine/terminal-commands endurance/walkthroughs endurance/jumps' },
+  { name: 'challenges', files: 'engine/challenges e2e/challenge', images: 'postgres etcd node' },
+  {
+    name: 'challenges-ovn',
+    files: 'endurance/challenges-ovn-* endurance/challenges-microovn',
+    images: 'ovn microovn ovn-active-backup pacemaker',
+  },
+  { name: 'challenges-lxd', files: 'endurance/challenges-lxd endurance/challenges-incus', images: 'lxd incus' },
+  { name: 'challenges-databases', files: 'endurance/challenges-*', images: 'postgres openattic etcd patroni valkey' },
   { name: 'careless', files: 'endurance/careless' },
   // Each runs alone: one compares the images of the whole engine, and the other keeps both processors busy.
   { name: 'rounds', files: 'endurance/rounds', images: 'ovn lxd ovn-active-backup pacemaker' },

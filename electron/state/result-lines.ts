@@ -59,25 +59,34 @@ export class ResultLines<T extends { readonly at: number }> {
 
   /** Adds or replaces a result, and drops the oldest ones. Lines of other kinds and of later versions stay. @throws Error of the file system */
   add(result: T): Promise<void> {
-    return this.#replace(this.kind.keyOf(result), [JSON.stringify(result)]);
+    return this.#replace(this.kind.keyOf(result), () => result);
+  }
+
+  /** Changes a result while no other process does. Does nothing if there is none with this key. @throws Error of the file system */
+  update(key: string, change: (result: T) => T): Promise<void> {
+    return this.#replace(key, (old) => old && change(old));
   }
 
   /** Succeeds if there is none with this key. @throws Error of the file system */
   remove(key: string): Promise<void> {
-    return this.#replace(key, []);
+    return this.#replace(key, () => undefined);
   }
 
-  async #replace(key: string, added: readonly string[]): Promise<void> {
+  async #replace(key: string, next: (old: T | undefined) => T | undefined): Promise<void> {
     const { schema, most, keyOf } = this.kind;
     // A line with other keys is from a later version.
     const exact = v.strictObject(schema.entries);
     const isOwn = (stored: unknown): stored is T => v.is(exact, stored);
     await this.#file.change((text) => {
+      let replaced: T | undefined;
       const others = linesOf(text).filter((line) => {
         const stored = parsed(line);
-        return !(isOwn(stored) && keyOf(stored) === key);
+        if (!isOwn(stored) || keyOf(stored) !== key) return true;
+        replaced = stored;
+        return false;
       });
-      const lines = [...others, ...added];
+      const added = next(replaced);
+      const lines = added === undefined ? others : [...others, JSON.stringify(added)];
       const whole = lines.filter((line) => parsed(line) !== undefined);
       const old = new Set(whole.filter((line) => isOwn(parsed(line))).slice(0, -most));
       const rest = whole.filter((line) => !old.has(line));

@@ -93,6 +93,8 @@ function contentOf(lab: LabSummary, facts: RowFacts): RowContent {
       help: { do: 'finish-restore', title: words.run.finishRestore },
     };
 
+  if (lab.concealed === true)
+    return { ...base, mark: 'todo', group: running > 0 ? 'running' : 'stopped', headline: verdictOf(lab, 0).text };
   if (lab.warnings[0]?.code === 'proof/interrupted') return { ...base, ...incomplete(lab) };
 
   const judged = { ...lab, nodes: facts.nodes ?? lab.nodes, databases };

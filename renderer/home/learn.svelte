@@ -1,6 +1,7 @@
 <script lang="ts">
   import FileText from '@lucide/svelte/icons/file-text';
   import List from '@lucide/svelte/icons/list';
+  import Puzzle from '@lucide/svelte/icons/puzzle';
   import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
@@ -40,6 +41,9 @@
   isRegion
 >
   {#snippet actions()}
+    <Button small kind="quiet" icon={Puzzle} onclick={() => (shell.asksForChallenge = true)}
+      >{words.challenge.open}</Button
+    >
     <Button small kind="quiet" icon={List} onclick={() => (opened = '')}>{text.all}</Button>
     <Button
       small

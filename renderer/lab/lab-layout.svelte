@@ -7,8 +7,8 @@
   import { labWords } from './words.ts';
 
   interface Props {
-    /** Left of everything else. */
-    walkthrough: Snippet | null;
+    /** Left of everything else: a walkthrough or a challenge. */
+    pane: Snippet | null;
     /** A row between the strip and the canvas. */
     above: Snippet | null;
     canvas: Snippet;
@@ -18,7 +18,7 @@
     /** The dock is as high as its content. */
     isDockLow: boolean;
   }
-  let { walkthrough, above, canvas, cards, dock, isDockLow }: Props = $props();
+  let { pane, above, canvas, cards, dock, isDockLow }: Props = $props();
 
   const words = labWords.lab;
   const lab = getLab();
@@ -31,17 +31,17 @@
   const cardsWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 340 : 392), widest));
   let rowsHeight = $state(0);
   let aboveHeight = $state(0);
-  /** What leaves the canvas half of the window. A walkthrough is mostly typed, so it gets a few more rows. */
+  /** What leaves the canvas half of the window. What a pane asks for is mostly typed, so the dock gets a few more rows. */
   const usualDock = $derived(
-    Math.max(200, rowsHeight - aboveHeight - 1 - Math.ceil(height * (walkthrough === null ? 0.5 : 0.44))),
+    Math.max(200, rowsHeight - aboveHeight - 1 - Math.ceil(height * (pane === null ? 0.5 : 0.44))),
   );
   const highest = $derived(Math.max(120, height - 320));
   const dockHeight = $derived(Math.min(lab.sizes.dock ?? usualDock, highest));
 </script>
 
 <div class="columns">
-  {#if walkthrough !== null}
-    <div class="pane" style:width="{paneWidth}px">{@render walkthrough()}</div>
+  {#if pane !== null}
+    <div class="pane" style:width="{paneWidth}px">{@render pane()}</div>
     <Splitter
       axis="x"
       before
@@ -55,7 +55,7 @@
   <div
     class="rows"
     class:maximised={lab.isDockMaximised}
-    class:tall={lab.isDockMaximised || (!isDockLow && walkthrough === null)}
+    class:tall={lab.isDockMaximised || (!isDockLow && pane === null)}
     style:--dock={!lab.sizes.dockShown ? '34px' : isDockLow ? 'auto' : `${dockHeight}px`}
     bind:clientHeight={rowsHeight}
   >

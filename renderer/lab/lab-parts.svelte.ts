@@ -1,4 +1,5 @@
-import { tick } from 'svelte';
+import { tick, untrack } from 'svelte';
+import { ChallengeState } from '../challenge/challenge-state.svelte.ts';
 import { LabTasks } from '../lib/lab-tasks.ts';
 import type { Picked } from '../lib/picked-files.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
@@ -47,6 +48,7 @@ export class LabParts {
   readonly first: FirstState;
   readonly walkthrough: WalkthroughState;
   readonly recording: RecordingState;
+  readonly challenge: ChallengeState;
   readonly keys: LabKeys;
   readonly writing: WritingState;
   /** The files of the open dialog. */
@@ -97,6 +99,11 @@ export class LabParts {
     this.first = new FirstState(lab, this, localStorage);
     this.walkthrough = new WalkthroughState(shell, lab, this, localStorage);
     this.recording = new RecordingState(shell, lab.name);
+    this.challenge = new ChallengeState(shell, lab.name, () => {
+      const node = lab.live?.nodes.find(({ state }) => state === 'running');
+      if (node !== undefined) untrack(() => this.dock.tabs.shells.length > 0 || this.showShell(node.name));
+      return node !== undefined;
+    });
     this.keys = new LabKeys(lab, this.dock, {
       openBreak: this.breaks.open,
       addNode: () => void this.tasks.askToAddMember(),

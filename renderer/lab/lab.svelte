@@ -2,6 +2,7 @@
   import { onMount, untrack } from 'svelte';
   import type { RecipeCard } from '../../shared/model/recipe-card.ts';
   import type { Client } from '../../shared/rpc/rpc.ts';
+  import ChallengePane from '../challenge/pane.svelte';
   import { isUnformed } from '../lib/members.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import Results from '../results/results.svelte';
@@ -61,6 +62,7 @@
   setLab(lab);
   const parts = new LabParts(shell, lab);
   const { dock, actions, drills, tests, tasks, breaks, made, menus, keys, first, walkthrough, recording } = parts;
+  const { challenge } = parts;
   const walkthroughTasks = new WalkthroughTasks(shell);
   made.follow();
   setNetwork(parts.network);
@@ -73,6 +75,7 @@
   const route = $derived(shell.router.route);
   const menu = $derived(menus.open);
   const runId = $derived(shownRun === null || walkthrough.owns(shownRun) ? null : shownRun);
+  const hasPane = $derived(walkthrough.view !== null || challenge.view !== null);
   const hasRun = $derived(runId !== null || drills.drill !== null);
   /** A run that changes the lab tells its own story. */
   const incident = $derived(hasRun && lab.live?.runId !== null ? null : parts.incident.incident);
@@ -80,7 +83,7 @@
   /** Only the side panel says how to go on with such a lab. */
   const isUnfinished = $derived(
     lab.live?.runId === null &&
-      walkthrough.view === null &&
+      !hasPane &&
       (isUnformed(lab.live) || lab.live.state === 'incomplete' || made.isOpen || lab.recipeNotes.problem !== undefined),
   );
   const items = $derived(
@@ -114,6 +117,8 @@
   $effect(parts.incident.forgetChoice);
   $effect(walkthrough.watch);
   $effect(recording.watch);
+  $effect(challenge.watch);
+  $effect(challenge.openShell);
   $effect(first.openShell);
   $effect(() => (drill === null ? undefined : drills.follow(drill)));
   $effect(() => {
@@ -152,7 +157,8 @@
 />
 
 {#snippet pane()}
-  {#if walkthrough.view !== null}<Pane view={walkthrough.view} {walkthrough} />{/if}
+  {#if walkthrough.view !== null}<Pane view={walkthrough.view} {walkthrough} />
+  {:else if challenge.view !== null}<ChallengePane view={challenge.view} {challenge} />{/if}
 {/snippet}
 {#snippet firstSteps()}<FirstSteps steps={first} {tasks} />{/snippet}
 {#snippet canvas()}
@@ -196,10 +202,12 @@
       {...tests.isOffered && lab.end === null ? { onRunAgain: (result) => tests.open(askedAgain(result)) } : {}}
     />
   {:else if lab.end === null || lab.live !== null}
-    <Strip><WritingSwitch /></Strip>
+    <Strip
+      >{#if lab.live?.concealed !== true}<WritingSwitch />{/if}</Strip
+    >
     <LabLayout
-      walkthrough={walkthrough.view === null ? null : pane}
-      above={first.isShown && walkthrough.view === null ? firstSteps : null}
+      pane={hasPane ? pane : null}
+      above={first.isShown && !hasPane ? firstSteps : null}
       {canvas}
       cards={hasCards ? cards : null}
       dock={dockPlace}

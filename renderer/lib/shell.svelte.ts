@@ -32,6 +32,8 @@ export class Shell {
   readonly recipeDialogs = new RecipeDialogs();
   readonly snapshotDialogs = new SnapshotDialogs();
   readonly walkthroughDialogs = new WalkthroughDialogs();
+  /** Whether the dialog that starts a challenge is open. */
+  asksForChallenge = $state(false);
 
   /** Runs that this page started, by lab. The backend lists them a moment later. */
   readonly #followed = new SvelteMap<string, FollowedRun>();

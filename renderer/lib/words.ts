@@ -1,4 +1,5 @@
 import type { ReplicaKind } from '../../shared/model/database.ts';
+import { challengeWords } from './words/challenge.ts';
 import { dataWords } from './words/data.ts';
 import { documentWords } from './words/documents.ts';
 import { homeWords } from './words/home.ts';
@@ -55,4 +56,5 @@ export const words = {
   ...snapshotWords,
   ...dataWords,
   ...walkthroughWords,
+  ...challengeWords,
 } as const;

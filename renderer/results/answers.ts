@@ -1,5 +1,6 @@
 import type { Answered, Figures, Result, ResultKind } from '../../shared/model/result.ts';
 import { captureText } from './capture/text.ts';
+import { challengeText } from './challenge/text.ts';
 import { drillText } from './drill/text.ts';
 import { experimentText } from './experiment/text.ts';
 import { incidentText } from './incident/text.ts';
@@ -15,6 +16,7 @@ const texts: { readonly [K in ResultKind]: KindText<Figures<K>> } = {
   writing: writingText,
   incident: incidentText,
   capture: captureText,
+  challenge: challengeText,
 };
 
 /** A result in words. */

@@ -3,6 +3,7 @@ import Activity from '@lucide/svelte/icons/activity';
 import Camera from '@lucide/svelte/icons/camera';
 import FlaskConical from '@lucide/svelte/icons/flask-conical';
 import Pencil from '@lucide/svelte/icons/pencil';
+import Puzzle from '@lucide/svelte/icons/puzzle';
 import ShieldCheck from '@lucide/svelte/icons/shield-check';
 import Timer from '@lucide/svelte/icons/timer';
 import Zap from '@lucide/svelte/icons/zap';
@@ -16,5 +17,6 @@ export const kindIcons: Readonly<Record<RowKind, LucideIcon>> = {
   writing: Pencil,
   incident: Zap,
   capture: Activity,
+  challenge: Puzzle,
   snapshot: Camera,
 };

@@ -4,6 +4,7 @@
   import RotateCw from '@lucide/svelte/icons/rotate-cw';
   import { untrack } from 'svelte';
   import { trialKinds, type Result } from '../../shared/model/result.ts';
+  import ChallengeEnding from '../challenge/ending.svelte';
   import { latestAnswer } from '../lib/latest-answer.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import Button from '../parts/button.svelte';
@@ -109,6 +110,10 @@
   {:else if whole?.proof !== undefined}<ProofReport proof={whole.proof} {before} {steps} />
   {:else if whole?.experiment !== undefined}<ExperimentReport view={whole.experiment} {before} {steps} />
   {:else if result.kind === 'incident'}<IncidentReport incident={result.figures} />
+  {:else if result.kind === 'challenge' && whole !== null}<ChallengeEnding
+      causes={result.figures.causes}
+      typed={whole.typed ?? []}
+    />
   {:else if result.kind === 'writing'}<WritingReport counts={result.figures} results={stores.results ?? []} {lab} />
   {:else if whole?.traffic !== undefined}<Part title={words.capture.traffic}
       ><TrafficTable conversations={whole.traffic} isOnPage /></Part

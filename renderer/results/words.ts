@@ -36,6 +36,7 @@ export const resultWords = {
     writing: ['Keep writing', 'Keep writing'],
     incident: ['Incident', 'Incidents'],
     capture: ['Capture', 'Captures'],
+    challenge: ['Challenge', 'Challenges'],
     snapshot: ['Snapshot', 'Snapshots'],
   } satisfies Record<ResultKind | 'snapshot', readonly [one: string, many: string]>,
 

@@ -61,6 +61,12 @@ export function pageActions(shell: Shell, open: Openers, shown: string | null): 
     ...labs.flatMap((lab) => tasksOf(shell, lab, open).map((action) => ({ ...action, lab: lab.name }))),
     ...new WalkthroughTasks(shell).actions(shell.stores.walkthroughs),
     {
+      id: 'challenge',
+      group: words.walkthrough.group,
+      title: words.challenge.palette,
+      run: () => (shell.asksForChallenge = true),
+    },
+    {
       id: 'manual',
       group: groups.help,
       title: words.manual.title,

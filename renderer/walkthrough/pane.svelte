@@ -6,9 +6,9 @@
   import Button from '../parts/button.svelte';
   import Icon from '../parts/icon.svelte';
   import type { MenuEntry } from '../parts/kinds.ts';
-  import Mark from '../parts/mark.svelte';
   import Menu from '../parts/menu.svelte';
   import Notice from '../parts/notice.svelte';
+  import PaneFrame from '../parts/pane-frame.svelte';
   import RichText from '../parts/rich-text.svelte';
   import Blocks from './blocks.svelte';
   import { setWalkthrough } from './context.ts';
@@ -75,16 +75,39 @@
   $effect(() => walkthrough.showTerminal());
 </script>
 
-<section class="pane" aria-label={text.pane} data-region="walkthrough" tabindex="-1">
-  <header>
-    <div class="row">
-      <span class="grow dim t12 cut" title={place}>{place}</span>
-      <Menu {items} name={text.more}>
-        {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
-      </Menu>
-      <Button kind="quiet" small icon={X} name={text.close} onclick={() => walkthrough.show(false)} />
-    </div>
-    <h2 {title}>{title}</h2>
+{#snippet failure()}
+  {#if view.error !== null}
+    <Notice kind="danger" urgent title={text.failed}>
+      <p class="sub">
+        <RichText text={view.error.message} />
+        <RichText advice text={view.error.fix ?? ''} />
+        {#if view.missed.length > 0}{missed}{/if}
+      </p>
+      {#snippet actions()}
+        {#if view.waiting}<Button small onclick={() => walkthrough.go(view.at)}>{text.tryAgain}</Button>{/if}
+        <Button small onclick={() => void walkthrough.jump(view.at)}>{text.restart}</Button>
+      {/snippet}
+      {#if view.error.detail}<Output text={view.error.detail} />{/if}
+    </Notice>
+  {/if}
+{/snippet}
+
+<PaneFrame
+  name={text.pane}
+  region="walkthrough"
+  {place}
+  {title}
+  work={view.work?.message.split('\n')[0] ?? null}
+  failure={view.error === null ? null : failure}
+  bind:body
+>
+  {#snippet tools()}
+    <Menu {items} name={text.more}>
+      {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
+    </Menu>
+    <Button kind="quiet" small icon={X} name={text.close} onclick={() => walkthrough.show(false)} />
+  {/snippet}
+  {#snippet progress()}
     <ol class="steps">
       {#each view.steps as step, index (step.id)}
         <li class={step.state} class:now={index === view.at && view.end === null} title={step.title}>
@@ -92,47 +115,25 @@
         </li>
       {/each}
     </ol>
-  </header>
+  {/snippet}
 
-  <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <div class="body" bind:this={body} tabindex="0" role="group" aria-label={title}>
-    {#if view.problems.length > 0}
-      <Problems title={text.mistakes} problems={view.problems} />
-    {/if}
-    {#if view.end === null && view.missed.length > 0 && !view.complete && !isBusy}
-      <div class="missed" role="note">
-        <p class="t12">{missed}</p>
-        <Button small onclick={() => void walkthrough.jump(view.at)}>{text.catchUp}</Button>
-      </div>
-    {/if}
-    {#if view.end !== null}<End {view} end={view.end} />
-    {:else if !view.waiting}{#key page}<Blocks blocks={view.step.blocks} />{/key}
-    {:else if view.error === null}<p class="dim">{text.waiting}</p>{/if}
-  </div>
-
-  {#if view.work !== null}
-    <div class="work">
-      <Mark kind="run" />
-      <p class="grow" role="status">{view.work.message.split('\n')[0]}</p>
-      {#if view.work.kind === 'solve'}<Button small onclick={() => walkthrough.stop()}>{text.stop}</Button>{/if}
-    </div>
-  {:else if view.error !== null}
-    <div class="error">
-      <Notice kind="danger" urgent title={text.failed}>
-        <p class="sub">
-          <RichText text={view.error.message} />
-          <RichText advice text={view.error.fix ?? ''} />
-          {#if view.missed.length > 0}{missed}{/if}
-        </p>
-        {#snippet actions()}
-          {#if view.waiting}<Button small onclick={() => walkthrough.go(view.at)}>{text.tryAgain}</Button>{/if}
-          <Button small onclick={() => void walkthrough.jump(view.at)}>{text.restart}</Button>
-        {/snippet}
-        {#if view.error.detail}<Output text={view.error.detail} />{/if}
-      </Notice>
+  {#if view.problems.length > 0}
+    <Problems title={text.mistakes} problems={view.problems} />
+  {/if}
+  {#if view.end === null && view.missed.length > 0 && !view.complete && !isBusy}
+    <div class="missed" role="note">
+      <p class="t12">{missed}</p>
+      <Button small onclick={() => void walkthrough.jump(view.at)}>{text.catchUp}</Button>
     </div>
   {/if}
-  <footer>
+  {#if view.end !== null}<End {view} end={view.end} />
+  {:else if !view.waiting}{#key page}<Blocks blocks={view.step.blocks} />{/key}
+  {:else if view.error === null}<p class="dim">{text.waiting}</p>{/if}
+
+  {#snippet workTools()}
+    {#if view.work?.kind === 'solve'}<Button small onclick={() => walkthrough.stop()}>{text.stop}</Button>{/if}
+  {/snippet}
+  {#snippet footer()}
     {#if view.end !== null}
       <Button disabled={isBusy} onclick={() => walkthrough.go(view.at)}>{text.back}</Button>
     {:else}
@@ -146,36 +147,10 @@
         >{onward.title}</Button
       >
     </span>
-  </footer>
-</section>
+  {/snippet}
+</PaneFrame>
 
 <style>
-  .pane {
-    display: grid;
-    grid-template: auto minmax(0, 1fr) auto auto / minmax(0, 1fr);
-    min-width: 0;
-    min-height: 0;
-    background: var(--surface);
-    outline: none;
-  }
-  header {
-    padding: 12px 16px 12px 20px;
-    border-bottom: 1px solid var(--line);
-  }
-  .row {
-    display: flex;
-    gap: 4px;
-    align-items: center;
-  }
-  h2 {
-    display: -webkit-box;
-    -webkit-box-orient: vertical;
-    -webkit-line-clamp: 3;
-    line-clamp: 3;
-    overflow: hidden;
-    font: var(--strong) 20px/24px var(--sans);
-    overflow-wrap: anywhere;
-  }
   .steps {
     display: flex;
     gap: min(4px, 1%);
@@ -200,15 +175,6 @@
     height: 8px;
     background: var(--accent);
   }
-  .body {
-    display: grid;
-    grid-auto-rows: max-content;
-    grid-template-columns: minmax(0, 1fr);
-    gap: 12px;
-    align-content: start;
-    overflow: auto;
-    padding: 16px 20px;
-  }
   .missed {
     display: grid;
     gap: 6px;
@@ -216,30 +182,5 @@
     padding: 8px 10px;
     border-radius: var(--r-4);
     background: var(--warn-soft);
-  }
-  .work {
-    display: flex;
-    gap: 8px;
-    align-items: center;
-    padding: 8px 20px;
-    background: var(--accent-soft);
-    overflow-wrap: anywhere;
-  }
-  .work > :global(:not(p)) {
-    flex: none;
-  }
-  .error {
-    overflow-y: auto;
-    max-height: 35vh;
-    padding: 8px 12px;
-    border-top: 1px solid var(--line);
-  }
-  footer {
-    display: flex;
-    flex-wrap: wrap;
-    gap: 8px;
-    align-items: center;
-    padding: 12px 20px;
-    border-top: 1px solid var(--line);
   }
 </style>

@@ -336,6 +336,8 @@ export interface LabView {
   readonly warnings: readonly Warning[];
   /** Some checks had not ended at the time limit of `inspect`, so a warning may be missing. The headline is not green then. */
   readonly unsettled?: true;
+  /** A challenge hides all that the product reports. The view only has what the engine knows. */
+  readonly concealed?: true;
   /** Set while a snapshot has paused the nodes, and until they respond again. `warnings` are then those from before. */
   readonly saving?: Saving;
   /** The repairs that have just failed, each as its `repairKey`. Missing if there are none. */
@@ -384,6 +386,8 @@ export interface LabSummary {
   /** Who deployed it, e.g. `anna@laptop`. Missing for labs of earlier versions. */
   readonly owner?: { readonly name: string; readonly isYou: boolean };
   readonly warnings: readonly Warning[];
+  /** See `LabView.concealed`. */
+  readonly concealed?: true;
   /** See `LabView.saving`. */
   readonly saving?: Saving;
   /** See `LabView.place`. */

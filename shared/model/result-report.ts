@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { typedCommand } from './challenge.ts';
 import { faults, storedDrill, type DrillView } from './drill.ts';
 import { happenings, judgements, type ProofView } from './proof.ts';
 
@@ -92,5 +93,7 @@ export const resultReport = v.object({
   steps: v.exactOptional(list(step)),
   /** Of a capture, most bytes first. */
   traffic: v.exactOptional(list(conversation)),
+  /** In a challenge, oldest first. */
+  typed: v.exactOptional(list(typedCommand)),
 });
 export type ResultReport = v.InferOutput<typeof resultReport>;

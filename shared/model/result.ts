@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { storedCapture } from './capture.ts';
+import { storedChallenge } from './challenge.ts';
 import { storedDrill } from './drill.ts';
 import { storedExperiment } from './experiment.ts';
 import { storedIncident } from './incident.ts';
@@ -18,6 +19,7 @@ const schemas = {
   writing: storedWriting,
   incident: storedIncident,
   capture: storedCapture,
+  challenge: storedChallenge,
 } as const;
 
 export type ResultKind = keyof typeof schemas;
@@ -44,6 +46,7 @@ export const resultKinds: {
   writing: { schema: schemas.writing, idOf: idAt('writing') },
   incident: { schema: schemas.incident, idOf: idAt('incident') },
   capture: { schema: schemas.capture, idOf: idAt('capture') },
+  challenge: { schema: schemas.challenge, idOf: idAt('challenge') },
 };
 
 /** The kinds of results that runs have. */

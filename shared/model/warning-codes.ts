@@ -8,6 +8,7 @@ export type WarningCode = `${string}/${string}`;
 
 /** The warnings that are not specific to a product. */
 export const genericWarnings: WarningCodes = {
+  'challenge/running': 'A challenge hides all other warnings, and what the product reports.',
   'change/interrupted':
     'A change was interrupted between two steps that belong together. Finishing the lab completes it.',
   'client/refused': 'A server refuses the login or the write of a client on another node.',

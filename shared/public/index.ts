@@ -1,5 +1,6 @@
 /** The JSON that Quorate promises to scripts. It imports nothing of the model, so that the model can change. */
 export type * from './advice.ts';
+export type * from './challenge.ts';
 export type * from './common.ts';
 export type * from './conditions.ts';
 export type * from './data.ts';

@@ -37,6 +37,8 @@ export interface Lab {
   readonly warnings: readonly Warning[];
   /** Some checks had not ended at the time limit of `inspect`, so a warning may be missing. The headline is not green then. */
   readonly unsettled?: true;
+  /** A challenge hides all that the product reports. Only what the engine knows is left. */
+  readonly concealed?: true;
   /** When this view was made. */
   readonly at: Millis;
   /** Where it runs, e.g. `podman`. Only set while several engines are in use. */

@@ -1,6 +1,7 @@
 import type { Drill } from './drill.ts';
 import type { Failure } from './error.ts';
 import type { ExperimentCard, ExperimentFigures, ExperimentPreview, ExperimentReport } from './experiment.ts';
+import type { Challenge } from './challenge.ts';
 import type { CheckedFile, LabChanges, LabFile, StepReport, WalkthroughCard } from './files.ts';
 import type { Graph } from './graph.ts';
 import type { Inspection, LabSummary, Verdict } from './inspection.ts';
@@ -100,6 +101,15 @@ export interface Outputs {
   readonly 'recipe-cases': readonly { readonly id: string; readonly title: string; readonly quick: boolean }[];
   /** `quorate recipe remove` and `quorate remote remove`. */
   readonly removed: { readonly removed: string };
+  /** `quorate challenge`, and its `check`, `hint` and `give-up`. */
+  readonly challenge: Challenge;
+  /** `quorate challenge` without a recipe: how many each one has. */
+  readonly challenges: readonly {
+    readonly recipe: string;
+    readonly easy: number;
+    readonly medium: number;
+    readonly hard: number;
+  }[];
   /** `quorate walkthrough list`. */
   readonly walkthroughs: readonly WalkthroughCard[];
   /** `quorate walkthrough start`. `step` is the title of the step that is shown. */

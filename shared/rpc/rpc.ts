@@ -47,6 +47,7 @@ import type { TerminalInfo } from '../model/terminal.ts';
 import { labName, runId, terminalId, walkthroughName } from './names.ts';
 import type { TopicInput, TopicName, TopicValue } from './topics.ts';
 import { diskBreak } from '../model/disk.ts';
+import { challengeCalls, type ChallengeOutputs } from './challenge-calls.ts';
 
 /**
  * The RPC contract between the backend and its clients: browser, desktop app and command line. A *call* takes
@@ -86,6 +87,7 @@ const size = {
 };
 
 export const callSchemas = {
+  ...challengeCalls,
   'engine.look': v.strictObject({}),
   /** Where labs can run. With `check` also the state of each engine, which can take some seconds. */
   'engine.places': v.strictObject({ check: v.optional(v.boolean()) }),
@@ -309,7 +311,7 @@ export const callSchemas = {
   'walkthrough.endRecording': labName,
 } as const;
 
-interface Outputs {
+interface Outputs extends ChallengeOutputs {
   'engine.look': EngineHealth;
   'engine.places': readonly PlaceInfo[];
   'engine.forget': readonly string[];

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import type { CaptureState } from '../model/capture.ts';
+import type { ChallengeView } from '../model/challenge.ts';
 import type { DamagedFile } from '../model/damaged-file.ts';
 import type { EngineHealth } from '../model/engine.ts';
 import type { WireError } from '../errors.ts';
@@ -61,6 +62,8 @@ export const topicSchemas = {
   walkthroughs: v.strictObject({}),
   /** The walkthrough of a lab; null if it has none. Its checks run only while somebody watches this topic. */
   walkthrough: labName,
+  /** The challenge of a lab, also one of another process; null if it has none. */
+  challenge: labName,
   /** Since when a lab is recorded; null if it is not. */
   recording: labName,
   /** A walkthrough as its file is now, and after each change of the file. */
@@ -90,6 +93,7 @@ interface TopicValues {
   terminal: TerminalInfo;
   walkthroughs: readonly WalkthroughCard[];
   walkthrough: WalkthroughView | null;
+  challenge: ChallengeView | null;
   recording: Millis | null;
   walkthroughFile: WalkthroughFile;
 }

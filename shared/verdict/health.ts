@@ -47,6 +47,7 @@ export function whyUnhealthy(
   cells: readonly StripCell[] = lab.databases.map((database) => cellOf(database, 0, false)),
   obstacles: readonly Obstacle[] = obstaclesOf(needsOf(lab), []),
 ): string | null {
+  if (lab.concealed === true) return 'a challenge hides its status';
   if (lab.saving !== undefined) return 'a snapshot is being taken';
   const down = lab.nodes.find(({ state, cut }) => state !== 'running' || cut === true);
   if (down !== undefined) return `${down.name} is ${down.state === 'running' ? 'disconnected' : down.state}`;

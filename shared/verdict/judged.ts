@@ -45,6 +45,8 @@ export interface Judged {
   readonly warnings?: readonly Warning[];
   /** See `LabView.unsettled`. */
   readonly unsettled?: true;
+  /** See `LabView.concealed`. */
+  readonly concealed?: true;
   /** See `LabView.saving`. */
   readonly saving?: Saving;
   /** See `LabView.failedRepairs`. */

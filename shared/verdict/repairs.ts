@@ -15,7 +15,7 @@ type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
  * @param actions of the recipe
  */
 export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
-  if (lab.state === 'forming' || lab.saving !== undefined) return [];
+  if (lab.state === 'forming' || lab.saving !== undefined || lab.concealed === true) return [];
   // These break the lab on purpose, and put it back themselves.
   if (lab.warnings?.some(({ code }) => code === 'proof/running' || code === 'experiment/running') === true) return [];
   // Any other repair would be discarded by that.

@@ -12,6 +12,7 @@ export interface RoledLab {
   readonly nodes: readonly (Pick<NodeView, 'name'> & Partial<Pick<NodeView, 'state' | 'cut'>>)[];
   readonly databases: readonly DatabaseView[];
   readonly logical?: Pick<LogicalView, 'gateways'>;
+  readonly concealed?: true;
 }
 
 /** What the caller knows about the words. */
@@ -43,6 +44,11 @@ export interface Resolved {
  */
 export function resolveNode(lab: RoledLab, word: string, context: RoleContext = {}): Resolved {
   if (lab.nodes.some(({ name }) => name === word)) return { node: word, says: null };
+  if (lab.concealed === true)
+    throw new LabError('input/invalid', `A challenge hides the roles in ${lab.name}.`, {
+      field: context.field ?? 'node',
+      fix: 'Name a node.',
+    });
   const meaning = meaningOf(word, lab.databases);
   if (meaning === undefined) throw unknownWord(lab, word, context.field);
   const asked = { ...context, lab, word, databases: databasesMeant(lab, word, context.database) };

@@ -10,8 +10,14 @@ import { tallyOf } from './quorum.ts';
 import { cellOf, hasNoCopies, type Ground } from './strip-cell.ts';
 import { troubleOf } from './trouble.ts';
 
+const concealedVerdict: Verdict = {
+  ...starting('A challenge hides the status', 'Look with the terminals and the logs', []),
+  mark: 'todo',
+};
+
 /** Puts `canWrite` into words: why clients cannot write now, or else which nodes the lab can lose. */
 export function verdictOf(lab: Judged, now: Millis): Verdict {
+  if (lab.concealed === true) return concealedVerdict;
   if (lab.saving !== undefined) return duringSnapshot(lab, lab.saving, now);
   // Warnings also stay visible while a run changes the lab. Only databases that have not formed yet have no
   // state to show.

@@ -2,6 +2,7 @@ import { benchActiveBackup, benchOpenattic, benchPostgres } from './bench-by-han
 import { benchDeploy } from './bench-deploy.ts';
 import { benchIdle } from './bench-backend.ts';
 import { benchCanvas } from './bench-canvas.ts';
+import { benchChallenge } from './bench-challenge.ts';
 import { benchChecker } from './bench-checker.ts';
 import { benchCli } from './bench-cli.ts';
 import { benchCloud } from './bench-cloud.ts';
@@ -51,6 +52,7 @@ export const allParts: readonly Parts[] = [
   { names: ['links'], run: benchLinks },
   { names: ['forward'], run: benchForward },
   { names: ['jump', 'walkthrough'], run: benchWalkthrough },
+  { names: ['challenge'], run: benchChallenge },
   { names: ['parsers'], run: benchParsers },
   { names: ['checker'], run: benchChecker },
   { names: ['deploy-postgres'], run: benchPostgres },

@@ -82,6 +82,14 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'On a machine where the daemon cannot commit five writes a second, a drill does not start, or ends at its limit. The time of a new leader can be a quarter of a second late.',
     'recipe tests': 'They try no partitions apart from a blocked port, and run actions with their default settings.',
   },
+  Challenges: {
+    'what is hidden':
+      'The guard still says why it refuses a command, and the steps of a change say what they wait for. The Network view, `trace` and captures work. The answer is in a file of your state folder.',
+    seeds:
+      'A seed gives the same trouble with the same version of Quorate and of the recipe. Which node it hits depends on who leads.',
+    'your commands':
+      'The last 500 are kept, each with at most 200 characters. Those of a shell are read from its history, so they are missing if you clear that, or remove its node without Quorate.',
+  },
   Disks: {
     'the filter':
       'It needs Linux 5.8, on x86-64 or 64-bit Arm. It only sees the database server, and not its `mmap` or asynchronous writes.',

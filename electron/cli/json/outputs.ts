@@ -1,5 +1,6 @@
 import type { WireError } from '../../../shared/errors.ts';
 import type { PacketRow } from '../../../shared/model/capture.ts';
+import type { ChallengeView } from '../../../shared/model/challenge.ts';
 import type { DrillView } from '../../../shared/model/drill.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import type {
@@ -33,6 +34,7 @@ import {
   type AppliedFile,
   type ValidatedFile,
 } from './files.ts';
+import { challengeKeys } from './challenge.ts';
 import { dataFileKeys, loadedDataKeys } from './data.ts';
 import { inspectionKeys, labSummaryKeys, snapshotKeys, type ListedLab } from './labs.ts';
 import { diagnosisKeys, remoteKeys, type Diagnosis } from './machine.ts';
@@ -76,6 +78,7 @@ interface Models {
   readonly reports: readonly StoredExperiment[];
   readonly 'recipe-show': RecipeReview;
   readonly 'recipe-test': TestedRecipe;
+  readonly challenge: ChallengeView;
   readonly walkthroughs: readonly WalkthroughCard[];
   readonly 'walkthrough-mistakes': Omit<ValidatedFile, 'kind' | 'notes'>;
   readonly validate: ValidatedFile;
@@ -155,6 +158,8 @@ export const outputKeys: { readonly [Name in OutputName]: Keys<ResultFor<Name>, 
   'recipe-test': testReportKeys,
   'recipe-cases': [{ id: 'text', title: 'text', quick: 'boolean' }],
   removed: { removed: 'text' },
+  challenge: challengeKeys,
+  challenges: [{ recipe: 'text', easy: 'number', medium: 'number', hard: 'number' }],
   walkthroughs: [walkthroughCardKeys],
   'walkthrough-start': { lab: 'text', step: 'text' },
   'walkthrough-run': {

@@ -49,7 +49,7 @@ function viewLines(view: Inspection): string[] {
   const hasHosts = view.nodes.some(({ host }) => host !== undefined);
   const hasVersions = view.nodes.some(({ versions }) => versions !== undefined);
   return [
-    `${view.name} (${view.recipeTitle}), ${view.state}${view.place === undefined ? '' : `, on ${view.place}`}`,
+    `${view.name} (${view.recipeTitle}), ${view.concealed ? 'challenge' : view.state}${view.place === undefined ? '' : `, on ${view.place}`}`,
     ...headlineLines(view),
     ...recipeLines(view.recipe),
     '',

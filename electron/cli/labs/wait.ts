@@ -23,7 +23,13 @@ export async function wait(cli: Cli, lab: string, options: WaitOptions): Promise
   const timeout = optionAmount('timeout', options.timeout, timeouts);
   await needEngine(cli);
   const began = performance.now();
-  const doubt = checkGoal(goal, await firstValue(cli, 'lab', { lab }, { what: `the nodes of ${lab}` }), cli.recipes);
+  const first = await firstValue(cli, 'lab', { lab }, { what: `the nodes of ${lab}` });
+  if (first.concealed === true && goal.kind !== 'command')
+    throw new LabError('input/invalid', `A challenge hides the status of ${lab}.`, {
+      field: 'lab',
+      fix: `See whether it is solved: \`quorate challenge check ${lab}\``,
+    });
+  const doubt = checkGoal(goal, first, cli.recipes);
   if (doubt !== null) note(cli, `warning: ${doubt}`);
 
   let lastSeen = 'Nothing has responded yet.';

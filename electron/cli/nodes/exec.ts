@@ -5,6 +5,11 @@ import { lostCommand } from '../../nodes/running-node.ts';
 import { passInput } from '../../nodes/pass-input.ts';
 import { passOutput } from './pass-output.ts';
 import { runningNode } from './find-node.ts';
+import { shellLine } from '../../../shared/text/shell-line.ts';
+import { noteCommand } from '../../challenges/record.ts';
+import { thisHost } from '../../lib/host.ts';
+import { stateFolder } from '../../lib/user-folders.ts';
+import { keptCommand } from '../../terminals/command-event.ts';
 
 /** The exit code that shells use for a command ended by Ctrl-C. */
 const interruptedCode = 128 + constants.signals.SIGINT;
@@ -32,6 +37,11 @@ export async function exec(
   if (words.length === 0) throw new LabError('input/invalid', 'The command to run is missing.', { field: 'command' });
   needReady(await cli.look());
   const node = await runningNode(cli, lab, nodeName);
+  await noteCommand(stateFolder(thisHost()), lab, {
+    at: Date.now(),
+    node: node.node,
+    text: keptCommand(shellLine(words)),
+  });
   const attached = await cli.engine.attach(node.id, words, { tty: false });
   const stop = () => void attached.kill();
   cli.signal.addEventListener('abort', stop);

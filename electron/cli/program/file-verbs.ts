@@ -3,12 +3,14 @@ import type { ApplyOptions } from '../labs/apply.ts';
 import type { FilesOptions } from '../labs/files.ts';
 import { addRecipeVerbs } from './recipe-verbs.ts';
 import { allow, json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
+import { addChallengeVerbs } from './challenge-verbs.ts';
 import { addWalkthroughVerbs } from './walkthrough-verbs.ts';
 
 /** Adds the commands that check, play and print files. */
 export function addFileVerbs(program: Command, runner: Runner): void {
   addRecipeVerbs(program, runner);
   addWalkthroughVerbs(program, runner);
+  addChallengeVerbs(program, runner);
   program
     .command('validate')
     .description('check a lab file, preseed, walkthrough or recipe, and print every mistake with its line')

@@ -264,6 +264,20 @@ export const guides: Readonly<Record<string, Guide>> = {
     ],
     examples: { 'walkthrough start first-lab': 'follow it in the app', 'walkthrough run mine.md': 'test your own' },
   },
+  challenge: {
+    notes: [
+      'Until it is solved or given up, Quorate hides the warnings, repairs and roles of the lab. Shells, logs and the tools of the product work.',
+      '`easy` has one trouble, which a restart may repair. That of `medium` outlasts a restart of all nodes. `hard` has two.',
+    ],
+    examples: {
+      'challenge postgres --name quiz': 'any easy one',
+      'challenge ovn-raft --level medium --seed 7': 'the same one for a whole class',
+    },
+  },
+  'challenge check': {
+    notes: ['Exit codes: 0 it is solved, 1 it is not.'],
+    examples: { 'challenge check quiz': 'after your repair' },
+  },
   validate: {
     notes: ['Creates nothing and needs no container engine. Exit codes: 0 no mistakes, 2 the file has some.'],
     examples: { 'validate demo.quorate.yaml': 'before you deploy it', 'validate ./mine': 'the folder of a recipe' },

@@ -23,11 +23,18 @@ export const troubles: RecipeTroubles = {
   troubles: [
     ...nodeTroubles({ leader: 'database' }),
     ...primaryTroubles(client),
-    onHost(
-      'wrong-host',
-      'A host has a wrong address of the database',
-      `sed -i 's/^host .*/host     = localhost/' ${databaseIni}`,
-    ),
+    {
+      ...onHost(
+        'wrong-host',
+        'A host has a wrong address of the database',
+        `sed -i 's/^host .*/host     = localhost/' ${databaseIni}`,
+      ),
+      challenge: {
+        level: 'medium',
+        report: '`oaconfig hosts` fails on one host, and works on the others.',
+        look: `Compare ${databaseIni} on the hosts.`,
+      },
+    },
     onHost('agent-hangs', 'The agent of a host hangs', 'pkill -STOP -f "oa-agen[t]"'),
   ],
 };

@@ -45,15 +45,22 @@ export const primaryTroubles = (role: string): readonly Trouble[] => [
     ...onPrimary('primary-killed', 'The server of the primary was killed', asPostgres(`pkill -KILL -F ${pidFile}`), {}),
     leavesNoTrace: true,
   },
-  onPrimary(
-    'role-read-only',
-    'The role of clients is read-only',
-    sql(`ALTER ROLE ${role} SET default_transaction_read_only = on`),
-    {
-      code: 'client/refused',
-      quote: 'read-only transaction',
+  {
+    ...onPrimary(
+      'role-read-only',
+      'The role of clients is read-only',
+      sql(`ALTER ROLE ${role} SET default_transaction_read_only = on`),
+      {
+        code: 'client/refused',
+        quote: 'read-only transaction',
+      },
+    ),
+    challenge: {
+      level: 'medium',
+      report: 'The application can read, but every write fails.',
+      look: `Try a write as the application: \`psql -h $leaderAddress -U ${role} ${role}\`. Then see what its role brings along: \`psql -c "\\drds"\``,
     },
-  ),
+  },
   onPrimary('password-changed', 'The password of clients was changed', sql(`ALTER ROLE ${role} PASSWORD 'other'`), {
     code: 'client/refused',
     quote: 'password authentication failed',
@@ -66,20 +73,34 @@ export const primaryTroubles = (role: string): readonly Trouble[] => [
       texts: ['has expired'],
     },
   ),
-  onPrimary(
-    'clients-rejected',
-    'pg_hba.conf rejects the clients',
-    `sed -i '1i host ${role} ${role} all reject' ${settingsFolder}/pg_hba.conf && systemctl reload postgresql`,
-    { code: 'client/refused', quote: 'pg_hba.conf' },
-  ),
-  onPrimary(
-    'synchronous-typo',
-    'Commits wait for a standby that does not exist',
-    set("synchronous_standby_names = 'typo'"),
-    {
-      code: 'database/commits-wait',
+  {
+    ...onPrimary(
+      'clients-rejected',
+      'pg_hba.conf rejects the clients',
+      `sed -i '1i host ${role} ${role} all reject' ${settingsFolder}/pg_hba.conf && systemctl reload postgresql`,
+      { code: 'client/refused', quote: 'pg_hba.conf' },
+    ),
+    challenge: {
+      level: 'medium',
+      report: 'The application cannot log in, although `psql` works on the primary.',
+      look: 'Read the log of $leader, and then the rules for logins in their order: `psql -c "TABLE pg_hba_file_rules"`',
     },
-  ),
+  },
+  {
+    ...onPrimary(
+      'synchronous-typo',
+      'Commits wait for a standby that does not exist',
+      set("synchronous_standby_names = 'typo'"),
+      {
+        code: 'database/commits-wait',
+      },
+    ),
+    challenge: {
+      level: 'medium',
+      report: 'Reads work, but every write hangs.',
+      look: 'Begin a write, and see on $leader what it waits for: `psql -c "SELECT wait_event, query FROM pg_stat_activity"`',
+    },
+  },
   {
     ...onPrimary(
       'config-typo',
@@ -129,12 +150,31 @@ const standbyTroubles: readonly Trouble[] = [
     code: 'replica/not-in-sync',
     texts: ['rejoin'],
   }),
-  onStandby('slot-missing', 'A standby asks for a slot that does not exist', set("primary_slot_name = 'missing'"), {
-    quote: 'replication slot "missing" does not exist',
-  }),
-  onStandby('replay-paused', 'Replay is paused on a standby', sql('SELECT pg_wal_replay_pause()'), {
-    texts: ['pg_wal_replay_resume'],
-  }),
+  {
+    ...onStandby(
+      'slot-missing',
+      'A standby asks for a slot that does not exist',
+      set("primary_slot_name = 'missing'"),
+      {
+        quote: 'replication slot "missing" does not exist',
+      },
+    ),
+    challenge: {
+      level: 'medium',
+      report: 'Writes work, but reports that are read from a standby show old data.',
+      look: 'See who is missing in `pg_stat_replication` on $leader, and read the log of that node.',
+    },
+  },
+  {
+    ...onStandby('replay-paused', 'Replay is paused on a standby', sql('SELECT pg_wal_replay_pause()'), {
+      texts: ['pg_wal_replay_resume'],
+    }),
+    challenge: {
+      level: 'easy',
+      report: 'All standbys are connected, but one of them shows old data.',
+      look: 'Write something, and compare `flush_lsn` with `replay_lsn` in `pg_stat_replication` on $leader.',
+    },
+  },
   {
     name: 'replication-refused',
     title: 'The role for replication may not log in',
@@ -145,6 +185,11 @@ const standbyTroubles: readonly Trouble[] = [
       },
     ],
     says: { about: 'followers', code: 'replica/not-in-sync', quote: 'is not permitted to log in' },
+    challenge: {
+      level: 'medium',
+      report: 'Writes work, but no standby gets them.',
+      look: 'Read the log of a standby, and then `psql -c "\\du"` on $leader.',
+    },
     expect: 'followers',
   },
   {

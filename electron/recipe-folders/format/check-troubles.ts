@@ -34,7 +34,7 @@ export function checkedTroubles(recipe: RecipeFile, found: Findings): readonly T
     const { nodes = null, expect = null, mend } = trouble;
     checkSize(recipe, { nodes, expect }, at, found);
     if (trouble.says === null)
-      for (const key of ['about', 'says', 'quotes', 'mend'].filter((one) => found.has(at(one))))
+      for (const key of ['about', 'says', 'quotes', 'mend', 'challenge'].filter((one) => found.has(at(one))))
         found.refuse(at(key), [
           'A harmless trouble has no warning and no repair.',
           `Remove \`${key}\` or \`harmless\`.`,

@@ -59,6 +59,16 @@ const move = refined(writtenMove, { on: 'leader', run: '' } as Move, (written, {
 
 const moves = listOf(move, 'a list of moves', { least: 1, most: 12 });
 
+const challenge = section('a challenge', {
+  level: optional(oneOf('easy', 'medium'), 'easy', '`medium` if the trouble outlasts a restart of all nodes.'),
+  report: optional(sentence, null, 'What a user would report. Default: what clients get.'),
+  look: optional(
+    sentence,
+    null,
+    'The first hint, which can contain `$leader`, `$follower` and `$other`. Default: the nodes that the warning names, and the log that it quotes.',
+  ),
+});
+
 const trouble = section(
   'a trouble',
   {
@@ -73,6 +83,7 @@ const trouble = section(
     loses: optional(truth, false, 'Its repair gives up writes, so the test adds `force` if the guard refuses it.'),
     nodes: optional(nodeCount, null, 'The size of its lab. Default: that of the recipe.'),
     set: optional(values, {}, 'Settings of its lab.'),
+    challenge: optional(challenge, null, 'Offers it as a challenge. If no trouble has this key, all are easy ones.'),
   },
   { synonyms: { name: 'title', steps: 'stage', settings: 'set', warning: 'says', repair: 'mend' } },
 );
@@ -95,6 +106,7 @@ export const troubles = mapped(mapOf(name, trouble, 'troubles by name', { most: 
       says: written.harmless ? null : warning,
       expect: written.expect,
       ...(mend === null ? {} : { mend }),
+      ...(written.challenge === null ? {} : { challenge: written.challenge }),
       ...(written.loses ? { loses: true } : {}),
     };
   }),

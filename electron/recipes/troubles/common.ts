@@ -33,7 +33,12 @@ export interface Service {
 /** What can happen to any program, on a follower. */
 export const serviceTroubles = ({ name, stop, freeze }: Service): readonly Trouble[] =>
   [
-    { name: `${name}-stopped`, title: `${name} is stopped on a node`, run: stop },
+    {
+      name: `${name}-stopped`,
+      title: `${name} is stopped on a node`,
+      run: stop,
+      challenge: { level: 'easy' } as const,
+    },
     { name: `${name}-hangs`, title: `${name} hangs on a node`, run: freeze },
   ].map(({ run, ...named }) => ({
     ...named,

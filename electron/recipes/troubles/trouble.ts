@@ -57,6 +57,16 @@ export interface Says {
 /** A number: the lab can lose any so many nodes. `followers`: it can lose a follower, but not the leader. */
 export type Expected = number | 'followers' | 'no-writes' | 'split';
 
+/** How a trouble is set as a task. In its texts, `$leader`, `$follower` and `$other` become the names of these nodes. */
+export interface AsChallenge {
+  /** `medium` if it outlasts a restart of all nodes. */
+  readonly level: 'easy' | 'medium';
+  /** What a user would report. Default: what clients get. */
+  readonly report?: string | null;
+  /** The first hint. Default: the nodes that its warning names, and the log that it quotes. */
+  readonly look?: string | null;
+}
+
 /** An everyday fault, which `quorate recipe test` stages in order to judge what Quorate says and advises (docs/headline.md). */
 export interface Trouble {
   /** Its case is `troubles/NAME`. */
@@ -76,6 +86,8 @@ export interface Trouble {
   readonly mend?: readonly Move[];
   /** Its repair gives up writes, so the guard may refuse it without `force`. */
   readonly loses?: true;
+  /** Missing if it makes no challenge, e.g. because only a guess could find it. */
+  readonly challenge?: AsChallenge;
   /** After its repair, nothing in the lab is different, so the next case can use it. */
   readonly leavesNoTrace?: true;
 }

@@ -4,7 +4,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { recipes } from '../../products/index.ts';
 import { readWalkthrough } from '../parsing/read-walkthrough.ts';
 import { draftOf } from './draft.ts';
-import { readHistory } from './history.ts';
+import { readHistory } from '../../terminals/shell-history.ts';
 import { Recording } from './recording.ts';
 
 const observed = { source: 'test', observedAt: 1, answers: true };

@@ -3,7 +3,7 @@ import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { writeYaml } from '../../files/write-yaml.ts';
 import { maskPasswords } from '../../secrets/mask-passwords.ts';
 import { tokenPattern } from '../../secrets/is-secret.ts';
-import type { Deed } from './history.ts';
+import type { Deed } from '../../terminals/shell-history.ts';
 import type { Recording } from './recording.ts';
 import { proposeChecks } from './true-conditions.ts';
 

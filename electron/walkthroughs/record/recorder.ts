@@ -3,7 +3,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { Client } from '../../../shared/rpc/rpc.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { draftOf } from './draft.ts';
-import { historyFile, readHistory, type Deed } from './history.ts';
+import { typedSince } from '../../terminals/shell-history.ts';
 import { Recording } from './recording.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import { knownRecipeOf, type Catalogue } from '../../recipes/catalogue.ts';
@@ -48,7 +48,7 @@ export class Recorder {
     const { request } = this.#recording;
     const recipe = (request && knownRecipeOf(this.deps.recipes, request))?.info ?? null;
     const minutes = Math.max(1, Math.round((Date.now() - this.since) / 60_000));
-    return draftOf(this.#recording, await this.#typed(), recipe, minutes);
+    return draftOf(this.#recording, await typedSince(this.deps.engine, this.lab, this.since), recipe, minutes);
   }
 
   close(): void {
@@ -66,17 +66,5 @@ export class Recorder {
       };
       const unsubscribe = this.deps.client.subscribe('lab', { lab: this.lab }, take, () => resolve());
     });
-  }
-
-  /** What was typed on all nodes, also on those that are stopped. */
-  async #typed(): Promise<readonly Deed[]> {
-    const { nodes } = await this.deps.engine.list(this.lab);
-    const read = nodes.map(async ({ id, node }) => {
-      const end = await this.deps.engine.copyEndFrom(id, historyFile, 4 * 2 ** 20);
-      return end === null ? [] : readHistory(Buffer.from(end.bytes).toString(), node);
-    });
-    // Times in the history have no fraction of a second.
-    const began = Math.floor(this.since / 1000) * 1000;
-    return (await Promise.all(read)).flat().filter(({ at }) => at >= began);
   }
 }

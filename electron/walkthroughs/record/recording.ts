@@ -1,5 +1,5 @@
 import type { LabView, NodeView } from '../../../shared/model/lab.ts';
-import type { Deed } from './history.ts';
+import type { Deed } from '../../terminals/shell-history.ts';
 import { trueConditions, type TrueCondition } from './true-conditions.ts';
 
 interface Moment {

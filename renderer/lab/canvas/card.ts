@@ -117,6 +117,7 @@ function stateOf(view: LabView, node: NodeView, roles: readonly CardRole[]): Car
   if (node.state === 'created') return 'stopped';
   if (node.state === 'stopped') return node.ended === 'stopped' ? 'stopped' : 'dead';
   if (node.cut) return 'cut';
+  if (view.concealed === true) return 'running';
   if (!node.answers.answers) return node.auxiliary === undefined && isOutside(view, node) ? 'waiting' : 'silent';
   const outside = roles.length > 0 && roles.every((role) => role.kind === 'none' || role.kind === 'joining');
   return outside && node.client !== true ? 'waiting' : 'running';

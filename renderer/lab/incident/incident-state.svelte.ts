@@ -25,7 +25,7 @@ export class IncidentState {
   /** Null if nothing is wrong. */
   readonly incident = $derived.by((): Incident | null => {
     const { view, events, past } = this.lab;
-    if (view === null) return null;
+    if (view === null || view.concealed === true) return null;
     const verdict = verdictOf(view, view.at);
     const { faults, effects } = faultsOf(view, events);
     const repairs = past.shown === null ? this.repairs.offered(verdict) : [];

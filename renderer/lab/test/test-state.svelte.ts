@@ -45,7 +45,7 @@ export class TestState {
 
   /** Whether the recipe has a test client. */
   get isOffered(): boolean {
-    return this.lab.recipe?.drills !== undefined;
+    return this.lab.recipe?.drills !== undefined && this.lab.live?.concealed !== true;
   }
 
   /** Why none can be started now. Null if one can. */

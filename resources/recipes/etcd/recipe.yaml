@@ -297,6 +297,10 @@ causes:
 troubles:
   quota-full:
     title: The quota is used up
+    challenge:
+      level: medium
+      report: Reads work, but every write fails.
+      look: Read `etcdctl alarm list` and `etcdctl endpoint status -w table`.
     set: { quota: 4 }
     stage: [{ do: fill }]
     says: [NOSPACE, free-space]
@@ -309,6 +313,10 @@ troubles:
     mend: [{ on: follower, run: "sed -i '/^quota/s/16$/16777216/' /etc/etcd.yaml && systemctl restart etcd" }]
   request-limit-typo:
     title: Requests may have 10 bytes instead of 10 MiB
+    challenge:
+      level: medium
+      report: Since the configuration was rolled out again, every write fails.
+      look: Try `etcdctl put a b`, and compare its error with /etc/etcd.yaml.
     stage: [{ on: all, run: "echo 'max-request-bytes: 10' >>/etc/etcd.yaml && systemctl restart etcd" }]
     says: max-request-bytes
     expect: no-writes
@@ -339,6 +347,10 @@ troubles:
     mend: [{ on: follower, run: rm /dev/shm/fill }]
   wal-damaged:
     title: The WAL of a member is damaged
+    challenge:
+      level: medium
+      report: After a reboot, one member has not come back.
+      look: Find it with `etcdctl endpoint health --cluster`, and read its log.
     stage:
       - on: follower
         run: |
@@ -360,6 +372,10 @@ troubles:
     expect: 0
   member-never-started:
     title: A member was added, and never started
+    challenge:
+      level: medium
+      report: All three servers are healthy, but the loss of one would stop all writes.
+      look: Count the voters in `etcdctl member list -w table`.
     stage:
       - run: until etcdctl member add ghost --peer-urls="http://${address%.*}.14:2380"; do sleep 1; done
     says: [node-4, member remove]

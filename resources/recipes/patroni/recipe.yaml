@@ -608,6 +608,10 @@ troubles:
     mend: [{ run: etcdctl alarm disarm }]
   left-paused:
     title: Patroni was left paused
+    challenge:
+      level: medium
+      report: Writes work, but they would stop for good if the primary failed.
+      look: Read `patronictl list` to its last line.
     stage: [{ do: pause }]
     says: [paused, resume]
     expect: followers
@@ -619,6 +623,10 @@ troubles:
     expect: 1
   replication-refused:
     title: A standby has a wrong password for replication
+    challenge:
+      level: medium
+      report: Writes work, but reports that are read from a standby show old data.
+      look: Find the standby that is not streaming in `patronictl list`, and read its log.
     stage:
       - on: follower
         run: |
@@ -630,6 +638,10 @@ troubles:
     mend: [{ on: follower, run: 'sed -i ''s/"wrong/"/'' /etc/patroni/config.yml && systemctl restart patroni' }]
   read-only:
     title: Transactions are read-only by default
+    challenge:
+      level: medium
+      report: The application can read, but every write fails.
+      look: Try a write on $leader, and read `patronictl show-config`.
     stage: [{ run: patronictl edit-config --force -p default_transaction_read_only=on }]
     about: leader
     says: default_transaction_read_only

@@ -430,12 +430,19 @@ troubles:
     mend: [{ on: follower, run: systemctl restart valkey }]
   config-typo:
     title: The configuration of a replica has a typo
+    challenge:
+      level: medium
+      report: After a restart, one replica has not come back.
+      look: Find it with `valkey-cli INFO replication` on $leader, and read its log.
     stage: [{ on: follower, run: echo 'maxmemroy 1g' >>/etc/valkey/valkey.conf && systemctl restart valkey }]
     about: follower
     says: [keeps crashing, has a mistake]
     mend: [{ on: follower, run: sed -i /maxmemroy/d /etc/valkey/valkey.conf && systemctl restart valkey }]
   replication-refused:
     title: A replica has a wrong password for its primary
+    challenge:
+      report: Writes work, but one replica shows old data.
+      look: Ask each server for `valkey-cli INFO replication`, and read the log of the one whose link is down.
     stage: [{ on: follower, run: valkey-cli -e CONFIG SET primaryauth wrong && valkey-cli -e CLIENT KILL TYPE primary }]
     about: follower
     says: [does not replicate, primaryauth]
@@ -444,6 +451,9 @@ troubles:
     mend: [{ on: follower, run: valkey-cli -e CONFIG SET primaryauth '' }]
   memory-full:
     title: The memory limit is reached
+    challenge:
+      report: Reads work, but every write fails.
+      look: Try `valkey-cli SET a b` on $leader, and read `valkey-cli INFO memory`.
     stage: [{ on: all, run: valkey-cli -e CONFIG SET maxmemory 1 }]
     about: leader
     says: maxmemory
@@ -473,6 +483,10 @@ troubles:
     mend: [{ on: followers, run: valkey-cli -e ACL SETUSER default +@all }]
   sentinels-slow:
     title: Two Sentinels would notice a lost primary after 50 minutes
+    challenge:
+      level: medium
+      report: Writes work, but a failover would take most of an hour.
+      look: Compare `valkey-cli -p 26379 SENTINEL PRIMARY lab` on all nodes.
     stage: [{ on: followers, run: valkey-cli -e -p 26379 SENTINEL SET lab down-after-milliseconds 3000000 }]
     about: followers
     says: down-after-milliseconds

@@ -26,6 +26,7 @@ export interface Scene {
   readonly walkthroughs?: readonly WalkthroughCard[];
   readonly walkthroughFile?: WalkthroughFile;
   readonly results?: TopicValue<'results'>;
+  readonly challenge?: TopicValue<'challenge'>;
   readonly notStored?: string;
   readonly damaged?: TopicValue<'damaged'>;
   /** The backend never responds. */
@@ -212,6 +213,7 @@ export function setScene(scene: Scene): Promise<BrowserDoor> {
         terminal: silent,
         walkthroughs: always<'walkthroughs'>(scene.walkthroughs ?? []),
         walkthrough: always<'walkthrough'>(null),
+        challenge: always<'challenge'>(scene.challenge ?? null),
         recording: always<'recording'>(null),
         walkthroughFile: always<'walkthroughFile'>(scene.walkthroughFile),
       },

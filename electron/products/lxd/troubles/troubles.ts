@@ -50,6 +50,11 @@ function memberTroubles(dialect: Dialect): readonly Trouble[] {
         texts: ['Raft log is damaged'],
         quote: 'raft_start',
       }),
+      challenge: {
+        level: 'medium',
+        report: 'After a reboot, one member no longer answers.',
+        look: `Find it with \`${dialect.client} cluster list\`, and read the log of its daemon.`,
+      },
       expect: 0,
     },
     {
@@ -108,9 +113,16 @@ function wayTroubles(dialect: Dialect): readonly Trouble[] {
     onFollower('other-address', 'A member has another address', breaks.otherAddress, {
       texts: ['does not have its cluster address'],
     }),
-    onFollower('address-setting', 'The address setting of a member was edited', breaks.otherAddressSetting, {
-      texts: ['has the setting cluster.https_address'],
-    }),
+    {
+      ...onFollower('address-setting', 'The address setting of a member was edited', breaks.otherAddressSetting, {
+        texts: ['has the setting cluster.https_address'],
+      }),
+      challenge: {
+        level: 'medium',
+        report: 'One member has not come back since its daemon was restarted.',
+        look: `Read the log of the daemon on $follower. Its own settings are in the table \`config\` of ${dialect.localDatabase}.`,
+      },
+    },
     {
       ...onFollower(
         'followers-apart',
@@ -122,12 +134,19 @@ function wayTroubles(dialect: Dialect): readonly Trouble[] {
       expect: 'followers',
       leavesNoTrace: true,
     },
-    onFollower(
-      'port-blocked',
-      "A member's cluster port is blocked",
-      breaks.clusterPortBlocked,
-      { texts: ['firewall'] },
-      breaks.openPorts,
-    ),
+    {
+      ...onFollower(
+        'port-blocked',
+        "A member's cluster port is blocked",
+        breaks.clusterPortBlocked,
+        { texts: ['firewall'] },
+        breaks.openPorts,
+      ),
+      challenge: {
+        level: 'easy',
+        report: 'All daemons run, but the cluster has lost contact with one member.',
+        look: 'Connect to port 8443 of $follower from another node, and follow the packets: `iptables -S`',
+      },
+    },
   ];
 }

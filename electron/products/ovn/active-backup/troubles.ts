@@ -1,6 +1,7 @@
 import { freeSmallDisk, nodeTroubles, serviceTroubles } from '../../../recipes/troubles/common.ts';
 import type { RecipeTroubles, Says, Trouble } from '../../../recipes/troubles/trouble.ts';
 import { activeBackupClient } from '../troubles/client.ts';
+import { pausedNorthd } from '../troubles/daemons.ts';
 import { control, debian, fillDisk, removeRemote, signal, writeMuch, type OvnLayout } from '../troubles/layout.ts';
 
 const layout: OvnLayout = {
@@ -30,15 +31,25 @@ const activeTroubles: readonly Trouble[] = [
     stage: [{ on: 'leader', run: signal(layout, 'STOP') }],
     says: { about: 'leader', code: 'database/active-silent' },
   },
-  onActive('active-without-remote', 'The active server does not listen for clients', removeRemote(layout), {
-    code: 'client/unreachable',
-    texts: ['add-remote'],
-  }),
+  {
+    ...onActive('active-without-remote', 'The active server does not listen for clients', removeRemote(layout), {
+      code: 'client/unreachable',
+      texts: ['add-remote'],
+    }),
+    challenge: {
+      level: 'easy',
+      report: 'Clients on other machines find no server that takes a write.',
+      look: `Compare what the servers listen on: \`${control(layout)} ovsdb-server/list-remotes\``,
+    },
+  },
   onActive('northd-killed', 'northd was killed', `pkill -KILL -F ${layout.run}/ovn-northd.pid`, {
     code: 'northd/absent',
     texts: ['start-northd'],
   }),
-  onActive('northd-paused', 'northd is paused', 'ovn-appctl -t ovn-northd pause', { texts: ['is paused'] }),
+  {
+    ...onActive('northd-paused', 'northd is paused', 'ovn-appctl -t ovn-northd pause', { texts: ['is paused'] }),
+    challenge: { ...pausedNorthd, report: 'New switches are stored, but never take effect.' },
+  },
   onActive(
     'northd-misdirected',
     'northd writes to a backup',
@@ -78,6 +89,11 @@ ${control(layout)} ovsdb-server/set-sync-exclude-tables ''`,
       },
     ],
     says: { about: 'follower', code: 'replica/not-in-sync' },
+    challenge: {
+      level: 'easy',
+      report: 'Writes work, but one of the backups lacks the newest ones.',
+      look: `Ask each server what it copies: \`${control(layout)} ovsdb-server/sync-status\``,
+    },
     expect: 'followers',
   },
   {

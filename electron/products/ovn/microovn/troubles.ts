@@ -33,6 +33,11 @@ const connectionTroubles: readonly Trouble[] = [
     title: 'The Southbound is read-only',
     stage: [{ on: 'leader', run: reopen('read-only') }],
     says: { code: 'client/refused', texts: ['read_only=false'], quote: 'read only mode' },
+    challenge: {
+      level: 'medium',
+      report: 'New switches are stored, but never take effect.',
+      look: 'Read the log of the active ovn-northd, and then `ovn-sbctl list Connection`.',
+    },
     expect: 'no-writes',
   },
   {
@@ -40,6 +45,11 @@ const connectionTroubles: readonly Trouble[] = [
     title: 'The Northbound has no connection',
     stage: [{ on: 'leader', run: `${local('nb')} del-connection` }],
     says: { code: 'client/unreachable', texts: ['set-connection'] },
+    challenge: {
+      level: 'easy',
+      report: '`ovn-nbctl` cannot connect, although `microovn status` lists all services.',
+      look: `See what listens on port 6641, and ask a server by its socket: \`${local('nb')} get-connection\``,
+    },
     expect: 'no-writes',
     leavesNoTrace: true,
   },

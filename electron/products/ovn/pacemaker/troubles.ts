@@ -18,16 +18,28 @@ const typed = (name: string, title: string, run: string, says: Says, expect: Exp
   expect,
 });
 
+/** Pacemaker keeps its configuration over a restart. */
+const lasting = (trouble: Trouble, report: string, look: string): Trouble => ({
+  ...trouble,
+  challenge: { level: 'medium', report, look },
+});
+
+const noFailover = 'Writes work, but they would stop for good if the promoted node failed.';
+
 const blocked = (text: string): Says => ({ about: 'follower', code: 'replica/blocked', texts: [text] });
 
 /** Nothing looks wrong in `pcs status` until a node fails. */
 const failoverTroubles: readonly Trouble[] = [
-  typed(
-    'no-fencing-device',
-    'Fencing is on without a device',
-    'pcs property set stonith-enabled=true',
-    { code: 'failover/blocked' },
-    'followers',
+  lasting(
+    typed(
+      'no-fencing-device',
+      'Fencing is on without a device',
+      'pcs property set stonith-enabled=true',
+      { code: 'failover/blocked' },
+      'followers',
+    ),
+    noFailover,
+    'Let Pacemaker check its configuration: `crm_verify -LV`',
   ),
   typed(
     'address-unmanaged',
@@ -36,12 +48,16 @@ const failoverTroubles: readonly Trouble[] = [
     { code: 'failover/blocked', texts: ['pcs resource manage VirtualIP'] },
     'followers',
   ),
-  typed(
-    'address-pinned',
-    'The address avoids both backups',
-    'pcs constraint location VirtualIP avoids "$follower" "$other"',
-    blocked('pcs constraint delete'),
-    'followers',
+  lasting(
+    typed(
+      'address-pinned',
+      'The address avoids both backups',
+      'pcs constraint location VirtualIP avoids "$follower" "$other"',
+      blocked('pcs constraint delete'),
+      'followers',
+    ),
+    noFailover,
+    'See where the address may run: `pcs constraint --full`',
   ),
   typed(
     'maintenance',
@@ -83,12 +99,16 @@ const failoverTroubles: readonly Trouble[] = [
 ];
 
 const outages: readonly Trouble[] = [
-  typed(
-    'address-disabled',
-    'The address is disabled',
-    'pcs resource disable VirtualIP',
-    { code: 'resource/disabled', texts: ['pcs resource enable VirtualIP'] },
-    'no-writes',
+  lasting(
+    typed(
+      'address-disabled',
+      'The address is disabled',
+      'pcs resource disable VirtualIP',
+      { code: 'resource/disabled', texts: ['pcs resource enable VirtualIP'] },
+      'no-writes',
+    ),
+    'No client can connect to the databases.',
+    'Read the resources in `pcs status`, word by word.',
   ),
   typed(
     'none-promotable',
@@ -129,6 +149,11 @@ const backupTroubles: readonly Trouble[] = [
     title: 'Only Pacemaker is stopped on a backup',
     stage: [{ on: 'follower', run: 'systemctl stop pacemaker' }],
     says: { about: 'follower', code: 'replica/offline', texts: ['still votes'] },
+    challenge: {
+      level: 'easy',
+      report: 'Corosync counts three votes, but only two database servers run.',
+      look: 'Compare `corosync-quorumtool` with `pcs status` on each node.',
+    },
     expect: 1,
     leavesNoTrace: true,
   },

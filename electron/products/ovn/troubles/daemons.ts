@@ -1,4 +1,4 @@
-import type { Move, Says, Trouble } from '../../../recipes/troubles/trouble.ts';
+import type { AsChallenge, Move, Says, Trouble } from '../../../recipes/troubles/trouble.ts';
 
 /** How users stop the daemons of a node. */
 export interface Stops {
@@ -15,6 +15,16 @@ export const daemonTroubles = (run: string, stops: Stops): readonly Trouble[] =>
   ...upgradeTroubles(run),
 ];
 
+/** For every recipe in which all northd are paused. */
+export const pausedNorthd: AsChallenge = {
+  level: 'easy',
+  report: 'New ports stay down. Existing workloads still reach each other.',
+  look: 'See whether a new switch reaches the Southbound, and ask the program that takes it there: `ovn-appctl -t ovn-northd status`',
+};
+
+const unconfirmedChanges = 'Changes take effect on most nodes, but `ovn-nbctl --wait=hv sync` never returns.';
+const whichChassis = 'Find the chassis whose `nb_cfg` is behind: `ovn-sbctl list Chassis_Private`.';
+
 function northdTroubles(run: string, stops: Stops): readonly Trouble[] {
   const everywhere = (how: string, line: string, text: string): Trouble => ({
     name: `northd-${how}`,
@@ -26,7 +36,7 @@ function northdTroubles(run: string, stops: Stops): readonly Trouble[] {
   });
   const script = '/etc/service/ovn-northd/run';
   return [
-    everywhere('paused', 'ovn-appctl -t ovn-northd pause', 'is paused'),
+    { ...everywhere('paused', 'ovn-appctl -t ovn-northd pause', 'is paused'), challenge: pausedNorthd },
     everywhere('stopped', stops.northd, 'is not running'),
     everywhere('frozen', `pkill -STOP -F ${run}/ovn-northd.pid`, 'is frozen'),
     {
@@ -59,17 +69,44 @@ function chassisTroubles(run: string, stops: Stops): readonly Trouble[] {
     'do not reach',
   );
   return [
-    on('controller-stopped', 'ovn-controller is stopped', stops.controller, 'ovn-controller on * is not running'),
+    {
+      ...on('controller-stopped', 'ovn-controller is stopped', stops.controller, 'ovn-controller on * is not running'),
+      challenge: {
+        level: 'easy',
+        report: unconfirmedChanges,
+        look: `${whichChassis} Then see which daemons run there.`,
+      },
+    },
     on('controller-paused', 'ovn-controller is paused', 'ovn-appctl -t ovn-controller debug/pause', 'is paused'),
     on('controller-frozen', 'ovn-controller is frozen', `pkill -STOP -F ${run}/ovn-controller.pid`, 'is frozen'),
     on('switch-stopped', 'Open vSwitch is stopped', stops.vswitchd, 'is not running'),
     on('switch-database-stopped', "The switch's database is stopped", stops.switchDatabase, 'The database of Open'),
-    on('wrong-encap-ip', 'A chassis has a wrong ovn-encap-ip', set('ovn-encap-ip=127.0.0.1'), 'ovn-encap-ip is 127', {
-      code: 'tunnel/down',
-    }),
-    on('wrong-remote', 'A chassis has a wrong ovn-remote', set('ovn-remote=tcp:127.0.0.1:1'), 'Its ovn-remote', {
-      quote: 'refused',
-    }),
+    {
+      ...on(
+        'wrong-encap-ip',
+        'A chassis has a wrong ovn-encap-ip',
+        set('ovn-encap-ip=127.0.0.1'),
+        'ovn-encap-ip is 127',
+        {
+          code: 'tunnel/down',
+        },
+      ),
+      challenge: {
+        level: 'medium',
+        report: 'The workload on $follower cannot reach the others.',
+        look: 'Compare the ends of the tunnels in `ovn-sbctl show` with the addresses of the nodes.',
+      },
+    },
+    {
+      ...on('wrong-remote', 'A chassis has a wrong ovn-remote', set('ovn-remote=tcp:127.0.0.1:1'), 'Its ovn-remote', {
+        quote: 'refused',
+      }),
+      challenge: {
+        level: 'medium',
+        report: unconfirmedChanges,
+        look: `${whichChassis} Then read the log of its ovn-controller.`,
+      },
+    },
     on('new-system-id', 'A chassis has a new system-id', set('system-id=other'), 'Its system-id is other'),
     on(
       'no-encap-type',

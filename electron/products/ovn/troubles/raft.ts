@@ -56,6 +56,11 @@ ovsdb-tool join-cluster ${file} OVN_Northbound "$own" "$remote"\n${start}`,
         { on: 'leader', run: `${control(layout)} cluster/kick OVN_Northbound "$server"` },
       ],
       says: { about: 'follower', code: 'replica/kicked', texts: ['member replace'] },
+      challenge: {
+        level: 'medium',
+        report: 'All servers run and writes work, but the Northbound would not survive the loss of a node.',
+        look: `Compare the members on each node: \`${control(layout)} cluster/status OVN_Northbound\``,
+      },
     },
   ];
 }
@@ -78,6 +83,11 @@ function wayTroubles(layout: OvnLayout): readonly Trouble[] {
       title: 'The leader does not listen for clients',
       stage: [{ on: 'leader', run: removeRemote(layout) }],
       says: { about: 'leader', code: 'client/unreachable', texts: ['add-remote'], quote: 'Connection refused' },
+      challenge: {
+        level: 'easy',
+        report: '`ovn-nbctl` cannot write to the Northbound, although all its servers run.',
+        look: `Clients only write to the leader, $leader. Compare what the servers listen on: \`${control(layout)} ovsdb-server/list-remotes\``,
+      },
       expect: 'no-writes',
       leavesNoTrace: true,
     },

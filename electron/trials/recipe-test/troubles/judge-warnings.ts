@@ -17,14 +17,24 @@ export function saysWords({ code, texts = [], quote }: Says, about: readonly str
   ].join(' ');
 }
 
-/** Whether the lab has such a warning, about each of these nodes. */
-export function isSaid({ warnings }: LabView, { code, texts = [], quote }: Says, about: readonly string[]): boolean {
-  const fitting = warnings.filter(
+/** The warnings of that kind which name one of these nodes. Without nodes, all of that kind. */
+export function warningsSaying(
+  { warnings }: LabView,
+  { code, texts = [], quote }: Says,
+  about: readonly string[],
+): readonly Warning[] {
+  return warnings.filter(
     (one) =>
+      (about.length === 0 || about.some((node) => names(one, node))) &&
       one.code === (code ?? one.code) &&
       texts.every((text) => matches(`${one.message}\n${one.fix ?? ''}`, text)) &&
       (quote === undefined || matches(one.quote?.text ?? '', quote)),
   );
+}
+
+/** Whether the lab has such a warning, about each of these nodes. */
+export function isSaid(view: LabView, says: Says, about: readonly string[]): boolean {
+  const fitting = warningsSaying(view, says, about);
   return fitting.length > 0 && about.every((node) => fitting.some((one) => names(one, node)));
 }
 

@@ -26,7 +26,6 @@ export function printedBy(name: string, node: string, { stdout, stderr, exitCode
 
 /** The scripts of a recipe's canary in one lab, with a series of their own. */
 export class CanaryClient {
-  readonly drill = newSeries();
   /** Acknowledged writes that have reached all copies. They must outlive every loss that the verdict allows. */
   readonly rows = new Set<number>();
   readonly canary: ClientScripts;
@@ -38,6 +37,7 @@ export class CanaryClient {
   constructor(
     readonly recipe: Tested,
     readonly lab: TestedLab,
+    readonly drill = newSeries(),
   ) {
     if (recipe.canary === null)
       throw new LabError('input/invalid', 'The recipe has no canary, so no write can be tried.');

@@ -1,4 +1,6 @@
-/** Something that was done in a lab while it was recorded. */
+import type { Engine } from '../engines/engine.ts';
+
+/** Something that was done in a lab. */
 export interface Deed {
   /** Milliseconds since 1970. Commands are known to the second. */
   readonly at: number;
@@ -8,7 +10,7 @@ export interface Deed {
 }
 
 /** Where root's shells in our images keep their history. */
-export const historyFile = '/root/.bash_history';
+const historyFile = '/root/.bash_history';
 
 /** Empty lines, and commands that are only about the shell itself. */
 const ownCommands = /^(?:exit|logout|clear|history)?$/;
@@ -26,4 +28,20 @@ export function readHistory(text: string, node: string): readonly Deed[] {
   return deeds
     .map((deed) => ({ ...deed, text: deed.text.trim() }))
     .filter(({ text: typed }) => !ownCommands.test(typed));
+}
+
+/** What was typed on all nodes of a lab, also on those that are stopped. @param since in milliseconds since 1970 */
+export async function typedSince(
+  engine: Pick<Engine, 'list' | 'copyEndFrom'>,
+  lab: string,
+  since: number,
+): Promise<readonly Deed[]> {
+  const { nodes } = await engine.list(lab);
+  const read = nodes.map(async ({ id, node }) => {
+    const end = await engine.copyEndFrom(id, historyFile, 4 * 2 ** 20);
+    return end === null ? [] : readHistory(Buffer.from(end.bytes).toString(), node);
+  });
+  // Times in the history have no fraction of a second.
+  const began = Math.floor(since / 1000) * 1000;
+  return (await Promise.all(read)).flat().filter(({ at }) => at >= began);
 }

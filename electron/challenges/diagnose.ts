@@ -1,0 +1,103 @@
+import type { LabView, Warning } from '../../shared/model/lab.ts';
+import type { RecipeInfo } from '../../shared/model/recipe.ts';
+import { quoteSource } from '../../shared/text/quote-words.ts';
+import { listed } from '../../shared/text/sentences.ts';
+import { shellLine } from '../../shared/text/shell-line.ts';
+import { canWrite } from '../../shared/verdict/can-write.ts';
+import { commandOf, type Remedy } from '../../shared/verdict/remedy.ts';
+import { repairsOf } from '../../shared/verdict/repairs.ts';
+import type { Move, Trouble } from '../recipes/troubles/trouble.ts';
+import type { Cast } from '../trials/recipe-test/troubles/cast.ts';
+import { warningsSaying } from '../trials/recipe-test/troubles/judge-warnings.ts';
+import type { StagedTrouble, Standing } from './record.ts';
+import { whyWeaker } from './standing.ts';
+
+type Actions = RecipeInfo['actions'];
+
+/** The warnings of a lab that are about a trouble. A learner's own changes, such as a fourth voter, cause some that name its nodes too. */
+export const warningsAbout = (view: LabView, { says }: Trouble, about: readonly string[]): readonly Warning[] =>
+  says === null
+    ? []
+    : warningsSaying(view, says, about).filter(
+        ({ code }) => code !== 'database/even-voters' && code !== 'database/one-domain',
+      );
+
+/** The hints about a trouble whose warning the lab shows. */
+export function diagnose(view: LabView, trouble: Trouble, cast: Cast, actions: Actions): StagedTrouble {
+  const about = nodesOf(trouble, cast);
+  const warnings = warningsAbout(view, trouble, about);
+  const { message = '', quote } = warnings.find((one) => one.quote !== undefined) ?? warnings[0] ?? {};
+  const mend = (trouble.mend ?? []).flatMap((move) => commandsOf(view, move, cast, actions));
+  const repair = repairOf(view, warnings, mend, actions);
+  const log = quote?.log === undefined ? '' : ` Read the log ${quote.log.file} of ${quote.node}.`;
+  const nodes = about.length === 0 ? 'Write as a client does, and read the error.' : `Look at ${listed(about)}.`;
+  return {
+    cause: { name: trouble.name, title: trouble.title, warning: message, repair },
+    about,
+    mend,
+    where: withValues(trouble.challenge?.look ?? `${nodes}${log}`, cast.values),
+    line: quote === undefined ? message : `${quoteSource(quote)}: ${quote.text}`,
+    repair,
+  };
+}
+
+/** The nodes that the warning of a trouble names. */
+export const nodesOf = ({ says }: Trouble, cast: Cast): readonly string[] =>
+  says?.about === undefined ? [] : cast.nodes(says.about);
+
+/** The commands that repair what these warnings are about. @param mend see `StagedTrouble.mend` */
+export function repairOf(
+  view: LabView,
+  warnings: readonly Warning[],
+  mend: readonly string[],
+  actions: Actions,
+): readonly string[] {
+  const own = warnings.flatMap(({ remedies = [] }) => remedies.slice(0, 1));
+  const remedies = own.length > 0 || mend.length > 0 ? own : repairsOf(view, actions).slice(0, 1);
+  const anyNode = view.nodes.find(({ state, auxiliary }) => state === 'running' && auxiliary === undefined)?.name;
+  const whole = remedies.flatMap((remedy): readonly Remedy[] => {
+    if (remedy.do === 'type' && anyNode !== undefined) return [{ node: anyNode, ...remedy }];
+    return remedy.do === 'remove-member' && view.nodes.some(({ name }) => name === remedy.node)
+      ? [remedy, { do: 'add-member' }]
+      : [remedy];
+  });
+  return [...new Set([...mend, ...whole.map((remedy) => commandOf(view.name, remedy))])];
+}
+
+/** What a user would report of a lab in these troubles. Of several, only the last one staged is noticed. */
+export function reportOf(view: LabView, { challenge }: Trouble, cast: Cast, before: Standing): string {
+  if (challenge?.report != null) return withValues(challenge.report, cast.values);
+  const writes = canWrite(view, []);
+  if (!writes.can) return writes.cause === 'split' ? 'Clients see different data.' : 'Writes fail.';
+  return whyWeaker(view, before) === null
+    ? 'Writes work, but one of the nodes does not do its job.'
+    : 'Writes work, but the cluster has lost some of its redundancy.';
+}
+
+function commandsOf({ name: lab, nodes }: LabView, move: Move, cast: Cast, actions: Actions): readonly string[] {
+  const remedyOn = (node: string): readonly Remedy[] => {
+    if ('run' in move) {
+      const address = nodes.find(({ name }) => name === node)?.addresses[0]?.address ?? '';
+      const script = withValues(move.run.trim(), { ...cast.values, node, address });
+      const command = move.user == null ? script : shellLine(['runuser', '-u', move.user, '--', 'bash', '-c', script]);
+      return [{ do: 'type', node, command }];
+    }
+    if (!('do' in move))
+      return 'act' in move && move.act !== 'stop' && move.act !== 'pause' && move.act !== 'cut'
+        ? [{ do: move.act, nodes: [node] }]
+        : [];
+    const isOnNode = actions.some(({ id, on }) => id === move.do && on === 'node');
+    return [{ do: 'action', action: move.do, settings: move.with ?? {}, ...(isOnNode ? { node } : {}) }];
+  };
+  return cast
+    .nodes(move.on)
+    .flatMap(remedyOn)
+    .map((remedy) => commandOf(lab, remedy));
+}
+
+/** Replaces `$name` and `${name}`. Other variables stay. */
+const withValues = (text: string, values: Readonly<Record<string, string>>): string =>
+  text.replaceAll(/\$(?:\{(\w+)\}|(\w+))/g, (whole, braced?: string, bare?: string) => {
+    const name = braced ?? bare ?? '';
+    return Object.hasOwn(values, name) ? (values[name] ?? whole) : whole;
+  });

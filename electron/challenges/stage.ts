@@ -1,0 +1,99 @@
+import { LabError } from '../../shared/errors.ts';
+import { whyUnhealthy } from '../../shared/verdict/health.ts';
+import { allEnded } from '../lib/all-ended.ts';
+import type { Trouble } from '../recipes/troubles/trouble.ts';
+import type { TestedLab } from '../trials/recipe-test/lab/tested-lab.ts';
+import type { Tested } from '../trials/recipe-test/tested.ts';
+import { Cast } from '../trials/recipe-test/troubles/cast.ts';
+import { isSaid } from '../trials/recipe-test/troubles/judge-warnings.ts';
+import { Moves } from '../trials/recipe-test/troubles/moves.ts';
+import { User } from '../trials/recipe-test/troubles/user.ts';
+import { CanaryClient } from '../trials/recipe-test/writing/canary-client.ts';
+import type { Task } from './choose.ts';
+import { diagnose, nodesOf, reportOf } from './diagnose.ts';
+import type { SetUp, StagedTrouble } from './record.ts';
+import { standingOf } from './standing.ts';
+
+/** In ms, before the factor of the lab. */
+const limits = {
+  /** For a new lab to become healthy, and beyond `failover` for a trouble to be shown. */
+  notice: 60_000,
+  /** After which a trouble that may be harmless counts as that. */
+  harmless: 15_000,
+} as const;
+
+/**
+ * Writes data to a new lab, and stages the first task that does harm. It waits until Quorate sees each trouble: the hints come from its
+ * warning, and a check must not pass because nothing was noticed yet.
+ * @throws LabError 'step/timeout' | 'command/*' | 'cancelled'
+ */
+export async function stage(tested: Tested, lab: TestedLab, tasks: readonly Task[]): Promise<SetUp> {
+  const whyNot = () => whyUnhealthy({ ...lab.view, warnings: [] });
+  if (!(await lab.until(limits.notice * lab.factor, () => whyNot() === null)))
+    throw new LabError('step/timeout', `The new lab does not work: ${whyNot()}.`);
+  const before = standingOf(lab.view);
+  const client = new CanaryClient(tested, lab);
+  const [user, rows] = await Promise.all([User.of(lab), writeData(client)]);
+  for (const task of tasks) {
+    const cast = new Cast(lab.view, client.roles);
+    const troubles: StagedTrouble[] = [];
+    for (const trouble of task) {
+      const staged = await stageOne(client, user, cast, trouble);
+      if (staged === null) break;
+      troubles.unshift(staged);
+    }
+    const last = task[troubles.length - 1];
+    if (last !== undefined && troubles.length === task.length) {
+      const more = task.length > 1 ? ' Two things are wrong.' : '';
+      return {
+        report: `${reportOf(lab.view, last, cast, before)}${more}`,
+        series: client.drill,
+        rows,
+        before,
+        troubles,
+      };
+    }
+    if (whyUnhealthy(lab.view) !== null) break;
+  }
+  throw new LabError('step/timeout', 'The trouble has not had the effect that its recipe describes.', {
+    fix: 'Try another seed. `quorate recipe test RECIPE --only troubles` says what is wrong with a trouble.',
+  });
+}
+
+/** One write from each node, which all copies have. @returns their numbers */
+async function writeData(client: CanaryClient): Promise<readonly number[]> {
+  const failed = () =>
+    new LabError('command/failed', 'The data of the challenge could not be written.', {
+      detail: client.lastFailure.join('\n'),
+    });
+  if ((await client.succeed('prepare')) === null) throw failed();
+  const rows: number[] = [];
+  const writeOn = async (node: string) => {
+    const n = await client.write([node]);
+    if (n === null) throw failed();
+    rows.push(n);
+  };
+  await allEnded(client.lab.members.map(writeOn));
+  if ((await client.lacking(rows.at(-1) ?? 0)).length > 0) throw failed();
+  return rows;
+}
+
+/** Null if it has no effect here, or no repair is known. */
+async function stageOne(
+  { lab, failover }: CanaryClient,
+  user: User,
+  cast: Cast,
+  trouble: Trouble,
+): Promise<StagedTrouble | null> {
+  const { says, mayHeal, stage: moves } = trouble;
+  if (says === null || !(await new Moves(user, cast, () => undefined).make(moves))) return null;
+  const began = Date.now();
+  const staged = (): StagedTrouble | null => {
+    if (!isSaid(lab.view, says, nodesOf(trouble, cast))) return null;
+    const found = diagnose(lab.view, trouble, cast, user.recipe.actions);
+    return found.repair.length > 0 ? found : null;
+  };
+  const hasHealed = () => mayHeal === true && lab.verdict.healthy && Date.now() - began > limits.harmless * lab.factor;
+  await lab.until(failover + limits.notice * lab.factor, () => staged() !== null || hasHealed());
+  return staged();
+}

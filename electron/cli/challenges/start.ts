@@ -1,0 +1,77 @@
+import { optionAmount } from '../../../shared/amounts/read-amount.ts';
+import { LabError } from '../../../shared/errors.ts';
+import { seedLimits, type ChallengeView, type Level } from '../../../shared/model/challenge.ts';
+import { needEngine, note, print, requireConsent, table, type Cli } from '../cli.ts';
+import { firstValue } from '../first-value.ts';
+import { followRun } from '../labs/follow-run.ts';
+import { lookAt, withApproval, type ApprovalOptions } from '../recipes/approve.ts';
+import { isPath } from '../recipes/recipe-path.ts';
+import { taskLines } from './lines.ts';
+
+export interface ChallengeOptions extends ApprovalOptions {
+  readonly name?: string;
+  readonly level?: Level;
+  readonly seed?: string;
+  readonly on?: string;
+  readonly again?: string;
+}
+
+/** Milliseconds. Each wait of the set-up has a shorter limit of its own. */
+const setUpTimeout = 1_800_000;
+
+/** Starts a challenge, and prints its report. If it cannot be set up, its lab is removed. Without a recipe, lists the challenges. */
+export async function challenge(cli: Cli, target: string | undefined, options: ChallengeOptions): Promise<void> {
+  const { again, name, level, seed, on } = options;
+  if (target === undefined && [again, name, level, seed, on].every((one) => one === undefined)) return list(cli);
+  const { lab, runId } = await begin(cli, target, options);
+  await followRun(cli, runId, { keep: false, lines: false });
+  note(cli, 'Writing data, and breaking something.');
+  const view = await whenSetUp(cli, lab).catch(async (error: unknown) => {
+    const destroying = await cli.client.call('lab.destroy', { lab, keepSnapshots: true });
+    await followRun({ ...cli, signal: new AbortController().signal }, destroying.runId, { keep: true, lines: false });
+    throw error;
+  });
+  print(cli, 'challenge', view, () => taskLines(view));
+  if (cli.json) return;
+  note(cli, `\nLook around: \`quorate shell ${lab} node-1\`, \`quorate logs ${lab}\``);
+  note(cli, `Then: \`quorate challenge check ${lab}\`. There are also \`hint\` and \`give-up\`.`);
+}
+
+async function begin(cli: Cli, target: string | undefined, options: ChallengeOptions) {
+  const { again, name, level, on } = options;
+  if (again !== undefined && target === undefined) {
+    await needEngine(cli);
+    await requireConsent(cli, options, `Start again? All data in ${again} is deleted.`, 'Nothing was destroyed.');
+    return withApproval(cli, options, () => cli.client.call('challenge.again', { lab: again }, cli.signal));
+  }
+  if (target === undefined || again !== undefined)
+    throw new LabError('input/invalid', 'Name either a recipe, or a lab with `--again`.', {
+      field: 'recipe',
+      fix: '`quorate challenge` lists the recipes.',
+    });
+  const seed = options.seed === undefined ? undefined : optionAmount('seed', options.seed, seedLimits);
+  await cli.client.call('engine.look', {});
+  const review = isPath(target) ? await lookAt(cli, target) : null;
+  const recipe = review === null ? { recipe: target } : { recipe: review.name, recipeVersion: review.hash };
+  const asked = { ...recipe, level, seed, ...(name !== undefined && { name }), ...(on !== undefined && { on }) };
+  return withApproval(cli, options, () => cli.client.call('challenge.start', asked));
+}
+
+async function whenSetUp(cli: Cli, lab: string): Promise<ChallengeView> {
+  const fits = (view: ChallengeView | null) => view?.state !== 'starting';
+  const view = await firstValue(cli, 'challenge', { lab }, { what: 'the trouble', timeout: setUpTimeout, fits });
+  if (view !== null && view.error === null) return view;
+  throw new LabError('command/failed', 'The challenge could not be set up, so its lab was removed.', {
+    detail: view?.error?.message ?? '',
+  });
+}
+
+async function list(cli: Cli): Promise<void> {
+  const offers = (await cli.client.call('challenge.list', {})).map(({ recipe, counts }) => ({ recipe, ...counts }));
+  print(cli, 'challenges', offers, () =>
+    table([
+      ['RECIPE', 'EASY', 'MEDIUM', 'HARD'],
+      ...offers.map(({ recipe, easy, medium, hard }) => [recipe, ...[easy, medium, hard].map(String)]),
+    ]),
+  );
+}

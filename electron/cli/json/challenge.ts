@@ -1,0 +1,19 @@
+import type { ChallengeView } from '../../../shared/model/challenge.ts';
+import type * as Json from '../../../shared/public/index.ts';
+import type { Keys } from '../../json/keys.ts';
+
+/** The challenge in a lab. */
+export const challengeKeys: Keys<ChallengeView, Json.Challenge> = {
+  lab: 'text',
+  recipe: 'text',
+  level: 'text',
+  seed: 'number',
+  state: 'text',
+  report: 'text',
+  goals: [{ id: 'text', text: 'text', isMet: 'boolean', seen: 'text' }],
+  hints: [{ kind: 'text', lines: ['text'] }],
+  ending: {
+    causes: [{ name: 'text', title: 'text', warning: 'text', repair: ['text'] }],
+    typed: [{ at: 'number', node: 'text', text: 'text' }],
+  },
+};

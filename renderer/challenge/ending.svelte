@@ -1,0 +1,48 @@
+<script lang="ts">
+  import type { Cause, TypedCommand } from '../../shared/model/challenge.ts';
+  import { words } from '../lib/words.ts';
+  import RichText from '../parts/rich-text.svelte';
+  import Unbroken from '../parts/unbroken.svelte';
+  import Part from './part.svelte';
+  import Repair from './repair.svelte';
+
+  interface Props {
+    /** Empty if they are still a secret. */
+    causes: readonly Cause[];
+    typed: readonly TypedCommand[];
+    /** False where the last hint shows it. */
+    hasRepair?: boolean;
+  }
+  let { causes, typed, hasRepair = true }: Props = $props();
+
+  const text = words.challenge;
+</script>
+
+{#if causes.length > 0}
+  <Part title={text.cause}>
+    {#each causes as { name, title, warning } (name)}
+      <p>{title}.</p>
+      <p class="sub t12"><RichText text={warning} /></p>
+    {/each}
+  </Part>
+  {#if hasRepair}<Part title={text.repair}><Repair commands={causes.flatMap(({ repair }) => repair)} /></Part>{/if}
+{/if}
+<Part title={text.typed}>
+  {#if typed.length === 0}<p class="sub">{text.nothingTyped}</p>{/if}
+  <ol class="t12">
+    {#each typed as { node, text: line }, index (index)}
+      <li>
+        <span class="dim">{node ?? text.byQuorate}</span>
+        {#if node === null}<span><Unbroken text={line} /></span>{:else}<code><Unbroken text={line} /></code>{/if}
+      </li>
+    {/each}
+  </ol>
+</Part>
+
+<style>
+  li {
+    display: grid;
+    grid-template-columns: 64px minmax(0, 1fr);
+    margin-bottom: 4px;
+  }
+</style>

@@ -1,0 +1,36 @@
+<script lang="ts">
+  import type { ChallengeView, Goal } from '../../shared/model/challenge.ts';
+  import { clockTime } from '../lib/format.ts';
+  import { words } from '../lib/words.ts';
+  import Mark from '../parts/mark.svelte';
+  import Part from './part.svelte';
+
+  let { goals, checkedAt }: Pick<ChallengeView, 'goals' | 'checkedAt'> = $props();
+
+  const text = words.challenge;
+  const marks = { met: 'ok', unmet: 'danger', unknown: 'warn', unchecked: 'todo' } as const;
+  const stateOf = ({ isMet }: Goal) =>
+    checkedAt === null ? 'unchecked' : isMet === null ? 'unknown' : isMet ? 'met' : 'unmet';
+</script>
+
+<Part title={text.goals} note={checkedAt === null ? '' : text.checkedAt(clockTime(checkedAt))}>
+  <ul aria-live="polite">
+    {#each goals as goal (goal.id)}
+      <li>
+        <Mark kind={marks[stateOf(goal)]} size={20} name={text.goal[stateOf(goal)]} />
+        <div class="grow">
+          <p>{goal.text}</p>
+          {#if goal.seen !== ''}<p class="sub t12">{goal.seen}</p>{/if}
+        </div>
+      </li>
+    {/each}
+  </ul>
+</Part>
+
+<style>
+  li {
+    display: flex;
+    gap: 8px;
+    padding: 4px 0;
+  }
+</style>

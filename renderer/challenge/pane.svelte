@@ -1,0 +1,131 @@
+<script lang="ts">
+  import Ellipsis from '@lucide/svelte/icons/ellipsis';
+  import { tick } from 'svelte';
+  import { hasErased, hintKinds, type ChallengeView } from '../../shared/model/challenge.ts';
+  import { LabTasks } from '../lib/lab-tasks.ts';
+  import { getShell } from '../lib/shell.svelte.ts';
+  import { words } from '../lib/words.ts';
+  import Button from '../parts/button.svelte';
+  import Failure from '../parts/failure.svelte';
+  import Icon from '../parts/icon.svelte';
+  import Menu from '../parts/menu.svelte';
+  import PaneFrame from '../parts/pane-frame.svelte';
+  import RichText from '../parts/rich-text.svelte';
+  import type { ChallengeState } from './challenge-state.svelte.ts';
+  import Ending from './ending.svelte';
+  import Goals from './goals.svelte';
+  import Part from './part.svelte';
+  import Repair from './repair.svelte';
+
+  interface Props {
+    view: ChallengeView;
+    challenge: ChallengeState;
+  }
+  let { view, challenge }: Props = $props();
+
+  const text = words.challenge;
+  const labTasks = new LabTasks(getShell());
+  const titles = {
+    starting: text.starting,
+    failed: text.failed,
+    running: text.find,
+    solved: text.solved,
+    'given-up': text.givenUp,
+  };
+  let body = $state<HTMLElement | null>(null);
+  const isBusy = $derived(challenge.busy !== null);
+  const work = $derived(
+    view.state === 'starting' ? text.staging : challenge.busy === 'challenge.check' ? text.checking : null,
+  );
+  const items = $derived([
+    {
+      id: 'again',
+      title: text.again,
+      disabled: isBusy || view.state === 'starting',
+      run: () => void challenge.again(),
+    },
+    { id: 'destroy', title: text.destroy, run: () => void labTasks.destroy(view.lab) },
+  ]);
+
+  async function hint(): Promise<void> {
+    await challenge.call('challenge.hint');
+    await tick();
+    body?.scrollTo(0, body.scrollHeight);
+  }
+
+  async function check(): Promise<void> {
+    await challenge.call('challenge.check');
+    body?.scrollTo(0, 0);
+  }
+</script>
+
+{#snippet failure()}{#if challenge.error !== null}<Failure error={challenge.error} />{/if}{/snippet}
+
+<PaneFrame
+  name={text.pane}
+  region="challenge"
+  place={text.place(view.level, view.seed)}
+  title={titles[view.state]}
+  {work}
+  failure={challenge.error === null ? null : failure}
+  bind:body
+>
+  {#snippet tools()}
+    <Menu {items} name={words.common.more(text.pane.toLowerCase())}>
+      {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
+    </Menu>
+  {/snippet}
+
+  {#if view.error !== null}<Failure error={view.error} />{/if}
+  {#if view.report !== ''}
+    <Part title={text.reported}><blockquote><RichText text={view.report} /></blockquote></Part>
+    <Goals goals={view.goals} checkedAt={view.checkedAt} />
+  {/if}
+  {#if view.state === 'failed' || hasErased(view.goals)}
+    <div><Button disabled={isBusy} onclick={() => void challenge.again()}>{text.again}</Button></div>
+  {/if}
+  {#each view.state === 'solved' ? [] : view.hints as { kind, lines } (kind)}
+    <Part title={text.hints[kind]}>
+      {#if kind === 'repair'}<Repair commands={lines} />
+      {:else}{#each lines as line, index (index)}<p><RichText text={line} /></p>{/each}{/if}
+    </Part>
+  {/each}
+  {#if view.ending !== null}<Ending
+      causes={view.ending.causes}
+      typed={view.ending.typed}
+      hasRepair={view.state === 'solved'}
+    />{/if}
+
+  {#snippet footer()}
+    {#if view.state === 'running'}
+      <Button kind="quiet" disabled={isBusy} onclick={() => void challenge.giveUp()}>{text.giveUp}</Button>
+      {#if view.hints.length < hintKinds.length}
+        <Button busy={challenge.busy === 'challenge.hint'} onclick={() => void hint()}
+          >{text.hint(view.hints.length, hintKinds.length)}</Button
+        >
+      {/if}
+    {:else if view.state !== 'starting'}
+      <Button disabled={isBusy} onclick={() => void challenge.call('challenge.close')}>{text.keepLab}</Button>
+    {/if}
+    <span class="right">
+      {#if view.state === 'solved' || view.state === 'failed'}
+        <Button kind="danger" onclick={() => void labTasks.destroy(view.lab)}>{text.destroy}</Button>
+      {:else}
+        <Button
+          kind="primary"
+          disabled={view.state === 'starting'}
+          busy={challenge.busy === 'challenge.check'}
+          onclick={() => void check()}>{text.check}</Button
+        >
+      {/if}
+    </span>
+  {/snippet}
+</PaneFrame>
+
+<style>
+  blockquote {
+    padding: 8px 12px;
+    border-left: 3px solid var(--accent);
+    background: var(--sunken);
+  }
+</style>

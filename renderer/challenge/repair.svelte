@@ -1,0 +1,36 @@
+<script lang="ts">
+  import { readRemedy } from '../../shared/verdict/remedy.ts';
+  import { words } from '../lib/words.ts';
+  import TypedCommand from '../parts/typed-command.svelte';
+
+  interface Props {
+    /** Command lines of Quorate. */
+    commands: readonly string[];
+  }
+  let { commands }: Props = $props();
+
+  /** What belongs into the terminal of a node is shown as it is typed there. */
+  const steps = $derived(
+    commands.map((command) => {
+      const remedy = readRemedy(command)?.remedy;
+      return remedy?.do === 'type' ? remedy : { node: undefined, command };
+    }),
+  );
+</script>
+
+<ol>
+  {#each steps as { node, command }, index (index)}
+    <li>
+      {#if node !== undefined}<p class="dim t12">{words.challenge.onNode(node)}</p>{/if}
+      <TypedCommand lines={[command]} />
+    </li>
+  {/each}
+</ol>
+
+<style>
+  ol {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 6px;
+  }
+</style>

@@ -1,0 +1,108 @@
+<script lang="ts">
+  import { optionAmount } from '../../shared/amounts/read-amount.ts';
+  import { toWireError, type WireError } from '../../shared/errors.ts';
+  import { levels, seedLimits, type Level } from '../../shared/model/challenge.ts';
+  import { latestAnswer } from '../lib/latest-answer.svelte.ts';
+  import { getShell } from '../lib/shell.svelte.ts';
+  import { words } from '../lib/words.ts';
+  import Button from '../parts/button.svelte';
+  import Choice from '../parts/choice.svelte';
+  import Dialog from '../parts/dialog.svelte';
+  import Failure from '../parts/failure.svelte';
+  import Field from '../parts/field.svelte';
+
+  const shell = getShell();
+  const text = words.challenge;
+  const offers = latestAnswer(() => shell.client.call('challenge.list', {}));
+  let level = $state<Level>('easy');
+  let seed = $state('');
+  let starting = $state<string | null>(null);
+  let error = $state.raw<WireError | null>(null);
+  const failure = $derived(error?.field === 'seed' ? null : (error ?? offers.error));
+  const onClose = () => (shell.asksForChallenge = false);
+
+  async function start(recipe: string): Promise<void> {
+    [starting, error] = [recipe, null];
+    try {
+      const given = seed.trim() === '' ? {} : { seed: optionAmount('seed', seed.trim(), seedLimits) };
+      const { lab, runId } = await shell.callApproved('challenge.start', { recipe, level, ...given });
+      shell.follow(lab, runId, 'deploy');
+      shell.router.go({ page: 'lab', lab });
+      onClose();
+    } catch (thrown) {
+      if (toWireError(thrown).code !== 'cancelled') error = toWireError(thrown);
+    } finally {
+      starting = null;
+    }
+  }
+</script>
+
+<Dialog open title={text.title} lead={text.lead} width={680} {onClose}>
+  <div class="levels" role="radiogroup" aria-label={text.level}>
+    {#each levels as one (one)}
+      <Choice
+        group="level"
+        title={text.levels[one]}
+        note={text.levelNotes[one]}
+        checked={level === one}
+        onChoose={() => (level = one)}
+      />
+    {/each}
+  </div>
+  <Field title={text.seed} help={text.seedHelp} error={error?.field === 'seed' ? error.message : undefined}>
+    {#snippet control({ id, describedBy, invalid })}
+      <input
+        {id}
+        type="text"
+        inputmode="numeric"
+        aria-describedby={describedBy}
+        aria-invalid={invalid}
+        bind:value={seed}
+      />
+    {/snippet}
+  </Field>
+  {#if failure !== null}<Failure error={failure} />{/if}
+  <ul>
+    {#each offers.value ?? [] as { recipe, title, counts } (recipe)}
+      <li>
+        <div class="grow">
+          <b class="cut">{title}</b>
+          <span class="dim t12">{text.number(counts[level])}</span>
+        </div>
+        <Button
+          small
+          aria-label={text.startIn(title)}
+          disabled={counts[level] === 0 || !shell.canDeploy}
+          busy={starting === recipe}
+          onclick={() => void start(recipe)}>{text.start}</Button
+        >
+      </li>
+    {/each}
+  </ul>
+  {#snippet actions()}<Button onclick={onClose}>{words.common.close}</Button>{/snippet}
+</Dialog>
+
+<style>
+  .levels {
+    display: grid;
+    grid-template-columns: repeat(3, minmax(0, 1fr));
+    gap: 8px;
+    margin-bottom: 12px;
+  }
+  ul {
+    display: grid;
+    grid-template-columns: repeat(2, minmax(0, 1fr));
+    gap: 0 24px;
+    margin-top: 8px;
+  }
+  li {
+    display: flex;
+    gap: 8px;
+    align-items: center;
+    padding: 4px 0;
+    border-top: 1px solid var(--line);
+  }
+  b {
+    display: block;
+  }
+</style>

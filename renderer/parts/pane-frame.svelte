@@ -1,0 +1,131 @@
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import Mark from './mark.svelte';
+
+  interface Props {
+    /** Accessible name. */
+    name: string;
+    /** Its `data-region`. */
+    region: string;
+    /** The small line above the title. */
+    place: string;
+    title: string;
+    /** What is being done now. */
+    work: string | null;
+    /** The part that scrolls. */
+    body?: HTMLElement | null;
+    /** Beside `place`. */
+    tools?: Snippet;
+    /** Below the title. */
+    progress?: Snippet;
+    /** Beside `work`. */
+    workTools?: Snippet;
+    /** Above the footer, while nothing is being done. */
+    failure: Snippet | null;
+    footer: Snippet;
+    children: Snippet;
+  }
+  let {
+    name,
+    region,
+    place,
+    title,
+    work,
+    body = $bindable(null),
+    tools,
+    progress,
+    workTools,
+    failure,
+    footer,
+    children,
+  }: Props = $props();
+</script>
+
+<!-- The pane to the left of a lab, for a walkthrough or a challenge. -->
+<section class="pane" aria-label={name} data-region={region} tabindex="-1">
+  <header>
+    <div class="row">
+      <span class="grow dim t12 cut" title={place}>{place}</span>
+      {@render tools?.()}
+    </div>
+    <h2 {title}>{title}</h2>
+    {@render progress?.()}
+  </header>
+
+  <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+  <div class="body" bind:this={body} tabindex="0" role="group" aria-label={title}>{@render children()}</div>
+
+  {#if work !== null}
+    <div class="work">
+      <Mark kind="run" />
+      <p class="grow" role="status">{work}</p>
+      {@render workTools?.()}
+    </div>
+  {:else if failure !== null}
+    <div class="error">{@render failure()}</div>
+  {/if}
+  <footer>{@render footer()}</footer>
+</section>
+
+<style>
+  .pane {
+    display: grid;
+    grid-template: auto minmax(0, 1fr) auto auto / minmax(0, 1fr);
+    min-width: 0;
+    min-height: 0;
+    background: var(--surface);
+    outline: none;
+  }
+  header {
+    padding: 12px 16px 12px 20px;
+    border-bottom: 1px solid var(--line);
+  }
+  .row {
+    display: flex;
+    gap: 4px;
+    align-items: center;
+  }
+  h2 {
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 3;
+    line-clamp: 3;
+    overflow: hidden;
+    font: var(--strong) 20px/24px var(--sans);
+    overflow-wrap: anywhere;
+  }
+  .body {
+    display: grid;
+    grid-auto-rows: max-content;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 12px;
+    align-content: start;
+    overflow: auto;
+    padding: 16px 20px;
+  }
+  .work {
+    display: flex;
+    gap: 8px;
+    align-items: center;
+    padding: 8px 20px;
+    background: var(--accent-soft);
+    overflow-wrap: anywhere;
+  }
+  .work > :global(:not(p)) {
+    flex: none;
+  }
+  .error {
+    overflow-y: auto;
+    max-height: 35vh;
+    padding: 8px 12px;
+    border-top: 1px solid var(--line);
+  }
+  footer {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 8px;
+    align-items: center;
+    padding: 12px 20px;
+    border-top: 1px solid var(--line);
+  }
+</style>

@@ -1,0 +1,22 @@
+import type { StoredChallenge } from '../../../shared/model/challenge.ts';
+import { lasted } from '../../lib/format.ts';
+import { words as pageWords } from '../../lib/words.ts';
+import type { KindText } from '../kind.ts';
+
+const { result: words, givenUp } = pageWords.challenge;
+
+/** Challenges in words. */
+export const challengeText: KindText<StoredChallenge> = {
+  answer: ({ outcome, hints, hasErased }) => {
+    if (outcome === 'solved') return { mark: 'ok', title: words.solved(hints) };
+    if (hasErased) return { mark: 'danger', title: words.erased };
+    return { mark: null, title: outcome === 'left' ? words.left : givenUp };
+  },
+  subject: ({ recipe, level, seed }) => words.subject(recipe, level, seed),
+  lead: ({ report }) => `${pageWords.challenge.reported}: ${report}`,
+  figures: ({ at, until, hints, checks }) => [
+    { name: words.time, value: lasted(until - at) },
+    { name: words.hints, value: String(hints) },
+    { name: words.checks, value: String(checks) },
+  ],
+};

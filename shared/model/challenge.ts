@@ -1,0 +1,112 @@
+import * as v from 'valibot';
+import type { WireError } from '../errors.ts';
+import type { Millis } from './observed.ts';
+import { requestInput } from './request.ts';
+
+const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
+
+/** `easy`: one trouble, which a restart may repair. `medium`: one that outlasts a restart of all nodes. `hard`: such a one, and an outage. */
+export const levels = ['easy', 'medium', 'hard'] as const;
+export type Level = (typeof levels)[number];
+
+/** The same seed gives the same challenge of a recipe and level. */
+export const seedLimits = { unit: '', min: 0, max: 999_999 } as const;
+
+export const challengeInput = v.strictObject({
+  ...v.pick(requestInput, ['recipe', 'recipeVersion', 'name', 'on']).entries,
+  /** Default: the lowest one that the recipe has. */
+  level: v.optional(v.picklist(levels)),
+  /** Default: that of a challenge which is not solved yet. */
+  seed: v.optional(v.pipe(v.number(), v.integer(), v.minValue(seedLimits.min), v.maxValue(seedLimits.max))),
+});
+export type ChallengeInput = v.InferOutput<typeof challengeInput>;
+
+/** How many challenges a recipe has. */
+export interface ChallengeOffer {
+  readonly recipe: string;
+  readonly title: string;
+  readonly counts: Readonly<Record<Level, number>>;
+}
+
+/** The hints, in the order in which they are given. */
+export const hintKinds = ['where', 'line', 'repair'] as const;
+
+export interface Hint {
+  readonly kind: (typeof hintKinds)[number];
+  /** Sentences, quoted lines, or the commands of the repair. */
+  readonly lines: readonly string[];
+}
+
+/** What was done to the lab. */
+export const cause = v.object({
+  /** Of its trouble. */
+  name: v.string(),
+  title: v.string(),
+  /** The warning that Quorate has hidden. */
+  warning: v.string(),
+  /** The shortest repair, as commands of Quorate. */
+  repair: list(v.string()),
+});
+export type Cause = v.InferOutput<typeof cause>;
+
+/** A command of the learner, with masked secrets. Without a node, it is the title of a change through Quorate. */
+export const typedCommand = v.object({ at: v.number(), node: v.nullable(v.string()), text: v.string() });
+export type TypedCommand = v.InferOutput<typeof typedCommand>;
+
+/** One of the three things that solve a challenge. */
+export const goal = v.object({
+  id: v.picklist(['client', 'margin', 'data']),
+  text: v.string(),
+  /** Null before the first check, and if it could not be told. */
+  isMet: v.nullable(v.boolean()),
+  /** Why not, without naming the cause. Can be empty. */
+  seen: v.string(),
+});
+export type Goal = v.InferOutput<typeof goal>;
+
+/** Whether the last check has found the data from before erased. */
+export const hasErased = (goals: readonly Goal[]): boolean =>
+  goals.some(({ id, isMet }) => id === 'data' && isMet === false);
+
+/** A challenge that has ended. `left`: its lab was destroyed, or it was started again. */
+export const storedChallenge = v.object({
+  lab: v.string(),
+  at: v.number(),
+  until: v.number(),
+  recipe: v.string(),
+  level: v.picklist(levels),
+  seed: v.number(),
+  outcome: v.picklist(['solved', 'given-up', 'left']),
+  report: v.string(),
+  hints: v.number(),
+  checks: v.number(),
+  hasErased: v.boolean(),
+  /** Empty if it was left, so that it can be tried again. */
+  causes: list(cause),
+});
+export type StoredChallenge = v.InferOutput<typeof storedChallenge>;
+
+/** What a learner may know of the challenge in a lab. */
+export interface ChallengeView {
+  readonly lab: string;
+  readonly recipe: string;
+  readonly level: Level;
+  readonly seed: number;
+  readonly state: 'starting' | 'failed' | 'running' | 'solved' | 'given-up';
+  /** Why it could not be set up. */
+  readonly error: Pick<WireError, 'message'> | null;
+  /** When the learner got it. */
+  readonly at: Millis;
+  /** What a user would report. Empty until it runs. */
+  readonly report: string;
+  readonly goals: readonly Goal[];
+  readonly checkedAt: Millis | null;
+  /** Those that were asked for. */
+  readonly hints: readonly Hint[];
+  /** Null until it is solved or given up. */
+  readonly ending: {
+    readonly at: Millis;
+    readonly causes: readonly Cause[];
+    readonly typed: readonly TypedCommand[];
+  } | null;
+}

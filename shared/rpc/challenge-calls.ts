@@ -1,0 +1,30 @@
+import * as v from 'valibot';
+import { challengeInput, type ChallengeOffer, type ChallengeView } from '../model/challenge.ts';
+import { labName } from './names.ts';
+
+/** The calls about challenges. */
+export const challengeCalls = {
+  /** The recipes that have any. */
+  'challenge.list': v.strictObject({}),
+  /** Returns when the deploy has begun. The topic `challenge` says when the trouble is staged. */
+  'challenge.start': challengeInput,
+  /** Destroys the lab, and starts the same challenge under its name. */
+  'challenge.again': labName,
+  /** Tries the goals with a real client. If all are met, the challenge is solved. */
+  'challenge.check': labName,
+  /** Adds the next hint. After the last one, it brings the repair up to date. */
+  'challenge.hint': labName,
+  'challenge.giveUp': labName,
+  /** Makes an ordinary lab of one whose challenge has ended, or could not be set up. */
+  'challenge.close': labName,
+} as const;
+
+export interface ChallengeOutputs {
+  'challenge.list': readonly ChallengeOffer[];
+  'challenge.start': { readonly lab: string; readonly runId: string };
+  'challenge.again': { readonly lab: string; readonly runId: string };
+  'challenge.check': ChallengeView;
+  'challenge.hint': ChallengeView;
+  'challenge.giveUp': ChallengeView;
+  'challenge.close': void;
+}

@@ -1,0 +1,17 @@
+import type { Hint, Level } from '../model/challenge.ts';
+
+/** The texts about challenges that the app and the command line share. */
+export const challengeWords = {
+  levels: { easy: 'Easy', medium: 'Medium', hard: 'Hard' } satisfies Record<Level, string>,
+  hints: { where: 'Where to look', line: 'The line that says it', repair: 'The repair' } satisfies Record<
+    Hint['kind'],
+    string
+  >,
+  goals: 'It is solved when',
+  solved: 'Solved',
+  givenUp: 'Given up',
+  cause: 'The cause',
+  repair: 'The shortest repair',
+  typed: 'What you typed',
+  nothingTyped: 'No command was recorded.',
+} as const;

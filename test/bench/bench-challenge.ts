@@ -1,0 +1,49 @@
+import { firstValue } from '../../electron/cli/first-value.ts';
+import { compare, roundsOr, type Result } from './measure.ts';
+import { openSubject } from './subject.ts';
+
+const lab = 'bench-challenge';
+
+/** The start of a challenge until its report, compared with the deploy of the same lab. Each round has another trouble. */
+export async function benchChallenge(): Promise<Result[]> {
+  const subject = await openSubject();
+  const { client } = subject;
+  const { signal } = new AbortController();
+  const results: Result[] = [];
+  const timed = async (work: () => Promise<unknown>) => {
+    const begun = performance.now();
+    try {
+      await work();
+      return performance.now() - begun;
+    } finally {
+      await subject.destroy(lab);
+    }
+  };
+  const start = async (recipe: string, seed: number) => {
+    await client.call('challenge.start', { recipe, name: lab, seed, level: 'medium' });
+    const fits = (view: { state: string } | null) => view?.state !== 'starting';
+    const view = await firstValue(
+      { client, signal },
+      'challenge',
+      { lab },
+      { what: 'its report', timeout: 180_000, fits },
+    );
+    if (view?.state !== 'running') throw new Error(`The challenge has not started: ${view?.error?.message}`);
+  };
+  try {
+    for (const recipe of ['ovn-raft', 'postgres', 'etcd'])
+      results.push(
+        await compare({
+          name: `start of a challenge in ${recipe}`,
+          unit: 'ms',
+          rounds: roundsOr(5),
+          bar: 1.5,
+          subject: (round) => timed(() => start(recipe, round)),
+          reference: () => timed(() => subject.deploy({ recipe, name: lab })),
+        }),
+      );
+    return results;
+  } finally {
+    await subject.close();
+  }
+}

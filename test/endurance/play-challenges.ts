@@ -1,0 +1,69 @@
+import { execFile } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { allRecipes } from '../../electron/all-recipes.ts';
+import { taskKey, tasksOf } from '../../electron/challenges/choose.ts';
+import { subjectOf } from '../../electron/challenges/subject.ts';
+import { levels } from '../../shared/model/challenge.ts';
+import type { Challenge, Inspection } from '../../shared/public/index.ts';
+import { answer, buildCli, cli, ownState, quorate } from '../engine/quorate.ts';
+
+/** Seconds in which a challenge must not solve itself. After a restart, it is the time of a failover if that is longer. */
+const idle = 15;
+
+/** Runs a line of a hint, as a learner's shell does. */
+export const typeLine = (line: string) =>
+  promisify(execFile)('sh', ['-c', `quorate() { "$NODE" "$CLI" "$@" </dev/null; }; ${line}`], {
+    env: { ...process.env, ...ownState, NODE: process.execPath, CLI: cli },
+    timeout: 300_000,
+  });
+
+/** The result of `challenge check`, with its exit code. */
+export async function check(lab: string): Promise<Challenge & { exitCode: number }> {
+  const { exitCode, stdout, stderr } = await quorate('challenge', 'check', lab, '--json');
+  expect(exitCode, stderr).toBeLessThan(2);
+  return { ...(JSON.parse(stdout) as Challenge), exitCode };
+}
+
+/** A test for each challenge of a recipe. */
+export function playChallenges(name: string): void {
+  const recipes = allRecipes({});
+  const subject = subjectOf(recipes, recipes.get(name)!)!;
+  const tasks = tasksOf(subject.troubles);
+  const failover = subject.tested.canary!.failover;
+  beforeAll(buildCli, 300_000);
+  for (const level of levels)
+    for (const [seed, task] of tasks[level].entries())
+      test(`${name}, ${level}: ${taskKey(task)}`, { timeout: 600_000 }, async () => {
+        const lab = `play-${name.slice(-9)}-${level}-${seed}`.replace('--', '-');
+        onTestFinished(async () => void (await quorate('destroy', lab)), 120_000);
+        await answer('challenge', name, '--name', lab, '--level', level, '--seed', String(seed));
+        expect(await check(lab), 'at the start').toMatchObject({ exitCode: 1, state: 'running' });
+        expect(await answer<Inspection>('inspect', lab)).toMatchObject({
+          verdict: { mark: 'todo', healthy: false },
+          warnings: [{ code: 'challenge/running' }],
+          repairs: [],
+          databases: [],
+        });
+
+        if (level !== 'easy') await typeLine(`quorate restart ${lab} --force`);
+        await sleep((level === 'easy' ? idle : Math.max(idle, failover)) * 1000);
+        expect(await check(lab), level === 'easy' ? 'after waiting' : 'after a restart').toMatchObject({ exitCode: 1 });
+
+        await answer('challenge', 'hint', lab);
+        await answer('challenge', 'hint', lab);
+        const { hints, report } = await answer<Challenge>('challenge', 'hint', lab);
+        const told = [report, ...hints.flatMap(({ lines }) => lines)].join('\n');
+        if (process.env['SHOW_HINTS'] !== undefined) process.stdout.write(`${lab}\n${told}\n\n`);
+        for (const line of hints[2]!.lines) await typeLine(line);
+        const until = Date.now() + (30 + failover) * 1000;
+        let last = await check(lab);
+        while (last.exitCode !== 0 && Date.now() < until) last = await check(lab);
+        const unmet = last.goals.filter(({ isMet }) => isMet !== true);
+        if (unmet.length > 0) await quorate('challenge', 'give-up', lab);
+        expect(unmet, unmet.length === 0 ? '' : `${told}\n${(await quorate('inspect', lab)).stdout}`).toEqual([]);
+        expect(last.state).toBe('solved');
+        expect(taskKey(last.ending!.causes)).toBe(taskKey(task));
+      });
+}

@@ -1,0 +1,80 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import type { Challenge, Inspection } from '../../shared/public/index.ts';
+import { check, typeLine } from '../endurance/play-challenges.ts';
+import { answer, buildCli, quorate, startQuorate } from './quorate.ts';
+
+beforeAll(buildCli, 300_000);
+
+function labOf(purpose: string): string {
+  const lab = `${purpose}-${process.pid}`;
+  onTestFinished(async () => void (await quorate('destroy', lab)), 120_000);
+  return lab;
+}
+
+/** The role of clients is read-only. */
+const readOnly = ['postgres', '--level', 'medium', '--seed', '0'];
+
+test('gives nothing away, tells of erased data, starts again, and takes a repair that is not its own', async () => {
+  const lab = labOf('erased');
+  const first = await answer<Challenge>('challenge', ...readOnly, '--name', lab);
+  expect(first).toMatchObject({ state: 'running', hints: [], ending: null });
+  for (const words of [['inspect'], ['inspect', '--json'], ['prove'], ['drill'], ['wait'], ['challenge check']]) {
+    const [verb = '', ...rest] = words;
+    const { stdout, stderr } = await quorate(...verb.split(' '), lab, ...rest);
+    expect(`${stdout}${stderr}`, verb).toMatch(/challenge|Not solved/);
+    expect(`${stdout}${stderr}`, verb).not.toMatch(/read.only|Can lose/i);
+  }
+  expect((await quorate('list', '--json')).stdout).not.toMatch(/read.only/i);
+
+  const sql = (statement: string) => typeLine(`quorate exec ${lab} node-1 -- psql app -c '${statement}'`);
+  await sql('ALTER ROLE app RESET ALL; DROP TABLE recipe_test');
+  const erased = await quorate('challenge', 'check', lab);
+  expect(erased.exitCode).toBe(1);
+  expect(erased.stdout).toContain('Your repair has erased data: 3 of 3');
+  expect(erased.stdout).toContain(`quorate challenge --again ${lab}`);
+
+  expect(await answer('challenge', '--again', lab)).toMatchObject({ lab, seed: 0, report: first.report, hints: [] });
+  const other = 'ALTER ROLE app IN DATABASE app SET default_transaction_read_only = off';
+  await sql(other);
+  expect(await check(lab)).toMatchObject({
+    exitCode: 0,
+    state: 'solved',
+    ending: {
+      causes: [{ name: 'role-read-only' }],
+      typed: [{ node: 'node-1', text: expect.stringContaining(other) as string }],
+    },
+  });
+  expect((await answer<Inspection>('inspect', lab)).verdict.healthy).toBe(true);
+}, 600_000);
+
+test('says so if its process was killed before the trouble was staged, and hides nothing then', async () => {
+  const lab = labOf('killed');
+  const { child, ended } = startQuorate(['challenge', ...readOnly, '--name', lab]);
+  child.stderr.on('data', (text: Buffer) => text.includes('Writing data') && child.kill('SIGKILL'));
+  await ended;
+  expect(await quorate('challenge', 'check', lab)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining(`--again ${lab}`) as string,
+  });
+  expect((await answer<Inspection>('inspect', lab)).concealed).toBeUndefined();
+});
+
+test("works for a user's folder, and shows all hints and the status after giving up", async () => {
+  const lab = labOf('own');
+  const parent = await mkdtemp(join(tmpdir(), 'challenge-'));
+  onTestFinished(() => rm(parent, { recursive: true }));
+  const folder = join(parent, 'mine');
+  await answer('recipe', 'new', folder);
+  await answer('challenge', folder, '--name', lab, '--yes');
+  expect((await check(lab)).exitCode).toBe(1);
+  const { hints, ending } = await answer<Challenge>('challenge', 'give-up', lab);
+  expect(hints.map(({ kind }) => kind)).toEqual(['where', 'line', 'repair']);
+  expect((await answer<Inspection>('inspect', lab)).warnings.map(({ message }) => message)).toContain(
+    ending?.causes[0]?.warning,
+  );
+  for (const line of hints[2]!.lines) await typeLine(line);
+  expect(await check(lab)).toMatchObject({ exitCode: 0, state: 'given-up' });
+}, 600_000);
