@@ -352,6 +352,13 @@ actions:
           said=$(patronictl pause --wait)
           echo "$said"
           [[ $said != *Failed* ]]
+      # patronictl only waits for one loop. A Patroni that is late would still demote a server that you promote.
+      - title: Wait until each Patroni is paused
+        on: all
+        run: |
+          systemctl -q is-active patroni || exit 0
+          [[ $(ask-http 8008 /patroni) == *'"pause": true'* ]] || { echo "Patroni on $node is not paused." && exit 1; }
+        retry: true
   resume:
     title: Resume Patroni
     help: Failovers are automatic again. A second primary is demoted, and loses its own commits.
