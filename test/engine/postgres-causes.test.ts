@@ -132,7 +132,9 @@ describe('a standby that does not replicate', () => {
     await lab.sh('node-2', asPostgres(`cp ${file} /tmp/pgpass; sed -i s/$/x/ ${file}`));
     await lab.sh('node-1', drop);
     const { fix } = await lab.warning('replica/not-in-sync', /password authentication failed/);
-    expect(fix).toBe(`Put the password that replicator has on node-1 into ${file} on node-2.`);
+    expect(fix).toBe(
+      `Put the password that replicator has on node-1 into ${file} on node-2. That file only counts with the mode 600.`,
+    );
     await lab.sh('node-2', asPostgres(`cp /tmp/pgpass ${file}`));
     await replicates();
   });
