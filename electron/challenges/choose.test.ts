@@ -14,6 +14,7 @@ const troubles = [
   trouble('paused', 'easy', { expect: 'no-writes' }),
   trouble('typo', 'medium'),
   trouble('quota', 'medium', { expect: 'no-writes', settings: { quota: 4 } }),
+  trouble('masked', null, { expect: 'no-writes', challenge: { level: 'medium', alone: true } }),
   trouble('harmless', 'easy', { says: null }),
 ];
 
@@ -22,7 +23,7 @@ const chosen = (asked: Parameters<typeof choose>[2], solved: readonly string[] =
 
 it('pairs a trouble that outlasts a restart with an outage in the same kind of lab', () => {
   const names = Object.values(tasksOf(troubles)).map((tasks) => tasks.map((task) => task.map(({ name }) => name)));
-  expect(names).toEqual([[['stopped'], ['paused']], [['typo'], ['quota']], [['typo', 'paused']]]);
+  expect(names).toEqual([[['stopped'], ['paused']], [['typo'], ['quota'], ['masked']], [['typo', 'paused']]]);
 });
 
 it('gives the same task for a seed, and then those that fit its lab', () => {

@@ -22,8 +22,11 @@ export function tasksOf(troubles: readonly Trouble[]): Readonly<Record<Level, re
   const offered = troubles.filter(({ challenge, says }) => challenge !== undefined && says !== null);
   const at = (level: Level) => offered.filter(({ challenge }) => challenge?.level === level);
   // The second one is staged in a lab that still takes writes, and is repaired first.
-  const quiet = at('medium').filter(({ expect }) => expect !== 'no-writes' && expect !== 'split');
-  const pairs = offered
+  const pairable = offered.filter(({ challenge }) => challenge?.alone !== true);
+  const quiet = pairable.filter(
+    ({ challenge, expect }) => challenge?.level === 'medium' && expect !== 'no-writes' && expect !== 'split',
+  );
+  const pairs = pairable
     .filter(({ expect }) => expect === 'no-writes')
     .flatMap((outage, index): readonly Task[] => {
       const fitting = quiet.filter((one) => labKeyOf([one]) === labKeyOf([outage]));

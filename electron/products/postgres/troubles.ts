@@ -97,6 +97,7 @@ export const primaryTroubles = (role: string): readonly Trouble[] => [
     ),
     challenge: {
       level: 'medium',
+      alone: true,
       report: 'Reads work, but every write hangs.',
       look: 'Begin a write, and see on $leader what it waits for: `psql -c "SELECT wait_event, query FROM pg_stat_activity"`',
     },

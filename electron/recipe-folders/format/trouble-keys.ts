@@ -67,6 +67,11 @@ const challenge = section('a challenge', {
     null,
     'The first hint, which can contain `$leader`, `$follower` and `$other`. Default: the nodes that the warning names, and the log that it quotes.',
   ),
+  alone: optional(
+    truth,
+    false,
+    'Keeps it out of `hard` challenges, if one of two troubles would hide the warning of the other.',
+  ),
 });
 
 const trouble = section(

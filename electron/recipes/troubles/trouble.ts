@@ -65,6 +65,8 @@ export interface AsChallenge {
   readonly report?: string | null;
   /** The first hint. Default: the nodes that its warning names, and the log that it quotes. */
   readonly look?: string | null;
+  /** It is never one of two, because it would hide the warning of the other, or be hidden. */
+  readonly alone?: boolean;
 }
 
 /** An everyday fault, which `quorate recipe test` stages in order to judge what Quorate says and advises (docs/headline.md). */
