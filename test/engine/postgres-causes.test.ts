@@ -218,6 +218,8 @@ describe('a full disk', () => {
     );
     const warning = await lab.warning('replica/stopped', /on node-1 has failed.*No space left on device/);
     await lab.sh('node-1', 'rm /dev/shm/fill');
+    // The recovery would remove a file of the log that the standby may not have yet.
+    await lab.sh('node-1', asPostgres(`sed -i /wal_keep_size/d ${dataFolder}/postgresql.auto.conf`));
     await lab.follow(warning);
     await replicates();
   });
