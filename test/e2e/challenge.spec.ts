@@ -50,7 +50,7 @@ test('a challenge is solved in a terminal, over a restart of the app, and kept i
   await expect(pane.getByRole('button', { name: 'Hint 2 of 3' })).toBeVisible();
   const shell = await lab.openShell('node-1');
   await shell.type('psql -c "ALTER ROLE app RESET ALL"');
-  await shell.says(/^ALTER ROLE/m);
+  await shell.says('"ALTER ROLEroot@');
   await pane.getByRole('button', { name: 'Check' }).click();
   await expect(pane.getByRole('heading', { name: 'Solved', exact: true })).toBeVisible({ timeout: 60_000 });
   await expect(pane.getByRole('group', { name: 'What you typed' })).toContainText('ALTER ROLE app RESET ALL');

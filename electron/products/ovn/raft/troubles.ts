@@ -47,11 +47,6 @@ const own: readonly Trouble[] = [
     title: 'All clients were given the ports of Raft',
     stage: [raftPorts('all', 'ovn-nb ovn-remote')],
     says: { texts: ['ovn-nb', '6643'] },
-    challenge: {
-      level: 'medium',
-      report: 'Since the settings of the nodes were rolled out again, `ovn-nbctl` gets no answer.',
-      look: 'Compare where the clients connect, in `ovs-vsctl get open . external_ids`, with the ports in `ss -ltn`. A server has one for clients and one for Raft.',
-    },
     expect: 'no-writes',
     leavesNoTrace: true,
   },
@@ -60,6 +55,11 @@ const own: readonly Trouble[] = [
     title: 'One client was given the ports of Raft',
     stage: [raftPorts('follower', 'ovn-nb')],
     says: { about: 'follower', texts: ['ovn-nb', '6643'] },
+    challenge: {
+      level: 'medium',
+      report: '`ovn-nbctl` hangs on one node, and works on the others.',
+      look: 'Compare where the clients connect, in `ovs-vsctl get open . external_ids`. A server has one port for clients, and one for Raft.',
+    },
     leavesNoTrace: true,
   },
   {
