@@ -142,9 +142,11 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
       throw error;
     }),
   );
-  const incidents = new Incidents(labs, (incident) =>
-    results.lines.incident.add(incident).catch((error: unknown) => results.notStored(error)),
-  );
+  const incidents = new Incidents(labs, async (incident): Promise<void> => {
+    // Results would show the trouble of a challenge.
+    if (challenges.conceals(incident.lab)) return;
+    await results.lines.incident.add(incident).catch((error: unknown) => results.notStored(error));
+  });
   const writings = new Writings(runs, turns, results);
   const health = {
     look: () => targets.look(),
@@ -192,7 +194,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     challenges,
   });
   return {
-    handlers: concealing(handlers, challenges, labs),
+    handlers: concealing(handlers, challenges),
     engine,
     recipes,
     openCapture: open,

@@ -59,7 +59,8 @@ export default defineConfig({
     target: 'chrome120',
     // Fonts are part of the style sheet, which is loaded again if its request is cancelled (lib/styles.ts).
     assetsInlineLimit: (file) => file.endsWith('.woff2'),
-    chunkSizeWarningLimit: 3000,
+    // The page comes from this machine, and contains the manual.
+    chunkSizeWarningLimit: 3500,
     rolldownOptions: {
       // How long plugins take is nobody's news at a start.
       checks: { pluginTimings: false },

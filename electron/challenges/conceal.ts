@@ -1,17 +1,16 @@
 import { LabError } from '../../shared/errors.ts';
 import type { LabSummary, LabView } from '../../shared/model/lab.ts';
 import type { RunView } from '../../shared/model/run.ts';
-import type { Labs } from '../labs/labs.ts';
 import type { Handlers } from '../rpc/door.ts';
 import type { Challenges } from './challenges.ts';
 import { concealedSummary, concealedView } from './concealed-lab.ts';
 
 /** The handlers for the app and the command line. They give away no trouble of a challenge, and keep its record in step with its lab. */
-export function concealing(open: Handlers, challenges: Challenges, labs: Pick<Labs, 'watch'>): Handlers {
+export function concealing(open: Handlers, challenges: Challenges): Handlers {
   return {
     ...open,
     calls: { ...open.calls, ...concealingCalls(open.calls, challenges) },
-    topics: { ...open.topics, ...concealingTopics(open.topics, challenges, labs) },
+    topics: { ...open.topics, ...concealingTopics(open.topics, challenges) },
   };
 }
 
@@ -76,11 +75,7 @@ function concealingCalls(calls: Handlers['calls'], challenges: Challenges): Part
   };
 }
 
-function concealingTopics(
-  topics: Handlers['topics'],
-  challenges: Challenges,
-  labs: Pick<Labs, 'watch'>,
-): Partial<Handlers['topics']> {
+function concealingTopics(topics: Handlers['topics'], challenges: Challenges): Partial<Handlers['topics']> {
   /** Subscribes again whenever the lab is hidden or shown. */
   const switched = (lab: string, subscribe: (isConcealed: boolean) => () => void) => {
     let isConcealed = challenges.conceals(lab);
@@ -104,13 +99,8 @@ function concealingTopics(
     challenges.conceals(lab.name) ? concealedSummary(lab, reportIn(challenges, lab.name)) : lab;
   const stages = ({ lab, kind }: RunView) => kind === 'action' && challenges.of(lab)?.state === 'starting';
   return {
-    lab: (input, push, end) => {
-      const pass = (view: LabView) => push(shown(challenges, view));
-      // The open topic also stores incidents, which Results would show.
-      return switched(input.lab, (isConcealed) =>
-        isConcealed ? labs.watch(input.lab, pass, end) : topics.lab(input, pass, end),
-      );
-    },
+    lab: (input, push, end) =>
+      switched(input.lab, () => topics.lab(input, (view) => push(shown(challenges, view)), end)),
     labs: (input, push, end) => {
       let last: readonly LabSummary[] | null = null;
       const pass = () => last !== null && push(last.map(listed));

@@ -124,6 +124,7 @@
 
 <style>
   blockquote {
+    margin: 0;
     padding: 8px 12px;
     border-left: 3px solid var(--accent);
     background: var(--sunken);

@@ -39,6 +39,7 @@ test('a challenge is solved in a terminal, over a restart of the app, and kept i
   await expect(pane).toContainText('At least one fails', { timeout: 60_000 });
   await pane.getByRole('button', { name: 'Hint 1 of 3' }).click();
   await expect(pane.getByRole('group', { name: 'Where to look' })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Results', exact: true })).toBeVisible();
   await expect(page.locator('body')).not.toContainText(/read.only/i);
   await expectFitsBoth(page, 'a running challenge');
   await expectAccessible(page, 'a running challenge');
@@ -58,6 +59,7 @@ test('a challenge is solved in a terminal, over a restart of the app, and kept i
   await expectFitsBoth(page, 'a solved challenge');
 
   await page.getByRole('button', { name: /^Results/ }).click();
+  await page.getByText('Solved with 1 hint').first().click();
   await expect(page.getByRole('heading', { name: 'Solved with 1 hint' })).toBeVisible();
   await expect(page.getByRole('group', { name: 'The cause' })).toContainText('The role of clients is read-only');
 });

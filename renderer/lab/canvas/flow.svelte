@@ -35,7 +35,9 @@
   const nodeTypes = { card: NodeView };
 
   /** The view, if the layer below the nodes is shown. */
-  const beneath = $derived(lab.layers.logical && canvas.layout.beneath ? lab.view : null);
+  const beneath = $derived(
+    lab.layers.logical && canvas.layout.beneath && lab.view?.concealed !== true ? lab.view : null,
+  );
 
   let nodes = $state.raw<CardNode[]>([]);
   let viewport = $state.raw<Viewport>({ x: 0, y: 0, zoom: 1 });

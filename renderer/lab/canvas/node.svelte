@@ -16,6 +16,7 @@
   import NodeRole from './node-role.svelte';
   import NodeRoute from './node-route.svelte';
   import { glyphOf } from './role.ts';
+  import { words as pageWords } from '../../lib/words.ts';
 
   interface Props {
     id: string;
@@ -86,6 +87,7 @@
           {role}
           worded={form === 'card' || card.roles.length === 1}
         />{/each}
+      {#if lab.view?.concealed}<span class="concealed dim t12">{pageWords.challenge.roleHidden}</span>{/if}
       {#each card.routes as route (route.short)}<NodeRoute {route} />{/each}
       {#if history !== null}<NodeHistory {history} whole={form === 'card'} />{/if}
       {#if card.member !== null}<NodeMember member={card.member} whole={form === 'card'} />{/if}
@@ -114,6 +116,9 @@
     pointer-events: all;
     cursor: default;
     contain: layout style;
+  }
+  .concealed {
+    place-self: center;
   }
   .node:focus-visible {
     outline-offset: 5px;

@@ -10,7 +10,7 @@ export const challengeWords = {
     open: 'Challenges…',
     palette: 'Start a challenge…',
     title: 'Challenges',
-    lead: 'Something is wrong with a new lab, and Quorate does not say what. Find it with the terminals and the logs.',
+    lead: 'Something is wrong with a new lab. Find it with the terminals and the logs.',
     level: 'Level',
     levelNotes: {
       easy: 'One trouble. A restart may repair it.',
@@ -44,6 +44,7 @@ export const challengeWords = {
     keepLab: 'Keep the lab',
     destroy: 'Destroy the lab…',
     onNode: (node: string) => `On ${node}`,
+    roleHidden: 'Role hidden',
     byQuorate: 'Quorate',
     result: {
       solved: (hints: number) => (hints === 0 ? 'Solved without a hint' : `Solved with ${count(hints, 'hint')}`),
