@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { FileReport } from './file-report.ts';
 import { LongestFirst } from './longest-first.ts';
@@ -27,6 +28,8 @@ export default defineConfig({
           exclude: ['test/{engine,endurance,e2e,output}/**', '**/node_modules/**'],
           // Most files take milliseconds: a process of its own for each would take four times as long as the tests.
           isolate: false,
+          // Vitest would leave one of two processors free, although many of the tests wait.
+          maxWorkers: Math.max(2, availableParallelism() - 1),
           // Some start npm or a browser, which a busy machine takes long for.
           testTimeout: 60_000,
         },
