@@ -25,7 +25,7 @@ export function goalsOf({ margin }: Standing, found: Partial<Record<Goal['id'], 
     margin:
       margin === 0
         ? 'Every node does its part again'
-        : `The lab can lose any ${margin} ${plural(margin, 'node', 'nodes')} again`,
+        : `Every node does its part, and the lab can lose any ${margin} ${plural(margin, 'node', 'nodes')} again`,
     data: 'The data from before is still there',
   };
   return (['client', 'margin', 'data'] as const).map((id) => ({ id, text: texts[id], ...(found[id] ?? unknown) }));

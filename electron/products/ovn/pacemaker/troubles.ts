@@ -53,7 +53,7 @@ const failoverTroubles: readonly Trouble[] = [
       'address-pinned',
       'The address avoids both backups',
       'pcs constraint location VirtualIP avoids "$follower" "$other"',
-      blocked('pcs constraint delete'),
+      { ...blocked('pcs constraint delete'), about: 'followers' },
       'followers',
     ),
     noFailover,
