@@ -396,6 +396,10 @@ causes:
     sentence: Lower it with SENTINEL SET lab down-after-milliseconds on port 26379.
   - pattern: [No space left on device]
     sentence: The disk is full. Free some space.
+  # A restart would lose what is only in memory.
+  - pattern: Errors writing to the AOF file
+    sentence: A write to its append-only file has failed. Once the disk works, let it write a new file from its memory.
+    command: valkey-cli -e CONFIG SET appendonly no && valkey-cli -e CONFIG SET appendonly yes
   - pattern: MISCONF
     sentence: The last save has failed, so Valkey refuses writes until one works. Its log says why.
   - pattern: Bad file format reading the append only file
