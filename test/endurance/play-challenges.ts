@@ -26,6 +26,12 @@ export async function check(lab: string): Promise<Challenge & { exitCode: number
   return { ...(JSON.parse(stdout) as Challenge), exitCode };
 }
 
+/** A lab that could not be set up is gone already. */
+export async function destroy(lab: string): Promise<void> {
+  const { exitCode, stderr } = await quorate('destroy', lab);
+  if (!stderr.includes('There is no lab')) expect(exitCode, stderr).toBe(0);
+}
+
 /** A test for each challenge of a recipe. */
 export function playChallenges(name: string): void {
   const recipes = allRecipes({});
@@ -37,7 +43,7 @@ export function playChallenges(name: string): void {
     for (const [seed, task] of tasks[level].entries())
       test(`${name}, ${level}: ${taskKey(task)}`, { timeout: 600_000 }, async () => {
         const lab = `play-${name.slice(-9)}-${level}-${seed}`.replace('--', '-');
-        onTestFinished(async () => void (await quorate('destroy', lab)), 120_000);
+        onTestFinished(() => destroy(lab), 120_000);
         await answer('challenge', name, '--name', lab, '--level', level, '--seed', String(seed));
         expect(await check(lab), 'at the start').toMatchObject({ exitCode: 1, state: 'running' });
         expect(await answer<Inspection>('inspect', lab)).toMatchObject({

@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Challenge, Inspection } from '../../shared/public/index.ts';
-import { check, typeLine } from '../endurance/play-challenges.ts';
+import { check, destroy, typeLine } from '../endurance/play-challenges.ts';
 import { answer, buildCli, quorate, startQuorate } from './quorate.ts';
 
 beforeAll(buildCli, 300_000);
 
 function labOf(purpose: string): string {
   const lab = `${purpose}-${process.pid}`;
-  onTestFinished(async () => void (await quorate('destroy', lab)), 120_000);
+  onTestFinished(() => destroy(lab), 120_000);
   return lab;
 }
 
