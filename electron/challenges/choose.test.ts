@@ -46,3 +46,12 @@ it('refuses a level that a recipe does not have, and names the others', () => {
   );
   expect(ask([])).toThrow('mine has no challenges.');
 });
+
+it.each([
+  ['leader', 1],
+  ['all', 0],
+] as const)('beside a server that crashes, an outage staged on %s makes %i pairs', (on, pairs) => {
+  const crashes = trouble('crashes', 'medium', { says: { code: 'replica/crashing' } });
+  const outage = trouble('outage', 'easy', { expect: 'no-writes', stage: [{ on, run: 'true' }] });
+  expect(tasksOf([crashes, outage]).hard).toHaveLength(pairs);
+});

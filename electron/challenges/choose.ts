@@ -29,7 +29,11 @@ export function tasksOf(troubles: readonly Trouble[]): Readonly<Record<Level, re
   const pairs = pairable
     .filter(({ expect }) => expect === 'no-writes')
     .flatMap((outage, index): readonly Task[] => {
-      const fitting = quiet.filter((one) => labKeyOf([one]) === labKeyOf([outage]));
+      // A script on the followers may need the server that crashes.
+      const needsFollowers = outage.stage.some(({ on }) => on !== 'leader');
+      const fitting = quiet
+        .filter((one) => labKeyOf([one]) === labKeyOf([outage]))
+        .filter(({ says }) => !needsFollowers || says?.code !== 'replica/crashing');
       const first = fitting[index % fitting.length];
       return first === undefined ? [] : [[first, outage]];
     });

@@ -436,6 +436,7 @@ troubles:
     title: The configuration of a replica has a typo
     challenge:
       level: medium
+      alone: true
       report: After a restart, one replica has not come back.
       look: Find it with `valkey-cli INFO replication` on $leader, and read its log.
     stage: [{ on: follower, run: echo 'maxmemroy 1g' >>/etc/valkey/valkey.conf && systemctl restart valkey }]
