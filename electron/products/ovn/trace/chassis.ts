@@ -43,7 +43,7 @@ function carrierOf({ activeOn, gateways }: RouterPort): ChassisPlace | null {
   return (hasFailed ? gateways.find(({ runs, bfd }) => runs && bfd === 'up') : undefined) ?? activeOn;
 }
 
-/** Stops the packet where it would change nodes through a tunnel that is down. A switch with a localnet port uses no tunnels. */
+/** Stops the packet where it would change nodes through a tunnel that is down, or that one end lacks. A switch with a localnet port uses no tunnels. */
 export function withTunnels(
   network: LogicalNetwork,
   tunnels: readonly TunnelView[],
@@ -58,8 +58,10 @@ export function withTunnels(
     here = bridged.has(draft.id) ? null : (to ?? here);
     if (from === null || to === null || from === to || draft.stops !== false) return draft;
     const ends = [from, to];
-    const isDown = tunnels.some((one) => one.state === 'down' && ends.includes(one.from) && ends.includes(one.to));
-    return isDown ? { ...draft, text: `The tunnel between ${from} and ${to} is down`, stops: true } : draft;
+    const state = tunnels.find((one) => ends.includes(one.from) && ends.includes(one.to))?.state;
+    if (state !== 'down' && state !== 'half') return draft;
+    const why = state === 'down' ? 'is down' : 'is only set up on one of them';
+    return { ...draft, text: `The tunnel between ${from} and ${to} ${why}`, stops: true };
   });
 }
 

@@ -1,0 +1,16 @@
+import { expect, it } from 'vitest';
+import type { LogicalNetwork } from '../../../../shared/network/network.ts';
+import { withTunnels } from './chassis.ts';
+import type { Draft } from './draft.ts';
+
+const network = { switches: [] } as unknown as LogicalNetwork;
+const ports = ['node-2', 'node-1'].map((node) => ({ id: node, node, text: 'Passes', stops: false }) as Draft);
+
+it.each([
+  ['up', false, 'Passes'],
+  ['down', true, 'The tunnel between node-2 and node-1 is down'],
+  ['half', true, 'The tunnel between node-2 and node-1 is only set up on one of them'],
+] as const)('a tunnel that is %s stops the packet: %s', (state, stops, text) => {
+  const tunnels = [{ from: 'node-1', to: 'node-2', type: 'geneve', state }];
+  expect(withTunnels(network, tunnels, ports)[1]).toMatchObject({ stops, text });
+});
