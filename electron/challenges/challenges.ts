@@ -117,7 +117,7 @@ export class Challenges {
     return { lab, runId };
   }
 
-  /** Replaces the lab by a new one with the same challenge. Its snapshots stay. @throws LabError 'input/*' | 'engine/*' | 'lab/busy' */
+  /** Replaces the lab by a new one with the same challenge. @throws LabError 'input/*' | 'engine/*' | 'lab/busy' */
   async again(lab: string, signal: AbortSignal): Promise<Started> {
     const { client, engine } = this.parts;
     const record = this.#need(lab);
@@ -125,10 +125,17 @@ export class Challenges {
     const { recipe, recipeVersion, on, level, seed } = record;
     const request = { recipe, ...(recipeVersion && { recipeVersion }), ...(on && { on }) };
     await client.call('lab.check', request);
+    // They would keep the new lab from getting the name.
+    const [snapshot] = await client.call('snapshot.list', { lab });
+    if (snapshot !== undefined)
+      throw new LabError('input/invalid', `${lab} has snapshots, so nothing was destroyed.`, {
+        field: 'lab',
+        fix: `Go back with \`quorate snapshot restore ${lab} ${snapshot.name}\`, or remove each first: \`quorate snapshot remove ${lab} ${snapshot.name}\``,
+      });
     const found = await engine.list(lab);
     if (found.nodes.length + found.networks.length > 0) {
       await this.keepTyped(lab);
-      const { runId } = await client.call('lab.destroy', { lab, keepSnapshots: true });
+      const { runId } = await client.call('lab.destroy', { lab });
       await finished(backendOf(null, this.parts), runId, signal);
     }
     await this.leave(lab);

@@ -53,12 +53,14 @@ export async function check(subject: Subject, lab: TestedLab, setUp: SetUp): Pro
   });
 }
 
-/** Some troubles take away a spare that no count shows, e.g. a second northd. A node that was added can make up for it. */
+/** Some troubles take away a spare that no count shows, e.g. a second northd, and a node that was added can hide a broken one in the counts. */
 function whyStillWrong({ troubles }: Subject, { view }: TestedLab, setUp: SetUp): string | null {
   const isLeft = setUp.troubles.some(({ cause, about }) =>
     troubles.some((trouble) => trouble.name === cause.name && warningsAbout(view, trouble, about).length > 0),
   );
-  return isLeft && view.nodes.length <= setUp.before.nodes ? 'Something is still wrong.' : null;
+  if (view.nodes.some(({ state, cut }) => state !== 'running' || cut))
+    return 'Not all nodes are running and connected.';
+  return isLeft ? 'Something is still wrong.' : null;
 }
 
 async function worksAtOnce(client: CanaryClient): Promise<boolean> {

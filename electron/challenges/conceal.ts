@@ -4,6 +4,8 @@ import type { RunView } from '../../shared/model/run.ts';
 import type { Handlers } from '../rpc/door.ts';
 import type { Challenges } from './challenges.ts';
 import { concealedSummary, concealedView } from './concealed-lab.ts';
+import { isNumbered } from '../../shared/model/role-words.ts';
+import { resolveNode } from '../../shared/verdict/roles.ts';
 
 /** The handlers for the app and the command line. They give away no trouble of a challenge, and keep its record in step with its lab. */
 export function concealing(open: Handlers, challenges: Challenges): Handlers {
@@ -49,6 +51,14 @@ function concealingCalls(calls: Handlers['calls'], challenges: Challenges): Part
       if (!challenges.conceals(input.lab)) return calls['lab.possibleActions'](input, signal);
       const { card } = await calls['lab.recipe']({ lab: input.lab }, signal);
       return card?.actions.filter(({ on }) => (on === 'node') === (input.node !== undefined)).map(({ id }) => id) ?? [];
+    },
+    'node.resolve': async (input, signal) => {
+      if (!challenges.conceals(input.lab) || input.words.every(isNumbered)) return calls['node.resolve'](input, signal);
+      const view = shown(
+        challenges,
+        await calls['lab.inspect']({ lab: input.lab, usage: false, warnings: false }, signal),
+      );
+      return input.words.map((word) => (isNumbered(word) ? { node: word, says: null } : resolveNode(view, word)));
     },
     'lab.drill': refused(calls['lab.drill']),
     'lab.prove': refused(calls['lab.prove']),

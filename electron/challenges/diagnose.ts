@@ -26,7 +26,7 @@ export const warningsAbout = (view: LabView, { says }: Trouble, about: readonly 
 export function diagnose(view: LabView, trouble: Trouble, cast: Cast, actions: Actions): StagedTrouble {
   const about = nodesOf(trouble, cast);
   const warnings = warningsAbout(view, trouble, about);
-  const { message = '', quote } = warnings.find((one) => one.quote !== undefined) ?? warnings[0] ?? {};
+  const { message = '', quote } = clearest(warnings) ?? {};
   const mend = (trouble.mend ?? []).flatMap((move) => commandsOf(view, move, cast, actions));
   const repair = repairOf(view, warnings, mend, actions);
   const log = quote?.log === undefined ? '' : ` Read the log ${quote.log.file} of ${quote.node}.`;
@@ -36,9 +36,19 @@ export function diagnose(view: LabView, trouble: Trouble, cast: Cast, actions: A
     about,
     mend,
     where: withValues(trouble.challenge?.look ?? `${nodes}${log}`, cast.values),
-    line: quote === undefined ? message : `${quoteSource(quote)}: ${quote.text}`,
+    line: lineOf(warnings),
     repair,
   };
+}
+
+const clearest = (warnings: readonly Warning[]): Warning | undefined =>
+  warnings.find(({ quote }) => quote !== undefined) ?? warnings[0];
+
+/** The error of a client is from another node than the broken one, so it needs the words of its warning. */
+function lineOf(warnings: readonly Warning[]): string {
+  const { message = '', quote } = clearest(warnings) ?? {};
+  if (quote === undefined) return [...new Set(warnings.map((one) => one.message))].slice(0, 3).join(' ');
+  return quote.log === undefined ? `${message} The error: ${quote.text}` : `${quoteSource(quote)}: ${quote.text}`;
 }
 
 /** The nodes that the warning of a trouble names. */

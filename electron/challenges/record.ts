@@ -8,7 +8,6 @@ const texts = list(v.string());
 
 /** What a lab could lose before its trouble. */
 const standing = v.object({
-  nodes: v.number(),
   margin: v.number(),
   expendable: v.number(),
   /** By database: how many work. */

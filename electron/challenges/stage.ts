@@ -44,7 +44,7 @@ export async function stage(tested: Tested, lab: TestedLab, tasks: readonly Task
     }
     const last = task[troubles.length - 1];
     if (last !== undefined && troubles.length === task.length) {
-      const more = task.length > 1 ? ' Two things are wrong.' : '';
+      const more = task.length > 1 ? ' Something else is wrong, too.' : '';
       return {
         report: `${reportOf(lab.view, last, cast, before)}${more}`,
         series: client.drill,

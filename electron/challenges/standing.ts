@@ -7,7 +7,7 @@ import type { Standing } from './record.ts';
 export function standingOf(view: LabView): Standing {
   const { margin, expendable } = verdictOf(view, view.at);
   const copies = Object.fromEntries(view.databases.map((database) => [database.id, workingIn(database).length]));
-  return { nodes: view.nodes.length, margin, expendable: expendable.length, copies };
+  return { margin, expendable: expendable.length, copies };
 }
 
 /** How a lab is weaker than before, in a sentence that names no node. Null if it is not. */

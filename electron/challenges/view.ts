@@ -20,9 +20,14 @@ export function viewOf(record: ChallengeRecord): ChallengeView {
   const { lab, recipe, level, seed, at, goals, checkedAt, setUp, endedAt, typed } = record;
   const troubles = setUp?.troubles ?? [];
   const state = stateOf(record);
-  const hints = hintKinds
-    .slice(0, state === 'given-up' ? undefined : record.hints)
-    .map((kind) => ({ kind, lines: troubles.flatMap((one) => one[kind]) }));
+  const numberOf = (at: number) => (troubles.length > 1 ? `Trouble ${at + 1}: ` : '');
+  const hints = hintKinds.slice(0, state === 'given-up' ? undefined : record.hints).map((kind) => ({
+    kind,
+    lines:
+      kind === 'repair'
+        ? troubles.flatMap(({ repair }) => repair)
+        : troubles.map((one, at) => `${numberOf(at)}${one[kind]}`),
+  }));
   return {
     ...{ lab, recipe, level, seed, at, goals, checkedAt, state, hints },
     error: state === 'failed' ? { message: record.error ?? 'Quorate has ended while it was set up.' } : null,

@@ -10,10 +10,8 @@
     /** Empty if they are still a secret. */
     causes: readonly Cause[];
     typed: readonly TypedCommand[];
-    /** False where the last hint shows it. */
-    hasRepair?: boolean;
   }
-  let { causes, typed, hasRepair = true }: Props = $props();
+  let { causes, typed }: Props = $props();
 
   const text = words.challenge;
 </script>
@@ -25,7 +23,7 @@
       <p class="sub t12"><RichText text={warning} /></p>
     {/each}
   </Part>
-  {#if hasRepair}<Part title={text.repair}><Repair commands={causes.flatMap(({ repair }) => repair)} /></Part>{/if}
+  <Part title={text.repair}><Repair commands={causes.flatMap(({ repair }) => repair)} /></Part>
 {/if}
 <Part title={text.typed}>
   {#if typed.length === 0}<p class="sub">{text.nothingTyped}</p>{/if}

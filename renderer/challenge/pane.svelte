@@ -37,6 +37,10 @@
   const work = $derived(
     view.state === 'starting' ? text.staging : challenge.busy === 'challenge.check' ? text.checking : null,
   );
+  /** The ending has the repair. */
+  const hints = $derived(
+    view.state === 'solved' ? [] : view.hints.filter(({ kind }) => view.ending === null || kind !== 'repair'),
+  );
   const items = $derived([
     {
       id: 'again',
@@ -84,17 +88,13 @@
   {#if view.state === 'failed' || hasErased(view.goals)}
     <div><Button disabled={isBusy} onclick={() => void challenge.again()}>{text.again}</Button></div>
   {/if}
-  {#each view.state === 'solved' ? [] : view.hints as { kind, lines } (kind)}
+  {#if view.ending !== null}<Ending causes={view.ending.causes} typed={view.ending.typed} />{/if}
+  {#each hints as { kind, lines } (kind)}
     <Part title={text.hints[kind]}>
       {#if kind === 'repair'}<Repair commands={lines} />
       {:else}{#each lines as line, index (index)}<p><RichText text={line} /></p>{/each}{/if}
     </Part>
   {/each}
-  {#if view.ending !== null}<Ending
-      causes={view.ending.causes}
-      typed={view.ending.typed}
-      hasRepair={view.state === 'solved'}
-    />{/if}
 
   {#snippet footer()}
     {#if view.state === 'running'}

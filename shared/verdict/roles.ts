@@ -47,7 +47,10 @@ export function resolveNode(lab: RoledLab, word: string, context: RoleContext = 
   if (lab.concealed === true)
     throw new LabError('input/invalid', `A challenge hides the roles in ${lab.name}.`, {
       field: context.field ?? 'node',
-      fix: 'Name a node.',
+      fix: `Name a node: ${listed(
+        lab.nodes.map(({ name }) => name),
+        'or',
+      )}.`,
     });
   const meaning = meaningOf(word, lab.databases);
   if (meaning === undefined) throw unknownWord(lab, word, context.field);

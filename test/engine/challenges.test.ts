@@ -25,8 +25,9 @@ test('gives nothing away, tells of erased data, starts again, and takes a repair
     const [verb = '', ...rest] = words;
     const { stdout, stderr } = await quorate(...verb.split(' '), lab, ...rest);
     expect(`${stdout}${stderr}`, verb).toMatch(/challenge|Not solved/);
-    expect(`${stdout}${stderr}`, verb).not.toMatch(/read.only|Can lose/i);
+    expect(`${stdout}${stderr}`, verb).not.toMatch(/read.only|Can lose (any|only)/i);
   }
+  expect((await quorate('exec', lab, 'primary', 'true')).stderr).toContain('A challenge hides the roles');
   expect((await quorate('list', '--json')).stdout).not.toMatch(/read.only/i);
 
   const sql = (statement: string) => typeLine(`quorate exec ${lab} node-1 -- psql app -c '${statement}'`);
@@ -36,6 +37,12 @@ test('gives nothing away, tells of erased data, starts again, and takes a repair
   expect(erased.stdout).toContain('Your repair has erased data: 3 of 3');
   expect(erased.stdout).toContain(`quorate challenge --again ${lab}`);
 
+  await answer('snapshot', 'take', lab, 'mine');
+  expect(await quorate('challenge', '--again', lab)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining('has snapshots, so nothing was destroyed') as string,
+  });
+  await answer('snapshot', 'remove', lab, 'mine');
   expect(await answer('challenge', '--again', lab)).toMatchObject({ lab, seed: 0, report: first.report, hints: [] });
   const other = 'ALTER ROLE app IN DATABASE app SET default_transaction_read_only = off';
   await sql(other);
@@ -49,6 +56,15 @@ test('gives nothing away, tells of erased data, starts again, and takes a repair
   });
   expect((await answer<Inspection>('inspect', lab)).verdict.healthy).toBe(true);
 }, 600_000);
+
+test('is not solved by a new node beside the broken one, but by removing that one then', async () => {
+  const lab = labOf('added');
+  await answer('challenge', 'postgres', '--level', 'medium', '--seed', '3', '--name', lab);
+  await answer('member', 'add', lab);
+  expect((await check(lab)).exitCode).toBe(1);
+  await answer('member', 'remove', lab, 'node-2');
+  expect(await check(lab)).toMatchObject({ exitCode: 0, ending: { causes: [{ name: 'slot-missing' }] } });
+});
 
 test('says so if its process was killed before the trouble was staged, and hides nothing then', async () => {
   const lab = labOf('killed');

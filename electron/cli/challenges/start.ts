@@ -23,11 +23,19 @@ const setUpTimeout = 1_800_000;
 export async function challenge(cli: Cli, target: string | undefined, options: ChallengeOptions): Promise<void> {
   const { again, name, level, seed, on } = options;
   if (target === undefined && [again, name, level, seed, on].every((one) => one === undefined)) return list(cli);
+  if (target !== undefined && !isPath(target) && cli.recipes.get(target) === undefined) {
+    const running = await firstValue(cli, 'challenge', { lab: target }, { what: 'the challenge' });
+    if (running !== null)
+      throw new LabError('input/invalid', `${target} is the lab of a challenge, and no recipe.`, {
+        field: 'recipe',
+        fix: `\`quorate challenge check ${target}\`, \`hint\` or \`give-up\`. \`quorate inspect ${target}\` repeats its report.`,
+      });
+  }
   const { lab, runId } = await begin(cli, target, options);
   await followRun(cli, runId, { keep: false, lines: false });
   note(cli, 'Writing data, and breaking something.');
   const view = await whenSetUp(cli, lab).catch(async (error: unknown) => {
-    const destroying = await cli.client.call('lab.destroy', { lab, keepSnapshots: true });
+    const destroying = await cli.client.call('lab.destroy', { lab });
     await followRun({ ...cli, signal: new AbortController().signal }, destroying.runId, { keep: true, lines: false });
     throw error;
   });

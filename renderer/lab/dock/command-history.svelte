@@ -44,7 +44,7 @@
 
   const entries = $derived(history?.entries ?? []);
   const title = $derived.by(() => {
-    if (history === null) return '';
+    if (history === null || lab.live?.concealed === true) return '';
     if (entries.length === 0) return words.lab;
     return entries.some(({ kind }) => kind === 'deploy') ? words.all : words.withoutDeploy;
   });

@@ -74,7 +74,8 @@
     {/if}
   </div>
   <Tracks {view} {lanes} {writes} {drill} {marks} {under} {step} start={first}>
-    {#if isQuiet}
+    {#if lab.live?.concealed}<p class="empty">{words.concealed}</p>
+    {:else if isQuiet}
       <p class="empty">
         {words.noEvents}
         {first === null ? words.notStarted : words.startedAt(first)}

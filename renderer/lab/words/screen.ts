@@ -41,6 +41,7 @@ export const screenWords = {
     slider: 'Time: left and right for the previous and next event, End for live',
     live: 'live',
     noEvents: 'No events yet.',
+    concealed: 'A challenge hides the events.',
     notStarted: 'The recorder has not started.',
     startedAt: (at: number) => `Recording since ${clockTime(at)}. No role has changed.`,
     nothingBefore: 'Nothing was recorded before.',

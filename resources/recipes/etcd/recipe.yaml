@@ -266,7 +266,7 @@ tests:
 causes:
   # Freeing space would also clear this alarm, without repairing the member.
   - pattern: [alarm*CORRUPT, corrupt cluster]
-    sentence: The data of a member differs from that of the others. Find it with etcdctl endpoint hashkv --cluster, and replace it. Then run etcdctl alarm disarm.
+    sentence: The data of a member differs from that of the others. Find the member that is down with etcdctl endpoint hashkv --cluster, and replace it. Then run etcdctl alarm disarm.
   - pattern: [alarm NOSPACE, database space exceeded]
     sentence: The database has reached its quota, and keeps every old revision until it is compacted.
     repair: free-space
@@ -350,7 +350,7 @@ troubles:
     challenge:
       level: medium
       report: After a reboot, one member has not come back.
-      look: Find it with `etcdctl endpoint health --cluster`, and read its log.
+      look: Find the member that is down with `etcdctl endpoint health --cluster`, and read its log.
     stage:
       - on: follower
         run: |

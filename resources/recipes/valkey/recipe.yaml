@@ -438,7 +438,7 @@ troubles:
       level: medium
       alone: true
       report: After a restart, one replica has not come back.
-      look: Find it with `valkey-cli INFO replication` on $leader, and read its log.
+      look: Find the replica that is missing in `valkey-cli INFO replication` on $leader, and read its log.
     stage: [{ on: follower, run: echo 'maxmemroy 1g' >>/etc/valkey/valkey.conf && systemctl restart valkey }]
     about: follower
     says: [keeps crashing, has a mistake]

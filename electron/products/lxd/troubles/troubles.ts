@@ -53,7 +53,7 @@ function memberTroubles(dialect: Dialect): readonly Trouble[] {
       challenge: {
         level: 'medium',
         report: 'After a reboot, one member no longer answers.',
-        look: `Find it with \`${dialect.client} cluster list\`, and read the log of its daemon.`,
+        look: `Find the member with \`${dialect.client} cluster list\`, and read the log of its daemon.`,
       },
       expect: 0,
     },
@@ -120,7 +120,7 @@ function wayTroubles(dialect: Dialect): readonly Trouble[] {
       challenge: {
         level: 'medium',
         report: 'One member has not come back since its daemon was restarted.',
-        look: `Read the log of the daemon on $follower. Its own settings are in the table \`config\` of ${dialect.localDatabase}.`,
+        look: `Compare the address of $follower in \`${dialect.client} cluster list\` with its own settings: \`sqlite3 ${dialect.localDatabase} 'SELECT * FROM config'\``,
       },
     },
     {

@@ -18,7 +18,7 @@ export const daemonTroubles = (run: string, stops: Stops): readonly Trouble[] =>
 /** For every recipe in which all northd are paused. */
 export const pausedNorthd: AsChallenge = {
   level: 'easy',
-  report: 'New ports stay down. Existing workloads still reach each other.',
+  report: 'New ports stay down.',
   look: 'See whether a new switch reaches the Southbound, and ask the program that takes it there: `ovn-appctl -t ovn-northd status`',
 };
 
