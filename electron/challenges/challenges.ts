@@ -106,9 +106,23 @@ export class Challenges {
     const [[{ nodes, settings }]] = tasks;
     const { lab, runId } = await client.call('lab.deploy', { ...asked, ...shapeOf(subject.tested, nodes, settings) });
     await records.add({
-      ...{ lab, recipe, recipeVersion, on: asked.on, level, seed, at: Date.now(), process: thisProcess() },
-      ...{ state: 'deploying', error: null, setUp: null, endedAt: null },
-      ...{ goals: [], checks: 0, checkedAt: null, hints: 0, typed: [] },
+      lab,
+      recipe,
+      recipeVersion,
+      on: asked.on,
+      level,
+      seed,
+      at: Date.now(),
+      process: thisProcess(),
+      state: 'deploying',
+      error: null,
+      setUp: null,
+      endedAt: null,
+      goals: [],
+      checks: 0,
+      checkedAt: null,
+      hints: 0,
+      typed: [],
     });
     const starting = this.#setUp(subject, { lab, runId }, tasks)
       .catch((error: unknown) => results.notStored(error))

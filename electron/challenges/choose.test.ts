@@ -3,7 +3,10 @@ import type { Trouble } from '../recipes/troubles/trouble.ts';
 import { choose, taskKey, tasksOf } from './choose.ts';
 
 const trouble = (name: string, level: 'easy' | 'medium' | null, more: Partial<Trouble> = {}): Trouble => ({
-  ...{ name, title: name, stage: [], says: {} },
+  name,
+  title: name,
+  stage: [],
+  says: {},
   ...(level && { challenge: { level } }),
   ...more,
 });

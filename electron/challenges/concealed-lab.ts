@@ -13,7 +13,14 @@ const warningOf = (lab: string, report: string): Warning => ({
 export function concealedView(view: LabView, report: string): LabView {
   const { name, request, recipeTitle, createdAt, runId, observed, networks, at, place, cli } = view;
   return {
-    ...{ name, request, recipeTitle, createdAt, runId, observed, networks, at },
+    name,
+    request,
+    recipeTitle,
+    createdAt,
+    runId,
+    observed,
+    networks,
+    at,
     ...(place === undefined ? {} : { place, cli: cli ?? null }),
     concealed: true,
     state: runId === null ? 'unknown' : 'forming',
@@ -33,7 +40,16 @@ export function concealedView(view: LabView, report: string): LabView {
         auxiliary,
       } = node;
       return {
-        ...{ name: short, id, state, since, exitCode, ended, cut, addresses, usage, memoryLimitMiB },
+        name: short,
+        id,
+        state,
+        since,
+        exitCode,
+        ended,
+        cut,
+        addresses,
+        usage,
+        memoryLimitMiB,
         ...(host && { host }),
         ...(auxiliary && { auxiliary }),
         services: [],
@@ -53,13 +69,19 @@ export function concealedView(view: LabView, report: string): LabView {
 export function concealedSummary(lab: LabSummary, report: string): LabSummary {
   const { name, recipe, recipeTitle, createdAt, runId, owner, place } = lab;
   return {
-    ...{ name, recipe, recipeTitle, createdAt, runId },
+    name,
+    recipe,
+    recipeTitle,
+    createdAt,
+    runId,
     ...(owner && { owner }),
     ...(place && { place }),
     concealed: true,
     state: runId === null ? 'unknown' : 'forming',
     nodes: lab.nodes.map(({ name: short, state, cut, auxiliary, host }) => ({
-      ...{ name: short, state, cut },
+      name: short,
+      state,
+      cut,
       ...(auxiliary && { auxiliary }),
       ...(host && { host }),
     })),

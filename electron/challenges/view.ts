@@ -29,7 +29,15 @@ export function viewOf(record: ChallengeRecord): ChallengeView {
         : troubles.map((one, at) => `${numberOf(at)}${one[kind]}`),
   }));
   return {
-    ...{ lab, recipe, level, seed, at, goals, checkedAt, state, hints },
+    lab,
+    recipe,
+    level,
+    seed,
+    at,
+    goals,
+    checkedAt,
+    state,
+    hints,
     error: state === 'failed' ? { message: record.error ?? 'Quorate has ended while it was set up.' } : null,
     report: setUp?.report ?? '',
     ending: endedAt === null ? null : { at: endedAt, causes: troubles.map(({ cause }) => cause), typed },
@@ -40,7 +48,14 @@ export function viewOf(record: ChallengeRecord): ChallengeView {
 export function resultOf(record: ChallengeRecord, outcome: StoredChallenge['outcome']): StoredChallenge {
   const { lab, at, recipe, level, seed, hints, checks, goals, setUp, endedAt } = record;
   return {
-    ...{ lab, at, recipe, level, seed, outcome, hints, checks },
+    lab,
+    at,
+    recipe,
+    level,
+    seed,
+    outcome,
+    hints,
+    checks,
     until: endedAt ?? Date.now(),
     report: setUp?.report ?? '',
     hasErased: hasErased(goals),
