@@ -55,11 +55,6 @@ const own: readonly Trouble[] = [
     title: 'One client was given the ports of Raft',
     stage: [raftPorts('follower', 'ovn-nb')],
     says: { about: 'follower', texts: ['ovn-nb', '6643'] },
-    challenge: {
-      level: 'medium',
-      report: '`ovn-nbctl` hangs on one node, and works on the others.',
-      look: 'Compare where the clients connect, in `ovs-vsctl get open . external_ids`. A server has one port for clients, and one for Raft.',
-    },
     leavesNoTrace: true,
   },
   {
