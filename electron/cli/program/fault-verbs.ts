@@ -33,7 +33,7 @@ export function addFaultVerbs(program: Command, runner: Runner): void {
     if (isWayBack(action)) command.option('--force', 'also if the other nodes would copy its empty or old data');
     if (action === 'stop') command.option('--force', 'also if writes are only in the memory of these nodes');
     if (action === 'kill')
-      command.option('--power', 'as a power failure: the servers also lose what they have not synced');
+      command.option('--power', 'cut their power: the servers also lose what they have not synced');
     command
       .addOption(json())
       .action((lab: string, node: string | undefined, options: Options<{ force: true; power: true }>) =>

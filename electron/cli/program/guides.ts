@@ -190,7 +190,7 @@ export const guides: Readonly<Record<string, Guide>> = {
   graph: { examples: { 'graph demo | dot -Tsvg > network.svg': 'a picture, with Graphviz' } },
   kill: {
     notes: [
-      'This is not a power failure: in a container, what was written to files survives, also without fsync. A virtual machine can lose about the last second.',
+      'Without `--power`, this is not a power failure: in a container, what was written to files survives, also without fsync. A virtual machine can lose about the last second.',
     ],
     examples: { 'kill demo node-1': 'a crash of one node', 'start demo node-1': 'bring it back' },
   },
