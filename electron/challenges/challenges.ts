@@ -140,11 +140,10 @@ export class Challenges {
     const request = { recipe, ...(recipeVersion && { recipeVersion }), ...(on && { on }) };
     await client.call('lab.check', request);
     // They would keep the new lab from getting the name.
-    const [snapshot] = await client.call('snapshot.list', { lab });
-    if (snapshot !== undefined)
+    if ((await client.call('snapshot.list', { lab })).length > 0)
       throw new LabError('input/invalid', `${lab} has snapshots, so nothing was destroyed.`, {
         field: 'lab',
-        fix: `Go back with \`quorate snapshot restore ${lab} ${snapshot.name}\`, or remove each first: \`quorate snapshot remove ${lab} ${snapshot.name}\``,
+        fix: `Restore one instead, or remove them first: \`quorate snapshot list ${lab}\``,
       });
     const found = await engine.list(lab);
     if (found.nodes.length + found.networks.length > 0) {
@@ -285,7 +284,10 @@ export class Challenges {
     const record = this.#find(lab);
     if (record !== undefined) return record;
     const others = this.parts.records.list().map((one) => one.lab);
-    const fix = others.length === 0 ? 'Start one: `quorate challenge RECIPE`' : `Labs with one: ${others.join(', ')}.`;
+    const fix =
+      others.length === 0
+        ? 'Start one on Home or with `quorate challenge RECIPE`.'
+        : `Labs with one: ${others.join(', ')}.`;
     throw new LabError('input/unknown', `There is no challenge in "${lab}".`, { field: 'lab', fix });
   }
 
@@ -301,5 +303,5 @@ const notReady = (record: ChallengeRecord): LabError =>
     ? new LabError('lab/busy', `The challenge in ${record.lab} is still being set up.`, { fix: 'Wait for its report.' })
     : new LabError('input/invalid', `The challenge in ${record.lab} could not be set up.`, {
         field: 'lab',
-        fix: `Start it again: \`quorate challenge --again ${record.lab}\``,
+        fix: `Start it again in its pane or with \`quorate challenge --again ${record.lab}\`.`,
       });

@@ -31,7 +31,7 @@ function concealingCalls(calls: Handlers['calls'], challenges: Challenges): Part
       if (lab === undefined || !challenges.conceals(lab)) return call(input, signal);
       throw new LabError('input/invalid', `That would give away the challenge in ${lab}.`, {
         field: 'lab',
-        fix: `Solve it first, or end it: \`quorate challenge give-up ${lab}\``,
+        fix: `Solve it first, or give up in its pane or with \`quorate challenge give-up ${lab}\`.`,
       });
     };
   /** For what deletes a node with the history of its shell. */

@@ -6,7 +6,7 @@ const unknown: Observed = { source: 'hidden by a challenge', observedAt: null, a
 const warningOf = (lab: string, report: string): Warning => ({
   code: 'challenge/running',
   message: `A challenge hides the warnings, repairs and roles of ${lab}.${report === '' ? '' : ` Its report: ${report}`}`,
-  fix: `Try your repair with \`quorate challenge check ${lab}\`, or ask for \`quorate challenge hint ${lab}\`.`,
+  fix: `Go on in its pane or with \`quorate challenge check ${lab}\` and \`quorate challenge hint ${lab}\`.`,
 });
 
 /** What the engine knows of a lab. It names each key that stays, so that a new one is hidden. */

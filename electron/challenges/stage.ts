@@ -56,7 +56,7 @@ export async function stage(tested: Tested, lab: TestedLab, tasks: readonly Task
     if (whyUnhealthy(lab.view) !== null) break;
   }
   throw new LabError('step/timeout', 'The trouble has not had the effect that its recipe describes.', {
-    fix: 'Try another seed. `quorate recipe test RECIPE --only troubles` says what is wrong with a trouble.',
+    fix: 'Try another seed. The test of the recipe says what is wrong with a trouble.',
   });
 }
 
