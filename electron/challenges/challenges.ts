@@ -190,8 +190,17 @@ export class Challenges {
     await records.remove(lab);
   }
 
-  /** Stores what was typed and done so far, since the history of a shell goes with its node. */
-  async keepTyped(lab: string): Promise<void> {
+  /** {@link leave} for a lab that is being destroyed or deployed, which a failure here must not stop. */
+  leaveOrReport(lab: string): Promise<void> {
+    return this.leave(lab).catch((error: unknown) => this.parts.results.notStored(error));
+  }
+
+  /** Stores what was typed and done so far, since the history of a shell goes with its node. A failure is reported, and stops nothing. */
+  keepTyped(lab: string): Promise<void> {
+    return this.#keepTyped(lab).catch((error: unknown) => this.parts.results.notStored(error));
+  }
+
+  async #keepTyped(lab: string): Promise<void> {
     const { engine, history } = this.parts;
     const record = this.#find(lab);
     if (record?.state !== 'running') return;

@@ -73,13 +73,13 @@ function concealingCalls(calls: Handlers['calls'], challenges: Challenges): Part
     'snapshot.restore': afterTyped(calls['snapshot.restore']),
     'lab.destroy': afterTyped(async (input, signal) => {
       const started = await calls['lab.destroy'](input, signal);
-      await challenges.leave(input.lab);
+      await challenges.leaveOrReport(input.lab);
       return started;
     }),
     'lab.deploy': async (input, signal) => {
       const started = await calls['lab.deploy'](input, signal);
       // That of an earlier lab with this name, which was removed without Quorate.
-      await challenges.leave(started.lab);
+      await challenges.leaveOrReport(started.lab);
       return started;
     },
   };
