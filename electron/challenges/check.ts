@@ -1,6 +1,7 @@
 import type { Goal } from '../../shared/model/challenge.ts';
 import { plural } from '../../shared/text/sentences.ts';
 import { canWrite } from '../../shared/verdict/can-write.ts';
+import { whyUnhealthy } from '../../shared/verdict/health.ts';
 import { readList } from '../recipe-folders/client/script-client.ts';
 import type { TestedLab } from '../trials/recipe-test/lab/tested-lab.ts';
 import { whyNoWork } from '../trials/recipe-test/troubles/follow-advice.ts';
@@ -58,9 +59,9 @@ function whyStillWrong({ troubles }: Subject, { view }: TestedLab, setUp: SetUp)
   const isLeft = setUp.troubles.some(({ cause, about }) =>
     troubles.some((trouble) => trouble.name === cause.name && warningsAbout(view, trouble, about).length > 0),
   );
-  if (view.nodes.some(({ state, cut }) => state !== 'running' || cut))
-    return 'Not all nodes are running and connected.';
-  return isLeft ? 'Something is still wrong.' : null;
+  // A warning can lack its quote for a moment, and is then not recognized. The lab was healthy in this sense before its trouble.
+  const isSound = whyUnhealthy({ ...view, warnings: [] }) === null;
+  return isLeft || !isSound ? 'Something is still wrong.' : null;
 }
 
 async function worksAtOnce(client: CanaryClient): Promise<boolean> {
