@@ -11,6 +11,7 @@ import { benchFolders, folderParts } from './bench-folders.ts';
 import { benchForward } from './bench-forward.ts';
 import { benchHosts } from './bench-hosts.ts';
 import { benchLinks } from './bench-links.ts';
+import { benchList } from './bench-list.ts';
 import { benchLxd } from './bench-lxd.ts';
 import { benchMachines } from './bench-machines.ts';
 import { benchNetwork } from './bench-network.ts';
@@ -35,6 +36,7 @@ export interface Parts {
 /** All parts of the benchmark, in the order in which they run. docs/tested-and-measured.md has their results. */
 export const allParts: readonly Parts[] = [
   { names: ['cli'], run: benchCli },
+  { names: ['list'], run: benchList },
   { names: ['idle'], run: benchIdle },
   { names: ['deploy-ovn-raft', 'deploy-microovn', 'destroy'], run: benchDeploy },
   { names: ['throughput', 'terminal'], run: benchTerminal },

@@ -1,4 +1,5 @@
-import { afterEach, expect, it, vi } from 'vitest';
+import xterm from '@xterm/headless';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { LabState, LabSummary, NodeState } from '../../../shared/model/lab.ts';
 import { commandLine } from '../../../test/fakes/cli/command-line.ts';
 import { labOf } from '../../../test/fakes/shared/judged.ts';
@@ -56,6 +57,38 @@ it('gets the state and the headline of each lab from its nodes, if any runs', as
     'unreachable Unknown',
   ]);
   expect(asked).toEqual(['well', 'broken', 'slow', 'destroyed']);
+});
+
+it('shows names and quick headlines on a terminal while another lab is slow, and leaves only the result', async () => {
+  vi.stubEnv('TERM', 'xterm');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const terminal = new xterm.Terminal({ cols: 80, rows: 10, convertEol: true, allowProposedApi: true });
+  const screen = () =>
+    Array.from({ length: 10 }, (_, row) => terminal.buffer.active.getLine(row)?.translateToString(true) ?? '')
+      .filter((line) => line !== '')
+      .map((line) => line.replace(/ .* {2}/, ': '));
+  const well = labOf([cluster(['up', 'up', 'up'])]);
+  let respond = () => {};
+  const call = (name: string, input: { readonly lab: string }) => {
+    if (name === 'engine.look') return Promise.resolve({ state: 'ready' });
+    return input.lab === 'quick' ? Promise.resolve(well) : new Promise((resolve) => (respond = () => resolve(well)));
+  };
+  const subscribe = (_topic: string, _input: unknown, onValue: (value: unknown) => void) => {
+    queueMicrotask(() => onValue([lab('quick', 'running'), lab('slow', 'running')]));
+    return () => undefined;
+  };
+  const write = (text: string) => terminal.write(text);
+  const stdout = { isTTY: true, rows: 10, columns: 80, write };
+  const ended = list({
+    client: { call, subscribe },
+    signal: new AbortController().signal,
+    stdout,
+    write,
+  } as unknown as Cli);
+  await expect.poll(screen).toEqual(['NAME: HEADLINE', 'quick: Can lose any 1 node', 'slow: Checking…']);
+  respond();
+  await ended;
+  await expect.poll(screen).toEqual(['NAME: HEADLINE', 'quick: Can lose any 1 node', 'slow: Can lose any 1 node']);
 });
 
 it('ends at Ctrl-C or at its time limit if the engine never lists its labs', async () => {

@@ -3,6 +3,7 @@ import { foreignOwner } from '../../../shared/model/foreign-owner.ts';
 import type { LabSummary, LabView } from '../../../shared/model/lab.ts';
 import { summaryOf, type VerdictSummary } from '../../../shared/verdict/summary.ts';
 import { needEngine, print, table, type Cli } from '../cli.ts';
+import { draftLines } from '../draft-lines.ts';
 import { firstValue } from '../first-value.ts';
 
 /**
@@ -30,29 +31,44 @@ async function viewOf(cli: Cli, lab: string): Promise<LabView | null> {
   }
 }
 
-/** Prints the labs, one per line. */
+/** Prints the labs, one per line. A terminal shows their names at once, and each headline when its nodes have responded. */
 export async function list(cli: Cli): Promise<void> {
   const found = await labSummaries(cli);
-  const labs = await Promise.all(found.map((lab) => observed(cli, lab)));
-  print(cli, 'list', labs, () => {
-    if (labs.length === 0) return ['There are no labs. `quorate recipes` lists what you can deploy.'];
-    const hasOthers = labs.some((lab) => foreignOwner(lab) !== null);
-    const hasPlaces = labs.some(({ place }) => place !== undefined);
-    const heading = ['NAME', 'RECIPE', 'NODES', 'RUNNING', 'STATE', 'CREATED'];
-    return table([
-      [...heading, ...(hasOthers ? ['OWNER'] : []), ...(hasPlaces ? ['ON'] : []), 'HEADLINE'],
-      ...labs.map((lab) => [
-        lab.name,
-        lab.recipe,
-        String(lab.nodes.length),
-        ...stateCells(lab),
-        lab.createdAt === null ? '' : new Date(lab.createdAt).toISOString().slice(0, 19) + 'Z',
-        ...(hasOthers ? [foreignOwner(lab) ?? ''] : []),
-        ...(hasPlaces ? [lab.place ?? ''] : []),
-        lab.verdict.text,
-      ]),
-    ]);
-  });
+  const sofar: Listed[] = [...found];
+  const draft = cli.json ? () => undefined : draftLines(cli.stdout);
+  const fillIn = async (lab: LabSummary, at: number) => {
+    const one = (sofar[at] = await observed(cli, lab));
+    draft(labLines(sofar));
+    return one;
+  };
+  draft(labLines(sofar));
+  const asked = found.map(fillIn);
+  await Promise.allSettled(asked);
+  draft([]);
+  const labs = await Promise.all(asked);
+  print(cli, 'list', labs, () => labLines(labs));
+}
+
+type Listed = LabSummary & { readonly verdict?: VerdictSummary };
+
+function labLines(labs: readonly Listed[]): readonly string[] {
+  if (labs.length === 0) return ['There are no labs. `quorate recipes` lists what you can deploy.'];
+  const hasOthers = labs.some((lab) => foreignOwner(lab) !== null);
+  const hasPlaces = labs.some(({ place }) => place !== undefined);
+  const heading = ['NAME', 'RECIPE', 'NODES', 'RUNNING', 'STATE', 'CREATED'];
+  return table([
+    [...heading, ...(hasOthers ? ['OWNER'] : []), ...(hasPlaces ? ['ON'] : []), 'HEADLINE'],
+    ...labs.map((lab) => [
+      lab.name,
+      lab.recipe,
+      String(lab.nodes.length),
+      ...stateCells(lab),
+      lab.createdAt === null ? '' : new Date(lab.createdAt).toISOString().slice(0, 19) + 'Z',
+      ...(hasOthers ? [foreignOwner(lab) ?? ''] : []),
+      ...(hasPlaces ? [lab.place ?? ''] : []),
+      lab.verdict?.text ?? 'Checking…',
+    ]),
+  ]);
 }
 
 /** The number of running nodes, and the state. Nobody knows them while the engine does not respond. */

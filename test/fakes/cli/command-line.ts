@@ -26,7 +26,15 @@ export async function commandLine(
     if (text.includes('[y/N]')) setImmediate(() => stdin.write('n\n'));
   });
   const write = (text: string) => void (result.stdout += text);
-  const given = { recipes, ...backend, stdin, stderr, write, signal: new AbortController().signal };
+  const given = {
+    recipes,
+    stdout: new PassThrough(),
+    ...backend,
+    stdin,
+    stderr,
+    write,
+    signal: new AbortController().signal,
+  };
   const program = createProgram(
     {
       withWorkbench: async (json, verb) => {

@@ -1,0 +1,76 @@
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { promisify } from 'node:util';
+import Docker from 'dockerode';
+import { shellLine } from '../../shared/text/shell-line.ts';
+import { untilIdle } from './idle-machine.ts';
+import { compare, limit, roundsOr, type Result } from './measure.ts';
+import { plainEnvironment } from './plain-environment.ts';
+
+const docker = new Docker();
+const cli = join(import.meta.dirname, 'cli.js');
+const recipes = ['ovn-raft', 'microovn', 'postgres', 'etcd', 'valkey'];
+const prefix = 'bench-list-';
+const rounds = roundsOr(8);
+
+const quorate = (...words: readonly string[]) =>
+  promisify(execFile)(process.execPath, [cli, ...words], { env: plainEnvironment, timeout: 600_000 });
+
+/** `list` with five labs of three nodes, compared with Quorate's start and one engine exec in each node at once. */
+export async function benchList(): Promise<Result[]> {
+  const deployed: string[] = [];
+  try {
+    for (const recipe of recipes) {
+      await quorate('deploy', recipe, '--name', `${prefix}${recipe}`);
+      deployed.push(`${prefix}${recipe}`);
+    }
+    const nodes = await docker.listContainers({ filters: { name: [prefix] } });
+    const least = async () => {
+      await quorate('--version');
+      await Promise.all(nodes.map(({ Id }) => execIn(Id)));
+    };
+    const whole = await compare({
+      name: 'list of five labs',
+      unit: 'ms',
+      rounds,
+      bar: 1.5,
+      subject: () => timed(() => quorate('list')),
+      reference: () => timed(least),
+    });
+    const samples: number[] = [];
+    while (samples.length < rounds) samples.push(await untilNames());
+    return [whole, limit({ name: 'their names on a terminal', unit: 'ms', judged: 'median', bar: 300, samples })];
+  } finally {
+    await Promise.all(deployed.map((lab) => quorate('destroy', lab)));
+  }
+}
+
+async function execIn(id: string): Promise<void> {
+  const exec = await docker.getContainer(id).exec({ Cmd: ['true'], AttachStdout: true });
+  await text(await exec.start({}));
+}
+
+async function timed(work: () => Promise<unknown>): Promise<number> {
+  await untilIdle();
+  const begun = performance.now();
+  await work();
+  return performance.now() - begun;
+}
+
+/** `script` of util-linux gives the command a terminal. */
+async function untilNames(): Promise<number> {
+  await untilIdle();
+  const begun = performance.now();
+  const child = spawn('script', ['-qec', shellLine([process.execPath, cli, 'list']), '/dev/null'], {
+    env: { ...plainEnvironment, TERM: 'xterm' },
+    timeout: 60_000,
+  });
+  let ms = Infinity;
+  child.stdout.on('data', (bytes: Buffer) => {
+    if (bytes.includes(prefix)) ms = Math.min(ms, performance.now() - begun);
+  });
+  await once(child, 'close');
+  return ms;
+}
