@@ -184,8 +184,10 @@ export class DaemonSource extends PolledSource {
       const timeout = this.asking ? pace.first : this.self === null ? pace.answerAlone : pace.answer;
       const answer = await askDaemon(sockets, sources.socket, { path: '/internal/sql', body: localQuestion, timeout });
       this.#local = readLocalFacts(answer);
-      this.#isReady ||= await this.#asksReady();
-      if (this.#isReady) this.version ??= await this.#askVersion();
+      const isReady = this.#isReady || (await this.#asksReady());
+      if (isReady) this.version ??= await this.#askVersion();
+      // Only now, so that no view has a daemon that serves and has never served.
+      this.#isReady ||= isReady;
       if (!this.#isReady && this.self !== null)
         this.#waitsForUpgrade ||= waitsForUpgrade((await lastLines(sockets, this.node, sources.log)) ?? [], now());
       this.#present();

@@ -30,7 +30,8 @@ export function breaksOf({ client, admin, service, folder, localDatabase }: Dial
     writable: `umount ${global}/`,
     /** The command removes the certificate, and may then fail to tell the others. */
     untrusted: `{ timeout 20 ${client} config trust remove ${fingerprint}; true; }`,
-    allUntrusted: `for one in $(${client} config trust list -f json | jq -r '.[].fingerprint'); do timeout 20 ${client} config trust remove $one; done; true`,
+    // Once a member is distrusted, a removal is stored but cannot be announced to the others.
+    allUntrusted: `for one in $(${client} config trust list -f json | jq -r '.[].fingerprint'); do timeout 20 ${client} config trust remove $one || :; done`,
     otherServerCertificate: `${newPair('server')} && ${crash}`,
     expiredServerCertificate: `cd ${folder} && openssl x509 -in server.crt -signkey server.key -days 0 -out expired.crt && mv expired.crt server.crt && ${crash}`,
     otherClusterCertificate: `${newPair('cluster')} && ${crash}`,
