@@ -34,6 +34,17 @@ test('reads a whole file or its end, and reports why a file cannot be read', asy
   await expect(read(`file:${path('none')}`)).rejects.toThrow(/No such file/);
 });
 
+test('knocks at a port without a connection that its server could count', async () => {
+  let accepted = 0;
+  const server = createServer((socket) => socket.on('error', () => undefined).end(String(++accepted)));
+  await new Promise((resolve) => server.listen(0, '127.0.0.1', () => resolve(null)));
+  const { port } = server.address() as AddressInfo;
+  expect(String(await read(`knock:127.0.0.1:${port} 2`))).toBe('');
+  expect(String(await buffer(connect(port, '127.0.0.1')))).toBe('1');
+  await new Promise((resolve) => server.close(resolve));
+  expect(String(await read(`knock:127.0.0.1:${port} 2`))).toBe('');
+});
+
 test('reports the free space under a path', async () => {
   const { bavail, bsize } = statfsSync(node.folder);
   // Other programs write meanwhile.

@@ -12,25 +12,28 @@ import { NodeSources, watchedNodes } from './node-sources.ts';
 import type { Observations, ObserveContext, Observer } from './observer.ts';
 import { diskFaultsKey } from '../../shared/model/disk.ts';
 import { watchDisks } from './disk-watch.ts';
-
+import { probePeers } from './peer-probe.ts';
 import type { NodeFilter, ObservedLab, OpenSource, OpenWatch, Part, Source, Watch } from './observed-lab.ts';
 
 /** Milliseconds by which a view may lag behind answers that contain nothing new. */
 const confirmLag = 1500;
 
-/** Makes the `observe` of a recipe from a watch. */
-export function observeWith(open: OpenWatch): (context: ObserveContext) => Observer {
+/** Makes the `observe` of a recipe from a watch. @param probesPeers its nodes elect a leader, and can have firewalls of their own */
+export function observeWith(open: OpenWatch, { probesPeers = false } = {}): (context: ObserveContext) => Observer {
   return (context) => {
     const sockets = new LabSockets(context.engine);
     const cycle = new LifeCycle(context, sockets, open);
-    const withDisks = context.request.settings[diskFaultsKey] === true ? watchDisks(cycle) : null;
+    const additions = [
+      ...(context.request.settings[diskFaultsKey] === true ? [watchDisks(cycle)] : []),
+      ...(probesPeers ? [probePeers(cycle)] : []),
+    ];
     return {
       nodes: (nodes) => {
         sockets.setTimeoutFactors(nodes);
         cycle.follow(nodes);
         sockets.keep(nodes);
       },
-      current: () => withDisks?.(cycle.current()) ?? cycle.current(),
+      current: () => additions.reduce((seen, add) => add(seen), cycle.current()),
       settled: () => cycle.settled,
       awaitsWarnings: () => cycle.waiting,
       close: () => {

@@ -8,6 +8,8 @@
 #                           any address, over the networks of the node. Connecting may take that long, or else 1 s.
 #   peer:ssl:ADDRESS:PORT CERTIFICATE KEY AUTHORITY
 #                           the same with TLS, by a "socat" for each. The three are paths without spaces.
+#   knock:ADDRESS:PORT SECONDS
+#                           nothing if that node answers a SYN, also with a refusal, or else the reason. Its server sees no connection.
 #   file:PATH               the contents of a file.
 #   private:PATH            the same, but it fails if others than its owner have any right to it.
 #   tail:PATH               its last 16 KiB.
@@ -45,10 +47,13 @@ sub SO_ERROR () { 4 }
 sub SO_SNDTIMEO () { 21 }
 sub IPPROTO_TCP () { 6 }
 sub TCP_NODELAY () { 1 }
+sub TCP_QUICKACK () { 12 }
+sub SO_LINGER () { 13 }
+sub ECONNREFUSED () { 111 }
 sub EINPROGRESS () { 115 }
 sub pack_sockaddr_un { pack 'S Z108', AF_UNIX, @_ }
 sub pack_sockaddr_in { pack 'S n a4 x8', AF_INET, @_ }
-sub inet_aton { require Socket; Socket::inet_aton(@_) }
+sub inet_aton { pack 'C4', split /\./, shift }
 
 $0 = 'quorate-relay';
 
@@ -57,7 +62,7 @@ my $is_answered;
 
 # All by id.
 my %waiting;    # unix sockets on which nobody listens: { path, unsent, tries }
-my %connecting; # TCP connections: { socket, unsent, until }
+my %connecting; # TCP connections: { socket, unsent, until, is_knock }
 my %open;       # handles that are read
 my %is_timed;   # whether data is sent with its time
 my %process;    # pid of the command behind a handle
@@ -105,14 +110,27 @@ sub connect_to_self {
 
 # Starts to connect to another node. The connection is finished by the main loop.
 sub start_connecting {
-  my ($id, $address, $port, $seconds) = @_;
+  my ($id, $address, $port, $seconds, $is_knock) = @_;
   socket(my $socket, AF_INET, SOCK_STREAM, 0) or return fail($id, "$!");
   setsockopt $socket, IPPROTO_TCP, TCP_NODELAY, 1;
   fcntl $socket, F_SETFL, O_NONBLOCK;
+  if ($is_knock) {
+    # The last ACK of the handshake is held back, and closing sends a reset in its place (tcp(7), socket(7)).
+    setsockopt $socket, IPPROTO_TCP, TCP_QUICKACK, 0;
+    setsockopt $socket, SOL_SOCKET, SO_LINGER, pack('ii', 1, 0);
+  }
   # Without a route it fails at once, and SO_ERROR does not repeat the reason.
-  connect $socket, pack_sockaddr_in($port, inet_aton($address)) or $! == EINPROGRESS or return fail($id, "$!");
+  connect $socket, pack_sockaddr_in($port, inet_aton($address))
+    or $! == EINPROGRESS
+    or return $is_knock ? end_knock($id, "$!") : fail($id, "$!");
   my $unsent = delete($waiting{$id})->{unsent};
-  $connecting{$id} = { socket => $socket, unsent => $unsent, until => time + $seconds };
+  $connecting{$id} = { socket => $socket, unsent => $unsent, until => time + $seconds, is_knock => $is_knock };
+}
+
+sub end_knock {
+  my ($id, $reason) = @_;
+  send_or_exit('D', $id, $reason) if length $reason;
+  fail($id, 'end of file');
 }
 
 sub finish_connecting {
@@ -120,6 +138,7 @@ sub finish_connecting {
   my $connection = delete $connecting{$id};
   my $socket = $connection->{socket};
   local $! = unpack 'i', getsockopt $socket, SOL_SOCKET, SO_ERROR;
+  return end_knock($id, $! == ECONNREFUSED ? '' : "$!") if $connection->{is_knock};
   return send_or_exit('E', $id, "$!") if $!;
   fcntl $socket, F_SETFL, 0;
   $open{$id} = $socket;
@@ -223,6 +242,7 @@ sub try_to_open {
   my $path = $waiting{$id}{path};
   return connect_to_unix_socket($id, $path) if $path =~ m{^/};
   return start_connecting($id, $1, $2, $3 // 1) if $path =~ /^peer:tcp:([0-9.]+):([0-9]+)(?: ([0-9]+))?$/;
+  return start_connecting($id, $1, $2, $3, 1) if $path =~ /^knock:([0-9.]+):([0-9]+) ([0-9]+)$/;
   return send_free_space($id, $1, $2) if $path =~ /^space(?:-as:(\w+))?:(.*)$/s;
   return send_folder($id, $1) if $path =~ /^folder:(.*)$/s;
   return send_list_of_sockets($id, $1) if $path =~ /^sockets:(.*)$/s;
@@ -389,8 +409,8 @@ while (1) {
   for my $id (keys %connecting) {
     if (vec $writable, fileno $connecting{$id}{socket}, 1) { finish_connecting($id) }
     elsif (time > $connecting{$id}{until}) {
-      delete $connecting{$id};
-      send_or_exit('E', $id, 'no answer');
+      my $is_knock = delete($connecting{$id})->{is_knock};
+      $is_knock ? end_knock($id, 'no answer') : fail($id, 'no answer');
     }
   }
 

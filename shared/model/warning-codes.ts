@@ -41,6 +41,7 @@ export const genericWarnings: WarningCodes = {
   'replica/crashing': 'A server ends after each start.',
   'replica/damaged': 'A server cannot start, because its database is damaged.',
   'replica/foreign': 'A server is in another cluster than the other nodes, and takes writes that they never see.',
+  'replica/half-connected': 'Two servers respond, but one cannot connect to the other.',
   'replica/kicked': 'A server was removed from its cluster, but still runs and asks for votes.',
   'replica/low-on-disk': 'The disk of a server is full, or will be with one of the next writes.',
   'replica/not-in-sync': 'A backup or standby does not replicate.',

@@ -18,7 +18,7 @@ const northdWarnings: WarningCodes = {
 /** The warnings of clustered databases. */
 export const raftWarnings: WarningCodes = {
   ...northdWarnings,
-  'replica/half-connected': 'Two servers respond, but one cannot connect to the other.',
+  'client/few-addresses': 'The clients on a node know too few servers to survive a loss that the database survives.',
   'replica/leftover': 'The cluster still counts the vote of a server that no longer exists.',
   'replica/lost-entries': 'A database file is incomplete because the disk was full. Its server cannot start again.',
 };

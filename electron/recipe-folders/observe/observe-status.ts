@@ -32,7 +32,9 @@ const roundLimit = 300;
 
 /** Observes a lab by running the status scripts of its recipe in each node. */
 export const observeStatus = (file: RecipeFile): ((context: ObserveContext) => Observer) =>
-  observeWith((lab) => new StatusWatch(file, lab));
+  observeWith((lab) => new StatusWatch(file, lab), {
+    probesPeers: file.needs.some(({ need }) => need === 'net-admin'),
+  });
 
 class StatusWatch implements Watch {
   readonly #databases;

@@ -1,7 +1,8 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasVotes } from '../../../../shared/model/database.ts';
+import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import { shellLine } from '../../../../shared/text/shell-line.ts';
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { advise, type Advice } from '../../../../shared/verdict/remedy.ts';
 import type { Json } from '../../../../shared/ovsdb/session.ts';
 import type { Millis } from '../../../../shared/model/lab.ts';
@@ -24,6 +25,10 @@ const rests = { nb: 9000, sb: 19_000, follower: 59_000, client: 600_000 } as con
 
 /** The keys in `external_ids` of Open vSwitch that have the addresses of each database. */
 export const remoteKeys = { nb: 'ovn-nb', sb: 'ovn-remote' } as const;
+
+/** The command that sets one of {@link remoteKeys} on a node. */
+export const setRemotesLine = (id: keyof typeof remoteKeys, remotes: string): string =>
+  shellLine(['ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${remoteKeys[id]}="${remotes}"`]);
 
 /** A row that clients may insert. Every chassis may add to `MAC_Binding`, also with role-based access control. */
 const probed = {
@@ -70,6 +75,13 @@ export function clientAddress(
 ): string | null {
   const host = addressOn(nodes.named(node), 'mgmt');
   return host === null ? null : `${clients.tlsOf(node) === null ? 'tcp' : 'ssl'}:${host}:${ports[id]}`;
+}
+
+/** The addresses of all servers, as in `ovn-remote`. Null if clients do not use the servers' own addresses. */
+export function allRemotes(lab: ObservedLab, clients: OvsdbClients | undefined, database: DatabaseView): string | null {
+  if (clients === undefined) return null;
+  const remoteOf = (node: string) => clientAddress(lab, clients, database.id === 'sb' ? 'sb' : 'nb', node) ?? [];
+  return quorumOf(database).members.flatMap(remoteOf).join(',');
 }
 
 /**
@@ -136,7 +148,7 @@ export function ovsdbProbe(
         (remote, host: string) => addressOf(lab.nodes.at(host) ?? '') ?? remote,
       );
       const key = remoteKeys[id];
-      const command = shellLine(['ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${key}="${right}"`]);
+      const command = setRemotesLine(id, right);
       const cause = `${key} on ${listed(only)} has ${address}, but the server listens for clients on ${addressOf(node)}.`;
       return advise(name, `${cause} Set it${only.length > 1 ? ' on each' : ''}`, { do: 'type', node: client, command });
     },

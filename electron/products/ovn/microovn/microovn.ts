@@ -198,5 +198,7 @@ export const microovn = defineRecipe({
   troubles,
   canary,
   data: northboundData({ idleMiB: 60, socket: northboundServer.socket, prefix: 'microovn.' }),
-  observe: observeWith((lab) => withFormerMembers(lab.request.name, withStoppedDaemons(lab, watchOvn(lab, sources)))),
+  observe: observeWith((lab) => withFormerMembers(lab.request.name, withStoppedDaemons(lab, watchOvn(lab, sources))), {
+    probesPeers: true,
+  }),
 });

@@ -1,12 +1,12 @@
-import type { DatabaseView } from '../../../../shared/model/database.ts';
-import type { ChassisView, Observed } from '../../../../shared/model/lab.ts';
+import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import type { ChassisView, Observed, Warning } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { probeClients, type Probed } from '../../../observe/client-probe.ts';
 import { Lasting, type Lasts } from '../../../observe/lasting.ts';
 import type { ObservedLab, Watch } from '../../../observe/observed-lab.ts';
 import type { Observations } from '../../../observe/observer.ts';
 import { observedBy } from '../../../observe/poll-nodes.ts';
-import { clientAddress, ovsdbProbe, remoteKeys } from '../client/probe.ts';
+import { allRemotes, ovsdbProbe, remoteKeys } from '../client/probe.ts';
 import { ChassisWatch } from './chassis/watch.ts';
 import { LogQuotes, type FindQuote } from './daemons/log-quotes.ts';
 import { OvnDatabases } from './databases.ts';
@@ -14,11 +14,13 @@ import { NetworkReader } from './network/reader.ts';
 import { isLoaded } from '../data/loaded-mark.ts';
 import type { TablesWatch } from './network/tables-watch.ts';
 import { northboundTables, southboundTables } from './network/tables.ts';
-import { NorthdWatch } from './northd/watch.ts';
+import { NorthdWatch, serversAt } from './northd/watch.ts';
 import type { Member, Membership, OvnSources } from './sources.ts';
 import { withUnfinished } from './unfinished.ts';
 import { SchemaCheck } from './schemas.ts';
 import { withUpgradeFirst } from './versions.ts';
+import { FaultDelays, type IsDue } from './daemons/delays.ts';
+import { fewRemotes } from './remotes.ts';
 
 /** Watches a lab with OVN: its databases, its chassis, and the logical network. */
 export function watchOvn(lab: ObservedLab, sources: OvnSources): Watch {
@@ -42,6 +44,7 @@ class OvnWatch implements Watch {
   /** The observations of a large lab are dear, so they are kept until something changes. So are their lasting problems. */
   #current: Observations | null = null;
   readonly #lasting: Lasting;
+  readonly #delays: FaultDelays;
 
   constructor(
     private readonly lab: ObservedLab,
@@ -49,6 +52,7 @@ class OvnWatch implements Watch {
   ) {
     const { nodes } = lab;
     this.#lasting = lab.add(new Lasting(lab.changed));
+    this.#delays = lab.add(new FaultDelays(lab.now(), lab.changed));
     const databases = new OvnDatabases(lab, sources, {
       nodeAt: (address) => nodes.at(address),
       nodeAnswers: (node) => this.#answers(node).answers,
@@ -59,9 +63,8 @@ class OvnWatch implements Watch {
     const { clients } = sources;
     for (const database of sources.databases) {
       if (database.id === 'cluster') continue;
-      const key = database.id === 'sb' || clients?.usesOvnNb === true ? remoteKeys[database.id] : null;
-      const remotesOf = (node: string) =>
-        key === null ? undefined : this.#chassis?.switches.of(node)?.settings?.get(key);
+      const { id } = database;
+      const remotesOf = (node: string) => this.#settingOn(node, id);
       if (clients !== undefined)
         this.#probes.set(database.id, probeClients(lab, ovsdbProbe(lab, database, clients, remotesOf)));
     }
@@ -123,7 +126,7 @@ class OvnWatch implements Watch {
           namesOn: (node) => placed.filter((one) => one.node === node).map(({ name }) => name),
           lags,
           northdVersion,
-          remotes: southbound === undefined ? null : this.#remotesOf(southbound),
+          remotes: southbound === undefined ? null : allRemotes(this.lab, this.sources.clients, southbound),
           southboundWorks:
             logical.sb.answers &&
             southbound !== undefined &&
@@ -134,6 +137,12 @@ class OvnWatch implements Watch {
         },
         find,
       ) ?? {};
+    const few = this.#delays.round(this.lab.now(), (isDue) => databases.flatMap((one) => this.#fewRemotes(one, isDue)));
+    // A client that fails already has a warning with its error.
+    const failing = [
+      ...warnings.map(({ node }) => node),
+      ...probed.flatMap((one) => one.warnings.map(({ quote }) => quote?.node)),
+    ];
     const northds = new Map(names.map((node) => [node, this.#northd.versionOn(node)]));
     const servicesOf = (node: string) =>
       members === null ? this.#responding(node, databases, chassis) : listed(members, node);
@@ -165,16 +174,31 @@ class OvnWatch implements Watch {
           .map((one) => withUpgradeFirst(this.lab.request.name, one, northds)),
         ...northd.warnings,
         ...warnings,
+        ...few.filter(({ node }) => !failing.includes(node)),
       ],
     };
   }
 
-  /** What a chassis needs in `ovn-remote`. Null if clients do not use the servers' own addresses. */
-  #remotesOf(southbound: DatabaseView): string | null {
-    const { clients } = this.sources;
-    if (clients === undefined) return null;
-    const remoteOf = (node: string) => clientAddress(this.lab, clients, 'sb', node) ?? [];
-    return quorumOf(southbound).members.flatMap(remoteOf).join(',');
+  /** The addresses of a database that the clients on a node go by. */
+  #settingOn(node: string, id: 'nb' | 'sb'): string | undefined {
+    if (id === 'nb' && this.sources.clients?.usesOvnNb !== true) return undefined;
+    return this.#chassis?.switches.of(node)?.settings?.get(remoteKeys[id]);
+  }
+
+  #fewRemotes(view: DatabaseView, isDue: IsDue): readonly Warning[] {
+    const { nodes, request } = this.lab;
+    const database = this.sources.databases.find(({ id }) => id === view.id);
+    const right = allRemotes(this.lab, this.sources.clients, view);
+    if (database === undefined || database.id === 'cluster' || right === null || !hasVotes(view)) return [];
+    if (quorumOf(view).state !== 'quorum') return [];
+    const { id } = database;
+    return nodes.all.flatMap(({ node, state, since, timeoutFactor = 1 }) => {
+      const remotes = state === 'running' ? (this.#settingOn(node, id)?.split(/[, ]+/) ?? []) : [];
+      const reaches = serversAt(remotes, { node, database, nodeAt: (host) => nodes.at(host), hasSharedAddress: false });
+      const warning = fewRemotes(request.name, view, { node, id, reaches, right });
+      // While a member is added or removed, the settings follow a moment later.
+      return warning !== null && isDue(`${node} ${id}`, 'absent', [{ since, timeoutFactor }]) ? [warning] : [];
+    });
   }
 
   #nodeOf({ hostname, name, encapIp }: ChassisView): string | null {

@@ -121,12 +121,14 @@ export const ovnRaft = defineRecipe({
   troubles,
   canary,
   data: northboundData({ idleMiB: 35 }),
-  observe: observeWith((lab) =>
-    watchOvn(lab, {
-      ...ovnSources,
-      clients: clientsOf(lab.request),
-      hasWorkloads: true,
-      isClient: (node) => !hasServers(lab.request, node),
-    }),
+  observe: observeWith(
+    (lab) =>
+      watchOvn(lab, {
+        ...ovnSources,
+        clients: clientsOf(lab.request),
+        hasWorkloads: true,
+        isClient: (node) => !hasServers(lab.request, node),
+      }),
+    { probesPeers: true },
   ),
 });

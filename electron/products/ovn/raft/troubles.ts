@@ -58,6 +58,20 @@ const own: readonly Trouble[] = [
     leavesNoTrace: true,
   },
   {
+    name: 'northd-wrong-address',
+    title: 'One northd was started with the ports of Raft',
+    stage: [raftPorts('follower', 'ovn-nb'), { on: 'follower', run: 'sv term ovn-northd' }],
+    says: { about: 'follower', code: 'northd/not-working', texts: ['reads ovn-nb only when it starts'] },
+    leavesNoTrace: true,
+  },
+  {
+    name: 'client-knows-one-server',
+    title: 'A client only knows the leader',
+    stage: [{ on: 'follower', run: 'ovs-vsctl set open . external_ids:ovn-nb=tcp:$leaderAddress:6641' }],
+    says: { about: 'follower', code: 'client/few-addresses', texts: ['ovn-nb'] },
+    leavesNoTrace: true,
+  },
+  {
     name: 'hangs-beside-delay',
     title: 'A server hangs while two links are slow',
     nodes: 5,

@@ -107,6 +107,13 @@ function chassisTroubles(run: string, stops: Stops): readonly Trouble[] {
         look: `${whichChassis} Then read the log of its ovn-controller.`,
       },
     },
+    on(
+      'one-remote',
+      'A chassis knows only one server',
+      set(`ovn-remote="$(ovs-vsctl get open . external_ids:ovn-remote | tr -d '"' | cut -d , -f 1)"`),
+      'ovn-remote on * lacks',
+      { code: 'client/few-addresses' },
+    ),
     on('new-system-id', 'A chassis has a new system-id', set('system-id=other'), 'Its system-id is other'),
     on(
       'no-encap-type',

@@ -79,6 +79,14 @@ function wayTroubles(layout: OvnLayout): readonly Trouble[] {
       leavesNoTrace: true,
     },
     {
+      name: 'follower-port-blocked',
+      title: "A follower's Raft port is blocked for the other follower",
+      stage: [{ on: 'follower', run: `${blockPort(6643)} to "$otherAddress"` }],
+      says: { about: 'follower', code: 'replica/half-connected', quote: 'no answer' },
+      expect: 'followers',
+      mend: [{ on: 'follower', run: `${blockPort(6643, 'del')} to "$otherAddress"` }],
+    },
+    {
       name: 'leader-without-remote',
       title: 'The leader does not listen for clients',
       stage: [{ on: 'leader', run: removeRemote(layout) }],

@@ -3,6 +3,7 @@ import type { Quote } from '../../../../../shared/model/quote.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import { actionRemedy, advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { explain, unknownCause } from '../../../../recipes/causes.ts';
+import { remoteKeys, setRemotesLine } from '../../client/probe.ts';
 import { commitLines, connectionLines, silenceAdvice } from '../daemons/daemon-advice.ts';
 import type { Daemon } from '../daemons/daemon-link.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
@@ -32,6 +33,8 @@ export interface NorthdContext {
   readonly lab: string;
   readonly setup: NorthdSetup;
   readonly find: FindQuote;
+  /** The addresses of all servers, if northd reads them from the settings of Open vSwitch when it starts. */
+  readonly rightSetting?: (id: 'nb' | 'sb') => string | null;
 }
 
 const effect = 'Changes in OVN NB do not reach OVN SB.';
@@ -59,16 +62,21 @@ export function northdWarnings({ part, faulty, waiting }: NorthdJudgement, conte
   return [...own, { code: 'northd/none-active', message, ...advice, database: 'nb' }];
 }
 
-function adviceOf({ node, fault }: FaultyNorthd, { lab, setup, find }: NorthdContext): Advice {
+function adviceOf({ node, fault }: FaultyNorthd, { lab, setup, find, rightSetting }: NorthdContext): Advice {
   const quote = (patterns: readonly RegExp[]) => find(node, setup.log, patterns);
   const isByUser = setup.startedBy === 'user';
   switch (fault.is) {
     case 'paused':
       return advise(lab, 'Resume it', { do: 'type', node, command: 'ovn-appctl -t ovn-northd resume' });
-    case 'misdirected':
-      return isByUser
-        ? advise(lab, 'Start it again with the addresses of the active servers', actionRemedy('start-northd'))
-        : { fix: `Correct its option --ovn${fault.from}-db, and start it again.` };
+    case 'misdirected': {
+      if (isByUser)
+        return advise(lab, 'Start it again with the addresses of the active servers', actionRemedy('start-northd'));
+      const right = rightSetting?.(fault.from) ?? null;
+      if (right === null) return { fix: `Correct its option --ovn${fault.from}-db, and start it again.` };
+      const command = `${setRemotesLine(fault.from, right)} && sv term ovn-northd`;
+      const lead = `It reads ${remoteKeys[fault.from]} only when it starts. Set that, and restart it`;
+      return advise(lab, lead, { do: 'type', node, command });
+    }
     case 'disconnected':
       return explain(quote(withoutPort(fault.from === 'nb' ? 6642 : 6641)), []);
     case 'stuck':

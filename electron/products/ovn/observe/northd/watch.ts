@@ -6,6 +6,7 @@ import type { FoundNode } from '../../../../engines/found.ts';
 import { addressOn, detachedAddresses } from '../../../../nodes/addresses.ts';
 import type { NodeSources } from '../../../../observe/node-sources.ts';
 import type { ObservedLab, Part } from '../../../../observe/observed-lab.ts';
+import { allRemotes } from '../../client/probe.ts';
 import { FaultDelays } from '../daemons/delays.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { OvnSources } from '../sources.ts';
@@ -32,7 +33,11 @@ interface RemoteFacts {
   readonly hasSharedAddress: boolean;
 }
 
-const otherPort: Readonly<Record<string, string>> = { nb: '6642', sb: '6641' };
+/** Those of the other database and of Raft. Any further port can be a listener that the user has added. */
+const wrongPorts: Readonly<Record<string, readonly string[]>> = {
+  nb: ['6642', '6643', '6644'],
+  sb: ['6641', '6643', '6644'],
+};
 const plainPath = (path: string) => path.replace(/^\/var\/run\//, '/run/').replaceAll('//', '/');
 
 /** The ovn-northd of all nodes: only it passes changes from the Northbound to the Southbound. */
@@ -97,10 +102,13 @@ export class NorthdWatch implements Part {
       ...(followsPromotion ? {} : { parts: [{ ...part, ...(this.#hasWorked ? {} : { initial: true }) }] }),
       ...(predictions.length === 0 ? {} : { predictions: [...(nb.predictions ?? []), ...predictions] }),
     };
+    const { clients } = this.ovn;
+    const rightSetting = (id: 'nb' | 'sb') =>
+      clients?.usesOvnNb === true ? allRemotes(this.lab, clients, picture.databases[id]) : null;
     const isNew = ({ node }: Warning) => this.#sources.of(node ?? '')?.hasRun === false;
     return {
       databases: databases.map((one) => (one === nb ? withPart : one)),
-      warnings: northdWarnings(judged, { lab: this.lab.request.name, setup, find }).map((warning) =>
+      warnings: northdWarnings(judged, { lab: this.lab.request.name, setup, find, rightSetting }).map((warning) =>
         isNew(warning) ? { ...warning, unfinished: true } : warning,
       ),
     };
@@ -149,11 +157,11 @@ export function serversAt(remotes: readonly string[], facts: RemoteFacts): reado
 }
 
 function serverAt(remote: string, { node, database, nodeAt, hasSharedAddress }: RemoteFacts): readonly string[] | null {
-  const [protocol, host = '', port] = remote.split(':');
+  const [protocol, host = '', port = ''] = remote.split(':');
   if (protocol === 'unix')
     return host.startsWith('/') ? (plainPath(host) === plainPath(database.socket) ? [node] : []) : null;
   if (!isIPv4(host)) return null;
-  if (port === otherPort[database.id]) return [];
+  if (wrongPorts[database.id]?.includes(port) === true) return [];
   const server = host.startsWith('127.') ? node : nodeAt(host);
   return server !== null ? [server] : hasSharedAddress ? null : [];
 }
