@@ -190,7 +190,10 @@ export interface ByHand {
   /** Missing if copies cannot be compared without the rows of test clients. */
   readonly digest?: Digest;
   /** Lets an old primary refuse writes while it can still be read, and the commands that end this. `follow` and `rejoin` work on it all the same. */
-  holdWrites?(node: string): { readonly hold: readonly NodeCommand[]; readonly release: readonly NodeCommand[] };
+  readonly holdWrites?: (node: string) => {
+    readonly hold: readonly NodeCommand[];
+    readonly release: readonly NodeCommand[];
+  };
 }
 
 /** A drill that was started on a lab. */

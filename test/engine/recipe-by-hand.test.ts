@@ -1,7 +1,7 @@
-import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it, vi } from 'vitest';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import type { DrillView } from '../../shared/model/drill.ts';
 import type { ProofView } from '../../shared/model/proof.ts';
 import { run, seen } from '../endurance/place-suite.ts';
@@ -13,13 +13,12 @@ const lab = folderLab('by-hand', 'life');
 vi.setConfig({ testTimeout: 480_000 });
 afterAll(() => quorate('recipe', 'remove', 'by-hand'));
 
+const example = join(import.meta.dirname, '..', '..', 'resources', 'recipe-examples', 'by-hand');
 const canaryKeys = (node: string) => lab.on(node, "valkey-cli -e KEYS 'canary:*'");
 
 it('grows after its folder is gone', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-by-hand-'));
-  await cp(join(import.meta.dirname, '..', '..', 'resources', 'recipe-examples', 'by-hand'), folder, {
-    recursive: true,
-  });
+  await cp(example, folder, { recursive: true });
   await run('deploy', folder, '--name', lab.name, '--nodes', '2', '--yes').finally(() =>
     rm(folder, { recursive: true }),
   );
@@ -89,4 +88,53 @@ it('advises a promotion, and shows the split when the old primary returns', asyn
   await seen(lab.name, ({ warnings }) => warnings.some(({ code }) => code === 'database/split'));
   await lab.do('do', 'follow', old, '--yes');
   expect(leaderIn(await lab.healthy())).not.toBe(old);
+});
+
+/** Replaces the lab by one of the example with a change in its recipe. */
+async function deployChanged(from: RegExp, to: string) {
+  const folder = await mkdtemp(join(tmpdir(), 'quorate-by-hand-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  await cp(example, folder, { recursive: true });
+  const text = await readFile(join(folder, 'recipe.yaml'), 'utf8');
+  expect(text).toMatch(from);
+  await writeFile(join(folder, 'recipe.yaml'), text.replace(from, to));
+  await run('destroy', lab.name);
+  await run('deploy', folder, '--name', lab.name, '--yes');
+}
+
+it('acknowledges no write between the comparison and the rejoin', async () => {
+  await deployChanged(
+    / {6}- title: Follow\n/,
+    '      - { title: Write, run: "timeout 1 valkey-cli SET late 1 >/tmp/late || :" }\n$&',
+  );
+  const splitByHand = async (old: string) => {
+    await lab.do('do', 'promote', old === 'node-1' ? 'node-2' : 'node-1', '--yes');
+    await lab.do('do', 'follow', old, '--yes');
+  };
+  for (const change of [() => lab.do('drill', '--restore'), () => lab.experiment('split-brain'), splitByHand]) {
+    const old = leaderIn(await lab.healthy());
+    await change(old);
+    expect(await lab.on(old, 'cat /tmp/late && rm /tmp/late')).toBe('');
+  }
+  await lab.healthy();
+});
+
+it('without holdWrites, only erases an old primary if no other client has written', async () => {
+  await deployChanged(/^ *(hold|release)Writes:.*\n/gm, '');
+  await lab.do('drill', '--restore');
+  const old = leaderIn(await lab.healthy());
+  const { ended } = startQuorate(['experiment', lab.name, 'split-brain']);
+  const others = ['node-1', 'node-2', 'node-3'].filter((node) => node !== old);
+  const write =
+    "timeout 40 sh -c 'until valkey-cli -e SET mine 1 || valkey-cli EXISTS mine | grep -x 1; do sleep 0.1; done'";
+  await Promise.all(others.map((node) => lab.on(node, write)));
+  const { stdout, stderr } = await ended;
+  expect(stdout + stderr).toContain(`cannot keep their next write from ${old}`);
+});
+
+it('without a digest, refuses a drill with a repair before its fault', async () => {
+  await deployChanged(/ {2}digest:[^]*/, '');
+  await lab.refuses('canary.digest', 'drill', '--restore');
+  await lab.do('drill', '--restore', '--force');
+  await lab.healthy();
 });

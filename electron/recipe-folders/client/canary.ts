@@ -5,6 +5,7 @@ import type { NodeCommand } from '../../steps/step.ts';
 import { mainDatabase, type FileAction, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { actionSteps } from '../plans/actions.ts';
 import { digestOf } from '../plans/copies.ts';
+import { holdOf } from '../plans/hold-writes.ts';
 import { heirsIn, mainIn } from '../plans/members.ts';
 import { scriptOn } from '../run-script.ts';
 import { scriptClient } from './script-client.ts';
@@ -31,6 +32,7 @@ function killCommand({ kill, user, service }: FileDatabase, node: string): NodeC
 /** Where a person promotes, drills and experiments use the recipe's actions for it. */
 function byHand(file: RecipeFile, promote: FileAction): Pick<ClientSpec, 'heir' | 'promote' | 'rejoin' | 'byHand'> {
   const follow = file.actions.find(({ repairs }) => repairs === 'old primary');
+  const holdWrites = holdOf(file);
   const commandsOf = (action: FileAction, drill: DrillRequest, node: string, leader: string) => {
     const settings = {
       force: false,
@@ -51,7 +53,7 @@ function byHand(file: RecipeFile, promote: FileAction): Pick<ClientSpec, 'heir' 
       const heir = heirOf(file, drill);
       return follow === undefined || heir === null || typed.length === 0
         ? []
-        : commandsOf(follow, drill, drill.target, heir);
+        : [...commandsOf(follow, drill, drill.target, heir), ...(holdWrites?.(drill.target).release ?? [])];
     },
   };
   if (follow === undefined) return drills;
@@ -63,6 +65,7 @@ function byHand(file: RecipeFile, promote: FileAction): Pick<ClientSpec, 'heir' 
       follow: (node) => ({ action: follow.id, node }),
       replaceCopies: [],
       ...(digest === undefined ? {} : { digest }),
+      ...(holdWrites === undefined ? {} : { holdWrites }),
     },
   };
 }

@@ -69,7 +69,7 @@ export const database = section(
       null,
       "The server's program, if it changes `data` with `write` and syncs with `fsync`, and not through `mmap` or asynchronous I/O. Adds the setting `diskFaults`.",
     ),
-    user: user('`status`, `kill`, `unreplicated` and `empty`, and the owner of `data`'),
+    user: user('the scripts of this database, and the owner of `data`'),
     words: optional(words, words.blank, 'What the product calls its roles.'),
     ports: optional(
       shortOrLong(
@@ -92,6 +92,12 @@ export const database = section(
     ),
     promotedBy: optional(promotedBy, null, 'For `primary`: the program that promotes. Without it, a person does.'),
     promote: optional(name, null, 'For `primary` without `promotedBy`: the action that promotes its node.'),
+    holdWrites: optional(
+      script,
+      null,
+      'With `promote`: makes the primary on this node acknowledge no more writes, while it can still be read. It runs before an old primary is compared and made to follow, and can run twice.',
+    ),
+    releaseWrites: optional(script, null, 'Undoes `holdWrites`, when the node follows or that was refused.'),
     unreplicated: optional(
       script,
       null,

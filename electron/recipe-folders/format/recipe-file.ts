@@ -123,6 +123,9 @@ export interface FileDatabase {
     readonly needs: string | null;
     readonly choosesNewest: boolean;
   } | null;
+  /** Only with `promote`, and both or none: makes a primary acknowledge no writes, and undoes that. */
+  readonly holdWrites: Script | null;
+  readonly releaseWrites: Script | null;
   /** Only for `primary`: prints a line for each part of the data on a node that no other copy gets. */
   readonly unreplicated: Script | null;
   /** Only for `primary`: paths, each with the first words of a line that the file has if the server starts with its writes. */

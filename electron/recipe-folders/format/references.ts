@@ -84,7 +84,7 @@ function checkNames(all: readonly Parameter[], path: Path, taken: readonly Param
 
 const onlyFor = {
   majority: ['leaderless', 'forwardsWrites', 'withoutQuorum'],
-  primary: ['promotedBy', 'promote', 'unreplicated', 'onDisk', 'empty'],
+  primary: ['promotedBy', 'promote', 'holdWrites', 'releaseWrites', 'unreplicated', 'onDisk', 'empty'],
 } as const;
 
 function checkDatabase(database: FileDatabase, recipe: RecipeFile, found: Findings): void {
@@ -119,6 +119,18 @@ function checkDatabase(database: FileDatabase, recipe: RecipeFile, found: Findin
     actions.some((action) => action.id === promote && action.on === 'lab' && found.wasRead(['actions', promote, 'on']))
   )
     found.refuse(at('promote'), [`The action "${promote}" has no node that it could promote.`, 'Give it `on: node`.']);
+  checkHold(database, found);
+}
+
+function checkHold(database: FileDatabase, found: Findings): void {
+  const keys = ['holdWrites', 'releaseWrites', 'promote'] as const;
+  const given = keys.slice(0, 2).find((key) => database[key] !== null);
+  const missing = keys.find((key) => database[key] === null);
+  if (given === undefined || missing === undefined) return;
+  found.refuse(
+    ['databases', database.id, given],
+    [`\`${given}\` needs \`${missing}\`.`, 'Add that key, or remove this one.'],
+  );
 }
 
 /** Where the steps of each list can run. Other lists allow all. */

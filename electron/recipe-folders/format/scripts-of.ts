@@ -51,7 +51,7 @@ export function scriptsOf(recipe: RecipeFile): readonly RecipeScript[] {
       one(['services', name, 'run'], `service ${name}`, run, { kind: 'node', user }),
     ),
     ...databases.flatMap((database) =>
-      (['status', 'kill', 'unreplicated', 'empty'] as const).flatMap((key) =>
+      (['status', 'kill', 'holdWrites', 'releaseWrites', 'unreplicated', 'empty'] as const).flatMap((key) =>
         one(['databases', database.id, key], `${key} of ${database.id}`, database[key], {
           kind: 'node',
           user: database.user,

@@ -6,7 +6,7 @@ const ofClient = [...ofNode, 'addresses', 'members'] as const;
  * steps have saved, and the settings of their action.
  */
 export const variablesOf = {
-  /** Services, `status`, `kill`, `unreplicated`, `empty` and the canary's `digest`: the environment of the node. */
+  /** Services, the scripts of a database and the canary's `digest`: the environment of the node. */
   node: ofNode,
   /** Steps, and `run` of a test. */
   step: [...ofClient, 'leader', 'leaderAddress'],

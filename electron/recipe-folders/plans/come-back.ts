@@ -10,6 +10,7 @@ import type { ActionRequest } from '../../recipes/lab.ts';
 import type { Step, StepOf } from '../../steps/step.ts';
 import { mainDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { mainIn } from './members.ts';
+import { whileHeld } from './hold-writes.ts';
 
 /**
  * The steps of an action that `repairs: old primary`. Where a person promotes, a node that is away is woken for them, and stays disconnected until
@@ -26,8 +27,9 @@ export function withComeback(
   const { promote, service } = mainDatabase(file);
   const isStopped = service !== null && replicaOn(mainIn(file, view), node)?.kind === 'stopped';
   const away = promote === null ? null : apart({ ...asked, node }, [mainIn(file, view)], { isDown: isStopped });
-  const { guard, steps } = planFor(away === null ? asked : { ...asked, view: awake(view, node) });
-  if (away === null) return [...guard, ...steps];
+  const running = away === null ? asked : { ...asked, view: awake(view, node) };
+  const { guard, steps } = planFor(running);
+  if (away === null) return whileHeld(file, running, [...guard, ...steps]);
   const until = (id: string, title: string, isMet: (seen: LabView) => boolean): StepOf<'wait'> => ({
     kind: 'wait',
     id,
@@ -65,8 +67,7 @@ export function withComeback(
       ...until('awake', `Wait until the server of ${node} responds`, (seen) => responds(mainIn(file, seen), node)),
       tells,
     },
-    ...guard.map(unlessFollower),
-    ...steps,
+    ...whileHeld(file, running, [...guard.map(unlessFollower), ...steps]),
     until(
       'demoted',
       `Wait until ${node} takes no writes`,

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { Operator } from '../../steps/step.ts';
-import type { Copies, Digest } from './copies.ts';
+import type { Copies, Digest, Pair } from './copies.ts';
 
 /** A digest, or null if the copy cannot be read. @throws LabError 'cancelled' */
 export async function digestIfReadable(digest: Digest, operator: Operator, node: string): Promise<string | null> {
@@ -28,8 +28,24 @@ export async function hasOnlyTestRows(
   return own === before || (keeper !== null && own === (await digestIfReadable(digest, operator, keeper)));
 }
 
-/** Copies for which the rows of test clients are no loss; see {@link hasOnlyTestRows}. */
-export const besidesTestRows = (copies: Copies, digest: Digest, before: string | null): Copies => ({
-  lacks: async (operator, pair) =>
-    (await hasOnlyTestRows(digest, operator, pair, before)) === true ? null : copies.lacks(operator, pair),
+/**
+ * For an old primary that cannot be made to refuse writes, and has only test rows so far. If the keeper's data has changed, other clients are
+ * at work, and their next write can arrive after the comparison.
+ * @returns a sentence without its full stop; null if no other client has written
+ */
+export async function whyStillAtRisk(
+  digest: Digest,
+  operator: Operator,
+  pair: Pick<Pair, 'source' | 'keeper'>,
+): Promise<string | null> {
+  if ((await hasOnlyTestRows(digest, operator, pair, null)) === true) return null;
+  return `Other clients may be writing, and the recipe cannot keep their next write from ${pair.source} (\`holdWrites\`)`;
+}
+
+/** Copies for which the rows of test clients are no loss; see {@link hasOnlyTestRows}. @param canHold see {@link whyStillAtRisk} */
+export const besidesTestRows = (copies: Copies, digest: Digest, before: string | null, canHold = true): Copies => ({
+  lacks: async (operator, pair) => {
+    if ((await hasOnlyTestRows(digest, operator, pair, before)) !== true) return copies.lacks(operator, pair);
+    return canHold ? null : whyStillAtRisk(digest, operator, pair);
+  },
 });

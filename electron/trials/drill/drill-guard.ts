@@ -4,6 +4,7 @@ import { shellLine } from '../../../shared/text/shell-line.ts';
 import { canWrite } from '../../../shared/verdict/can-write.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { quoted } from '../../../shared/verdict/remedy.ts';
+import { acceptLosses } from '../../recipes/guard/accept.ts';
 import type { Change } from '../../recipes/guard/changes.ts';
 import { guard } from '../../recipes/guard/guard.ts';
 import { besidesTestRows, digestIfReadable } from '../../recipes/guard/own-data.ts';
@@ -52,6 +53,10 @@ export class DrillGuard {
     ];
     const consent = { force: asked.force === true, howToForce: `\`${shellLine(command)}\` in a shell` };
     const lost = await guard(operator, { changes: this.#changes, copies: recipe.copies?.(drill), consent });
+    if (asked.restore && this.#heir !== null && canary.byHand !== undefined && digest === undefined) {
+      const what = `${drill.target} would come back as a primary, and the recipe cannot tell which writes it gets before it follows (\`canary.digest\`)`;
+      acceptLosses([{ what, instead: 'Run the drill without the repair.' }], consent, null);
+    }
     this.digest = before;
     return lost ?? 'No write is at risk.';
   }
@@ -69,8 +74,6 @@ export class DrillGuard {
     const keeper = this.#heir;
     const unchecked = 'Not compared.';
     if (asked.force === true || keeper === null || byHand === undefined) return unchecked;
-    // Without a digest, the canary's own lost writes would always count. A killed or paused server has taken none since the fault.
-    if (byHand.digest === undefined && asked.fault !== 'cut') return unchecked;
     const view = await look();
     const database = view.databases.find(({ id }) => id === canary.database);
     const all = recipe.copies?.({ ...drill, view });
@@ -85,7 +88,10 @@ export class DrillGuard {
     for (const command of hold) await operator.run(command);
     await guard(operator, {
       changes: [{ does: 'replace', database, source: drill.target, keeper }],
-      copies: byHand.digest === undefined ? all : besidesTestRows(all, byHand.digest, this.digest),
+      copies:
+        byHand.digest === undefined
+          ? all
+          : besidesTestRows(all, byHand.digest, this.digest, byHand.holdWrites !== undefined),
       consent: { force: false, howToForce: quoted(view.name, { do: 'action', ...follow, settings }) },
       instead: `${drill.target} ${isLast ? 'is back in its old role, so the lab is split' : 'stays disconnected'}. Save what you need from it.`,
     }).catch(async (error: unknown) => {

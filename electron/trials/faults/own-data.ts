@@ -1,6 +1,6 @@
 import { listed } from '../../../shared/text/sentences.ts';
 import { procedureStep } from '../../recipes/commands.ts';
-import { digestIfReadable, hasOnlyTestRows } from '../../recipes/guard/own-data.ts';
+import { digestIfReadable, hasOnlyTestRows, whyStillAtRisk } from '../../recipes/guard/own-data.ts';
 import type { Operator } from '../../steps/step.ts';
 import type { Stage } from '../stage.ts';
 import type { Trial } from '../trial.ts';
@@ -35,6 +35,8 @@ export class OwnData {
    */
   async atStake(nodes: readonly string[], keeper: string | null): Promise<string | null> {
     const { digest: before } = this.trial.record;
+    const canHold = this.trial.lab.canary.byHand?.holdWrites !== undefined;
+    const unheld = canHold ? [] : this.trial.leadersIn(await this.stage.look()).filter((one) => nodes.includes(one));
     let why: string | null = null;
     const compare = async (operator: Operator) => {
       const judged = await Promise.all(
@@ -45,6 +47,11 @@ export class OwnData {
       if (unknown.length > 0)
         why = `It is unknown whether ${listed(unknown)} got other writes than those of the clients.`;
       else if (changed.length > 0) why = `${listed(changed)} got other writes than those of the clients.`;
+      for (const source of unheld) {
+        const risk =
+          why === null && keeper !== null && (await whyStillAtRisk(this.digest, operator, { source, keeper }));
+        if (typeof risk === 'string') why = `${risk}.`;
+      }
       return why ?? 'Only the rows of the clients.';
     };
     await this.stage.run([procedureStep('at-stake', `Check what was written to ${listed(nodes)}`, compare)]);
