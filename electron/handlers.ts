@@ -32,7 +32,7 @@ import type { Handlers } from './rpc/door.ts';
 import { prepareLoad, saveData } from './runs/data/lab-data.ts';
 import { SentFiles } from './runs/data/sent-files.ts';
 import type { History } from './runs/history/history.ts';
-import { DirectChanges } from './runs/history/direct-changes.ts';
+import type { DirectChanges } from './runs/history/direct-changes.ts';
 import type { Runs } from './runs/runs.ts';
 import type { DamagedFiles } from './state/damaged-files.ts';
 import type { Terminals } from './terminals/terminals.ts';
@@ -54,6 +54,7 @@ export interface HandlerParts {
   readonly recipes: RecipeStore;
   readonly labs: Labs;
   readonly runs: Runs;
+  readonly actions: DirectChanges;
   readonly terminals: Terminals;
   readonly captures: Captures;
   readonly keptCaptures: KeptCaptures;
@@ -62,7 +63,7 @@ export interface HandlerParts {
   readonly trials: Trials;
   readonly writings: Writings;
   readonly results: Results;
-  readonly history: Pick<History, 'keep' | 'watch'>;
+  readonly history: Pick<History, 'watch'>;
   readonly damaged: DamagedFiles;
   readonly walkthroughs: Walkthroughs;
   readonly challenges: Challenges;
@@ -71,8 +72,7 @@ export interface HandlerParts {
 /** Connects each call and topic of the contract with the code that implements it. */
 export function createHandlers(parts: HandlerParts): Handlers {
   const { health, targets, images, recipes, labs, runs, terminals, captures, trials, results, walkthroughs } = parts;
-  const { challenges } = parts;
-  const actions = new DirectChanges(parts, parts.history, runs);
+  const { challenges, actions } = parts;
   const networks = new Networks(parts);
   const uploads = new Uploads(parts.engine);
   const sent = new SentFiles();
@@ -202,7 +202,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'challenge.again': ({ lab }, signal) => challenges.again(lab, signal),
       'challenge.check': ({ lab }, signal) => challenges.check(lab, signal),
       'challenge.hint': ({ lab }, signal) => challenges.hint(lab, signal),
-      'challenge.giveUp': ({ lab }) => challenges.giveUp(lab),
+      'challenge.giveUp': ({ lab }, signal) => challenges.giveUp(lab, signal),
       'challenge.close': ({ lab }) => challenges.leave(lab),
       'walkthrough.start': (input) => walkthroughs.start(input),
       'walkthrough.show': (input) => walkthroughs.show(input),

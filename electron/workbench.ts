@@ -42,6 +42,9 @@ import { Writings } from './trials/writing/writings.ts';
 import { beingTaken } from './runs/snapshots/being-taken.ts';
 import { interruptedWarning, OpenChanges } from './runs/recovery/open-changes.ts';
 import type { Warning } from '../shared/model/lab.ts';
+import { guardTimedLinks } from './runs/guard-timed-links.ts';
+import { DirectChanges } from './runs/history/direct-changes.ts';
+import { startJob, type JobName } from './start-job.ts';
 
 export interface WorkbenchOptions {
   /** Finds the engine. Tests pass their own. */
@@ -73,6 +76,8 @@ export interface Workbench {
   readonly openCapture: OpenCapture;
   /** For a recipe test, which makes its labs through the calls. */
   readonly openTrials: OpenTrials;
+  /** Does a job in this process. @throws LabError */
+  runJob(job: JobName, lab: string): Promise<void>;
   /** Ends shells, captures, observers and the search for an engine. Labs stay as they are. */
   close(): Promise<void>;
 }
@@ -172,7 +177,19 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const client = directClient(() => handlers);
   const walkthroughs = createWalkthroughs({ client, engine, labs, recipes, terminals: terminals.shells });
   const records = recordsIn(stateFolder(thisHost()));
-  const challenges = new Challenges({ client, engine, openTrials, recipes, records, results, history });
+  const runJob: Workbench['runJob'] = async (job, lab) => {
+    await targets.look();
+    if (job === 'notice-challenge') return challenges.notice(lab, closing.signal);
+    return guardTimedLinks(await runs.depsOf(lab), lab, () => actions.keepLinks(lab, closing.signal), closing.signal);
+  };
+  const later = (job: JobName) => (lab: string) => startJob(stateFolder(thisHost()), job, lab);
+  const actions = new DirectChanges({ engine, labs, images }, history, {
+    refuseDuringTrial: (lab) => runs.refuseDuringTrial(lab),
+    guardLinks: (...asked) => runs.guardLinks(...asked),
+    guardEnd: later('guard-timed-links'),
+  });
+  const noticeLater = later('notice-challenge');
+  const challenges = new Challenges({ client, engine, openTrials, recipes, records, results, history, noticeLater });
   const handlers = createHandlers({
     engine,
     health,
@@ -181,6 +198,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     recipes,
     labs,
     runs,
+    actions,
     terminals,
     captures,
     keptCaptures,
@@ -199,6 +217,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     recipes,
     openCapture: open,
     openTrials,
+    runJob,
     close: async () => {
       closing.abort();
       await making;

@@ -20,7 +20,7 @@ const rows = [
   ['.'],
   ['serve', 'shell'],
   ['cli'],
-  ['cli.ts', 'serve.ts', 'prepare.ts'],
+  ['cli.ts', 'serve.ts', 'prepare.ts', 'job.ts'],
 ];
 /** Products come after all generic code, so that it cannot import them. They themselves only build on this row and earlier ones. */
 const productsBuildOn = 'recipes';

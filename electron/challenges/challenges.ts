@@ -18,13 +18,13 @@ import { backendOf } from '../trials/recipe-test/lab/backend-of.ts';
 import { finished, type Backend } from '../trials/recipe-test/lab/backend.ts';
 import { shapeOf } from '../trials/recipe-test/lab/shape.ts';
 import { TestedLab } from '../trials/recipe-test/lab/tested-lab.ts';
-import { User } from '../trials/recipe-test/troubles/user.ts';
 import type { Results } from '../trials/results.ts';
 import { check, goalsOf } from './check.ts';
 import { choose, taskKey, tasksOf, type Task } from './choose.ts';
-import { repairOf, warningsAbout } from './diagnose.ts';
-import { withTyped, type ChallengeRecord, type SetUp } from './record.ts';
-import { stage } from './stage.ts';
+import { withRepairsNow, withWarning } from './later-hints.ts';
+import { withTyped, type ChallengeRecord } from './record.ts';
+import { stage, withoutEffect } from './stage.ts';
+import { ChallengeStore, notReady } from './store.ts';
 import { subjectOf, type Subject } from './subject.ts';
 import { conceals, isStarting, resultOf, viewOf } from './view.ts';
 
@@ -34,20 +34,21 @@ export interface ChallengeParts extends Pick<Backend, 'client' | 'openTrials'> {
   readonly records: ResultLines<ChallengeRecord>;
   readonly results: Results;
   readonly history: Pick<History, 'read'>;
+  /** Calls {@link Challenges.notice} in a process that outlives this one. */
+  readonly noticeLater: (lab: string) => Promise<void>;
 }
 
 type Started = { readonly lab: string; readonly runId: string };
-type Playable = ChallengeRecord & { readonly setUp: SetUp };
-
-/** Milliseconds between two looks at whether the process that sets up a challenge still exists. */
-const aliveInterval = 2000;
 
 /** Labs with a trouble that the learner has to find. Their state is in a file, so any process can go on with one. Its `client` sees labs as they are. */
 export class Challenges {
   readonly #closing = new AbortController();
   readonly #starting = new Set<Promise<void>>();
+  readonly #store: ChallengeStore;
 
-  constructor(private readonly parts: ChallengeParts) {}
+  constructor(private readonly parts: ChallengeParts) {
+    this.#store = new ChallengeStore(parts.records);
+  }
 
   list(): readonly ChallengeOffer[] {
     const { recipes } = this.parts;
@@ -60,34 +61,19 @@ export class Challenges {
 
   /** Null if the lab has none. */
   of(lab: string): ChallengeView | null {
-    const record = this.#find(lab);
+    const record = this.#store.find(lab);
     return record === undefined ? null : viewOf(record);
   }
 
   /** Whether the status of a lab is hidden now. */
   conceals(lab: string): boolean {
-    const record = this.#find(lab);
+    const record = this.#store.find(lab);
     return record !== undefined && conceals(record);
   }
 
-  /** Calls back when the challenge of any lab may have changed. @returns a function that stops this */
+  /** See {@link ChallengeStore.onChange}. */
   onChange(listener: () => void): () => void {
-    const { records } = this.parts;
-    let again: NodeJS.Timeout | undefined;
-    const lookLater = () => {
-      clearTimeout(again);
-      if (records.list().some(isStarting)) again = setTimeout(look, aliveInterval).unref();
-    };
-    const look = () => {
-      lookLater();
-      listener();
-    };
-    const stop = records.onChange(look);
-    lookLater();
-    return () => {
-      clearTimeout(again);
-      stop();
-    };
+    return this.#store.onChange(listener);
   }
 
   /** Begins the deploy, and stages the trouble after it. @throws LabError 'input/*' | 'engine/*' before anything is created */
@@ -134,7 +120,7 @@ export class Challenges {
   /** Replaces the lab by a new one with the same challenge. @throws LabError 'input/*' | 'engine/*' | 'lab/busy' */
   async again(lab: string, signal: AbortSignal): Promise<Started> {
     const { client, engine } = this.parts;
-    const record = this.#need(lab);
+    const record = this.#store.need(lab);
     if (isStarting(record)) throw notReady(record);
     const { recipe, recipeVersion, on, level, seed } = record;
     const request = { recipe, ...(recipeVersion && { recipeVersion }), ...(on && { on }) };
@@ -152,39 +138,69 @@ export class Challenges {
       await finished(backendOf(null, this.parts), runId, signal);
     }
     await this.leave(lab);
-    return this.start({ ...request, name: lab, level, seed });
+    return this.start({ ...request, name: lab, level, seed }).catch((cause: unknown) => {
+      const { code, message, ...rest } = toWireError(cause);
+      throw new LabError(code, `${message} The challenge had the level ${level} and the seed ${seed}.`, {
+        ...rest,
+        cause,
+      });
+    });
+  }
+
+  /**
+   * Waits until Quorate has seen the trouble, if it has not yet. A check must not pass only because nothing was noticed so far.
+   * @throws LabError as {@link check}
+   */
+  async notice(lab: string, signal: AbortSignal): Promise<void> {
+    const record = this.#store.needSetUp(lab);
+    const { setUp } = record;
+    if (setUp.noticeBy === undefined) return;
+    const isWanted = (known = this.#store.find(lab)) => known?.setUp?.noticeBy === setUp.noticeBy;
+    const found = await this.#inLab(record, signal, (subject, tested) => withWarning(subject, tested, setUp, isWanted));
+    if (found === null) await this.keepTyped(lab);
+    await this.#store.update(record, (known) => {
+      if (!isWanted(known)) return known;
+      // A learner can be quicker than the warning.
+      if (found === null && known.typed.length === 0) return { ...known, ...failure(withoutEffect()) };
+      return { ...known, setUp: { ...(found ?? setUp), noticeBy: undefined } };
+    });
   }
 
   /** @throws LabError 'input/*' if the lab has no challenge that is set up; 'engine/*' */
   async check(lab: string, signal: AbortSignal): Promise<ChallengeView> {
-    const record = this.#needSetUp(lab);
+    await this.notice(lab, signal);
+    const record = this.#store.needSetUp(lab);
     const goals = await this.#inLab(record, signal, (subject, tested) => check(subject, tested, record.setUp));
-    await this.#update(record, (known) => ({ ...known, goals, checks: known.checks + 1, checkedAt: Date.now() }));
+    await this.#store.update(record, (known) => ({ ...known, goals, checks: known.checks + 1, checkedAt: Date.now() }));
     if (goals.every(({ isMet }) => isMet === true)) await this.#end(lab, 'solved');
-    return viewOf(this.#need(lab));
+    return viewOf(this.#store.need(lab));
   }
 
   /** @throws LabError as {@link check} */
   async hint(lab: string, signal: AbortSignal): Promise<ChallengeView> {
-    const record = this.#needSetUp(lab);
+    if (this.#store.need(lab).hints > 0) await this.notice(lab, signal);
+    const record = this.#store.needSetUp(lab);
     const hints = Math.min(record.hints + 1, hintKinds.length);
     const isLast = hints === hintKinds.length && record.state === 'running';
-    const setUp = isLast ? await this.#withRepairsNow(record, signal) : record.setUp;
-    await this.#update(record, (known) => ({ ...known, hints, setUp }));
-    return viewOf(this.#need(lab));
+    const setUp = isLast
+      ? await this.#inLab(record, signal, (subject, tested) => withRepairsNow(subject, tested, record.setUp))
+      : null;
+    await this.#store.update(record, (known) => ({ ...known, hints, setUp: setUp ?? known.setUp }));
+    return viewOf(this.#store.need(lab));
   }
 
   /** @throws LabError as {@link check} */
-  async giveUp(lab: string): Promise<ChallengeView> {
-    this.#needSetUp(lab);
+  async giveUp(lab: string, signal: AbortSignal): Promise<ChallengeView> {
+    await this.notice(lab, signal);
+    this.#store.needSetUp(lab);
     await this.#end(lab, 'given-up');
-    return viewOf(this.#need(lab));
+    return viewOf(this.#store.need(lab));
   }
 
   /** Forgets the challenge of a lab, if it has one. One that still runs gets a result without its cause. */
   async leave(lab: string): Promise<void> {
     const { records, results } = this.parts;
-    const record = this.#find(lab);
+    const record = this.#store.find(lab);
     if (record === undefined) return;
     if (record.state === 'running') await results.keep('challenge', resultOf(record, 'left'), { typed: record.typed });
     await records.remove(lab);
@@ -202,7 +218,7 @@ export class Challenges {
 
   async #keepTyped(lab: string): Promise<void> {
     const { engine, history } = this.parts;
-    const record = this.#find(lab);
+    const record = this.#store.find(lab);
     if (record?.state !== 'running') return;
     const [typed, { entries }] = await Promise.all([typedSince(engine, lab, record.at), history.read(lab)]);
     const changes = entries.filter(({ startedAt }) => startedAt >= record.at);
@@ -210,7 +226,7 @@ export class Challenges {
       ...typed.map((one) => ({ ...one, text: keptCommand(one.text) })),
       ...changes.map(({ startedAt, title }) => ({ at: startedAt, node: null, text: title })),
     ];
-    await this.#update(record, (known) => withTyped(known, more));
+    await this.#store.update(record, (known) => withTyped(known, more));
   }
 
   /** Ends what is being set up. */
@@ -221,8 +237,8 @@ export class Challenges {
 
   async #setUp(subject: Subject, { lab, runId }: Started, tasks: readonly Task[]): Promise<void> {
     const { signal } = this.#closing;
-    const record = this.#need(lab);
-    const change = (to: Partial<ChallengeRecord>) => this.#update(record, (known) => ({ ...known, ...to }));
+    const record = this.#store.need(lab);
+    const change = (to: Partial<ChallengeRecord>) => this.#store.update(record, (known) => ({ ...known, ...to }));
     const backend = backendOf(subject.file, this.parts);
     // The run tells why a deploy has failed, and what can be done then.
     const isDeployed = await finished(backend, runId, signal).then(
@@ -234,34 +250,20 @@ export class Challenges {
       await change({ state: 'staging' });
       const setUp = await this.#inLab(record, signal, (_, tested) => stage(subject.tested, tested, tasks));
       await change({ state: 'running', at: Date.now(), setUp, goals: goalsOf(setUp.before) });
+      if (setUp.noticeBy !== undefined) await this.parts.noticeLater(lab);
     } catch (error) {
-      const { message, detail, fix } = toWireError(error);
-      await change({ state: 'failed', error: [message, detail?.trim(), fix].filter(Boolean).join('\n') });
+      await change(failure(error));
     }
-  }
-
-  /** The learner may have changed the lab since the start, e.g. who leads. */
-  #withRepairsNow(record: Playable, signal: AbortSignal): Promise<SetUp> {
-    return this.#inLab(record, signal, async (subject, lab) => {
-      const { recipe } = await User.of(lab);
-      const troubles = record.setUp.troubles.map((staged) => {
-        const trouble = subject.troubles.find(({ name }) => name === staged.cause.name);
-        const warnings = trouble === undefined ? [] : warningsAbout(lab.view, trouble, staged.about);
-        const repair = warnings.length === 0 ? [] : repairOf(lab.view, warnings, staged.mend, recipe.actions);
-        return { ...staged, repair: repair.length === 0 ? staged.cause.repair : repair };
-      });
-      return { ...record.setUp, troubles };
-    });
   }
 
   async #end(lab: string, state: 'solved' | 'given-up'): Promise<void> {
     await this.keepTyped(lab);
-    const record = this.#need(lab);
+    const record = this.#store.need(lab);
     if (record.state !== 'running') return;
     const ended = { ...record, state, endedAt: Date.now() };
     // The result comes first: a challenge that still runs after a kill can end again.
     await this.parts.results.keep('challenge', resultOf(ended, state), { typed: ended.typed });
-    await this.#update(record, () => ended);
+    await this.#store.update(record, () => ended);
   }
 
   async #inLab<T>(
@@ -279,38 +281,9 @@ export class Challenges {
       lab.close();
     }
   }
-
-  /** Leaves a later challenge in a lab of the same name alone. */
-  #update({ lab, process }: ChallengeRecord, change: (known: ChallengeRecord) => ChallengeRecord): Promise<void> {
-    return this.parts.records.update(lab, (known) => (known.process.at === process.at ? change(known) : known));
-  }
-
-  #find(lab: string): ChallengeRecord | undefined {
-    return this.parts.records.list().find((one) => one.lab === lab);
-  }
-
-  #need(lab: string): ChallengeRecord {
-    const record = this.#find(lab);
-    if (record !== undefined) return record;
-    const others = this.parts.records.list().map((one) => one.lab);
-    const fix =
-      others.length === 0
-        ? 'Start one on Home or with `quorate challenge RECIPE`.'
-        : `Labs with one: ${others.join(', ')}.`;
-    throw new LabError('input/unknown', `There is no challenge in "${lab}".`, { field: 'lab', fix });
-  }
-
-  #needSetUp(lab: string): Playable {
-    const record = this.#need(lab);
-    if (record.setUp === null) throw notReady(record);
-    return { ...record, setUp: record.setUp };
-  }
 }
 
-const notReady = (record: ChallengeRecord): LabError =>
-  isStarting(record)
-    ? new LabError('lab/busy', `The challenge in ${record.lab} is still being set up.`, { fix: 'Wait for its report.' })
-    : new LabError('input/invalid', `The challenge in ${record.lab} could not be set up.`, {
-        field: 'lab',
-        fix: `Start it again in its pane or with \`quorate challenge --again ${record.lab}\`.`,
-      });
+function failure(error: unknown): Pick<ChallengeRecord, 'state' | 'error' | 'setUp'> {
+  const { message, detail, fix } = toWireError(error);
+  return { state: 'failed', error: [message, detail?.trim(), fix].filter(Boolean).join('\n'), setUp: null };
+}

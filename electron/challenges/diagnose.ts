@@ -8,7 +8,7 @@ import { commandOf, type Remedy } from '../../shared/verdict/remedy.ts';
 import { repairsOf } from '../../shared/verdict/repairs.ts';
 import type { Move, Trouble } from '../recipes/troubles/trouble.ts';
 import type { Cast } from '../trials/recipe-test/troubles/cast.ts';
-import { warningsSaying } from '../trials/recipe-test/troubles/judge-warnings.ts';
+import { isSaid, warningsSaying } from '../trials/recipe-test/troubles/judge-warnings.ts';
 import type { StagedTrouble, Standing } from './record.ts';
 import { whyWeaker } from './standing.ts';
 
@@ -22,20 +22,39 @@ export const warningsAbout = (view: LabView, { says }: Trouble, about: readonly 
         ({ code }) => code !== 'database/even-voters' && code !== 'database/one-domain',
       );
 
-/** The hints about a trouble whose warning the lab shows. */
-export function diagnose(view: LabView, trouble: Trouble, cast: Cast, actions: Actions): StagedTrouble {
+/** What is known of a trouble that was just staged, before any warning. */
+export function unnoticed(view: LabView, trouble: Trouble, cast: Cast, actions: Actions): StagedTrouble {
+  const { name, title, challenge } = trouble;
   const about = nodesOf(trouble, cast);
-  const warnings = warningsAbout(view, trouble, about);
-  const { message = '', quote } = clearest(warnings) ?? {};
   const mend = (trouble.mend ?? []).flatMap((move) => commandsOf(view, move, cast, actions));
-  const repair = repairOf(view, warnings, mend, actions);
-  const log = quote?.log === undefined ? '' : ` Read the log ${quote.log.file} of ${quote.node}.`;
   const nodes = about.length === 0 ? 'Write as a client does, and read the error.' : `Look at ${listed(about)}.`;
   return {
-    cause: { name: trouble.name, title: trouble.title, warning: message, repair },
+    cause: { name, title, warning: '', repair: mend },
     about,
     mend,
-    where: withValues(trouble.challenge?.look ?? `${nodes}${log}`, cast.values),
+    where: withValues(challenge?.look ?? nodes, cast.values),
+    line: 'The lab was changed before Quorate saw a sign of this trouble.',
+    repair: mend,
+  };
+}
+
+/** Adds the hints that come from the warning of a trouble. Null while the lab shows none, or no repair. */
+export function diagnose(
+  view: LabView,
+  trouble: Trouble,
+  known: StagedTrouble,
+  actions: Actions,
+): StagedTrouble | null {
+  if (trouble.says === null || !isSaid(view, trouble.says, known.about)) return null;
+  const warnings = warningsAbout(view, trouble, known.about);
+  const repair = repairOf(view, warnings, known.mend, actions);
+  if (repair.length === 0) return null;
+  const { message = '', quote } = clearest(warnings) ?? {};
+  const log = quote?.log === undefined ? '' : ` Read the log ${quote.log.file} of ${quote.node}.`;
+  return {
+    ...known,
+    cause: { ...known.cause, warning: message, repair },
+    where: trouble.challenge?.look == null ? `${known.where}${log}` : known.where,
     line: lineOf(warnings),
     repair,
   };
@@ -52,7 +71,7 @@ function lineOf(warnings: readonly Warning[]): string {
 }
 
 /** The nodes that the warning of a trouble names. */
-export const nodesOf = ({ says }: Trouble, cast: Cast): readonly string[] =>
+const nodesOf = ({ says }: Trouble, cast: Cast): readonly string[] =>
   says?.about === undefined ? [] : cast.nodes(says.about);
 
 /** The commands that repair what these warnings are about. @param mend see `StagedTrouble.mend` */

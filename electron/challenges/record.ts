@@ -36,6 +36,8 @@ const setUp = v.object({
   before: standing,
   /** In the order of their repairs. */
   troubles: list(staged),
+  /** Set until Quorate has seen the warning of the first of them, which the later hints come from: when it gives up. */
+  noticeBy: v.optional(v.number()),
 });
 export type SetUp = v.InferOutput<typeof setUp>;
 

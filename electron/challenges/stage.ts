@@ -5,12 +5,11 @@ import type { Trouble } from '../recipes/troubles/trouble.ts';
 import type { TestedLab } from '../trials/recipe-test/lab/tested-lab.ts';
 import type { Tested } from '../trials/recipe-test/tested.ts';
 import { Cast } from '../trials/recipe-test/troubles/cast.ts';
-import { isSaid } from '../trials/recipe-test/troubles/judge-warnings.ts';
 import { Moves } from '../trials/recipe-test/troubles/moves.ts';
 import { User } from '../trials/recipe-test/troubles/user.ts';
 import { CanaryClient } from '../trials/recipe-test/writing/canary-client.ts';
 import type { Task } from './choose.ts';
-import { diagnose, nodesOf, reportOf } from './diagnose.ts';
+import { diagnose, reportOf, unnoticed } from './diagnose.ts';
 import type { SetUp, StagedTrouble } from './record.ts';
 import { standingOf } from './standing.ts';
 
@@ -23,8 +22,8 @@ const limits = {
 } as const;
 
 /**
- * Writes data to a new lab, and stages the first task that does harm. It waits until Quorate sees each trouble: the hints come from its
- * warning, and a check must not pass because nothing was noticed yet.
+ * Writes data to a new lab, and stages the first task that does harm. A warning can take half a minute, so it is only awaited if the report
+ * or the next trouble depends on it. Otherwise the result has `noticeBy`.
  * @throws LabError 'step/timeout' | 'command/*' | 'cancelled'
  */
 export async function stage(tested: Tested, lab: TestedLab, tasks: readonly Task[]): Promise<SetUp> {
@@ -38,7 +37,7 @@ export async function stage(tested: Tested, lab: TestedLab, tasks: readonly Task
     const cast = new Cast(lab.view, client.roles);
     const troubles: StagedTrouble[] = [];
     for (const trouble of task) {
-      const staged = await stageOne(client, user, cast, trouble);
+      const staged = await stageOne(client, user, cast, trouble, trouble !== task.at(-1) || !isCertain(trouble));
       if (staged === null) break;
       troubles.unshift(staged);
     }
@@ -51,14 +50,19 @@ export async function stage(tested: Tested, lab: TestedLab, tasks: readonly Task
         rows,
         before,
         troubles,
+        ...(isCertain(last) && { noticeBy: Date.now() + noticeLimit(client) }),
       };
     }
     if (whyUnhealthy(lab.view) !== null) break;
   }
-  throw new LabError('step/timeout', 'The trouble has not had the effect that its recipe describes.', {
+  throw withoutEffect();
+}
+
+/** The error for a trouble whose warning does not come. */
+export const withoutEffect = (): LabError =>
+  new LabError('step/timeout', 'The trouble has not had the effect that its recipe describes.', {
     fix: 'Try another seed. The test of the recipe says what is wrong with a trouble.',
   });
-}
 
 /** One write from each node, which all copies have. @returns their numbers */
 async function writeData(client: CanaryClient): Promise<readonly number[]> {
@@ -78,22 +82,27 @@ async function writeData(client: CanaryClient): Promise<readonly number[]> {
   return rows;
 }
 
-/** Null if it has no effect here, or no repair is known. */
+/** Whether its report is true without a look at the lab. */
+const isCertain = ({ challenge, mayHeal }: Trouble): boolean => challenge?.report != null && mayHeal !== true;
+
+const noticeLimit = ({ lab, failover }: CanaryClient): number => failover + limits.notice * lab.factor;
+
+/** Null if it has no effect here, or no repair is known. @param waits for its warning */
 async function stageOne(
-  { lab, failover }: CanaryClient,
+  client: CanaryClient,
   user: User,
   cast: Cast,
   trouble: Trouble,
+  waits: boolean,
 ): Promise<StagedTrouble | null> {
+  const { lab } = client;
   const { says, mayHeal, stage: moves } = trouble;
   if (says === null || !(await new Moves(user, cast, () => undefined).make(moves))) return null;
+  const known = unnoticed(lab.view, trouble, cast, user.recipe.actions);
+  if (!waits) return known;
   const began = Date.now();
-  const staged = (): StagedTrouble | null => {
-    if (!isSaid(lab.view, says, nodesOf(trouble, cast))) return null;
-    const found = diagnose(lab.view, trouble, cast, user.recipe.actions);
-    return found.repair.length > 0 ? found : null;
-  };
+  const staged = () => diagnose(lab.view, trouble, known, user.recipe.actions);
   const hasHealed = () => mayHeal === true && lab.verdict.healthy && Date.now() - began > limits.harmless * lab.factor;
-  await lab.until(failover + limits.notice * lab.factor, () => staged() !== null || hasHealed());
+  await lab.until(noticeLimit(client), () => staged() !== null || hasHealed());
   return staged();
 }

@@ -1,5 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
-import { withLinks, withPartition } from '../../shared/links/change.ts';
+import { withLinks, withoutEnds, withPartition } from '../../shared/links/change.ts';
 import { planPartition, wordsOf } from '../../shared/links/partition.ts';
 import type { LabView, Millis } from '../../shared/model/lab.ts';
 import type { LabLink, LinkInput, LinksChanged, LinksPreview } from '../../shared/model/link.ts';
@@ -50,6 +50,10 @@ export const partitionLab = async (
 /** Ends all faults of links. Nodes that are stopped or disconnected stay so. @throws LabError 'input/unknown' | 'engine/*' */
 export const healLinks = async (deps: LinkDeps, lab: string, options?: LinkOptions): Promise<LinksChanged> =>
   apply(deps, lab, await planHealing(deps, lab), options);
+
+/** Takes the end from all timed faults. @throws as {@link healLinks} */
+export const keepLinks = (deps: LinkDeps, lab: string, options?: LinkOptions): Promise<LinksChanged> =>
+  apply(deps, lab, { title: 'Keep the timed faults: their end would lose data', editAt: () => withoutEnds }, options);
 
 /** What one of these would do. Changes nothing. @throws LabError as they would */
 export async function previewLinks(deps: LinkDeps, input: CallInput<'links.preview'>): Promise<LinksPreview> {

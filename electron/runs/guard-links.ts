@@ -13,17 +13,20 @@ import { copiesOf, guardNow, type GuardDeps } from './guard-now.ts';
 const tooBad = { loss: 20, roundTrip: 500 } as const;
 
 /**
- * The guard in front of a change of links. A fault that ends by itself cannot be refused then, so its end is judged when it is set.
+ * The guard in front of a change of links. The end of a timed fault is judged when it is set.
+ * @returns whether such an end has to be judged again when it comes (`guard-timed-links.ts`)
  * @throws LabError 'input/invalid' if a manager would get a node back that it promotes with its old data
  */
-export async function guardLinks(deps: GuardDeps, lab: string, edit: LinkEdit, howToForce: string): Promise<void> {
+export async function guardLinks(deps: GuardDeps, lab: string, edit: LinkEdit, howToForce: string): Promise<boolean> {
   const found = await deps.labs.find(lab);
   const before = linksFound(found);
   const after = edit(before);
-  if (before.length === 0 && after.every(({ until }) => until === undefined)) return;
+  const isTimed = after.some(({ until }) => until !== undefined);
+  if (before.length === 0 && !isTimed) return false;
   const copies = await copiesOf(deps, lab, found);
-  if (copies?.takesOver === undefined) return;
+  if (copies?.takesOver === undefined) return false;
   await guardNow(deps, { lab, found, copies }, howToForce, (view) => reunions(view, before, after));
+  return isTimed;
 }
 
 /** The nodes that a manager gets back when these faults replace those before, or when they end by themselves. */

@@ -217,8 +217,8 @@ export class Runs extends LiveRuns {
   }
 
   /** See {@link guardLinks}. */
-  async guardLinks(lab: string, edit: LinkEdit, howToForce: string): Promise<void> {
-    await guardLinks(await this.depsOf(lab), lab, edit, howToForce);
+  async guardLinks(lab: string, edit: LinkEdit, howToForce: string): Promise<boolean> {
+    return guardLinks(await this.depsOf(lab), lab, edit, howToForce);
   }
 
   /** For a change without a run. @throws LabError 'lab/busy' while a trial of any process would take it for the effect of its faults */

@@ -58,7 +58,7 @@ function staleParts() {
     {
       name: 'backend',
       sources: below('electron', 'shared'),
-      outputs: below('dist/serve.js', 'dist/cli.js', 'dist/cli.cjs', 'dist/vm-owner.js'),
+      outputs: below('dist/serve.js', 'dist/cli.js', 'dist/cli.cjs', 'dist/vm-owner.js', 'dist/job.js'),
       work: bundleBackend,
     },
     {

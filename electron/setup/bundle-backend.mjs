@@ -48,6 +48,7 @@ export async function bundleBackend() {
       ...asModule,
       entryPoints: {
         serve: 'electron/serve.ts',
+        job: 'electron/job.ts',
         prepare: 'electron/prepare.ts',
         backend: 'electron/shell/backend.ts',
       },

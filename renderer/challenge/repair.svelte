@@ -24,6 +24,8 @@
       {#if node !== undefined}<p class="dim t12">{words.challenge.onNode(node)}</p>{/if}
       <TypedCommand lines={[command]} />
     </li>
+  {:else}
+    <li class="sub">{words.challenge.noRepair}</li>
   {/each}
 </ol>
 

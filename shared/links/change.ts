@@ -38,6 +38,9 @@ export function withPartition(before: readonly LabLink[], cuts: readonly LabLink
   );
 }
 
+/** The faults if those with an end last, too. */
+export const withoutEnds = (before: readonly LabLink[]): LabLink[] => before.map(({ until: _end, ...link }) => link);
+
 /** In a fixed order, and with their keys in a fixed order, so that equal lists have equal JSON. */
 export const sortedLinks = (links: readonly LabLink[]): LabLink[] =>
   links

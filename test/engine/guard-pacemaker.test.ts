@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { LabView, MemberView } from '../../shared/model/lab.ts';
 import { inSync } from '../../shared/verdict/activity.ts';
@@ -102,6 +103,24 @@ it('ends no partition after which a kept constraint would promote old rows', asy
   await lab.do('heal');
   await lab.healthy();
   expect(await rows()).toContain('apart');
+});
+
+it('keeps a timed partition for a constraint that was added meanwhile', async () => {
+  await backupsInSync();
+  const { active: old, backup, address } = await northbound();
+  await lab.do('partition', old, '--for', '60s');
+  const end = Date.now() + 60_000;
+  await lab.on(
+    backup,
+    `timeout 50 sh -c 'until ovn-nbctl --db=${address} -t 5 --may-exist ls-add timed; do sleep 0.5; done'`,
+  );
+  await lab.on(backup, `pcs constraint location add timed ovndb_servers-master ${old} INFINITY`);
+  await setTimeout(end + 3000 - Date.now());
+  await lab.refuses(`would promote ${old} at once`, 'heal');
+  await lab.on(backup, 'pcs constraint delete timed');
+  await lab.do('heal');
+  await lab.healthy();
+  expect(await lab.on(old, `ovn-nbctl --db=${address} ls-list`)).toContain('timed');
 });
 
 it('starts no whole lab in which it would', async () => {

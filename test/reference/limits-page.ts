@@ -31,6 +31,8 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'They wait up to 10 s for all checks, and longer in a large lab. If some have not ended, the headline is "Checking…".',
     'status scripts':
       'That of a working server runs every 2 s. After a change, it runs up to five times a second at first, and once a second for 15 s. So a new leader can show a second late, and a stopped server 2 s.',
+    'firewalls in nodes':
+      "In OVN's Raft, and in recipe folders with `net-admin`, each follower sends a SYN to the other followers' port for elections every 5 s. A rule that answers with a TCP reset looks like a closed port, and is not reported.",
     'slow links':
       "For OVSDB, a candidate is taken to wait its election timer and 500 ms. dqlite does not report its timer. Quorate's test write is small, so at a few kbit/s it succeeds while `ovn-nbctl`, which first loads the database, times out.",
     quotes:
@@ -55,14 +57,15 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'a server without a disk':
       'Once it is down, only the `onDisk` of its recipe folder can tell that it would start empty. Without that key, `finish` does not start a primary that others still follow. Your own `start` does, as a reboot would. Trials, `stop` and `restart` find it by a write.',
     "Pacemaker's constraints":
-      'A fault with `--for` ends without Quorate, so it is judged when it begins. A constraint that you add meanwhile acts at that end.',
+      'A fault with `--for` is judged when it begins, and by a background process during its last 20 s. If its end would lose data, it stays until `heal`. A constraint that you add just as a node returns acts as in production.',
     'unlogged tables':
       'They do not count after a crash, since PostgreSQL empties them anyway. A second primary that is stopped or paused is searched by its files. If it has a tablespace, or is a paused virtual machine, `rejoin` needs it running, or `force`.',
     'equal copies':
       'In trials and recipe folders, a copy with the same digest as the primary can be erased, also if both sides of a split have made the same change.',
-    'recipe folders': 'The guard cannot stop writes. The steps of the recipe have to, which `recipe test` checks.',
+    'recipe folders':
+      "In a hand-over, the steps of the recipe have to stop the writes, which `recipe test` checks. Without `holdWrites`, an old primary only follows if its data equals the new primary's, so that no client is known to write. A client's first write in the moment after that comparison is still erased.",
     trials:
-      'In a recipe folder whose steps do not stop the writes first, one that reaches an old primary between the check and its rejoin is erased without a question. Under a manager, what you write in the last moment before a fault, or to a primary that is cut off, is lost as in production.',
+      'Under a manager, what you write in the last moment before a fault, or to a primary that is cut off, is lost as in production.',
   },
   Trials: {
     '`--limit`': `From ${drillLimit.min} to ${drillLimit.max} s.`,

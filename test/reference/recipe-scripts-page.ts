@@ -6,7 +6,7 @@ import { folderLimits, type ReviewedPrivilege } from '../../shared/model/recipe-
 import { code, page, size, table } from './markdown.ts';
 
 const scripts: Readonly<Record<ScriptKind, string>> = {
-  node: "services, `status`, `kill`, `unreplicated`, `empty`, `install`, the canary's `digest`",
+  node: "services, `status`, `kill`, `holdWrites`, `releaseWrites`, `unreplicated`, `empty`, `install`, the canary's `digest`",
   file: 'the scripts of `data`, and `lastWrite`',
   step: 'steps, `run` of a test',
   move: 'the moves of a trouble',

@@ -92,6 +92,7 @@ test('the app contains the bundles, the page and the files of the node images, b
       'package.json',
       'dist/main.js',
       'dist/backend.js',
+      'dist/job.js',
       'dist/vm-owner.js',
       'dist/preload.cjs',
       'dist/packages/xterm.cjs',
@@ -114,6 +115,7 @@ test('the package has a `quorate` command that needs nothing else, and the same 
   expect((await readdir(join(cli, 'dist'))).toSorted()).toEqual([
     'cli.cjs',
     'cli.js',
+    'job.js',
     'main.js',
     'packages',
     'renderer',

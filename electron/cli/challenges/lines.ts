@@ -28,13 +28,18 @@ export const hintLines = ({ kind, lines }: Hint): string[] => [
 export function endingLines({ ending, state }: ChallengeView): string[] {
   if (ending === null) return [];
   const typed = table(ending.typed.map(({ node, text }) => [node ?? 'quorate', text]));
+  const commands = ending.causes.flatMap((one) => one.repair);
   // The last hint has the repair then.
   const repair =
-    state === 'given-up' ? [] : ['', `${words.repair}:`, ...indented(ending.causes.flatMap((one) => one.repair))];
+    state === 'given-up'
+      ? []
+      : ['', `${words.repair}:`, ...indented(commands.length === 0 ? [words.noRepair] : commands)];
   return [
     '',
     `${words.cause}:`,
-    ...indented(ending.causes.flatMap(({ title, warning }) => [`${title}.`, `  ${warning}`])),
+    ...indented(
+      ending.causes.flatMap(({ title, warning }) => [`${title}.`, ...(warning === '' ? [] : [`  ${warning}`])]),
+    ),
     ...repair,
     '',
     `${words.typed}:`,

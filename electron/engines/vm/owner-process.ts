@@ -5,9 +5,10 @@ import { setTimeout } from 'node:timers/promises';
 import { LabError } from '../../../shared/errors.ts';
 import { packageRoot } from '../../package-root.ts';
 import { accepts } from '../../lib/accepts.ts';
+import { lastingCommand } from '../../lib/lasting-command.ts';
 import { DockerApi } from '../docker/api.ts';
 import { kitFolder, socketName, type VmFolders } from './folders.ts';
-import { isOutdated, ownerCommand, readVersion, type OwnerVersion } from './owner-program.ts';
+import { isOutdated, readVersion, type OwnerVersion } from './owner-program.ts';
 
 /** Milliseconds until the owner must accept connections. Reconnecting to running machines comes first. */
 const startTimeout = 30_000;
@@ -30,7 +31,7 @@ export async function ensureOwner(folders: VmFolders): Promise<string> {
   const at = (name: string) => join(folders.state, name);
   const log = await open(at('owner.log'), 'w', 0o600);
   const command = [
-    ...ownerCommand(program, process.env),
+    ...lastingCommand(program, process.env),
     folders.state,
     folders.cache,
     String(version.builtAt),

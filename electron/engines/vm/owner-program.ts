@@ -20,14 +20,3 @@ export async function readVersion(program: string, kit: string): Promise<OwnerVe
 /** The time only orders different builds, so that two versions of Quorate do not replace each other's owner in turn. */
 export const isOutdated = (running: OwnerVersion, own: OwnerVersion): boolean =>
   running.build !== own.build && running.builtAt < own.builtAt;
-
-/**
- * The command that runs the program with this Node or Electron. The files of an AppImage go away with the process that has mounted it, so there
- * the owner gets a mount of its own. `--no-sandbox` keeps AppRun from adding that option, and takes the place of the program in `process.argv`.
- */
-export function ownerCommand(program: string, env: Readonly<Record<string, string | undefined>>): readonly string[] {
-  const { APPIMAGE: file, APPDIR: mount } = env;
-  if (file === undefined || mount === undefined || !program.startsWith(`${mount}/`)) return [process.execPath, program];
-  const start = `import(process.env.APPDIR + ${JSON.stringify(program.slice(mount.length))})`;
-  return [file, '--eval', start, '--', '--no-sandbox'];
-}

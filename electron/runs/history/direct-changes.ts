@@ -6,7 +6,14 @@ import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { actOnLab, actOnNode, type NodeActionDeps } from '../../engines/node-actions.ts';
 import type { Engines } from '../../engines/engine.ts';
 import type { LinkEdit } from '../../engines/links.ts';
-import { healLinks, partitionLab, setLinks, type LinkDeps, type LinkOptions } from '../../links/change-links.ts';
+import {
+  healLinks,
+  keepLinks,
+  partitionLab,
+  setLinks,
+  type LinkDeps,
+  type LinkOptions,
+} from '../../links/change-links.ts';
 import type { History } from './history.ts';
 import { DirectEntry } from './direct-entry.ts';
 import { listed, plural } from '../../../shared/text/sentences.ts';
@@ -16,7 +23,9 @@ import { healDisks } from '../disks/heal-disks.ts';
 /** What can refuse a change of links. Each throws LabError. */
 interface LinkChecks {
   refuseDuringTrial(lab: string): Promise<void>;
-  guardLinks(lab: string, edit: LinkEdit, howToForce: string): Promise<void>;
+  guardLinks(lab: string, edit: LinkEdit, howToForce: string): Promise<boolean>;
+  /** Begins to guard the end of timed faults, also for when this process has ended. */
+  guardEnd(lab: string): Promise<void>;
 }
 
 /** The changes of a lab that need no plan, each with its entry in the history. One that is refused or changes nothing has none. */
@@ -69,21 +78,38 @@ export class DirectChanges {
     return disks.length === 0 ? changed : { ...changed, disks };
   }
 
+  /** See {@link keepLinks}. */
+  keepLinks(lab: string, signal: AbortSignal): Promise<LinksChanged> {
+    return this.#withEntry(lab, { signal }, (deps, options) => keepLinks(deps, lab, options));
+  }
+
   async #changeLinks(
     { lab, force }: CallInput<'links.heal'>,
     forced: string,
     signal: AbortSignal,
     work: (deps: LinkDeps, options: LinkOptions) => Promise<LinksChanged>,
   ): Promise<LinksChanged> {
-    const { labs, images } = this.deps;
-    await this.checks?.refuseDuringTrial(lab);
+    const { checks } = this;
+    await checks?.refuseDuringTrial(lab);
+    let isTimed = false;
     const check = async (edit: LinkEdit) => {
-      if (force !== true) await this.checks?.guardLinks(lab, edit, `${forced} in a shell`);
+      isTimed = force !== true && (await checks?.guardLinks(lab, edit, `${forced} in a shell`)) === true;
     };
+    const changed = await this.#withEntry(lab, { signal, check }, work);
+    if (isTimed) await checks?.guardEnd(lab);
+    return changed;
+  }
+
+  async #withEntry(
+    lab: string,
+    options: LinkOptions,
+    work: (deps: LinkDeps, options: LinkOptions) => Promise<LinksChanged>,
+  ): Promise<LinksChanged> {
+    const { labs, images } = this.deps;
     const deps = { engine: await this.deps.engine.of(lab), labs, images };
     const entry = new DirectEntry('', (next) => this.history.keep(lab, next));
     const onCommand = (line: string, done: Promise<unknown>) => entry.add([line], done);
-    return entry.until(work(deps, { signal, onCommand, check, onTitle: (title) => entry.rename(title) }));
+    return entry.until(work(deps, { ...options, onCommand, onTitle: (title) => entry.rename(title) }));
   }
 
   async #act(lab: string, title: string, work: (deps: NodeActionDeps) => Promise<void>): Promise<void> {

@@ -23,6 +23,7 @@ import { FileStore } from '../../../electron/walkthroughs/storage/file-store.ts'
 import { ProgressStore } from '../../../electron/walkthroughs/storage/progress-store.ts';
 import { WalkthroughFiles } from '../../../electron/walkthroughs/storage/walkthrough-files.ts';
 import { Walkthroughs } from '../../../electron/walkthroughs/walkthroughs.ts';
+import { DirectChanges } from '../../../electron/runs/history/direct-changes.ts';
 
 const memberFile = '/member';
 const silent = { source: '', observedAt: null, answers: false };
@@ -95,7 +96,8 @@ export class ToyLab {
         captures,
         writings: { discard: () => undefined },
       } as unknown as HandlerParts;
-      return createHandlers({ ...parts, history: { keep: () => undefined, watch: () => () => undefined } });
+      const actions = new DirectChanges(parts, { keep: () => undefined });
+      return createHandlers({ ...parts, actions, history: { watch: () => () => undefined } });
     };
     let handlers = serve((this.walkthroughs = open()));
     this.restart = async () => {
