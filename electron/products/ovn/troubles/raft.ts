@@ -31,7 +31,7 @@ function fileTroubles(layout: OvnLayout): readonly Trouble[] {
       name: 'file-damaged',
       title: 'The database file of a follower is damaged',
       stage: [{ on: 'follower', run: `${stop}\nprintf damaged | dd of=${file} conv=notrunc\n${start} || :` }],
-      says: { about: 'follower', texts: ['Remove'], quote: 'ovnnb_db.db' },
+      says: { about: 'follower', texts: ['Replace'], quote: 'ovnnb_db.db' },
       expect: 0,
     },
     {

@@ -65,6 +65,12 @@ test('a lost connection only counts if it lasts, and while the databases work', 
   expect(after(60, lost, { databases: { nb: down, sb: down } }).warnings).toEqual([]);
 });
 
+test('a standby without the Northbound can get the lock when its holder or the leader is lost', () => {
+  const { predictions } = after(60, [standby, active, { ...standby, reaches: { nb: [], sb: all } }]);
+  expect(predictions.map(({ without }) => without)).toEqual([['node-2'], ['node-1']]);
+  expect(after(60, [standby, active, running('standby', false)]).predictions).toEqual([]);
+});
+
 test('standbys do not count if none of them gets the lock', () => {
   const held = [{ state: 'frozen' } as const, standby, standby];
   expect(after(10, held).part.nodes).toEqual(['node-2', 'node-3']);

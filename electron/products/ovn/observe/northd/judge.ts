@@ -93,7 +93,8 @@ export function judgeNorthd(picture: NorthdPicture, isDue: IsDue): NorthdJudgeme
       ...(why === '' ? {} : { why }),
       ...(isOpen && nodes.length < Math.min(2, meant) ? { asking: true } : {}),
     },
-    predictions: isOpen || nodes.length < 2 ? [] : predictionsOf(working, databases),
+    predictions:
+      isOpen || nodes.length < 2 ? [] : [...predictionsOf(working, databases), ...lockRisks(picture, faulty)],
     faulty,
     waiting: isBlocked && faulty.every(({ fault }) => fault.is !== 'stuck') ? standbys.map(({ node }) => node) : [],
   };
@@ -160,4 +161,19 @@ function predictionsOf(working: readonly NorthdFacts[], databases: NorthdPicture
       node !== lost && ids.every((id) => reaches[id]?.some((server) => server !== lost) !== false);
     return working.some(knowsOther) ? [] : [{ without: [lost], fails: `ovn-northd only has the address of ${lost}` }];
   });
+}
+
+/** A standby without the Northbound still asks for the lock. That is given out anew after the loss of its holder, or of the Southbound's leader. */
+function lockRisks({ instances, databases }: NorthdPicture, faulty: readonly FaultyNorthd[]): readonly Prediction[] {
+  const inRole = (role: NorthdStatus['role']) =>
+    instances.flatMap(({ node, state }) =>
+      typeof state === 'object' && state?.role === role && state.connected.sb ? node : [],
+    );
+  const losses = new Set([inRole('active'), quorumOf(databases.sb).leader ?? []].flat());
+  return faulty
+    .filter(({ node, fault }) => 'from' in fault && fault.from === 'nb' && inRole('standby').includes(node))
+    .flatMap(({ node }) => {
+      const fails = `ovn-northd on ${node} could become the active one, but does not reach ${databases.nb.short}`;
+      return [...losses].filter((lost) => lost !== node).map((lost) => ({ without: [lost], fails }));
+    });
 }
