@@ -5,6 +5,7 @@
   import Button from '../parts/button.svelte';
   import Icon from '../parts/icon.svelte';
   import Mark from '../parts/mark.svelte';
+  import Unbroken from '../parts/unbroken.svelte';
   import CommandOutcome from './command-outcome.svelte';
   import { getWalkthrough } from './context.ts';
 
@@ -30,7 +31,7 @@
     {:else if progress === 'running'}<Mark kind="run" name={text.running} />
     {:else if progress === 'done'}<Mark kind={command.fails ? 'stopped' : 'ok'} />
     {:else}<Mark kind="danger" name={text.commandFailed} />{/if}
-    <b class="grow">{title}</b>
+    <b class="grow"><Unbroken text={title} /></b>
     <Button
       small
       busy={progress === 'running'}

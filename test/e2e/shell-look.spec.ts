@@ -30,6 +30,8 @@ for (const { name, scene, hash, act, says } of screens) {
   test(`axe finds no serious problem on ${name}`, async ({ page, door }) => {
     await page.emulateMedia({ reducedMotion: 'reduce' });
     await page.goto((await door(scene)).url);
+    // A lab of another test can make the browser load the page again, and keys before that would be lost.
+    await expect(page.getByText('Skip to main content')).toBeAttached();
     if (hash !== undefined) await page.evaluate((to) => (location.hash = to), hash);
     await act?.(page);
     await expect(page.locator('body')).toContainText(says);
