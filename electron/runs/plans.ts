@@ -19,7 +19,7 @@ import {
 } from './recovery/follow-up-states.ts';
 import { readAction } from './read-action.ts';
 import { imageForNewNode, imagesOf, imageStep, keptImage } from './node-images.ts';
-import { isPossible, planAction } from './possible-action.ts';
+import { isOffered, planAction } from './possible-action.ts';
 import { takeInventory } from './lab-inventory.ts';
 import type { RunPlan } from './run-plan.ts';
 import { imageTags, networkRoles, emptyLab, readLab, type LabWithRecipe } from './read-lab.ts';
@@ -243,9 +243,9 @@ export class Plans {
   /** Ids of the actions that can be started now on a node, or without a node for the whole lab. */
   async possibleActions(lab: string, node: string | null): Promise<readonly string[]> {
     const present = await this.actionRequest(lab);
-    const on = node === null ? 'lab' : 'node';
-    const actions = present.recipe.actions.filter(({ info }) => info.on === on);
-    return actions.filter((action) => isPossible(action, { ...present, node })).map(({ info }) => info.id);
+    return present.recipe.actions
+      .filter((action) => isOffered(action, { ...present, node }))
+      .map(({ info }) => info.id);
   }
 
   /** Checks an action before the nodes are asked, which can take long if one does not respond. @throws LabError 'input/*' */

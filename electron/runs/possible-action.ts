@@ -6,6 +6,7 @@ import type { ActionRequest } from '../recipes/lab.ts';
 import type { RecipeAction } from '../recipes/recipe.ts';
 import type { Step } from '../steps/step.ts';
 import { withinCuts } from './refuse-cuts.ts';
+import { canWrite } from '../../shared/verdict/can-write.ts';
 
 type Settings = Readonly<Record<string, Setting>>;
 
@@ -32,6 +33,14 @@ export function isPossible(action: RecipeAction, asked: Omit<ActionRequest, 'set
       return error.field?.startsWith('settings.') === true;
     }
   });
+}
+
+/** Whether the menu of a node, or without one that of the lab, has an action now. One for all nodes runs beside clients, which have to write. */
+export function isOffered(action: RecipeAction, asked: Omit<ActionRequest, 'settings'>): boolean {
+  const { node, view } = asked;
+  if (action.info.on === (node === null ? 'lab' : 'node')) return isPossible(action, asked);
+  if (action.info.forAll === undefined || view === null || !canWrite(view, []).can) return false;
+  return view.nodes.some(({ name }) => isPossible(action, { ...asked, node: name }));
 }
 
 function lacksDatabase({ needs }: RecipeAction, { view }: Pick<ActionRequest, 'view'>): boolean {

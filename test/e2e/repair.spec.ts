@@ -82,6 +82,7 @@ test('lxd: without a quorum, the menu has no action that needs the database, and
 }) => {
   const lab = await open(page, { recipe: 'lxd' });
   await lab.ready();
+  expect(await app.client.call('lab.possibleActions', { lab: name })).toContain('upgrade');
   await act('kill', 'node-1', 'node-2');
   await expect(buttons(page)).toHaveText(['Start node-1 and node-2'], slow);
   await expect(await risky(page)).toHaveText(['Recover the quorum with node-3…'], slow);

@@ -102,7 +102,7 @@ export class ActionTasks {
     const on = node === null ? 'lab' : 'node';
     const isForAll = ({ forAll }: ActionInfo) => node === null && forAll !== undefined;
     return this.#actions.filter(
-      (action) => isForAll(action) || (action.on === on && this.#possible.has(action.id, node)),
+      (action) => (action.on === on || isForAll(action)) && this.#possible.has(action.id, node),
     );
   }
 
