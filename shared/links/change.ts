@@ -2,6 +2,7 @@ import type { LabView } from '../model/lab.ts';
 import type { LabLink } from '../model/link.ts';
 import { compareNames } from '../text/name-order.ts';
 import { isNormal, isWholeCut, linksIn, networkWith } from './reach.ts';
+import { without } from '../without.ts';
 
 /**
  * The faults after these were asked for. A fault replaces that of the same direction, network and port, except that one with an end leaves
@@ -39,7 +40,7 @@ export function withPartition(before: readonly LabLink[], cuts: readonly LabLink
 }
 
 /** The faults if those with an end last, too. */
-export const withoutEnds = (before: readonly LabLink[]): LabLink[] => before.map(({ until: _end, ...link }) => link);
+export const withoutEnds = (before: readonly LabLink[]): LabLink[] => before.map((link) => without(link, 'until'));
 
 /** In a fixed order, and with their keys in a fixed order, so that equal lists have equal JSON. */
 export const sortedLinks = (links: readonly LabLink[]): LabLink[] =>

@@ -13,6 +13,7 @@ import { tallyOf } from './quorum.ts';
 import { someNodes } from '../text/link-summary.ts';
 import { listed } from '../text/sentences.ts';
 import { verdictOf } from './verdict.ts';
+import { without } from '../without.ts';
 
 /** Stands for the names of the databases, so that a sentence is said once for all that it applies to. */
 const subject = '{databases}';
@@ -51,9 +52,6 @@ export function linkForecast(
 }
 
 /** @param keys optional ones */
-const without = <T extends object>(value: T, ...keys: readonly (keyof T)[]): T =>
-  Object.fromEntries(Object.entries(value).filter(([key]) => !keys.includes(key as keyof T))) as T;
-
 /** Without the marks of the present links, and without what its servers report because of them. */
 function unmarked(database: DatabaseView): DatabaseView {
   const replicas = database.replicas.map((marked): Replica => {

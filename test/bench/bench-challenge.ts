@@ -1,4 +1,5 @@
 import { firstValue } from '../../electron/cli/first-value.ts';
+import { untilIdle } from './idle-machine.ts';
 import { compare, roundsOr, type Result } from './measure.ts';
 import { openSubject } from './subject.ts';
 
@@ -11,6 +12,7 @@ export async function benchChallenge(): Promise<Result[]> {
   const { signal } = new AbortController();
   const results: Result[] = [];
   const timed = async (work: () => Promise<unknown>) => {
+    await untilIdle();
     const begun = performance.now();
     try {
       await work();
