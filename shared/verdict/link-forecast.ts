@@ -51,7 +51,6 @@ export function linkForecast(
   ];
 }
 
-/** @param keys optional ones */
 /** Without the marks of the present links, and without what its servers report because of them. */
 function unmarked(database: DatabaseView): DatabaseView {
   const replicas = database.replicas.map((marked): Replica => {
