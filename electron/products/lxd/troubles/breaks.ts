@@ -29,7 +29,7 @@ export function breaksOf({ client, admin, service, folder, localDatabase }: Dial
     readOnly: `${stop} && mount -o bind,ro ${global}/ ${global}/ && ${start}`,
     writable: `umount ${global}/`,
     /** The command removes the certificate, and may then fail to tell the others. */
-    untrusted: `{ timeout 20 ${client} config trust remove ${fingerprint}; true; }`,
+    untrusted: `{ timeout 20 ${client} config trust remove ${fingerprint} || :; }`,
     // Once a member is distrusted, a removal is stored but cannot be announced to the others.
     allUntrusted: `for one in $(${client} config trust list -f json | jq -r '.[].fingerprint'); do timeout 20 ${client} config trust remove $one || :; done`,
     otherServerCertificate: `${newPair('server')} && ${crash}`,
