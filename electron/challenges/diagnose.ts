@@ -33,7 +33,7 @@ export function unnoticed(view: LabView, trouble: Trouble, cast: Cast, actions: 
     about,
     mend,
     where: withValues(challenge?.look ?? nodes, cast.values),
-    line: 'The lab was changed before Quorate saw a sign of this trouble.',
+    line: 'Quorate saw no warning about this trouble. You may have repaired it already.',
     repair: mend,
   };
 }

@@ -36,7 +36,7 @@ const setUp = v.object({
   before: standing,
   /** In the order of their repairs. */
   troubles: list(staged),
-  /** Set until Quorate has seen the warning of the first of them, which the later hints come from: when it gives up. */
+  /** Until when Quorate waits for the warning of the first trouble. Missing once that wait has ended. */
   noticeBy: v.optional(v.number()),
 });
 export type SetUp = v.InferOutput<typeof setUp>;

@@ -25,8 +25,8 @@ interface Way {
 }
 
 /**
- * Followers only talk to their leader. So a firewall between two of them shows in no status, and OVSDB goes on listing their connection, until
- * the leader is lost and they cannot elect another.
+ * Followers only talk to their leader, so their status shows a firewall between two of them late or never. It can keep them from electing
+ * the next leader.
  * @returns a function for every `current()`, which adds what tries of these ways have shown
  */
 export function probePeers(lab: ObservedLab): (seen: Observations) => Observations {

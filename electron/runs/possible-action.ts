@@ -35,7 +35,7 @@ export function isPossible(action: RecipeAction, asked: Omit<ActionRequest, 'set
   });
 }
 
-/** Whether the menu of a node, or without one that of the lab, has an action now. One for all nodes runs beside clients, which have to write. */
+/** Whether a menu offers this action now. An action on all nodes runs beside test clients, so writes have to work. */
 export function isOffered(action: RecipeAction, asked: Omit<ActionRequest, 'settings'>): boolean {
   const { node, view } = asked;
   if (action.info.on === (node === null ? 'lab' : 'node')) return isPossible(action, asked);

@@ -12,7 +12,7 @@ export const challengeWords = {
   givenUp: 'Given up',
   cause: 'The cause',
   repair: 'The shortest repair',
-  noRepair: 'Not known: the lab was changed before Quorate saw the trouble.',
+  noRepair: 'Not known, because Quorate saw no warning about this trouble.',
   typed: 'What you typed',
   nothingTyped: 'No command was recorded.',
 } as const;

@@ -43,7 +43,7 @@ export async function whyStillAtRisk(
 }
 
 /** Copies for which the rows of test clients are no loss; see {@link hasOnlyTestRows}. @param canHold see {@link whyStillAtRisk} */
-export const besidesTestRows = (copies: Copies, digest: Digest, before: string | null, canHold = true): Copies => ({
+export const besidesTestRows = (copies: Copies, digest: Digest, before: string | null, canHold: boolean): Copies => ({
   lacks: async (operator, pair) => {
     if ((await hasOnlyTestRows(digest, operator, pair, before)) !== true) return copies.lacks(operator, pair);
     return canHold ? null : whyStillAtRisk(digest, operator, pair);

@@ -52,10 +52,10 @@ export class DrillGuard {
       '--force',
     ];
     const consent = { force: asked.force === true, howToForce: `\`${shellLine(command)}\` in a shell` };
-    const lost = await guard(operator, { changes: this.#changes, copies: recipe.copies?.(drill), consent });
+    let lost = await guard(operator, { changes: this.#changes, copies: recipe.copies?.(drill), consent });
     if (asked.restore && this.#heir !== null && canary.byHand !== undefined && digest === undefined) {
       const what = `${drill.target} would come back as a primary, and the recipe cannot tell which writes it gets before it follows (\`canary.digest\`)`;
-      acceptLosses([{ what, instead: 'Run the drill without the repair.' }], consent, null);
+      lost ??= acceptLosses([{ what, instead: 'Run the drill without the repair.' }], consent, null);
     }
     this.digest = before;
     return lost ?? 'No write is at risk.';
