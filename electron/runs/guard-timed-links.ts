@@ -25,20 +25,28 @@ export async function guardTimedLinks(
   const release = await takeProcessLock(`timed links of ${lab}`, 2 * times.far);
   if (release === null) return;
   try {
-    for (let left = await timeLeft(deps, lab); left < Infinity; left = await timeLeft(deps, lab)) {
-      const isNear = left < times.lead;
-      if (isNear && (await endLosesData(deps, lab))) await keep();
-      else await sleep(isNear ? times.near : times.far, undefined, { signal });
+    let endsAt = await nextEnd(deps, lab);
+    while (endsAt < Infinity) {
+      const isNear = endsAt - Date.now() < times.lead;
+      try {
+        if (isNear && (await endLosesData(deps, lab))) await keep();
+        else await sleep(isNear ? times.near : times.far, undefined, { signal });
+        endsAt = await nextEnd(deps, lab);
+      } catch (error) {
+        // An engine that fails now can respond again before the fault ends.
+        if (!toWireError(error).code.startsWith('engine/') || Date.now() > endsAt) throw error;
+        await sleep(times.near, undefined, { signal });
+      }
     }
   } finally {
     release();
   }
 }
 
-/** Milliseconds until the next fault ends. */
-async function timeLeft({ labs }: GuardDeps, lab: string): Promise<number> {
-  const left = linksFound(await labs.find(lab)).map(({ until = Infinity }) => until - Date.now());
-  return Math.min(...left.filter((ms) => ms > 0));
+/** When the next fault ends. Infinity if none does. */
+async function nextEnd({ labs }: GuardDeps, lab: string): Promise<number> {
+  const ends = linksFound(await labs.find(lab)).map(({ until = Infinity }) => until);
+  return Math.min(...ends.filter((at) => at > Date.now()));
 }
 
 async function endLosesData(deps: GuardDeps, lab: string): Promise<boolean> {

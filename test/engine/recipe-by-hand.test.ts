@@ -7,6 +7,7 @@ import type { ProofView } from '../../shared/model/proof.ts';
 import { run, seen } from '../endurance/place-suite.ts';
 import { folderLab, leaderIn } from './folder-lab.ts';
 import { answer, inspected, quorate, startQuorate } from './quorate.ts';
+import { recipeTest } from './recipe-test-run.ts';
 
 /** A user's recipe in which a person promotes, which no shipped folder has. The tests share one lab. */
 const lab = folderLab('by-hand', 'life');
@@ -90,16 +91,20 @@ it('advises a promotion, and shows the split when the old primary returns', asyn
   expect(leaderIn(await lab.healthy())).not.toBe(old);
 });
 
-/** Replaces the lab by one of the example with a change in its recipe. */
-async function deployChanged(from: RegExp, to: string) {
+/** A copy of the example with a change in its recipe. */
+async function changed(from: RegExp, to: string) {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-by-hand-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   await cp(example, folder, { recursive: true });
   const text = await readFile(join(folder, 'recipe.yaml'), 'utf8');
   expect(text).toMatch(from);
   await writeFile(join(folder, 'recipe.yaml'), text.replace(from, to));
+  return folder;
+}
+
+async function deployChanged(from: RegExp, to: string) {
   await run('destroy', lab.name);
-  await run('deploy', folder, '--name', lab.name, '--yes');
+  await run('deploy', await changed(from, to), '--name', lab.name, '--yes');
 }
 
 it('acknowledges no write between the comparison and the rejoin', async () => {
@@ -137,4 +142,10 @@ it('without a digest, refuses a drill with a repair before its fault', async () 
   await lab.refuses('canary.digest', 'drill', '--restore');
   await lab.do('drill', '--restore', '--force');
   await lab.healthy();
+});
+
+it('`recipe test` finds a hold that holds nothing', async () => {
+  expect(await recipeTest(example, '--only', 'data/hold')).toMatchObject({ exitCode: 0, failed: [] });
+  const { failed } = await recipeTest(await changed(/holdWrites: .*/, 'holdWrites: echo held'), '--only', 'data/hold');
+  expect(failed).toEqual(['data/hold | write after `holdWrites` | none is acknowledged | one was']);
 });

@@ -138,6 +138,8 @@ describe('names one mistake, with its place and remedy', () => {
     [`${primary('promote: go')}\n${action('on: lab')}`, 'The action "go" has no node that it could promote.'],
     [`${primary('promote: go, promotedBy: { title: A }')}\n${action('on: node')}`, 'but this one has `promotedBy`.'],
     ['databases: { db: { kind: raft, status: a, promote: b } }', '1:26 `databases.db.kind` must be one of'],
+    [primary('holdWrites: a'), '`holdWrites` needs `releaseWrites`.'],
+    [primary('holdWrites: a, releaseWrites: b'), '`holdWrites` needs `promote`.'],
     ['founders: first', '1:1 Without `join`, the other nodes would never become members.'],
     [`leave: ${step}`, '1:1 `leave` would never run'],
     [`join: ${step}\nforget: ${step}`, '2:10 A step of `forget` cannot run `on: node`: the node is gone by then.'],

@@ -73,19 +73,20 @@ export class DrillGuard {
     const { byHand } = canary;
     const keeper = this.#heir;
     const unchecked = 'Not compared.';
-    if (asked.force === true || keeper === null || byHand === undefined) return unchecked;
+    if (keeper === null || byHand === undefined) return unchecked;
     const view = await look();
+    const wasPrimary = drill.view.databases.some(
+      (one) => one.id === canary.database && tallyOf(one).leader === drill.target,
+    );
+    const { hold = [], release = [] } = (isLast && wasPrimary ? byHand.holdWrites?.(drill.target) : undefined) ?? {};
+    for (const command of hold) await operator.run(command);
+    if (asked.force === true) return unchecked;
     const database = view.databases.find(({ id }) => id === canary.database);
     const all = recipe.copies?.({ ...drill, view });
     if (database === undefined || all === undefined) return unchecked;
     const follow = byHand.follow(drill.target, keeper, true);
     const canForce = recipe.info.actions.some((one) => one.id === follow.action && hasForce(one));
     const settings = { ...follow.settings, ...(canForce ? { force: true } : {}) };
-    const wasPrimary = drill.view.databases.some(
-      (one) => one.id === database.id && tallyOf(one).leader === drill.target,
-    );
-    const { hold = [], release = [] } = (isLast && wasPrimary ? byHand.holdWrites?.(drill.target) : undefined) ?? {};
-    for (const command of hold) await operator.run(command);
     await guard(operator, {
       changes: [{ does: 'replace', database, source: drill.target, keeper }],
       copies:

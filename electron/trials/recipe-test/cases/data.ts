@@ -13,6 +13,7 @@ import { shapeOf, type Shape } from '../lab/shape.ts';
 import type { CanaryClient } from '../writing/canary-client.ts';
 import { writtenLab } from '../writing/faults.ts';
 import { writeDuring } from '../writing/writes.ts';
+import { holdCases } from './hold.ts';
 
 /**
  * Milliseconds after which a stalled follower gets its link back, so that a step which waits for it can end. A primary that hands over can wait
@@ -48,7 +49,12 @@ export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
     }),
   );
   const failover = { id: 'data/failover', title: `Kill the ${words.leader} ${stalled}`, run: tryFailover };
-  return [...actions, ...(canRemove ? removals : []), ...(promotedBy?.choosesNewest === true ? [failover] : [])];
+  return [
+    ...holdCases(recipe),
+    ...actions,
+    ...(canRemove ? removals : []),
+    ...(promotedBy?.choosesNewest === true ? [failover] : []),
+  ];
 }
 
 async function tryAction(trying: FolderTrying, action: FileAction): Promise<void> {
