@@ -4,10 +4,10 @@ import { nodeTimers } from '../lib/node-timers.ts';
 
 /** All in milliseconds. */
 export const pathTimes = {
-  /** Between two checks of the server that takes the writes. */
-  writer: 5000,
+  /** Between two checks, e.g. of the server that takes the writes. */
+  often: 5000,
   /** The same for the other servers. */
-  other: 20_000,
+  rarely: 20_000,
   /** Between two checks while the path fails. */
   failing: 2000,
   /** Until a second client tries too, so that a broken client is not taken for a broken server. */
@@ -25,9 +25,11 @@ export interface PathResult {
 }
 
 export interface PathOptions {
-  readonly writes: boolean;
+  readonly pace: 'often' | 'rarely';
   /** The nodes on which clients can run now, the preferred one first. */
   readonly clients: () => readonly string[];
+  /** The client that tries if the only one is refused. A refusal shows that the network works, so it can be on the server's own node. */
+  readonly witness?: string | undefined;
   /** @throws LabError if it does not work */
   readonly attempt: (from: string) => Promise<void>;
   readonly now: () => Millis;
@@ -57,7 +59,7 @@ export class ClientPath {
   }
 
   async #check(): Promise<void> {
-    const { now, writes, onChange } = this.options;
+    const { now, pace, onChange } = this.options;
     const startedAt = now();
     const seen = await this.#tryClients();
     if (this.#closed) return;
@@ -68,7 +70,7 @@ export class ClientPath {
       ? pathTimes.secondClient
       : this.#failingSince !== null
         ? pathTimes.failing
-        : pathTimes[writes ? 'writer' : 'other'];
+        : pathTimes[pace];
     this.#stopTimer = nodeTimers.after(pause, () => void this.#check());
     if (this.#summary() !== before) onChange();
   }
@@ -84,7 +86,7 @@ export class ClientPath {
     const [one, other] = clients.toSorted((a, b) => Number(b === worked) - Number(a === worked));
     if (one === undefined) return null;
     const first = this.#tryFrom(one);
-    if (other === undefined) return first;
+    if (other === undefined) return this.#witnessed(await first);
     let stopWaiting = () => {};
     const late = new Promise<null>((resolve) => {
       stopWaiting = nodeTimers.after(pathTimes.secondClient, () => resolve(null));
@@ -96,6 +98,13 @@ export class ClientPath {
     if (sooner.error === null) return sooner;
     const both = await Promise.all([first, second]);
     return both.find(({ error }) => error === null) ?? both[0];
+  }
+
+  async #witnessed(result: PathResult): Promise<PathResult> {
+    const { witness = result.from } = this.options;
+    if (result.error?.code !== 'source/unreadable' || witness === result.from) return result;
+    const second = await this.#tryFrom(witness);
+    return second.error === null ? second : result;
   }
 
   async #tryFrom(from: string): Promise<PathResult> {

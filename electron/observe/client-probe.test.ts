@@ -146,6 +146,16 @@ test('where each client has its own login, one that is refused is named, and is 
   expect([database.outage, warnings.map(({ quote }) => quote?.node)]).toEqual([undefined, ['node-3']]);
 });
 
+test.for([
+  ['refused', refused, undefined],
+  ['not connected', silent, 'clients cannot reach node-1'],
+] as const)('the only other client has its own login, and is %s', async ([, error, outage]) => {
+  const attempt = ({ from }: Attempt) => (from === 'node-3' ? Promise.reject(error) : null);
+  const { after } = probing(attempt, {}, noLinks, (node) => node !== 'node-2', { hasOwnLogin: true });
+  const { database, warnings } = await after(5000);
+  expect([database.outage?.why, warnings.map(({ quote }) => quote?.node)]).toEqual([outage, ['node-3']]);
+});
+
 test('a wrong address stays wrong for the other clients when one is repaired', async () => {
   let wrong = names;
   const attempt = ({ address }: Attempt) => (address === 'tcp:wrong' ? Promise.reject(silent) : null);

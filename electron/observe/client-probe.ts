@@ -211,7 +211,8 @@ class ClientPaths implements Part {
   #open(key: string, target: Target): ClientPath {
     const { lab, probe } = this;
     return new ClientPath({
-      writes: target.writes && target.own === undefined,
+      pace: target.writes && target.own === undefined ? 'often' : 'rarely',
+      witness: probe.hasOwnLogin === true && (target.own ?? target.only) === undefined ? target.node : undefined,
       clients: () => this.#clientsFor(this.#targets.get(key) ?? target),
       attempt: (from) => {
         const sockets = lab.sockets(lab.nodes.named(from)?.id ?? '');

@@ -5,13 +5,12 @@ import { peerTraffic } from '../../shared/verdict/mark-links.ts';
 import { tallyOf } from '../../shared/verdict/quorum.ts';
 import { addressOn } from '../nodes/addresses.ts';
 import { readFile } from '../nodes/read-file.ts';
+import type { NodeSockets } from '../nodes/node-sockets.ts';
+import { ClientPath } from './client-path.ts';
 import { withFollowersApart } from './followers-apart.ts';
 import type { ObservedLab, Part } from './observed-lab.ts';
 import type { Observations } from './observer.ts';
-import { PolledSource } from './polled-source.ts';
 
-/** Milliseconds between two knocks: usually, and while they fail. */
-const paces = { calm: 5000, failing: 500 } as const;
 /** For an answer. A lost SYN is sent again after one. */
 const knockSeconds = 2;
 
@@ -24,24 +23,51 @@ interface Way {
   readonly address: string;
 }
 
+/** How the ways between the followers of a product are tried. */
+export interface PeerCheck {
+  readonly code: Warning['code'];
+  /** A try costs so little that it can be made often. */
+  readonly isCheap: boolean;
+  /** @param sockets those of `way.from` @returns null if the way is open, or the try says nothing about it */
+  whyBlocked(way: Way, sockets: NodeSockets): Promise<string | null>;
+  /** Without this, all followers that vote take part. */
+  includes?(node: string): boolean;
+}
+
+/** Begins a TCP handshake, which the server does not see. */
+const knock: PeerCheck = {
+  code: 'replica/half-connected',
+  isCheap: true,
+  whyBlocked: async ({ address }, sockets) => {
+    const seconds = Math.ceil(knockSeconds * sockets.timeoutFactor);
+    const said = await readFile(sockets, `knock:${address} ${seconds}`, (seconds + 3) * 1000).catch(ifSilent);
+    return said === null || said.length === 0 ? null : `${address}: ${said.toString()}`;
+  },
+};
+
+type Seen = Pick<Observations, 'databases' | 'warnings'>;
+
 /**
  * Followers only talk to their leader, so their status shows a firewall between two of them late or never. It can keep them from electing
  * the next leader.
  * @returns a function for every `current()`, which adds what tries of these ways have shown
  */
-export function probePeers(lab: ObservedLab): (seen: Observations) => Observations {
-  const probe = lab.add(new PeerProbe(lab));
+export function probePeers(lab: ObservedLab, check = knock): <S extends Seen>(seen: S) => S {
+  const probe = lab.add(new PeerProbe(lab, check));
   return (seen) => probe.judge(seen);
 }
 
 class PeerProbe implements Part {
-  #knocks: ReadonlyMap<string, Knock> = new Map();
+  #paths: ReadonlyMap<string, ClientPath> = new Map();
   #closed = false;
 
-  constructor(private readonly lab: ObservedLab) {}
+  constructor(
+    private readonly lab: ObservedLab,
+    private readonly check: PeerCheck,
+  ) {}
 
   get waiting(): boolean {
-    return [...this.#knocks.values()].some(({ isUndecided }) => isUndecided);
+    return [...this.#paths.values()].some(({ isOpen }) => isOpen);
   }
 
   close(): void {
@@ -49,7 +75,7 @@ class PeerProbe implements Part {
     this.#follow([]);
   }
 
-  judge(seen: Observations): Observations {
+  judge<S extends Seen>(seen: S): S {
     const blocked = this.#follow(this.#closed ? [] : seen.databases.flatMap((one) => this.#waysIn(one)));
     if (blocked.length === 0) return seen;
     // A server that has a dead connection beside a good one can send its vote into either.
@@ -60,7 +86,7 @@ class PeerProbe implements Part {
         ),
       ),
     );
-    const own = blocked.map(warningOf);
+    const own = blocked.map((way) => warningOf(this.check.code, way));
     const isReplaced = (old: Warning) =>
       own.some((one) => one.code === old.code && one.node === old.node && one.database === old.database);
     return { ...seen, databases, warnings: [...seen.warnings.filter((old) => !isReplaced(old)), ...own] };
@@ -71,9 +97,11 @@ class PeerProbe implements Part {
     const { nodes, links } = this.lab;
     const { state, leader, voting } = tallyOf(database);
     if (!hasVotes(database) || state !== 'quorum' || leader === null) return [];
-    const followers = database.replicas.filter(
-      ({ node, cut, impaired }) => node !== leader && voting.includes(node) && cut !== true && impaired === undefined,
-    );
+    const followers = database.replicas
+      .filter(
+        ({ node, cut, impaired }) => node !== leader && voting.includes(node) && cut !== true && impaired === undefined,
+      )
+      .filter(({ node }) => this.check.includes?.(node) !== false);
     return followers.flatMap((replica) => {
       const { node: to } = replica;
       const { port } = peerTraffic(database, replica);
@@ -88,66 +116,40 @@ class PeerProbe implements Part {
 
   /** Tries these ways from now on. @returns those that are blocked */
   #follow(ways: readonly Way[]): readonly (Way & { readonly why: string })[] {
-    const next = new Map<string, Knock>();
+    const next = new Map<string, ClientPath>();
     const blocked = ways.flatMap((way) => {
       const key = `${way.database.id} ${way.from} ${way.address}`;
-      const knock = this.#knocks.get(key) ?? new Knock(this.lab, way);
-      next.set(key, knock);
-      return knock.why === null ? [] : { ...way, why: knock.why };
+      const path = this.#paths.get(key) ?? this.#open(way);
+      next.set(key, path);
+      const why = path.result?.error?.message;
+      return why === undefined ? [] : { ...way, why };
     });
-    for (const [key, knock] of this.#knocks) if (!next.has(key)) knock.close();
-    this.#knocks = next;
+    for (const [key, path] of this.#paths) if (!next.has(key)) path.close();
+    this.#paths = next;
     return blocked;
+  }
+
+  #open(way: Way): ClientPath {
+    const { lab, check } = this;
+    const attempt = async (from: string) => {
+      const why = await check.whyBlocked(way, lab.sockets(lab.nodes.named(from)?.id ?? ''));
+      if (why !== null) throw new LabError('source/silent', why);
+    };
+    const pace = check.isCheap ? 'often' : 'rarely';
+    return new ClientPath({ pace, clients: () => [way.from], attempt, now: lab.now, onChange: lab.changed });
   }
 }
 
-const warningOf = ({ database, from, to, address, why }: Way & { readonly why: string }): Warning => ({
-  code: 'replica/half-connected',
+const warningOf = (code: Warning['code'], { database, from, to, why }: Way & { readonly why: string }): Warning => ({
+  code,
   message: `${from} cannot connect to ${to} for ${database.short}, although both respond. The next election may need that.`,
-  quote: { node: from, text: `${address}: ${why}` },
+  quote: { node: from, text: why },
   fix: 'The cause is not known. Look at the firewall, `ip rule` and `ip route` on both.',
   isCauseUnknown: true,
   node: from,
   peers: [to],
   database: database.id,
 });
-
-/** One way, tried again and again. */
-class Knock extends PolledSource {
-  /** Null unless two tries in a row have failed. A single one can meet a node that is just being killed. */
-  why: string | null = null;
-  #hasFailed = false;
-
-  constructor(
-    private readonly lab: ObservedLab,
-    private readonly way: Way,
-  ) {
-    super(lab.now);
-    void this.poll();
-  }
-
-  get isUndecided(): boolean {
-    return this.asking || (this.#hasFailed && this.why === null);
-  }
-
-  protected async ask(): Promise<void> {
-    const { lab, way } = this;
-    const sockets = lab.sockets(lab.nodes.named(way.from)?.id ?? '');
-    const seconds = Math.ceil(knockSeconds * sockets.timeoutFactor);
-    const said = await readFile(sockets, `knock:${way.address} ${seconds}`, (seconds + 3) * 1000).catch(ifSilent);
-    const why = said === null || said.length === 0 ? null : said.toString();
-    this.why = this.#hasFailed ? why : null;
-    this.#hasFailed = why !== null;
-  }
-
-  protected asked(): void {
-    if (this.isNews(this.why, this.#hasFailed)) this.lab.changed();
-  }
-
-  protected pause(): number {
-    return this.#hasFailed ? paces.failing : paces.calm;
-  }
-}
 
 /** A node that cannot be asked says nothing about the way, and its own sources report it. */
 function ifSilent(error: unknown): null {

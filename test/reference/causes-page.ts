@@ -177,7 +177,7 @@ const lxd = ({ action, warning }: Names): readonly string[] => [
     [
       [
         warning('member/no-link'),
-        'Repair the link. Each follower tries the next one every 20 s. With three voters, the lab cannot lose its leader meanwhile.',
+        'Repair the link. Each follower tries the others every 20 s. With three voters, the lab cannot lose its leader meanwhile.',
       ],
       [warning('member/clock'), 'Set the clock. Only virtual machines have clocks of their own.'],
       [

@@ -1,13 +1,14 @@
+import { LabError } from '../../../../shared/errors.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { probeClients, type Probed } from '../../../observe/client-probe.ts';
 import type { NodeSources } from '../../../observe/node-sources.ts';
 import type { ObservedLab } from '../../../observe/observed-lab.ts';
+import { probePeers } from '../../../observe/peer-probe.ts';
 import { explain } from '../../../recipes/causes.ts';
 import { knownCauses } from './causes.ts';
 import { clientUrl, tryToReach, tryWrite } from './client-request.ts';
 import type { DaemonSource } from './daemon-source.ts';
 import { credibleMembers, type Evidence } from './evidence.ts';
-import { FollowerLinks } from './follower-links.ts';
 import type { LxdSources } from './sources.ts';
 
 /** Milliseconds. */
@@ -28,19 +29,28 @@ export function probeMembers(lab: ObservedLab, sources: LxdSources, daemons: Nod
     explain: ({ node, quote, error }) => explain(quote, causesFor(node), error.reason),
     canRunOn: (node) => credible.includes(node),
   });
-  const links = lab.add(
-    new FollowerLinks(lab, async (from, address) => {
-      const sockets = lab.sockets(lab.nodes.named(from)?.id ?? '');
-      const url = clientUrl(null, address);
-      if (url !== null)
-        await tryToReach({ sockets, address: url, timeout: linkLimit * sockets.timeoutFactor }, sources);
-    }),
-  );
+  const peers = probePeers(lab, {
+    code: 'member/no-link',
+    isCheap: false,
+    includes: (node) => credible.includes(node) && serves(node),
+    whyBlocked: async ({ address }, sockets) => {
+      try {
+        await tryToReach(
+          { sockets, address: `https://${address}`, timeout: linkLimit * sockets.timeoutFactor },
+          sources,
+        );
+        return null;
+      } catch (error) {
+        if (!(error instanceof LabError)) throw error;
+        return error.code === 'source/silent' ? error.message : null;
+      }
+    },
+  });
   return (database, evidence, leader) => {
     credible = credibleMembers(evidence, leader);
     causesFor = (node) => knownCauses({ lab: lab.request.name, evidence, leader }, node);
     const probed = clients(database);
-    const linked = links.judge(probed.database, credible.filter(serves));
-    return { database: linked.database, warnings: [...probed.warnings, ...linked.warnings] };
+    const { databases, warnings } = peers({ databases: [probed.database], warnings: probed.warnings });
+    return { database: databases[0] ?? database, warnings };
   };
 }

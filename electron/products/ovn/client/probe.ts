@@ -26,9 +26,13 @@ const rests = { nb: 9000, sb: 19_000, follower: 59_000, client: 600_000 } as con
 /** The keys in `external_ids` of Open vSwitch that have the addresses of each database. */
 export const remoteKeys = { nb: 'ovn-nb', sb: 'ovn-remote' } as const;
 
+/** The command that sets a key in `external_ids` of a node's Open vSwitch. */
+export const settingLine = (key: string, value: string): string =>
+  shellLine(['ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${key}=${value}`]);
+
 /** The command that sets one of {@link remoteKeys} on a node. */
 export const setRemotesLine = (id: keyof typeof remoteKeys, remotes: string): string =>
-  shellLine(['ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${remoteKeys[id]}="${remotes}"`]);
+  settingLine(remoteKeys[id], `"${remotes}"`);
 
 /** A row that clients may insert. Every chassis may add to `MAC_Binding`, also with role-based access control. */
 const probed = {
@@ -124,7 +128,13 @@ export function ovsdbProbe(
         else if (own !== undefined) {
           const certificate = await readCertificate(sockets, clients.tlsOf(own)?.certificate ?? '');
           await handshakes.run(`${own} to ${node}`, certificate ?? '', rests.client, run);
-        } else await handshakes.run(node, await stateOf(attempt), writes ? rests[id] : rests.follower, run);
+        } else
+          await handshakes.run(
+            `${node} from ${from}`,
+            await stateOf(attempt),
+            writes ? rests[id] : rests.follower,
+            run,
+          );
       } catch (error) {
         // eslint-disable-next-line words/own -- the words of the C library and of ovsdb-server
         if (!(error instanceof LabError) || !/Connection refused|read only mode/.test(error.message)) throw error;

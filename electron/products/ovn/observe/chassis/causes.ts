@@ -1,4 +1,3 @@
-import { shellLine } from '../../../../../shared/text/shell-line.ts';
 import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { explain } from '../../../../recipes/causes.ts';
 import { commitLines, connectionLines, silenceAdvice, silenceWords } from '../daemons/daemon-advice.ts';
@@ -9,6 +8,7 @@ import type { ChassisSettings } from './settings.ts';
 import type { ChassisDaemon, ChassisFault } from './source.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { isOlderRelease, upgradeAdvice } from '../versions.ts';
+import { settingLine } from '../../client/probe.ts';
 
 /** A node that is meant to work as a chassis, and is running and connected to its networks. */
 export interface ChassisFacts extends TimedNode {
@@ -126,7 +126,7 @@ export function explainChassis(
 }
 
 function setting(lab: string, { node, settings }: ChassisFacts, key: string, right: string, why: string): Advice {
-  const command = shellLine(['ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${key}=${right}`]);
+  const command = settingLine(key, right);
   return advise(lab, `Its ${key} is ${settings?.get(key) ?? 'not set'}, but ${why}. Set it`, {
     do: 'type',
     node,

@@ -31,7 +31,7 @@ export function chassisWarnings(picture: ChassisPicture, isDue: IsDue): readonly
     }
     const kind = delayOf(problem);
     // A chassis that makes progress is only slow.
-    if (!isDue(`${one.node} ${problem.is === 'behind' ? problem.has : kind}`, kind, [one])) {
+    if (!isDue(`${one.node} ${problem.is === 'behind' ? problem.has : kind}`, kind, [one], problem.is === 'behind')) {
       if (problem.is === 'behind') working.set(one.node, one);
       return [];
     }

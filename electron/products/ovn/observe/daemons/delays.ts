@@ -29,14 +29,25 @@ export interface TimedNode {
   readonly timeoutFactor: number;
 }
 
-/** Reports that a problem of these nodes exists now. @returns whether it has lasted long enough for a warning */
-export type IsDue = (key: string, kind: keyof typeof delays, nodes: readonly TimedNode[]) => boolean;
+/**
+ * Reports that a problem of these nodes exists now.
+ * @param isBacklog the key names work that is not done. If it is seen again, e.g. after an election has hidden it, it has lasted all the time
+ * @returns whether it has lasted long enough for a warning
+ */
+export type IsDue = (
+  key: string,
+  kind: keyof typeof delays,
+  nodes: readonly TimedNode[],
+  isBacklog?: boolean,
+) => boolean;
 
 /** How long problems of daemons and tunnels have lasted. The time that they need depends on when they began, and on the age of their nodes. */
 export class FaultDelays {
   readonly #lasting: Lasting;
   /** The problems of the last round, and whether each was there at the first look. */
   #problems = new Map<string, boolean>();
+  /** The backlogs that have lasted long enough, each with the start of its nodes. */
+  readonly #backlogs = new Set<string>();
   #waiting = false;
 
   /** @param onDue called when a problem has lasted long enough */
@@ -63,7 +74,9 @@ export class FaultDelays {
     this.#problems = new Map();
     this.#waiting = false;
     return this.#lasting.round(now, (lasts) =>
-      check((key, kind, nodes) => {
+      check((key, kind, nodes, isBacklog = false) => {
+        const backlog = `${key} ${nodes.map(({ since }) => since).join()}`;
+        if (this.#backlogs.has(backlog)) return true;
         const timeoutFactor = Math.max(...nodes.map((node) => node.timeoutFactor));
         const isOld = (at: Millis) =>
           kind === 'certain' ||
@@ -74,6 +87,7 @@ export class FaultDelays {
         const ms = found ? delays[kind].found : Math.max(delays[kind].begun, isOld(now) ? 0 : times.start);
         const due = lasts(key, ms * timeoutFactor);
         if (!due && found) this.#waiting = true;
+        if (due && isBacklog) this.#backlogs.add(backlog);
         return due;
       }),
     );

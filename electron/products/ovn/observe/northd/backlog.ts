@@ -30,7 +30,7 @@ function missingRow(northbound: Tables, southbound: Tables): Backlog | null {
     }),
   );
   for (const [uuid, name] of datapaths)
-    if (!switches.has(uuid)) return { key: uuid, words: `the deleted switch ${name} is still there` };
+    if (!switches.has(uuid)) return { key: `deleted ${uuid}`, words: `the deleted switch ${name} is still there` };
   const bound = new Set([...southbound.table('Port_Binding').values()].map((row) => text(row['logical_port'])));
   const routerPorts = new Set([...northbound.table('Logical_Router_Port').values()].map((row) => text(row['name'])));
   for (const [uuid, row] of switches) {

@@ -99,3 +99,9 @@ test('the only server that every northd knows cannot be lost', () => {
     { without: ['node-1'], fails: 'ovn-northd only has the address of node-1' },
   ]);
 });
+
+test('a standby without the Northbound could get the lock, also beside a single one that works', () => {
+  const misdirected = { ...standby, reaches: { nb: [], sb: all } };
+  const { predictions } = after(60, [stopped, active, misdirected]);
+  expect(predictions).toContainEqual({ without: ['node-1'], fails: expect.stringContaining('node-3 could become') });
+});

@@ -69,7 +69,7 @@ export function judgeNorthd(picture: NorthdPicture, isDue: IsDue): NorthdJudgeme
     if (state === null) isOpen ||= isMeant;
     else if (fault === null) working.push(one);
     else if (fault.is === 'stopped' && !isMeant) continue;
-    else if (isDue(`${node} ${keyOf(fault)}`, delayOf(fault, hasRun), [one]))
+    else if (isDue(`${node} ${keyOf(fault)}`, delayOf(fault, hasRun), [one], fault.is === 'stuck'))
       faulty.push({ node, fault, words: wordsOf(fault, databases) });
     else {
       isSettled = false;
@@ -94,7 +94,9 @@ export function judgeNorthd(picture: NorthdPicture, isDue: IsDue): NorthdJudgeme
       ...(isOpen && nodes.length < Math.min(2, meant) ? { asking: true } : {}),
     },
     predictions:
-      isOpen || nodes.length < 2 ? [] : [...predictionsOf(working, databases), ...lockRisks(picture, faulty)],
+      isOpen || nodes.length === 0
+        ? []
+        : [...(nodes.length < 2 ? [] : predictionsOf(working, databases)), ...lockRisks(picture, faulty)],
     faulty,
     waiting: isBlocked && faulty.every(({ fault }) => fault.is !== 'stuck') ? standbys.map(({ node }) => node) : [],
   };
