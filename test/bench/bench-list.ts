@@ -1,22 +1,17 @@
-import { execFile, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { promisify } from 'node:util';
 import Docker from 'dockerode';
 import { shellLine } from '../../shared/text/shell-line.ts';
+import { cli, quorate, timed } from './commands.ts';
 import { untilIdle } from './idle-machine.ts';
 import { compare, limit, roundsOr, type Result } from './measure.ts';
 import { plainEnvironment } from './plain-environment.ts';
 
 const docker = new Docker();
-const cli = join(import.meta.dirname, 'cli.js');
 const recipes = ['ovn-raft', 'microovn', 'postgres', 'etcd', 'valkey'];
 const prefix = 'bench-list-';
 const rounds = roundsOr(8);
-
-const quorate = (...words: readonly string[]) =>
-  promisify(execFile)(process.execPath, [cli, ...words], { env: plainEnvironment, timeout: 600_000 });
 
 /** `list` with five labs of three nodes, compared with Quorate's start and one engine exec in each node at once. */
 export async function benchList(): Promise<Result[]> {
@@ -50,13 +45,6 @@ export async function benchList(): Promise<Result[]> {
 async function execIn(id: string): Promise<void> {
   const exec = await docker.getContainer(id).exec({ Cmd: ['true'], AttachStdout: true });
   await text(await exec.start({}));
-}
-
-async function timed(work: () => Promise<unknown>): Promise<number> {
-  await untilIdle();
-  const begun = performance.now();
-  await work();
-  return performance.now() - begun;
 }
 
 /** `script` of util-linux gives the command a terminal. */

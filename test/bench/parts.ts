@@ -25,6 +25,9 @@ import { benchTerminal } from './bench-terminal.ts';
 import { benchUpgrade } from './bench-upgrade.ts';
 import { benchWalkthrough } from './bench-walkthrough.ts';
 import { benchWatching } from './bench-watching.ts';
+import { benchDisks } from './bench-disks.ts';
+import { benchProve } from './bench-prove.ts';
+import { benchTenfold } from './bench-tenfold.ts';
 import type { Result } from './measure.ts';
 
 /** Parts that share their set-up. `run` gets the names of all parts that were chosen. */
@@ -51,6 +54,9 @@ export const allParts: readonly Parts[] = [
   { names: ['deploy-ovn-pacemaker'], run: benchPacemaker },
   { names: ['snapshot', 'restore'], run: benchSnapshots },
   { names: ['upgrade'], run: benchUpgrade },
+  { names: ['disks'], run: benchDisks },
+  { names: ['prove'], run: benchProve },
+  { names: ['tenfold'], run: benchTenfold },
   { names: ['links'], run: benchLinks },
   { names: ['forward'], run: benchForward },
   { names: ['jump', 'walkthrough'], run: benchWalkthrough },

@@ -1,0 +1,32 @@
+import { quorate, run, timed, withLab } from './commands.ts';
+import { compare, roundsOr, type Result } from './measure.ts';
+
+const lab = 'bench-prove';
+
+const write = 'until ovn-nbctl --timeout=1 set nb_global . external_ids:bench=$$; do :; done';
+
+const rejoined = `
+until ovsdb-client wait unix:/var/run/ovn/ovnnb_db.sock OVN_Northbound connected &&
+  ovsdb-client wait unix:/var/run/ovn/ovnsb_db.sock OVN_Southbound connected &&
+  [ "$(ovn-appctl -t ovn-controller connection-status)" = connected ]; do sleep 0.05; done`;
+
+/** `prove` of three `ovn-raft` nodes, compared with the same kills, elections and starts by the engine's own commands. */
+export async function benchProve(): Promise<Result[]> {
+  const inNewLab = (work: () => Promise<unknown>) => () => withLab(lab, ['ovn-raft'], () => timed(work));
+  const subject = inNewLab(() => quorate('prove', lab, '--yes'));
+  return [
+    await compare({ name: 'prove', unit: 'ms', rounds: roundsOr(3), bar: 1.5, subject, reference: inNewLab(byHand) }),
+  ];
+}
+
+/** As in a proof, the leader of a new lab is the last one. */
+async function byHand(): Promise<void> {
+  const on = (k: number, script: string) =>
+    run('docker', ['exec', `${lab}-node-${k}`, 'timeout', '60', 'sh', '-c', script]);
+  for (const k of [2, 3, 1]) {
+    await run('docker', ['kill', `${lab}-node-${k}`]);
+    await on(k === 2 ? 3 : 2, write);
+    await run('docker', ['start', `${lab}-node-${k}`]);
+    await on(k, rejoined);
+  }
+}

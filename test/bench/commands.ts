@@ -1,0 +1,27 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { untilIdle } from './idle-machine.ts';
+import { plainEnvironment } from './plain-environment.ts';
+
+export const cli = join(import.meta.dirname, 'cli.js');
+
+/** @throws if the program fails */
+export const run = (program: string, words: readonly string[], variables: NodeJS.ProcessEnv = {}) =>
+  promisify(execFile)(program, words, { env: { ...plainEnvironment, ...variables }, timeout: 900_000 });
+
+export const quorate = (...words: readonly string[]) => run(process.execPath, [cli, ...words]);
+
+/** Milliseconds of some work that begins on an idle machine. */
+export async function timed(work: () => Promise<unknown>): Promise<number> {
+  await untilIdle();
+  const begun = performance.now();
+  await work();
+  return performance.now() - begun;
+}
+
+/** @param words of the deploy */
+export async function withLab<T>(lab: string, words: readonly string[], use: () => Promise<T>): Promise<T> {
+  await quorate('deploy', ...words, '--name', lab);
+  return use().finally(() => quorate('destroy', lab));
+}
