@@ -103,8 +103,14 @@ export interface EngineSnapshots {
   begin(snapshot: SnapshotId, record: string): Promise<void>;
   /** Saves the disk and the volumes of a node in any state. Its memory is not saved. */
   save(id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void>;
-  /** Snapshots of one lab or of all, including labs that no longer exist. `measure`: also try to measure their volumes, which can take long. */
-  list(lab?: string, options?: { readonly measure?: boolean }): Promise<readonly FoundSnapshot[]>;
+  /**
+   * Snapshots of one lab or of all, including labs that no longer exist.
+   * @param options `measure`: also try to measure their volumes, which can take long. `onlyRecords`: `saved` may stay empty, which is faster
+   */
+  list(
+    lab?: string,
+    options?: { readonly measure?: boolean; readonly onlyRecords?: boolean },
+  ): Promise<readonly FoundSnapshot[]>;
   /** Nodes that were restored from it keep their disks. */
   remove(snapshot: SnapshotId): Promise<void>;
   /** Records that an operation has started, or with null that it has finished. The record is a volume of the lab and removed with it. */

@@ -20,6 +20,8 @@ export interface ExecOptions {
   readonly stdin?: string;
   /** In addition to the variables of the node. */
   readonly environment?: Readonly<Record<string, string>>;
+  /** The command only reads, and the caller follows the node's state. If the node has just been paused, it times out instead of being refused. */
+  readonly isPoll?: boolean;
   /** Characters that are kept of each stream; by default 16 Mi. */
   readonly outputLimit?: number;
   /** Called with each chunk of stdout and stderr as it arrives. */

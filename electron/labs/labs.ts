@@ -124,10 +124,9 @@ export class Labs {
    * @throws LabError 'input/unknown' | 'engine/unreachable'
    */
   async inspect(lab: string, options: SettleOptions): Promise<LabView> {
-    const found = await this.find(lab);
+    const found = await this.#refreshed(lab);
     const nodes = withTimeoutFactor(found.nodes, linksOf(found));
     const timeoutFactor = Math.max(1, nodes.length / 10, ...nodes.map((node) => node.timeoutFactor ?? 1));
-    await this.#inventory.refresh(lab);
     return settledView(lab, this.#watch(lab), { ...options, timeout: options.timeout * timeoutFactor });
   }
 
@@ -177,6 +176,13 @@ export class Labs {
     for (const watch of this.#watches.values()) watch.close();
     this.#watches.clear();
     this.#listeners.clear();
+  }
+
+  /** Like {@link find}, and views go by the result. */
+  async #refreshed(lab: string): Promise<Found> {
+    await this.#inventory.refresh(lab);
+    const found = this.#inventory.labs.get(lab);
+    return found === undefined || found.missing.length > 0 ? this.find(lab) : found;
   }
 
   #found(lab: string, found: Found): void {

@@ -1,4 +1,7 @@
-import { beforeAll, expect, test } from 'vitest';
+import { rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { ok, operatedLab } from './operated-lab.ts';
 import { buildCli, quorate } from './quorate.ts';
 
@@ -53,4 +56,22 @@ test('without the setting, a fault is refused with its name', { timeout: 200_000
   const wipe = await quorate('disk', lab.name, 'node-1', '--wipe', '--yes');
   expect(wipe).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--force') });
   expect(await lab.read('node-1', "psql -Atc 'SELECT 1'")).toBe('1');
+});
+
+test('an experiment breaks disks, and puts the lab back with its data', { timeout: 600_000 }, async () => {
+  const lab = await operatedLab('disk-steps', 'etcd', '--set', 'diskFaults=true');
+  await lab.read('node-1', 'etcdctl put mine kept');
+  const steps = [
+    { disk: 'leader', slow: '300ms' },
+    { kill: 'leader', power: true },
+    { disk: 'follower', errors: true },
+    { disk: 'follower', wipe: true },
+  ].flatMap((step) => [step, { wait: '2s' }, 'recover']);
+  const file = join(tmpdir(), `${lab.name}.experiment.yaml`);
+  onTestFinished(() => rm(file));
+  await writeFile(file, JSON.stringify({ experiment: 'Bad disks', steps }));
+  const report = JSON.parse(await ok('experiment', lab.name, file, '--json'));
+  expect(report).toMatchObject({ complete: true, left: [], writes: { lost: 0 } });
+  for (const { name } of (await lab.green()).nodes)
+    expect(await lab.read(name, 'etcdctl get --consistency=s mine --print-value-only')).toBe('kept');
 });

@@ -95,7 +95,12 @@ export class NodeAgent {
   }
 
   #send(type: string, id: number, bytes?: Uint8Array): void {
-    if (this.carrier.writable) this.carrier.write(frameOf(type, id, bytes));
+    const { carrier } = this;
+    if (!carrier.writable) return;
+    // Each write wakes the engine, its shim and the agent, so the frames of one moment go together.
+    carrier.cork();
+    carrier.write(frameOf(type, id, bytes));
+    process.nextTick(() => carrier.uncork());
   }
 
   #take(type: string, id: number, bytes: Buffer): void {

@@ -2,12 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
 import { nodeProgram } from './program.ts';
 import { NodeAgent } from './agent.ts';
+import type { ExecOptions } from '../node-access.ts';
 import { markName, type NodeProcess, type NodeSessions, type SessionOptions } from '../node-sessions.ts';
 
 /** How long an agent waits for the next command before it ends, in ms. */
 const defaultLinger = 2000;
 
-type StartOptions = Omit<SessionOptions, 'tty'>;
+type StartOptions = Omit<SessionOptions, 'tty'> & Pick<ExecOptions, 'isPoll'>;
 
 /**
  * Starts commands that need no terminal: through the agent of their node, or through the engine if the node has
@@ -24,7 +25,7 @@ export class NodeAgents {
 
   /** @throws LabError 'node/not-running' if the node is stopped or paused, 'engine/*' */
   async start(id: string, words: readonly string[], options: StartOptions): Promise<NodeProcess> {
-    const agent = await this.#agentOf(id);
+    const agent = await this.#agentOf(id, options.isPoll === true);
     if (options.signal?.aborted === true) throw new LabError('cancelled', 'Cancelled.');
     if (agent === null) return this.sessions.start(id, words, { ...options, tty: false });
     const mark = randomUUID();
@@ -37,10 +38,10 @@ export class NodeAgents {
     for (const agent of this.#agents.values()) void agent.then((one) => one?.close()).catch(() => undefined);
   }
 
-  async #agentOf(id: string): Promise<NodeAgent | null> {
+  async #agentOf(id: string, isPoll: boolean): Promise<NodeAgent | null> {
     const known = this.#agents.get(id);
     // Ask the engine whether the node is running: on a paused node, the agent would only run the command later.
-    if (known !== undefined && (await this.#runs(id))) {
+    if (known !== undefined && (isPoll || (await this.#runs(id)))) {
       const agent = await known;
       if (agent === null || !agent.ended) return agent;
     }

@@ -29,6 +29,7 @@ export async function exec(
   const wrapped = ['timeout', '-k', String(graceSeconds), seconds.toFixed(3), ...command];
   const process = await agents.start(id, wrapped, {
     stdin: options.stdin !== undefined,
+    isPoll: options.isPoll === true,
     ...(options.environment === undefined ? {} : { environment: options.environment }),
     ...(options.signal === undefined ? {} : { signal: options.signal }),
   });

@@ -84,9 +84,9 @@ export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId,
 export async function listSnapshots(
   api: DockerApi,
   lab?: string,
-  { measure = false }: { readonly measure?: boolean } = {},
+  { measure = false, onlyRecords = false }: { readonly measure?: boolean; readonly onlyRecords?: boolean } = {},
 ): Promise<readonly FoundSnapshot[]> {
-  const { volumes: ownVolumes, images } = await partsOf(api, lab);
+  const { volumes: ownVolumes, images } = await partsOf(api, lab, !onlyRecords);
   const isCopy = ({ Labels: labels }: VolumeInspectInfo) => labels?.[label.copyOf] !== undefined;
   const sizes = measure && ownVolumes.some(isCopy) ? await volumeSizes(api) : new Map<string, number>();
   const snapshots = new Map(
@@ -130,11 +130,12 @@ export async function removeSnapshot(api: DockerApi, kind: 'docker' | 'podman', 
 async function partsOf(
   api: DockerApi,
   lab?: string,
+  withImages = true,
 ): Promise<{ readonly volumes: readonly VolumeInspectInfo[]; readonly images: readonly ImageInfo[] }> {
   const filters = { label: [lab === undefined ? label.snapshotOf : `${label.snapshotOf}=${lab}`] };
   const [{ Volumes: found }, images] = await Promise.all([
     api.ask({ what: 'list snapshots' }, (docker) => docker.listVolumes({ filters })),
-    allImages(api, filters),
+    withImages ? allImages(api, filters) : [],
   ]);
   return { volumes: found ?? [], images: images.filter((image) => nodeOf(image) !== null) };
 }

@@ -47,6 +47,7 @@ export async function askStatus(
     const words = [...withMark, ...scriptWords(script, user, timeout)];
     const { stdout, stderr, exitCode, timedOut } = await engine.exec(id, words, {
       timeout,
+      isPoll: true,
       onOutput,
       signal: flood.signal,
     });

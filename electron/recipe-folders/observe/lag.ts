@@ -22,9 +22,13 @@ export class Lag {
   /** The followers that have reached a goal, or have missed one. */
   readonly #judged = new Set<string>();
 
-  /** A follower was seen behind for the first time, so a warning may follow. */
+  /** The followers that were seen behind for the first time, so a warning may follow. */
+  get open(): readonly string[] {
+    return [...this.#goals.keys()].filter((node) => !this.#judged.has(node));
+  }
+
   get isOpen(): boolean {
-    return [...this.#goals.keys()].some((node) => !this.#judged.has(node));
+    return this.open.length > 0;
   }
 
   /** To be called with each view. @returns it with these followers as impaired */

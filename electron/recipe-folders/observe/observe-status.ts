@@ -86,7 +86,9 @@ class StatusWatch implements Watch {
     const { file, lab } = this;
     const reported = this.#databases.map(({ database, sources, leaderless, lag }) => {
       const reports = sources.nodes.map((node) => this.#report(database, node, sources));
-      return { database, leaderless, reports, view: lag.mark(databaseView(file, database, reports)) };
+      const view = lag.mark(databaseView(file, database, reports));
+      for (const node of lag.open) sources.of(node)?.askOnceMore();
+      return { database, leaderless, reports, view };
     });
     const seen = reported.map((one) => {
       const { database, leaderless, reports } = one;
@@ -235,7 +237,11 @@ function probeWith(
     attempt: async ({ from, address, timeout }) => {
       const environment = { ...memberValues(lab.nodes.names.map((node) => [node, addressOf(node)])), server: address };
       const words = scriptWords(script, canary.user, timeout);
-      const result = await lab.engine.exec(lab.nodes.named(from)?.id ?? '', words, { timeout, environment });
+      const result = await lab.engine.exec(lab.nodes.named(from)?.id ?? '', words, {
+        timeout,
+        environment,
+        isPoll: true,
+      });
       if (result.timedOut) throw new LabError('source/silent', `No response within ${timeout / 1000} s.`);
       if (result.exitCode === 0) return;
       const why = foreignText(causeLine(result.stderr) || causeLine(result.stdout));

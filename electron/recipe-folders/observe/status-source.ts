@@ -39,6 +39,7 @@ export class StatusSource extends PolledSource {
   #roles: string | null = null;
   #changedAt: Millis;
   #isHurried = false;
+  #wasAskedAgain = false;
   #took = 0;
 
   constructor(private readonly options: StatusOptions) {
@@ -59,6 +60,13 @@ export class StatusSource extends PolledSource {
   /** Asks at once, and more often for a while, because something has happened elsewhere. */
   wake(): void {
     this.#hurry();
+    void this.poll();
+  }
+
+  /** A single look at a lab may need a second answer, and should not wait for the next round. Only the first call asks. */
+  askOnceMore(): void {
+    if (this.#wasAskedAgain) return;
+    this.#wasAskedAgain = true;
     void this.poll();
   }
 

@@ -2,11 +2,12 @@ import type { FolderProblem } from '../../../shared/model/recipe-folder.ts';
 import { label } from '../../engines/labels.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import type { Step } from '../../steps/step.ts';
-import { readRecipeFile, type ReadRecipe } from '../format/read-recipe-file.ts';
+import type { ReadRecipe } from '../format/read-recipe-file.ts';
 import type { RecipeFile } from '../format/recipe-file.ts';
 import { toRecipe } from '../to-recipe.ts';
 import { checkDockerfile, hasVersionLine } from './dockerfile.ts';
 import { isRecipeFile, problemIn, textOf, type FolderFiles } from './folder-files.ts';
+import { readRecipeCached } from './read-cached.ts';
 import { imageName } from './recipe-images.ts';
 import { carriedOf, hashOf, type Carried } from './version.ts';
 
@@ -26,10 +27,10 @@ export interface Compiled {
 }
 
 /** Reads a recipe.yaml. Only new versions get all checks, so that a stricter one never breaks a lab. */
-export type ReadText = (text: string) => ReadRecipe;
+export type ReadText = (text: string) => Omit<ReadRecipe, 'placeIn'>;
 
 /** Makes a recipe of the text of a recipe.yaml. */
-export function compile(carried: Carried, readText: ReadText = readRecipeFile, fileName = 'recipe.yaml'): Compiled {
+export function compile(carried: Carried, readText: ReadText = readRecipeCached, fileName = 'recipe.yaml'): Compiled {
   const read = readText(carried.text);
   const [problems = [], warnings = []] = [read.problems, read.warnings].map((all) =>
     all.map((one) => ({ ...one, file: fileName })),

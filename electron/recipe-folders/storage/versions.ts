@@ -7,7 +7,7 @@ import { label } from '../../engines/labels.ts';
 import type { TarFile } from '../../lib/tar.ts';
 import type { Carriers } from '../../recipes/catalogue.ts';
 import { checkRecipeFile } from '../format/check-recipe-file.ts';
-import { readRecipeFile } from '../format/read-recipe-file.ts';
+import { readRecipeCached } from './read-cached.ts';
 import { compile, compileFolder, type Compiled, type ReadText, type Version } from './compile.ts';
 import { readFolder, readUpload, recipeFolder, stampOf, type FolderFiles } from './folder-files.ts';
 import type { ApprovalStore } from './approval-store.ts';
@@ -187,7 +187,7 @@ export class Versions {
   /** A lab of a mended version runs today's scripts, which therefore must not need a program that its image lacks. */
   #readerFor(name: string, carried: Carried): ReadText {
     const today = mended.includes(hashOf(carried)) ? this.shipped(name)?.carried : undefined;
-    return (text) => readRecipeFile(today?.text ?? text);
+    return (text) => readRecipeCached(today?.text ?? text);
   }
 
   #take(files: FolderFiles): Compiled {

@@ -20,7 +20,7 @@ export const mustRestore = ({ record, underWay }: FoundSnapshot): boolean => {
 
 /** The proof of a lab that has not ended. Only for a lab without a run in this process: a proof of this process counts as interrupted. */
 export async function openProofOf(engine: SnapshotEngine, lab: string): Promise<OpenProof | null> {
-  const snapshot = (await engine.snapshots.list(lab)).find(isOfProof);
+  const snapshot = (await engine.snapshots.list(lab, { onlyRecords: true })).find(isOfProof);
   const { proof, takenAt = 0 } = parseRecord(snapshot?.record ?? null) ?? {};
   if (snapshot === undefined || proof === undefined) return null;
   const open = { snapshot: snapshot.name, restores: mustRestore(snapshot) };

@@ -44,7 +44,7 @@ export async function steadyView(
   { signal, steady }: { readonly signal: AbortSignal; readonly steady: number },
 ): Promise<LabView> {
   const keyOf = (view: LabView) => JSON.stringify([headlineOf(view).text, headlineOf(view).expendable]);
-  let latest = await labs.inspect(lab, { timeout: inspectTimeout, warnings: true });
+  let latest = await labs.inspect(lab, { timeout: inspectTimeout });
   let since = Date.now();
   const changes = new Changes(usualPace);
   const see = (view: LabView) => {
@@ -57,6 +57,7 @@ export async function steadyView(
     return now.can || (now.cause !== 'unknown' && now.cause !== 'electing');
   };
   try {
+    see(await labs.inspect(lab, { timeout: inspectTimeout, warnings: true }));
     await changes.within({ signal }, steadyLimit + steady, () => Date.now() - since >= steady && isDecided());
     return latest;
   } finally {

@@ -124,7 +124,8 @@ class Proof implements Conducting {
     const { deps } = stage;
     this.#show({ current: node });
     const lab = await stage.work(`steady:${node}`, 'Wait for a steady headline', async ({ signal }) => {
-      const view = await steadyView(deps, stage.lab, { signal, steady: times.steady });
+      // The prediction is taken after the first write, and has to last then.
+      const view = await steadyView(deps, stage.lab, { signal, steady: 0 });
       return { ...(await readWarned(deps, stage.lab)), view };
     });
     // Only `finish` uses the clients on the nodes, to remove the rows.

@@ -246,7 +246,9 @@ canary:
   remove: etcdctl del --prefix "quorate/$drill/"
   # A read that needs the quorum, as a write does.
   probe: |
-    said=$(curl -sS "$server:2379/v3/kv/range" -d '{"key":"AA==","count_only":true}')
+    range='{"key":"AA==","count_only":true}'
+    # ask-http starts faster, and curl waits longer.
+    said=$(ask-http "$server:2379" /v3/kv/range "$range" 2>/dev/null) || said=$(curl -sS "$server:2379/v3/kv/range" -d "$range")
     [[ $said != '{"header"'* ]] || exit 0
     # After `etcdctl auth enable`, etcd's own check makes such a read without a password.
     [[ $said != *'user name is empty'* ]] || said=$(curl -sS "$server:2379/health")

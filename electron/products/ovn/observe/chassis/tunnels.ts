@@ -72,7 +72,9 @@ export function tunnelPairs(
       if (pair.reports.every(({ by }) => by !== end.node)) pair.reports.push({ ...remote, by: end.node });
       pairs.set(key, pair);
     }
-  return [...pairs.entries()].toSorted(([a], [b]) => compareNames(a, b)).map(([, pair]) => pair);
+  return [...pairs.values()].toSorted(
+    (a, b) => compareNames(a.from.node, b.from.node) || compareNames(a.to.node, b.to.node),
+  );
 }
 
 /** @param crosses whether packets were just seen to cross it in both directions; null if that is unknown */
