@@ -36,10 +36,12 @@ export function withDiskFaults(lab: string, seen: Observations, disks: ReadonlyM
     const why = database.replicas.flatMap(({ node, answers, leads }) =>
       answers && leads === true ? (failing(node) ?? []) : [],
     )[0];
+    const { clientCheck, ...unchecked } = database;
     return {
       ...(why === undefined ? {} : { outage: { why, partly: true } }),
-      ...database,
+      ...(why !== undefined && clientCheck?.works === true ? unchecked : database),
       replicas: database.replicas.map((one) => {
+        if (one.answers && one.leads === true) return { ...one, status: failing(one.node) ?? one.status };
         const message = one.answers && one.leads !== true && one.kind !== 'none' ? failing(one.node) : null;
         return message === null ? one : { impaired: { cause: 'cannot-write', message }, ...one };
       }),

@@ -1,5 +1,5 @@
 import type { DataPreview } from '../../shared/model/data.ts';
-import type { Operator, Step } from '../steps/step.ts';
+import type { NodeCommand, Operator, Step } from '../steps/step.ts';
 import type { Lab } from './lab.ts';
 
 /** How the contents of a database are saved and loaded in the product's own format. The key `data` of a recipe. */
@@ -20,7 +20,7 @@ export interface DataServer {
   /** For commands that only read. */
   readonly operator: Operator;
   readonly lab: Lab;
-  /** Stores whether the members have begun to switch to other data, so that `finish` has to complete that. */
+  /** Stores whether the data is being replaced, so that `finish` has to wait for that, or complete it. */
   readonly noteSwitch: (hasBegun: boolean) => Promise<void>;
 }
 
@@ -43,3 +43,9 @@ export interface DataLoad extends Omit<DataPreview, 'database'> {
   /** Puts the old contents back, if they were replaced. None if it is certain that they were not. @param node the server that takes the writes by then */
   undo(node: string): readonly Step[];
 }
+
+/** A command that loads data goes on if Quorate is killed. Made with this, it ends before the next such command in its node begins. */
+export const oneLoadAtATime = (command: NodeCommand): NodeCommand => ({
+  ...command,
+  words: ['flock', '--close', '/var/tmp', ...command.words],
+});

@@ -104,7 +104,10 @@ export function refuseQuorumLoss(view: LabView, node: string, ids: readonly stri
       throw new LabError(
         'input/invalid',
         `${node} cannot be removed, because ${database.short} has no quorum: ${quorum.answering} of ${quorum.voters} servers ${plural(quorum.answering, 'responds', 'respond')}, ${quorum.needed} are needed.`,
-        { field: 'node', fix: `Start ${missing} more ${plural(missing, 'member', 'members')} first.` },
+        {
+          field: 'node',
+          fix: `Start ${missing} more ${plural(missing, 'member', 'members')} first. If the others are gone for good, recover the quorum.`,
+        },
       );
     }
     const { voters, left, needed, hasQuorum } = afterLeaving(quorum, node);

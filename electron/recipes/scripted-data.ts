@@ -5,7 +5,7 @@ import { causeLine } from '../../shared/text/cause-line.ts';
 import { shownUpTo } from '../../shared/text/printable.ts';
 import { listed, plural } from '../../shared/text/sentences.ts';
 import type { Operator, Printed, Step, StepOf } from '../steps/step.ts';
-import type { DataFile, DataLoad, DataServer, RecipeData } from './data.ts';
+import { oneLoadAtATime, type DataFile, type DataLoad, type DataServer, type RecipeData } from './data.ts';
 import { viewOf } from './lab-objects.ts';
 import type { Lab } from './lab.ts';
 import { printingFile, readPrintedFile, withFile, type Scripted } from './with-file.ts';
@@ -88,7 +88,7 @@ function loadOf(
   let before: Buffer | null = null;
   let mayBeReplaced = false;
   const load = async (operator: Operator, writer: string, from: DataFile, onRefusal = () => {}) => {
-    await noteSwitch(false);
+    await noteSwitch(members === null);
     const id = randomUUID().slice(0, 8);
     for (const one of members ?? [writer]) await run.load(operator, one, from, id, onRefusal);
     if (members !== null) await noteSwitch(true);
@@ -193,14 +193,16 @@ class Scripts {
     onRefusal: () => void,
   ): Promise<void> {
     const printed = await operator.attempt(
-      withFile(node, this.#scripted(this.scripts.load, { loadId }), name, content),
+      oneLoadAtATime(withFile(node, this.#scripted(this.scripts.load, { loadId }), name, content)),
     );
     if (printed.exitCode === 0) return;
     // Higher codes stand for a signal, which can come at any moment.
     if (printed.exitCode <= notFound) onRefusal();
-    throw new LabError('command/failed', `${name} could not be loaded on ${node}: ${reasonOf(printed)}`, {
-      detail: printed.stderr,
-    });
+    throw new LabError(
+      'command/failed',
+      `${name} could not be loaded on ${node}: ${reasonOf(printed)}`,
+      printed.stderr.trim().includes('\n') ? { detail: printed.stderr } : {},
+    );
   }
 
   #scripted(script: string, more: Readonly<Record<string, string>> = {}): Scripted {

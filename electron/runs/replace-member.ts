@@ -40,11 +40,12 @@ export async function planReplace(deps: RunsDeps, plans: Plans, lab: string, lea
   if (!isKnown) return add();
   if (view !== null) refuseWithoutPrimary(view, node);
   await refuseUnapproved(deps.recipes, recipe.deploy({ ...present, ...emptyLab }), () => Promise.resolve(found));
+  const old = found.nodes.find((one) => one.node === node)?.id;
   const removal = await plans.removeMember(lab, { ...leaving, isReplaced: true });
   return {
     ...removal,
     title,
-    open: { title, containers: containersOf(found, [node]), rest: { do: 'replace-member', node } },
+    open: { title, containers: containersOf(found, [node]), rest: { do: 'replace-member', node, old } },
     becomes: () => {
       removal.closeTerminals();
       return add();

@@ -25,6 +25,8 @@ const link = v.object({
 const record = v.object({
   /** Released versions only had records of experiments. */
   kind: v.optional(v.picklist(['drill', 'experiment', 'proof', 'recipe-test', 'writing']), 'experiment'),
+  /** Of an experiment that upgrades all nodes. */
+  isUpgrade: v.exactOptional(v.boolean()),
   /** It is in each row of its clients. */
   id: v.string(),
   /** The process that runs it, and since when. Null if that has given up. */
@@ -171,10 +173,19 @@ const titles: Readonly<Record<TrialRecord['kind'], string>> = {
 };
 
 /** What users are told about a lab with such a trial. */
-export function openWords(lab: string, { record: { kind }, runs }: OpenTrial): { message: string; fix: string } {
-  if (runs) return { message: `${titles[kind]} is running in ${lab}.`, fix: 'Wait until it has ended.' };
+export function openWords(
+  lab: string,
+  { record: { kind, isUpgrade }, runs }: OpenTrial,
+): { message: string; fix: string } {
+  const title = isUpgrade === true ? 'An upgrade' : titles[kind];
+  if (runs) return { message: `${title} is running in ${lab}.`, fix: 'Wait until it has ended.' };
+  if (isUpgrade === true)
+    return {
+      message: `${title} in ${lab} was interrupted. Some nodes may still have the older version.`,
+      fix: `\`quorate finish ${lab}\`, then \`quorate do ${lab} upgrade\``,
+    };
   const left = kind === 'recipe-test' ? 'It did not remove this lab.' : 'Its faults and rows may still be there.';
-  return { message: `${titles[kind]} in ${lab} was interrupted. ${left}`, fix: `\`quorate finish ${lab}\`` };
+  return { message: `${title} in ${lab} was interrupted. ${left}`, fix: `\`quorate finish ${lab}\`` };
 }
 
 /** Why such a lab cannot be used. */

@@ -48,6 +48,10 @@ export const diskWords = ({ slowMs, full, errors }: DiskFaults): string =>
 
 /** What such a change is called. @param nodes in words */
 export function diskTitle(fault: DiskFault, nodes: string): string {
-  if (fault.is === 'bad') return `The disk of ${nodes} ${diskWords(fault)}`;
+  if (fault.is === 'bad') {
+    const slow = fault.slowMs === undefined ? [] : [`slow (${fault.slowMs} ms for each sync)`];
+    const states = [...slow, ...(fault.full ? ['full'] : []), ...(fault.errors ? ['fail each sync'] : [])];
+    return `Make the disk of ${nodes} ${listed(states)}`;
+  }
   return fault.is === 'wipe' ? `Wipe the data of ${nodes}` : `Cut the power of ${nodes}`;
 }

@@ -5,22 +5,16 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { compare, limit, roundsOr, type Result } from './measure.ts';
 import { plainEnvironment } from './plain-environment.ts';
+import { peakOf } from './commands.ts';
 
 const lab = 'bench-copy';
 const container = `${lab}-node-1`;
-const cli = join(import.meta.dirname, 'cli.js');
 
 const run = (program: string, ...words: string[]) =>
   promisify(execFile)(program, words, { env: plainEnvironment, timeout: 600_000, maxBuffer: 2 ** 24 });
 const inNode = async (line: string) => (await run('docker', 'exec', container, 'sh', '-c', line)).stdout;
 
-const tellPeak = `data:text/javascript,process.on('exit', () => console.error('peak', process.resourceUsage().maxRSS))`;
-
-/** Runs the command line, and returns its highest resident memory in MiB. */
-async function quorate(...words: string[]): Promise<number> {
-  const { stderr } = await run(process.execPath, '--import', tellPeak, cli, ...words);
-  return Number(/^peak (\d+)$/m.exec(stderr)?.[1]) / 1024;
-}
+const quorate = (...words: string[]) => peakOf(words);
 
 /** `cp`: 1 GiB in and out. `logs`: the memory for a log of 200 MiB. Both with one node of `postgres`, which has its default memory. */
 export async function benchCopy(parts: ReadonlySet<string>): Promise<Result[]> {

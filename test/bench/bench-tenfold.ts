@@ -3,14 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../electron/package-root.ts';
 import { resultsFile } from '../../electron/state/result-lines.ts';
-import { cli, quorate, run, withLab } from './commands.ts';
+import { peakOf, withLab } from './commands.ts';
 import { comparison, roundsOr, type Result } from './measure.ts';
 
 const lab = 'bench-tenfold';
-
-/** Makes a process end its errors with the most memory that it had, in KiB. */
-const tellsMemory =
-  '--import=data:text/javascript,process.on("exit",()=>console.error(process.resourceUsage().maxRSS))';
 
 type Samples = Readonly<Record<'ms' | 'MiB', number[]>>;
 
@@ -60,12 +56,11 @@ async function reportResults(count: number): Promise<Samples> {
 async function sample(words: readonly string[], variables?: NodeJS.ProcessEnv): Promise<Samples> {
   const samples: Samples = { ms: [], MiB: [] };
   // The first run fills the caches.
-  await quorate(...words);
+  await peakOf(words, variables);
   while (samples.ms.length < roundsOr(5)) {
     const begun = performance.now();
-    const { stderr } = await run(process.execPath, [tellsMemory, cli, ...words], variables);
+    samples.MiB.push(await peakOf(words, variables));
     samples.ms.push(performance.now() - begun);
-    samples.MiB.push(Number(stderr.trim().split('\n').at(-1)) / 1024);
   }
   return samples;
 }

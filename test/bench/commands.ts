@@ -8,9 +8,21 @@ export const cli = join(import.meta.dirname, 'cli.js');
 
 /** @throws if the program fails */
 export const run = (program: string, words: readonly string[], variables: NodeJS.ProcessEnv = {}) =>
-  promisify(execFile)(program, words, { env: { ...plainEnvironment, ...variables }, timeout: 900_000 });
+  promisify(execFile)(program, words, {
+    env: { ...plainEnvironment, ...variables },
+    timeout: 900_000,
+    maxBuffer: 2 ** 24,
+  });
 
 export const quorate = (...words: readonly string[]) => run(process.execPath, [cli, ...words]);
+
+const tellPeak = `data:text/javascript,process.on('exit', () => console.error('peak', process.resourceUsage().maxRSS))`;
+
+/** Runs the command line, and returns its highest resident memory in MiB. */
+export async function peakOf(words: readonly string[], variables?: NodeJS.ProcessEnv): Promise<number> {
+  const { stderr } = await run(process.execPath, ['--import', tellPeak, cli, ...words], variables);
+  return Number(/^peak (\d+)$/m.exec(stderr)?.[1]) / 1024;
+}
 
 /** Milliseconds of some work that begins on an idle machine. */
 export async function timed(work: () => Promise<unknown>): Promise<number> {

@@ -1,10 +1,10 @@
-import { rm } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { killedAfter } from './killed-backend.ts';
 import { ok, operatedLab } from './operated-lab.ts';
-import { buildCli } from './quorate.ts';
+import { buildCli, quorate } from './quorate.ts';
 
 beforeAll(buildCli, 300_000);
 
@@ -54,3 +54,51 @@ test('an upgrade that was killed goes on where it was', { timeout: 600_000 }, as
   expect(nodes).toMatchObject([1, 2, 3].map(() => ({ versions: { etcd: expect.stringMatching(/^3\.5/) } })));
   expect(await lab.read('node-2', 'etcdctl get greeting --print-value-only')).toBe('hello');
 });
+
+test('`finish` completes a replacement that was killed between the member and its container', async () => {
+  const lab = await operatedLab('half-removed', 'etcd');
+  await ok('kill', lab.name, 'node-3');
+  // It keeps the step from ending, after its work is done.
+  const slow = `printf '#!/bin/sh\\n/usr/bin/etcdctl "$@" || exit\\n[ "$2" != remove ] || sleep 5\\n' | install /dev/stdin /usr/local/bin/etcdctl`;
+  for (const node of ['node-1', 'node-2']) await lab.read(node, slow);
+  const removed = lab.read('node-1', '[ "$(etcdctl member list | wc -l)" = 2 ]');
+  await killedAfter(0, removed, 'member', 'replace', lab.name, 'node-3', '--yes');
+  await ok('finish', lab.name);
+  expect((await lab.green()).nodes).toHaveLength(3);
+});
+
+test('`finish` waits for a load that goes on in its node, so that later writes stay', async () => {
+  const lab = await operatedLab('killed-load', 'postgres', '--nodes', '1');
+  const file = join(tmpdir(), `${lab.name}.sql`);
+  onTestFinished(() => rm(file));
+  await writeFile(file, 'CREATE TABLE loaded (); SELECT pg_sleep(25);');
+  const loading = lab.read('node-1', 'psql -l | grep quorate_load_new');
+  await killedAfter(0, loading, 'data', 'load', lab.name, file, '--yes');
+  await lab.seen(({ warnings }) => warnings.some(({ code }) => code === 'change/interrupted'));
+  await ok('finish', lab.name);
+  expect(await lab.sh('node-1', "psql -c 'TABLE loaded' app")).toMatchObject({ exitCode: 0 });
+  await lab.seen(({ warnings }) => warnings.every(({ code }) => code !== 'change/interrupted'));
+});
+
+test.for(['current', 'previous'])(
+  'after all nodes of etcd (%s) were killed, each new member gets the last write',
+  async (version) => {
+    const lab = await operatedLab('all-killed', 'etcd', '--set', `version=${version}`);
+    await ok('kill', lab.name, 'node-3');
+    await lab.read('node-2', 'etcdctl put last kept');
+    await ok('kill', lab.name);
+    const recoverWith = async (node: string) => {
+      await ok('start', lab.name, node);
+      await lab.seen(
+        ({ databases }) => databases[0]?.replicas.some((one) => one.answers && one.index !== null) === true,
+      );
+      return quorate('do', lab.name, 'recover-quorum', node, '--yes');
+    };
+    expect(await recoverWith('node-3')).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('only up to') });
+    await ok('kill', lab.name, 'node-3');
+    const { exitCode, stderr } = await recoverWith('node-2');
+    expect(exitCode, stderr).toBe(0);
+    await ok('member', 'replace', lab.name, 'node-1', '--yes');
+    expect(await lab.read('node-1', 'etcdctl get last --print-value-only')).toBe('kept');
+  },
+);

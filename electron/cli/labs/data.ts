@@ -19,7 +19,7 @@ export async function loadData(cli: Cli, lab: string, file: string, options: { r
   const start = async (id: string) => {
     const preview = await cli.client.call('data.preview', { lab, id, name }, cli.signal);
     for (const line of previewLines(lab, name, preview)) note(cli, line);
-    await requireConsent(cli, options, `Replace the ${preview.database} of ${lab}?`, 'Nothing was changed.');
+    await requireConsent(cli, options, `Replace this data of ${lab}?`, 'Nothing was changed.');
     return { preview, ...(await cli.client.call('data.load', { lab, id, name })) };
   };
   const { preview, runId } = await withSentFile(cli.client, { name, size: content.length, part }, start, cli.signal);
@@ -38,9 +38,7 @@ export async function saveData(cli: Cli, lab: string, file: string, options: { r
   } catch (cause) {
     throw new LabError('input/invalid', `Cannot write ${file}: ${reasonOf(cause)}.`, { field: 'file', cause });
   }
-  print(cli, 'data-save', { lab, file, ...saved }, () => [
-    `${lab}: saved the ${saved.database} with ${countWords(saved.has)} as ${file}`,
-  ]);
+  print(cli, 'data-save', { lab, file, ...saved }, () => [`${lab}: saved ${countWords(saved.has)} as ${file}`]);
 }
 
 const previewLines = (lab: string, name: string, { database, format, has, replaces, leftOut }: DataPreview) => [

@@ -1,6 +1,6 @@
 import { actionField, LabError } from '../../../shared/errors.ts';
 import { actionTitle } from '../../../shared/text/action-title.ts';
-import type { ActionInfo } from '../../../shared/model/recipe.ts';
+import { recoverQuorumId, type ActionInfo } from '../../../shared/model/recipe.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 import { requireConsent, needEngine, note, print, type Cli } from '../cli.ts';
@@ -50,6 +50,7 @@ export async function doAction(
   if (isForAll) return followExperiment(cli, runId);
   const run = await followRun(cli, runId, { keep: options.keep === true, lines: false });
   print(cli, 'do', run, () => transcript(run));
+  if (action === recoverQuorumId) note(cli, `Next: \`quorate member replace ${lab} NODE\` for each lost node.`);
 }
 
 /** The actions of a lab's recipe. @throws LabError 'input/unknown' | 'source/unreadable' */

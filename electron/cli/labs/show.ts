@@ -75,7 +75,8 @@ export function actionLines(action: ActionInfo): string[] {
 }
 
 /** The arguments for an action after `quorate do LAB`. */
-const usageOf = (action: ActionInfo) => `${action.id}${action.on === 'node' ? ' NODE' : ''}`;
+const usageOf = (action: ActionInfo) =>
+  `${action.id}${action.on !== 'node' ? '' : action.forAll === undefined ? ' NODE' : ' [NODE]'}`;
 
 /** A line for each setting, in the form in which it is typed. */
 function parameterLines(parameters: readonly Parameter[]): string[] {

@@ -18,7 +18,7 @@ export function addDataVerbs(program: Command, runner: Pick<Runner, 'withWorkben
     .command('save')
     .description("write the contents of the lab's database to a file that the product's own tools read")
     .argument('<lab>')
-    .argument('<file>', 'an existing file is replaced; asks first')
+    .argument('<file>', 'an existing file is replaced; asks first on a terminal')
     .addOption(yes())
     .addOption(json())
     .action((lab: string, file: string, options: Options<{ yes?: true }>) =>

@@ -71,11 +71,11 @@ export async function planLoad(deps: RunsDeps, lab: string, file: DataFile): Pro
 export async function planRestOfLoad(deps: RunsDeps, lab: string, title: string): Promise<RunPlan> {
   const { recipe, ...present } = await readLab(deps, lab);
   const away = present.found.nodes.filter(({ state }) => state !== 'running').map(({ node }) => node);
-  if (away.length > 0)
+  const { database, switchOver } = dataOf(recipe, lab);
+  if (switchOver !== undefined && away.length > 0)
     throw new LabError('input/invalid', `The load needs all nodes, also ${listed(away)}.`, {
       fix: 'Start or resume them first.',
     });
-  const { database, switchOver } = dataOf(recipe, lab);
   const unmet = ({ databases }: LabView) =>
     onlyWriter(databases.find(({ id }) => id === database)) === null ? 'no single server takes writes' : null;
   const steps: readonly Step[] = [

@@ -13,7 +13,8 @@ const record = v.object({
   /** The ids of the containers that the lab has from its point of no return. With any others, it has not got there, or the user has gone on. */
   containers: names,
   rest: v.variant('do', [
-    v.object({ do: v.literal('replace-member'), node: v.string() }),
+    /** `old`: the id of the container that is replaced. */
+    v.object({ do: v.literal('replace-member'), node: v.string(), old: v.optional(v.string()) }),
     v.object({ do: v.literal('action'), action: v.string(), node: v.nullable(v.string()), gaveUp: names }),
     v.object({ do: v.literal('load-data') }),
   ]),
@@ -36,6 +37,14 @@ export class OpenChanges {
     const read = v.safeParse(record, await this.#file(lab).readJson());
     if (!read.success) return null;
     return containersOf(await find()).join() === read.output.containers.join() ? read.output : null;
+  }
+
+  /** The node of a replacement that has ended before its container was removed, or null. It may have left its cluster by then. */
+  async notYetRemoved(lab: string, find: () => Promise<Pick<Found, 'nodes'>>): Promise<string | null> {
+    const read = v.safeParse(record, await this.#file(lab).readJson());
+    if (!read.success || read.output.rest.do !== 'replace-member') return null;
+    const { node, old } = read.output.rest;
+    return (await find()).nodes.some(({ id }) => id === old) ? node : null;
   }
 
   /** @throws Error of the file system */

@@ -4,6 +4,7 @@ import type { RunsDeps } from '../deps.ts';
 import type { Plans } from '../plans.ts';
 import { planReplace } from '../replace-member.ts';
 import type { RunPlan } from '../run-plan.ts';
+import { inspectLab } from '../read-lab.ts';
 
 /** Before a run changes a lab. A record that does not apply now is removed, since this run could make it apply by chance. */
 export async function noteOpenChange({ openChanges, labs }: RunsDeps, lab: string, { open }: RunPlan): Promise<void> {
@@ -16,7 +17,7 @@ export async function planRest(deps: RunsDeps, plans: Plans, lab: string): Promi
   const { rest, title = '' } = (await deps.openChanges?.of(lab, () => deps.labs.find(lab))) ?? {};
   switch (rest?.do) {
     case undefined:
-      return null;
+      return planHalfRemoved(deps, plans, lab);
     case 'replace-member':
       return planReplace(deps, plans, lab, { node: rest.node, force: false });
     case 'action':
@@ -26,4 +27,21 @@ export async function planRest(deps: RunsDeps, plans: Plans, lab: string): Promi
     default:
       return assertNever(rest);
   }
+}
+
+/** A node that a replacement has taken out of a cluster cannot come back with its data. The guard judges the rest again. */
+async function planHalfRemoved(deps: RunsDeps, plans: Plans, lab: string): Promise<RunPlan | null> {
+  const node = (await deps.openChanges?.notYetRemoved(lab, () => deps.labs.find(lab))) ?? null;
+  if (node === null) return null;
+  const { view } = await inspectLab(deps, lab);
+  const hasLeft = view?.databases.some(({ replicas }) =>
+    replicas.some(
+      ({ answers, leads, servers }) =>
+        answers &&
+        leads === true &&
+        servers.length > 0 &&
+        servers.every((one) => one.node !== null && one.node !== node),
+    ),
+  );
+  return hasLeft === true ? planReplace(deps, plans, lab, { node, force: false }) : null;
 }

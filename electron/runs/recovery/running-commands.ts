@@ -8,6 +8,8 @@ import type { Recipe } from '../../recipes/recipe.ts';
 import type { RunPlan } from '../run-plan.ts';
 import type { RunsDeps } from '../deps.ts';
 import { knownRecipeOf } from '../../recipes/catalogue.ts';
+import { commandsStep, on } from '../../recipes/commands.ts';
+import { oneLoadAtATime } from '../../recipes/data.ts';
 
 /** Milliseconds for an idle node to say so, also on a busy machine. */
 const idleTimeout = 1500;
@@ -15,21 +17,33 @@ const idleTimeout = 1500;
 /** Milliseconds for the step. The command has its own, shorter limit. */
 const stepTimeout = 190_000;
 
+/** The same for a load. */
+const loadTimeout = 610_000;
+
 /**
  * Plans a change of a lab. Commands keep running in the nodes after their backend was killed. A plan that is made meanwhile could repeat them, or
  * be refused because of them. So if there are any, the run starts with a step that waits for them, and makes the actual plan afterwards.
  * @param run the run's kind, lab and title until then
  */
 export async function planWhenIdle(
-  { engine, labs, recipes }: Pick<RunsDeps, 'engine' | 'labs' | 'recipes'>,
+  { engine, labs, recipes, openChanges }: Pick<RunsDeps, 'engine' | 'labs' | 'recipes' | 'openChanges'>,
   run: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot'>,
   plan: () => Promise<RunPlan>,
 ): Promise<RunPlan> {
   const found = await labs.find(run.lab);
   const step = await waitStep(engine, knownRecipeOf(recipes, labelledRequest(run.lab, found), found), found);
-  if (step === null) return plan();
-  const steps = [step];
+  const open = await openChanges?.of(run.lab, () => Promise.resolve(found));
+  const steps = [...(open?.rest.do === 'load-data' ? [loadStep(found)] : []), ...(step === null ? [] : [step])];
+  if (steps.length === 0) return plan();
   return { ...run, steps, replan: () => Promise.resolve(steps), becomes: plan, closeTerminals: () => 0 };
+}
+
+function loadStep({ nodes }: Pick<Found, 'nodes'>): StepOf<'commands'> {
+  const chains = nodes.filter(({ state }) => state === 'running').map(({ node }) => [oneLoadAtATime(on(node, 'true'))]);
+  return commandsStep('rest-of-load', 'Wait for the end of the interrupted load', chains, {
+    timeout: loadTimeout,
+    note: 'It replaces everything or nothing. Look at the data to see which.',
+  });
 }
 
 /** Null if no commands are running. Ignores nodes that cannot be asked: the actual plan deals with them. */

@@ -21,9 +21,18 @@ export async function planExperiment(
   const lab = await readTrialLab(deps, name);
   await parts.open.refuseOthers(name, lab.found);
   const fitted = fit(deps, lab, named, parts.force);
-  if (fitted.mistakes.length > 0) throw errorOf(fitted.mistakes, fitted.file);
+  const { isUpgrade } = named;
+  const [first] = fitted.mistakes;
+  // The user has written no file that a position could point into.
+  if (isUpgrade && first !== undefined)
+    throw new LabError(first.code, first.message, first.fix === undefined ? {} : { fix: first.fix });
+  if (first !== undefined) throw errorOf(fitted.mistakes, fitted.file);
   const record = newRecord('experiment', lab.found, { clients: servingIn(lab), leaders: firstLeader(lab) });
-  const run = new ExperimentRun(new Trial(deps, lab, record, parts.open), fitted, parts);
+  const run = new ExperimentRun(
+    new Trial(deps, lab, { ...record, ...(isUpgrade && { isUpgrade }) }, parts.open),
+    fitted,
+    parts,
+  );
   const title = `Experiment: ${fitted.experiment.title}`;
   return { ...trialRun(deps, { kind: 'experiment', lab: name, title }, run), experiment: () => run.view };
 }

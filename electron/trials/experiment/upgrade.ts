@@ -23,6 +23,7 @@ export function upgradeExperiment(versions: Versions, asked: ActionRequest): Nam
   return {
     name: upgradeId,
     file: upgradeId,
+    isUpgrade: true,
     mistakes: [],
     experiment: {
       title: `Upgrade ${product} from ${previous} to ${current}`,

@@ -4,7 +4,7 @@ export const dataWords = {
     drop: 'Drop a database file or a backup to load it into this lab. Drop files on a node to copy them there.',
     checking: (file: string) => `Checking ${file}…`,
     ask: (file: string, lab: string) => `Load ${file} into ${lab}?`,
-    lead: (database: string, lab: string) => `This replaces the ${database} of ${lab}. Your file is not changed.`,
+    lead: (database: string, lab: string) => `This replaces data of ${database} in ${lab}. Your file is not changed.`,
     format: 'File',
     has: 'It has',
     replaces: 'Replaces',

@@ -46,8 +46,9 @@ databases:
       fi
       if ! json+=$(ask-http 2379 /v3/maintenance/status '{}'); then
         # After a start, the client port waits for a quorum.
-        last=$(grep -oE 'Running: |ready to serve client' /var/log/services/etcd/current | tail -n 1 || :)
-        [[ $last == Running* ]] && json+='{}' || json+=$(ask-http 2379 /v3/maintenance/status '{}')
+        last=$(grep -oE 'Running: |etcd Version: |ready to serve client' /var/log/services/etcd/current | tail -n 1 || :)
+        if [[ $last == *': ' ]]; then json+="{\"raftAppliedIndex\":$(applied-index /var/lib/etcd/member/snap/db || echo null)}"
+        else json+=$(ask-http 2379 /v3/maintenance/status '{}'); fi
       fi
       # Ids are decimal numbers here, and hexadecimal in etcdctl.
       for id in ${json//[^0-9]/ }; do
@@ -189,17 +190,22 @@ upgrade:
 recoverQuorum:
   log: { folder: /var/lib/etcd/member/wal, lastWrite: last-write "$file" }
   steps:
-    # With the option in its file, every later start would throw the other members out again.
-    - title: Start etcd once as a new cluster
+    # force-new-cluster can cut writes from the log that the database has, and members that join later would lack them.
+    - title: Restore etcd's database as a cluster of one
       timeout: 120
       run: |
         systemctl stop etcd
-        etcd --config-file <(grep -v ^force-new-cluster /etc/etcd.yaml; echo 'force-new-cluster: true') &>/var/log/etcd-recovery.log &
-        trap 'kill $! 2>/dev/null && wait $! || true; systemctl start etcd' EXIT
-        until etcdctl --command-timeout=1s endpoint health 2>/dev/null; do
-          kill -0 $! 2>/dev/null || { tail -n 3 /var/log/etcd-recovery.log >&2; exit 1; }
-          sleep 0.2
-        done
+        if [ ! -d /var/lib/etcd.alone/member ]; then
+          rm -rf /var/lib/etcd.part /var/lib/etcd.alone
+          etcdctl snapshot restore /var/lib/etcd/member/snap/db --skip-hash-check --data-dir /var/lib/etcd.part --name "$node" \
+            --initial-advertise-peer-urls "http://$address:2380" --initial-cluster "$node=http://$address:2380" \
+            --initial-cluster-token "$lab-$EPOCHSECONDS" 2>&1 | tail -n 1
+          mv /var/lib/etcd.part /var/lib/etcd.alone
+        fi
+        rm -rf /var/lib/etcd/member
+        mv /var/lib/etcd.alone/member /var/lib/etcd/
+        rmdir /var/lib/etcd.alone
+        systemctl start etcd
 
 data:
   save: etcdctl --command-timeout=300s snapshot save "$file" 2>&1 | tail -n 1
@@ -210,7 +216,8 @@ data:
     [ "$(od -An -tx4 -j16 -N4 "$file" 2>/dev/null)" = ' ed0cdaed' ] || refuse 'it is not a snapshot of etcd'
     [ $((size % 512)) = 32 ] || refuse 'it does not end with a checksum, so it is truncated, or not from "etcdctl snapshot save"'
     [ "$size" -lt $((quota * 1024 * 1024)) ] || refuse "it is larger than the quota of this lab. Deploy one with --set quota=$((size / 524288 + 1))"
-    said=$(etcdctl snapshot restore "$file" --data-dir "$file.etcd" 2>&1) || refuse "it is damaged: ${said##*Error: }"
+    said=$(etcdctl snapshot restore "$file" --data-dir "$file.etcd" 2>&1) ||
+      if [[ $said == *'expected sha256'* ]]; then refuse 'it is damaged: its checksum is wrong'; else refuse "it is damaged: ${said##*Error: }"; fi
     (cd "${file%/*}" && exec etcd --data-dir "$file.etcd" --listen-peer-urls unix://peer:0 --listen-client-urls unix://client:0 \
       --advertise-client-urls unix://client:0 --heartbeat-interval 10 --election-timeout 100 &>log) &
     trap 'kill -KILL $! 2>/dev/null || true' EXIT

@@ -465,17 +465,22 @@ actions:
 
 recoverQuorum:
   steps:
-    # With the option in its file, every later start would throw the other members out again.
-    - title: Start etcd once as a new cluster
+    # force-new-cluster can cut writes from the log that the database has, and members that join later would lack them.
+    - title: Restore etcd's database as a cluster of one
       timeout: 120
       run: |
         systemctl stop etcd
-        etcd --config-file <(grep -v ^force-new-cluster /etc/etcd.yaml; echo 'force-new-cluster: true') &>/var/log/etcd-recovery.log &
-        trap 'kill $! 2>/dev/null && wait $! || true; systemctl start etcd' EXIT
-        until etcdctl --command-timeout=1s endpoint health 2>/dev/null; do
-          kill -0 $! 2>/dev/null || { tail -n 3 /var/log/etcd-recovery.log >&2; exit 1; }
-          sleep 0.2
-        done
+        if [ ! -d /var/lib/etcd.alone/member ]; then
+          rm -rf /var/lib/etcd.part /var/lib/etcd.alone
+          etcdctl snapshot restore /var/lib/etcd/member/snap/db --skip-hash-check --data-dir /var/lib/etcd.part --name "$node" \
+            --initial-advertise-peer-urls "http://$address:2380" --initial-cluster "$node=http://$address:2380" \
+            --initial-cluster-token "$lab-$EPOCHSECONDS" 2>&1 | tail -n 1
+          mv /var/lib/etcd.part /var/lib/etcd.alone
+        fi
+        rm -rf /var/lib/etcd/member
+        mv /var/lib/etcd.alone/member /var/lib/etcd/
+        rmdir /var/lib/etcd.alone
+        systemctl start etcd
     # Patroni would wait for the lock to expire, and promote no standby that was behind or not synchronous.
     - title: Remove what etcd says about the lost nodes
       retry: true

@@ -3,7 +3,13 @@ import { shown } from '../../../../shared/text/printable.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import { shellLine } from '../../../../shared/text/shell-line.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
-import type { DataFile, DataLoad, DataServer, RecipeData } from '../../../recipes/data.ts';
+import {
+  oneLoadAtATime,
+  type DataFile,
+  type DataLoad,
+  type DataServer,
+  type RecipeData,
+} from '../../../recipes/data.ts';
 import type { NodeCommand, Step, StepOf } from '../../../steps/step.ts';
 import { hasNoLeader } from '../health.ts';
 import { northbound } from '../info.ts';
@@ -60,7 +66,7 @@ export function northboundData({ idleMiB, socket = '/var/run/ovn/ovnnb_db.sock',
     // A server that has lost the lead meanwhile passes the transaction on.
     const words = [`${prefix}ovsdb-client`, '--no-leader-only', 'restore', `unix:${socket}`];
     return {
-      ...on(node, 'sh', '-c', fromInput(words, Buffer.byteLength(text))),
+      ...oneLoadAtATime(on(node, 'sh', '-c', fromInput(words, Buffer.byteLength(text)))),
       input: { name, text },
     };
   }
@@ -73,12 +79,13 @@ export function northboundData({ idleMiB, socket = '/var/run/ovn/ovnnb_db.sock',
       { timeout: limit * 1000, busy: hasNoLeader, explain: () => notPassedOn },
     );
 
-  function steps(node: string, loaded: Contents): Pick<DataLoad, 'replace' | 'confirm' | 'undo'> {
+  function steps({ node, noteSwitch }: DataServer, loaded: Contents): Pick<DataLoad, 'replace' | 'confirm' | 'undo'> {
     let before: string | null = null;
     const replace = (keep: (earlier: string) => Promise<void>) =>
       procedure('restore', "Replace the Northbound, and keep the lab's settings", async (operator) => {
         before = await backup({ node, operator });
         await keep(before);
+        await noteSwitch(true);
         await operator.run(restore(node, 'northbound-for-lab.db', loaded.toFile()));
         return countWords(countsOf(loaded));
       });
@@ -108,7 +115,7 @@ export function northboundData({ idleMiB, socket = '/var/run/ovn/ovnnb_db.sock',
         replaces: countsOf(lab),
         leftOut,
         memoryMiB: idleMiB + memoryToLoad(contents, lab),
-        ...steps(server.node, contents),
+        ...steps(server, contents),
       };
     },
   };

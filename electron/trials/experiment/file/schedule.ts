@@ -7,6 +7,7 @@ import { actionTitle } from '../../../../shared/text/action-title.ts';
 import { faultWords, nodeOrRole, partitionWords } from '../../../../shared/text/link-words.ts';
 import { nodeVerbs } from '../../../../shared/text/node-verbs.ts';
 import { diskTitle, type DiskFault } from '../../../../shared/model/disk.ts';
+import { upgradeId } from '../../../../shared/model/recipe.ts';
 
 /** `waits`: of all steps together, in ms. `faults`: that are drawn from a seed. */
 export const scheduleLimits = { steps: 200, waits: 600_000, faults: { usual: 3, most: 20 } } as const;
@@ -80,8 +81,15 @@ export function stepWords(step: ScheduleStep, actions: readonly Pick<ActionInfo,
       const pair = step.oneWay ? `Link from ${first} to ${second}` : `Link between ${first} and ${second}`;
       return `${second === undefined ? 'All links' : pair}${whereWords(step.fault)}: ${faultWords(step.fault)}`;
     }
-    case 'action':
-      return actionTitle(actions.find(({ id }) => id === step.action) ?? { title: step.action }, nodes[0] ?? null);
+    case 'action': {
+      const title = actionTitle(
+        actions.find(({ id }) => id === step.action) ?? { title: step.action },
+        nodes[0] ?? null,
+      );
+      // A node can be upgraded in several parts.
+      const settings = step.action === upgradeId ? Object.entries(step.settings).map((one) => one.join('=')) : [];
+      return settings.length === 0 ? title : `${title} (${settings.join(', ')})`;
+    }
     case 'heal':
       return 'Heal the links';
     case 'failover':

@@ -14,6 +14,8 @@ const ending = '.experiment.yaml';
 
 /** An experiment with its name. `file` is for messages. */
 export interface NamedExperiment extends ExperimentFile {
+  /** Quorate has made it, to upgrade all nodes. */
+  readonly isUpgrade?: true;
   readonly name: string;
   readonly file: string;
 }

@@ -15,6 +15,8 @@ import { writtenLab } from '../writing/faults.ts';
 import { writeDuring } from '../writing/writes.ts';
 import { diskCases } from './disks.ts';
 import { tallyOf } from '../../../../shared/verdict/quorum.ts';
+import { replicaOn } from '../../../recipes/promote-by-hand.ts';
+import { lackWords } from '../writing/judge.ts';
 
 /** What an operator rehearses, as far as the recipe offers it. */
 export function operationCases({ info, data, versions }: Pick<Recipe, 'info' | 'data' | 'versions'>): readonly Case[] {
@@ -24,8 +26,11 @@ export function operationCases({ info, data, versions }: Pick<Recipe, 'info' | '
     isOffered ? [{ id: `operations/${name}`, title, run }] : [];
   return [
     ...when(info.canResize && isCluster, 'replace', 'Replace a dead node', tryReplace),
-    ...when(recovers, 'recover-quorum', 'Lose all nodes but one for good', (trying) => tryRecovery(trying, false)),
-    ...when(recovers, 'recover-stale', 'The same, if that one lacks a write', (trying) => tryRecovery(trying, true)),
+    ...when(recovers, 'recover-quorum', 'Lose all nodes but one for good', (trying) => tryRecovery(trying, 'current')),
+    ...when(recovers, 'recover-restarted', 'The same, after that one was killed, too', (trying) =>
+      tryRecovery(trying, 'restarted'),
+    ),
+    ...when(recovers, 'recover-stale', 'The same, if that one lacks a write', (trying) => tryRecovery(trying, 'stale')),
     ...when(versions !== undefined, 'upgrade', 'Upgrade all nodes', tryUpgrade),
     ...when(data !== undefined, 'data', 'Save the data, and load it again', tryData),
     ...(isCluster ? diskCases(info) : []),
@@ -69,10 +74,12 @@ async function tryReplace(trying: Trying): Promise<void> {
   await checkChange(trying, client, `kill ${node}, and replace it`);
 }
 
-async function tryRecovery(trying: Trying, isStale: boolean): Promise<void> {
+async function tryRecovery(trying: Trying, survivorIs: 'current' | 'restarted' | 'stale'): Promise<void> {
+  const isStale = survivorIs === 'stale';
   const { report, note, bench } = trying;
   const client = await writtenLab(trying, shapeOf(trying.recipe));
   const { lab } = client;
+  const last = Math.max(...client.rows);
   const survivor = client.roles.pick('follower');
   const lost = lab.members.filter((node) => node !== survivor);
   const recover = (force: boolean) =>
@@ -85,7 +92,14 @@ async function tryRecovery(trying: Trying, isStale: boolean): Promise<void> {
       throw new LabError('command/failed', `No write works without ${survivor}.`);
   }
   note(`kill ${listed(lost)}, and recover with ${survivor}`);
-  await killForGood(client, lost);
+  await killForGood(client, survivorIs === 'restarted' ? [...lost, survivor] : lost);
+  if (survivorIs === 'restarted') {
+    await lab.change(() =>
+      lab.client.call('node.act', { lab: lab.name, node: survivor, action: 'start', force: true }),
+    );
+    const responds = () => lab.view.databases.every((one) => replicaOn(one, survivor)?.answers === true);
+    await lab.until(client.timeout, responds);
+  }
   if (isStale)
     await lab.change(() =>
       lab.client.call('node.act', { lab: lab.name, node: survivor, action: 'reconnect', force: true }),
@@ -111,6 +125,11 @@ async function tryRecovery(trying: Trying, isStale: boolean): Promise<void> {
     trying,
     client,
     `recover with ${survivor}${refusal === null ? '' : ' by force'}, and replace ${listed(lost)}`,
+  );
+  // A client that lists the writes may only ask the survivor.
+  const lacking = await client.lacking(last);
+  report(
+    checkOf('has', 'the new copies have the last write from before', lacking.length === 0 ? null : lackWords(lacking)),
   );
 }
 
