@@ -67,7 +67,7 @@ it('keeps the disk of a machine whose description is damaged, and never brings b
 it('is the only module that writes files of the state folder', async () => {
   /** These write elsewhere: into the cache, the project, or where the user has asked. */
   const elsewhere =
-    /^(setup|images|cli|shell|state)\/|^engines\/vm\/(accelerator|image-disk|kit)\.ts$|new-recipe|files\/drafts|test/;
+    /^(setup|images|cli|shell|state)\/|^engines\/vm\/(accelerator|image-disk|kit)\.ts$|lib\/cache-file|new-recipe|files\/drafts|test/;
   const root = join(packageRoot, 'electron');
   const writers: string[] = [];
   for (const name of await readdir(root, { recursive: true })) {
