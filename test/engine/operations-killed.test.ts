@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { killedAfter } from './killed-backend.ts';
 import { ok, operatedLab } from './operated-lab.ts';
-import { buildCli, quorate } from './quorate.ts';
+import { buildCli, inspected, quorate } from './quorate.ts';
+import { verdictOf } from '../../shared/verdict/verdict.ts';
 
 beforeAll(buildCli, 300_000);
 
@@ -39,6 +40,9 @@ test('`finish` completes a replacement, a recovery and a load that were killed',
   for (const node of ['node-1', 'node-2']) await ok('kill', lab.name, node);
   await lab.seen(({ databases }) => databases.every(({ replicas }) => replicas.every(({ kind }) => kind !== 'leader')));
   await killedAt(/^Delete/, 'do', lab.name, 'recover-quorum', 'node-3');
+  expect(verdictOf(await inspected(lab.name), Date.now())).toMatchObject({ mark: 'danger', text: 'No quorum' });
+  // As a restore leaves it that was interrupted.
+  await lab.read('node-3', 'mkdir -p /var/lib/etcd/alone/member');
   await finished();
   expect(await value('node-3')).toBe('saved');
   for (const node of ['node-1', 'node-2']) await ok('member', 'replace', lab.name, node, '--yes');

@@ -195,16 +195,13 @@ recoverQuorum:
       timeout: 120
       run: |
         systemctl stop etcd
-        if [ ! -d /var/lib/etcd.alone/member ]; then
-          rm -rf /var/lib/etcd.part /var/lib/etcd.alone
-          etcdctl snapshot restore /var/lib/etcd/member/snap/db --skip-hash-check --data-dir /var/lib/etcd.part --name "$node" \
-            --initial-advertise-peer-urls "http://$address:2380" --initial-cluster "$node=http://$address:2380" \
-            --initial-cluster-token "$lab-$EPOCHSECONDS" 2>&1 | tail -n 1
-          mv /var/lib/etcd.part /var/lib/etcd.alone
-        fi
-        rm -rf /var/lib/etcd/member
-        mv /var/lib/etcd.alone/member /var/lib/etcd/
-        rmdir /var/lib/etcd.alone
+        cd /var/lib/etcd && rm -rf alone
+        etcdctl snapshot restore member/snap/db --skip-hash-check --data-dir alone --name "$node" \
+          --initial-advertise-peer-urls "http://$address:2380" --initial-cluster "$node=http://$address:2380" \
+          --initial-cluster-token "$lab-$EPOCHSECONDS" 2>&1 | tail -n 1
+        # One rename, so that member has all the data whenever this is interrupted.
+        mv -T --exchange alone/member member
+        rm -r alone
         systemctl start etcd
 
 data:
