@@ -41,7 +41,8 @@ it.each(waysOut)(
     const after = await seen(
       ({ members }) => members.length === left && members.every(({ status }) => status === 'Online'),
     );
-    expect(after.warnings).toEqual([]);
+    // Two members have only one voter.
+    expect(after.warnings.map(({ code }) => code)).toEqual(left === 2 ? ['lab/at-risk'] : []);
     const pools = await quorate('exec', lab, 'node-1', '--', 'incus', 'storage', 'show', 'default');
     expect(pools.stdout).toMatch(/^status: Created$/m);
     expect(pools.stdout.includes('node-3')).toBe(left === 3);

@@ -122,21 +122,17 @@ describe.each([
   it('has all of the file or nothing, and no file in the node, after kill -9', async () => {
     const filesInNode = () => on('find', '/tmp', '/var/tmp', '-type', 'f');
     const before = await filesInNode();
-    // It ends when the node begins to receive the file.
-    const arrival = quorate(
-      'exec',
-      '-n',
-      lab,
-      'leader-nb',
-      '--',
-      ...['timeout', '120', 'sh', '-c'],
-      'until pgrep -f "ovsdb-client.* [r]estore"; do sleep 0.01; done',
-    );
+    // The node would be done too soon to be seen at it.
+    const slow = '/usr/local/bin/mktemp';
+    await on('sh', '-c', `printf '#!/bin/sh\\nsleep 5\\nexec /usr/bin/mktemp\\n' | install /dev/stdin ${slow}`);
     const { child, ended } = startQuorate(['data', 'load', lab, fileWith(100)]);
-    expect((await arrival).exitCode).toBe(0);
+    const arrival = on('timeout', '120', 'sh', '-c', 'until pgrep -f "bin/[m]ktemp"; do sleep 0.1; done');
+    expect(await Promise.race([arrival, ended])).toEqual(expect.any(String));
     child.kill('SIGKILL');
     expect((await ended).stdout).toBe('');
-    await on('timeout', '120', 'sh', '-c', 'while pgrep -f "ovsdb-client.* [r]estore"; do sleep 0.1; done');
+    await on('rm', slow);
+    await answer('finish', lab);
+    await on('sh', '-c', '! pgrep -f "ovsdb-client.* [r]estore"');
     expect([1, 102]).toContain((await switches()).length);
     expect(await filesInNode()).toBe(before);
   });
