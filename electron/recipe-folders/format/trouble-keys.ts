@@ -18,7 +18,7 @@ const cause: Shape<FileCause> = section(
   {
     pattern: required(
       patterns,
-      'Text in the error of a client or a status script, in an `outage` or `warning`, or in a recent line of a log of that node. `*` stands for any characters. With a list, any of them.',
+      'Text in the error of a client or a status script, in an `outage` or `warning`, or in a recent line of a log of that node. `*` stands for any characters. With a list, any of them. If several causes match lines that were logged together, the first cause counts.',
     ),
     sentence: required(sentence, 'What it means, and what helps if there is no `repair` or `command`.'),
     repair: optional(name, null, 'The action that repairs it, or `remove-member` for a node that has to be replaced.'),

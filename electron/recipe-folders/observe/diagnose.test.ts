@@ -63,6 +63,17 @@ it('says that a server keeps crashing, quotes the line before its stack, and doe
   });
 });
 
+it.each([
+  [5, 'The leader no longer has its log.'],
+  [1000, 'It has lost its data.'],
+])('goes by the order of the causes only for lines that belong together: %i ms apart', async (ms, fix) => {
+  const lab = new StatusLab(raft());
+  lab.says = (_, n) => (n === 3 ? { role: 'stopped' } : raftLine(n, 1));
+  lab.services = 'down: /etc/service/raft: 1s, normally up, want up';
+  lab.log = logged('out of range: log 7 was removed', ms) + logged('panic: out of range');
+  expect((await shown(lab)).warnings[0]?.fix).toContain(fix);
+});
+
 it('explains a follower that does not replicate by its log, but not by a line from before its start', async () => {
   const fixAfter = async (seconds: number) => {
     const lab = new StatusLab(managed);

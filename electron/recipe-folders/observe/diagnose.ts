@@ -15,6 +15,9 @@ const recent = 120_000;
 /** Milliseconds before the end of a service in which it has logged why. */
 const lastWords = 3000;
 
+/** Milliseconds within which lines belong together, e.g. an error and the panic that repeats only a part of it. */
+const oneReport = 200;
+
 /** A problem of one node. */
 export interface Symptom {
   readonly node: string;
@@ -34,15 +37,16 @@ export class Diagnosis {
     private readonly file: RecipeFile,
   ) {}
 
-  /** The advice of the cause that the error matches, or else the newest line that matches one. Null if none does. */
+  /** The advice of the cause that the error matches, or else the newest report in a log that matches one. Null if none does. */
   known(symptom: Symptom): Advice | null {
-    const { node, error } = symptom;
-    const quotes = [error ?? [], recentLines(symptom).toReversed().map(quoteOf)].flat();
-    for (const quote of quotes) {
-      const cause = this.causeOf(quote.text);
-      if (cause !== undefined) return { ...this.#adviceOf(cause, node), quote: readable(quote) };
-    }
-    return null;
+    const { node, error = null } = symptom;
+    const ofError = error === null ? null : this.#firstCause([error], node);
+    if (ofError !== null) return ofError;
+    const lines = recentLines(symptom).toReversed();
+    const newest = lines.find((line) => this.causeOf(quoteOf(line).text) !== undefined);
+    if (newest === undefined) return null;
+    const report = lines.filter(({ file, at }) => file === newest.file && newest.at - at <= oneReport);
+    return this.#firstCause(report.map(quoteOf), node);
   }
 
   /** The same for the `outage` or `warning` of a status line, which needs no quote. */
@@ -52,7 +56,7 @@ export class Diagnosis {
   }
 
   causeOf(text: string): FileCause | undefined {
-    return this.file.causes.find(({ pattern }) => pattern.some((one) => matches(text, one)));
+    return this.file.causes.find((cause) => explains(cause, text));
   }
 
   /** {@link known}, or else that the cause is not known, with the best line. */
@@ -72,6 +76,14 @@ export class Diagnosis {
     return advise(lab, action.title, actionRemedy(action.id, action.on === 'node' ? node : undefined));
   }
 
+  #firstCause(quotes: readonly Quote[], node: string): Advice | null {
+    for (const cause of this.file.causes) {
+      const quote = quotes.find(({ text }) => explains(cause, text));
+      if (quote !== undefined) return { ...this.#adviceOf(cause, node), quote: readable(quote) };
+    }
+    return null;
+  }
+
   #adviceOf({ sentence, repair, command }: FileCause, node: string): Advice {
     const button =
       command === null ? this.repair(repair, node) : advise(this.lab, 'Run', { do: 'type', node, command });
@@ -79,6 +91,8 @@ export class Diagnosis {
     return { ...button, fix: button === null ? said : `${said} ${button.fix}` };
   }
 }
+
+const explains = ({ pattern }: FileCause, text: string) => pattern.some((one) => matches(text, one));
 
 function recentLines({ look, service, fineAt }: Symptom): readonly LogLine[] {
   if (look === null) return [];

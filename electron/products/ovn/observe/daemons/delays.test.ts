@@ -13,3 +13,12 @@ test.for([
   delays.round(121_000, () => null);
   expect(seen(130_000, since)).toBe(isShown);
 });
+
+test('a backlog that returns minutes later has to last again', () => {
+  const delays = new FaultDelays(0);
+  const seen = (at: number) =>
+    delays.round(at, (isDue) => isDue('node-1 7', 'stalled', [{ since: 0, timeoutFactor: 1 }], true));
+  expect([seen(100_000), seen(120_000), seen(300_000)]).toEqual([false, true, true]);
+  delays.round(301_000, () => null);
+  expect(seen(500_000)).toBe(false);
+});

@@ -23,6 +23,9 @@ const delays = {
   half: { found: 5000, begun: 25_000 },
 };
 
+/** Milliseconds for which an election can hide a backlog. Later, one with the same key is a new one. */
+const longestHidden = 60_000;
+
 export interface TimedNode {
   /** When the node started. */
   readonly since: Millis | null;
@@ -46,8 +49,9 @@ export class FaultDelays {
   readonly #lasting: Lasting;
   /** The problems of the last round, and whether each was there at the first look. */
   #problems = new Map<string, boolean>();
-  /** The backlogs that have lasted long enough, each with the start of its nodes. */
-  readonly #backlogs = new Set<string>();
+  /** The backlogs that have lasted long enough, each with the start of its nodes, and when they were last seen. */
+  readonly #backlogs = new Map<string, Millis>();
+  #roundAt = 0;
   #waiting = false;
 
   /** @param onDue called when a problem has lasted long enough */
@@ -73,10 +77,16 @@ export class FaultDelays {
     const before = this.#problems;
     this.#problems = new Map();
     this.#waiting = false;
+    for (const [backlog, at] of this.#backlogs)
+      if (at < this.#roundAt && now - at > longestHidden) this.#backlogs.delete(backlog);
+    this.#roundAt = now;
     return this.#lasting.round(now, (lasts) =>
       check((key, kind, nodes, isBacklog = false) => {
         const backlog = `${key} ${nodes.map(({ since }) => since).join()}`;
-        if (this.#backlogs.has(backlog)) return true;
+        if (this.#backlogs.has(backlog)) {
+          this.#backlogs.set(backlog, now);
+          return true;
+        }
         const timeoutFactor = Math.max(...nodes.map((node) => node.timeoutFactor));
         const isOld = (at: Millis) =>
           kind === 'certain' ||
@@ -87,7 +97,7 @@ export class FaultDelays {
         const ms = found ? delays[kind].found : Math.max(delays[kind].begun, isOld(now) ? 0 : times.start);
         const due = lasts(key, ms * timeoutFactor);
         if (!due && found) this.#waiting = true;
-        if (due && isBacklog) this.#backlogs.add(backlog);
+        if (due && isBacklog) this.#backlogs.set(backlog, now);
         return due;
       }),
     );
