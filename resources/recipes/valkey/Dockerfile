@@ -4,8 +4,8 @@ RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends valkey-server valkey-sentinel inotify-tools \
  && apt-get clean && rm -rf /var/lib/apt/lists/* /etc/valkey /var/lib/valkey \
  && mkdir /etc/valkey /var/lib/valkey
-COPY ask-valkey primary-address run-valkey valkey-data /usr/local/bin/
-COPY password.bash /usr/local/lib/
+COPY ask-valkey primary-address run-valkey valkey-data valkey-status /usr/local/bin/
+COPY password.bash valkey-client.pl /usr/local/lib/
 ENV BASH_ENV=/usr/local/lib/password.bash
 ARG VERSION=current
 # With these overrides, the packages give no file to the user valkey, which root could not do in a node.

@@ -61,31 +61,7 @@ databases:
       [[ $held == *number_of_libraries:0* && $held != *keys=* ]]
     unreplicated: |
       [[ $(ask-valkey 6379 'INFO replication') != *slave_read_only:0* ]] || echo 'what clients have written to this writable replica'
-    status: |
-      if ! server=$(ask-valkey 6379 'INFO server replication' 'CONFIG GET min-replicas-to-write min-replicas-max-lag maxmemory' \
-        'ACL DRYRUN default SET key value' 'ACL DRYRUN default SLAVEOF NO ONE'); then
-        systemctl -q is-enabled valkey || exec echo '{"role":"none"}'
-        systemctl -q is-active valkey || exec echo '{"role":"stopped"}'
-        exit 1
-      fi
-      # A replica ignores maxmemory until it is promoted.
-      [[ $server != *role:slave* || $server == *$'maxmemory\r\n$1\r\n0'* ]] || server+=$'\n'$(ask-valkey 6379 'INFO memory')
-      # Sentinel promotes with SLAVEOF, as the user default unless it has one of its own.
-      denied=
-      [[ $server != *"run the 'set' command"* ]] || denied=SET
-      [[ $server != *"run the 'slaveof' command"* || $(</etc/valkey/sentinel.conf) == *auth-user* ]] || denied=SLAVEOF
-      known=true
-      # A Sentinel only promotes a replica that it knows, and it looks for new ones every 10 s.
-      if [[ $server == *role:slave* ]] && replicas=$(ask-valkey 26379 'SENTINEL REPLICAS lab' 2>/dev/null) && [[ $replicas != *"$address:6379"* ]]; then known=false; fi
-      exec jq -Rsc --argjson known $known --arg denied "$denied" 'split("\r\n") | ([.[] | split(":") | select(length == 2) | {(.[0]): .[1]}] | add) as $info |
-        if $info.role == null then error(.[0]) end |
-        def setting($name): .[index($name) + 2] | tonumber;
-        {version: $info.valkey_version, needsFollowers: (if setting("min-replicas-max-lag") == 0 then 0 else setting("min-replicas-to-write") end), index: ($info.master_repl_offset | tonumber)} +
-        if $info.role == "master" then {role: "leader"}
-        else {role: "follower", leader: $info.master_host, connected: ($info.master_link_status == "up"), facts: {Priority: $info.slave_priority},
-          outage: (if $info.maxmemory_policy == "noeviction" and ($info.used_memory | tonumber) > setting("maxmemory") then "it has more data than its maxmemory"
-            elif $denied != "" then "its ACL denies \($denied) to the user default" else null end),
-          passedOver: (if $info.slave_priority == "0" then "its replica-priority is 0" elif $known then null else "Sentinel has not found it yet" end)} end' <<<"$server"
+    status: exec valkey-status valkey
   sentinel:
     title: Sentinel
     label: majority
@@ -95,27 +71,7 @@ databases:
     leaderless: true
     withoutQuorum: freezes
     words: { follower: sentinel, term: epoch, id: Run ID }
-    status: |
-      if ! reply=$(ask-valkey 26379 'SENTINEL MYID' 'INFO server sentinel' 'SENTINEL PRIMARY lab' 'SENTINEL SENTINELS lab'); then
-        systemctl -q is-enabled sentinel || exec echo '{"role":"none"}'
-        systemctl -q is-active sentinel || exec echo '{"role":"stopped"}'
-        exit 1
-      fi
-      # The primary and each other Sentinel are a list of keys and values, each after a line with its length.
-      # After a pause of 2 s, a Sentinel distrusts its clock for 30 s (TILT), and reports no primary as down.
-      exec jq -Rsc --arg address "$address" 'contains("sentinel_tilt:1") as $tilt | (split("valkey_version:")[1] // "" | split("\r")[0]) as $version | split("\r\n*") | map(split("\r\n")) | .[0][1] as $id |
-        [.[1:][] | [range(2; length - 2; 4) as $at | {(.[$at]): .[$at + 2]}] | add | values] | .[0] as $primary | .[1:] as $others |
-        ($primary["down-after-milliseconds"] | tonumber / 1000) as $wait | {
-        role: (if $tilt or $wait > 60 then "candidate" else "follower" end), word: (if $tilt then "tilt" elif $wait > 60 then "too slow" else null end),
-        version: $version, id: $id, term: ($primary["config-epoch"] | tonumber),
-        members: ([{id: $id, address: $address}] +
-          [$others[] | {id: .runid, address: .ip, reachable: (.flags | contains("s_down") or contains("disconnected") | not)}]),
-        needed: ([($primary.quorum | tonumber), (($others | length) + 1) / 2 + 1 | floor] | max),
-        warning: (if $tilt then "Sentinel was paused, and is in TILT mode for 30 s"
-          elif $wait > 60 then "Sentinel waits \($wait) s before it calls a primary down"
-          elif ($others | length) > 1 and ($primary.quorum | tonumber) > ($others | length) + 1
-          then "its quorum of \($primary.quorum) is more than all Sentinels together" else null end),
-        facts: {Primary: $primary.ip, Quorum: $primary.quorum}}' <<<"$reply"
+    status: exec valkey-status sentinel
 
 prepare:
   - title: Configure Valkey and Sentinel
