@@ -60,9 +60,10 @@ export function remedies(database: DatabaseView, quorum: Quorum): string {
 
 function remedy(node: string, { replicas }: DatabaseView): string | null {
   const replica = replicas.find((one) => one.node === node);
-  if (replica?.kind === 'frozen') return `Resume ${node}`;
-  if (replica?.kind === 'gone') return `Start ${node}`;
-  if (replica?.answers !== true) return `Restart ${node}`;
+  if (replica === undefined) return null;
+  if (replica.kind === 'frozen') return `Resume ${node}`;
+  if (replica.kind === 'gone') return `Start ${node}`;
+  if (!replica.answers) return `Restart ${node}`;
   const isApart = replica.cut === true || replica.cutFrom !== undefined || replica.peers !== undefined;
   return isApart ? `Reconnect ${node} to the others` : null;
 }

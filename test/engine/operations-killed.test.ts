@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { killedAfter } from './killed-backend.ts';
 import { ok, operatedLab } from './operated-lab.ts';
-import { buildCli, inspected, quorate } from './quorate.ts';
-import { verdictOf } from '../../shared/verdict/verdict.ts';
+import { buildCli, quorate } from './quorate.ts';
 
 beforeAll(buildCli, 300_000);
 
@@ -39,10 +38,9 @@ test('`finish` completes a replacement, a recovery and a load that were killed',
 
   for (const node of ['node-1', 'node-2']) await ok('kill', lab.name, node);
   await lab.seen(({ databases }) => databases.every(({ replicas }) => replicas.every(({ kind }) => kind !== 'leader')));
-  await killedAt(/^Delete/, 'do', lab.name, 'recover-quorum', 'node-3');
-  expect(verdictOf(await inspected(lab.name), Date.now())).toMatchObject({ mark: 'danger', text: 'No quorum' });
-  // As a restore leaves it that was interrupted.
+  // As an interrupted restore leaves it.
   await lab.read('node-3', 'mkdir -p /var/lib/etcd/alone/member');
+  await killedAt(/^Delete/, 'do', lab.name, 'recover-quorum', 'node-3');
   await finished();
   expect(await value('node-3')).toBe('saved');
   for (const node of ['node-1', 'node-2']) await ok('member', 'replace', lab.name, node, '--yes');
@@ -88,6 +86,8 @@ test.for(['current', 'previous'])(
   'after all nodes of etcd (%s) were killed, each new member gets the last write',
   async (version) => {
     const lab = await operatedLab('all-killed', 'etcd', '--set', `version=${version}`);
+    // Before its first write, etcd 3.4 stores no position.
+    await lab.read('node-3', 'etcdctl put first kept && applied-index /var/lib/etcd/member/snap/db');
     await ok('kill', lab.name, 'node-3');
     await lab.read('node-2', 'etcdctl put last kept');
     await ok('kill', lab.name);

@@ -170,3 +170,11 @@ it('stops reading the logs of a node that works again', async () => {
   await vi.advanceTimersByTimeAsync(60_000);
   expect([looks > 0, lab.looks]).toEqual([true, looks]);
 });
+
+it('advises nothing that needs a quorum or a container, if the containers of the majority are gone', async () => {
+  const lab = new StatusLab(raft(), 1);
+  lab.says = (_, n) => raftLine(n, null);
+  const { text, repairs, warnings } = await shown(lab);
+  expect(text).toBe('raft has no quorum');
+  expect(JSON.stringify([repairs, warnings])).not.toMatch(/member re|Restart/);
+});

@@ -73,11 +73,7 @@ function voteWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
       warnings.push({
         code: 'member/no-container',
         message: `${short} counts ${node} as a member, but its container is gone.`,
-        fix: `Replace it: ${quoted(lab, { do: 'replace-member', node })}. Or go on without it: ${quoted(lab, { do: 'remove-member', node })}`,
-        remedies: [
-          { do: 'replace-member', node },
-          { do: 'remove-member', node },
-        ],
+        ...(state === 'lost' ? { fix: 'It can be replaced once there is a quorum.' } : replaceOrRemove(lab, node)),
         node,
         unfinished: true,
       });
@@ -181,4 +177,13 @@ function reportedWarnings(facts: WarningFacts): readonly Warning[] {
       };
     });
   });
+}
+
+function replaceOrRemove(lab: string, node: string): Advice {
+  const replace = { do: 'replace-member', node } as const;
+  const remove = { do: 'remove-member', node } as const;
+  return {
+    fix: `Replace it: ${quoted(lab, replace)}. Or go on without it: ${quoted(lab, remove)}`,
+    remedies: [replace, remove],
+  };
 }

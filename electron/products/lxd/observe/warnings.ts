@@ -233,6 +233,7 @@ function waysBack(database: DatabaseView, quorum: Quorum, faults: WarningFacts['
       if (kind === 'unknown' && !answers) return `Start the daemon of ${node}`;
       return remedies(database, { ...quorum, members: [node] });
     })
+    .filter((words) => words !== '')
     .join(' · ');
 }
 
