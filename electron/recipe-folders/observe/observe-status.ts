@@ -26,6 +26,7 @@ import { Lag } from './lag.ts';
 import { StatusSource } from './status-source.ts';
 import { databaseWarnings, nodeWarnings } from './warnings.ts';
 import { causeLine } from '../../../shared/text/cause-line.ts';
+import { StatusShell } from './status-shell.ts';
 
 /** Milliseconds that a change of roles waits for the answers of the other nodes. With their old ones, a handover would look like a split. */
 const roundLimit = 300;
@@ -170,9 +171,11 @@ class StatusWatch implements Watch {
   #open(database: FileDatabase, { id, name }: WatchedNode): StatusSource {
     const { lab } = this;
     const timeoutFactor = lab.nodes.named(name)?.timeoutFactor ?? 1;
+    const shell = new StatusShell(lab.engine, id, database);
     const source: StatusSource = new StatusSource({
       now: lab.now,
-      ask: () => askStatus(lab.engine, { id, timeoutFactor }, database),
+      ask: () => askStatus(shell, timeoutFactor),
+      onClose: () => shell.close(),
       turn: () => Math.max(0, lab.nodes.names.indexOf(name)) / Math.max(1, lab.nodes.names.length),
       onAnswer: (news) => this.#answered(source, news),
     });

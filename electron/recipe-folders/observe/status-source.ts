@@ -14,6 +14,7 @@ export interface StatusOptions {
   readonly now: () => Millis;
   /** @throws LabError if the node cannot be asked */
   readonly ask: () => Promise<Answer>;
+  readonly onClose: () => void;
   /** From 0 to below 1: when in each round of a calm lab this node is asked. */
   readonly turn: () => number;
   /**
@@ -68,6 +69,11 @@ export class StatusSource extends PolledSource {
     if (this.#wasAskedAgain) return;
     this.#wasAskedAgain = true;
     void this.poll();
+  }
+
+  override close(): void {
+    super.close();
+    this.options.onClose();
   }
 
   protected async ask(): Promise<void> {

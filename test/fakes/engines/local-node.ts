@@ -28,7 +28,7 @@ export async function localNode(): Promise<LocalNode> {
   let kill: (signal: NodeJS.Signals) => void = () => {};
   engine.onAttach = (program) => {
     const [command = '', ...words] = program.command;
-    const child = spawn(command, words);
+    const child = spawn(command, words, { env: { ...process.env, ...program.options.environment } });
     kill = (signal) => void child.kill(signal);
     // A program can end without reading its input.
     child.stdin.on('error', () => undefined);

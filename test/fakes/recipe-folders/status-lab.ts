@@ -15,6 +15,7 @@ import type { LabLink } from '../../../shared/model/link.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import { FakeEngine } from '../engines/fake-engine.ts';
 import { recipeText, said } from '../recipe-text.ts';
+import { endOfRun, scriptVariable } from '../../../electron/recipe-folders/observe/status-shell.ts';
 
 /** What a status script does: prints this object, ends in this way, or hangs. */
 export type Said = { readonly role: string; readonly [field: string]: unknown } | Partial<ExecResult> | 'hangs';
@@ -68,13 +69,32 @@ export class StatusLab {
         this.looks++;
         return { stdout: `${this.services}\n\x1e${this.log}` };
       }
-      const [database = '', number] = [command.at(-1), Number(node.node.slice(5))];
-      this.asked.push(`${database} ${node.node}`);
-      const answer = this.says(database, number);
-      if (answer === 'hangs') return new Promise(() => {});
-      const result: Partial<ExecResult> = 'role' in answer ? { stdout: JSON.stringify(answer) } : answer;
-      return { ...result, stdout: `${this.unmarked.includes(number) ? 'unmarked' : 'marked'}\n${result.stdout ?? ''}` };
+      return this.#run(command.at(-1) ?? '', node.node) ?? new Promise(() => {});
     };
+    this.engine.onAttach = (program) => {
+      const script = program.options.environment?.[scriptVariable];
+      if (script === undefined) return;
+      const { node } = program.node;
+      const end = (code: number | 'late', { stdout = '', stderr = '' }: Partial<ExecResult>) => {
+        program.printError(`${stderr}${endOfRun}`);
+        program.print(
+          `${stdout}${endOfRun}${code} ${this.unmarked.includes(Number(node.slice(5))) ? 'un' : ''}marked\n`,
+        );
+      };
+      program.onInput((seconds) => {
+        const result = this.#run(script, node);
+        if (result === null) setTimeout(() => end('late', {}), Number(String(seconds)) * 1000);
+        else end(result.timedOut === true ? 'late' : (result.exitCode ?? 0), result);
+      });
+    };
+  }
+
+  /** Null if it hangs. */
+  #run(script: string, node: string): Partial<ExecResult> | null {
+    this.asked.push(`${script} ${node}`);
+    const answer = this.says(script, Number(node.slice(5)));
+    if (answer === 'hangs') return null;
+    return 'role' in answer ? { stdout: JSON.stringify(answer) } : answer;
   }
 
   /** What the plan of a new lab is made from. */
