@@ -177,13 +177,12 @@ export class LabWatch {
   }
 
   /** Null if the lab has no containers or networks. */
-  view(): LabView | null {
+  view(observations = this.#observations()): LabView | null {
     const { lab, endings, now } = this.parts;
     if (this.#found.nodes.length + this.#found.networks.length === 0) return null;
     const request = labelledRequest(lab, this.#found);
     const recipe = this.#recipe;
     const networks = recipe?.networks(request) ?? [];
-    const observations = this.#observations();
     const seen = labView({
       lab,
       found: { ...this.#found, nodes: this.#all() },
@@ -317,10 +316,12 @@ export class LabWatch {
     this.#timer = null;
     const begun = performance.now();
     this.#nextAt = begun + frame;
-    const view = this.#calm?.isKnown === false ? null : this.view();
+    if (this.#calm?.isKnown === false) return;
+    const observations = this.#observations();
+    const view = this.view(observations);
     if (view === null) return;
     if (view.observed) {
-      this.parts.recorder.view(view, this.network);
+      this.parts.recorder.view(view, observations?.network ?? null);
       const outside = view.nodes.filter((node) => node.outside).map(({ name }) => name);
       const { state, databases, warnings, saving } = view;
       this.#lastSeen = { state, databases, warnings, outside, saving };

@@ -1,8 +1,11 @@
-import { isIP } from 'node:net';
+import { isIPv4, isIPv6 } from 'node:net';
 import ipaddr from 'ipaddr.js';
 
+/** Node's own pattern takes 6 ms to compile, which hardware addresses and names need not wait for. It also accepts a zone. */
+const mayBeIpv6 = /^(?=.*::|(?:[^:]*:){6})[^%]*$/;
+
 /** Whether a text is an IP address as OVN reads them. `10.1` and `0x0a000001` are not. */
-export const isAddress = (text: string): boolean => isIP(text) !== 0 && !text.includes('%');
+export const isAddress = (text: string): boolean => isIPv4(text) || (mayBeIpv6.test(text) && isIPv6(text));
 
 export const isIpv6 = (address: string): boolean => address.includes(':');
 

@@ -11,7 +11,10 @@ it('sorts numbers in names by their value', () => {
   ]);
 });
 
-it.each(['az019-', 'aZé019-_ '])('has the order of the collator for names of "%s"', (characters) => {
+it.each(['az019-.', 'aZé019-_ '])('has the order of the collator for names of "%s"', async (characters) => {
+  // A module that has a collator uses nothing else.
+  const fresh = './name-order.ts?fresh';
+  const { compareNames } = await import(fresh);
   const { compare } = new Intl.Collator('en', { numeric: true });
   const name = fc.string({ unit: fc.constantFrom(...characters), maxLength: 6 });
   const agrees = (start: string, a: string, b: string) =>

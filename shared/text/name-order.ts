@@ -1,5 +1,5 @@
-/** Names of labs and nodes, with numbers that are exact as a `number`. In the collator's order, as in ASCII, the hyphen is before the digits and these are before the letters. */
-const plain = /^(?!.*\d{16})[a-z\d-]{0,32}$/;
+/** Names of labs and nodes, and versions, with numbers that are exact as a `number`. In the collator's order, as in ASCII, the hyphen comes first, then the dot, the digits and the letters. */
+const plain = /^(?!.*\d{16})[a-z\d.-]{0,32}$/;
 
 let collator: Intl.Collator | undefined;
 

@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerAddress } from '../docker/address.ts';
 import { DockerApi } from '../docker/api.ts';
@@ -26,6 +27,7 @@ export interface Failure extends Pick<Candidate, 'text' | 'kind'> {
 /** The engine at an address, or why it cannot be used. Takes at most 12 s, and through SSH 10 s more to log in. */
 export async function probe(candidate: Candidate, host: Host): Promise<Answer | Failure> {
   const { endpoint } = candidate;
+  if (host.platform !== 'win32' && 'socketPath' in endpoint && isMissing(endpoint.socketPath)) return none(candidate);
   if (!('ssh' in endpoint)) return ask(candidate, endpoint, () => Promise.resolve());
   const { ssh } = endpoint;
   if (host.platform === 'win32')
@@ -49,6 +51,18 @@ export async function probe(candidate: Candidate, host: Host): Promise<Answer | 
   }
 }
 
+const none = (candidate: Candidate): Failure => ({ ...candidate, outcome: 'none', reason: 'no such file' });
+
+/** Most known sockets are, and a request to each would delay every command. */
+function isMissing(path: string): boolean {
+  try {
+    return statSync(path, { throwIfNoEntry: false }) === undefined;
+  } catch {
+    // The request reports why.
+    return false;
+  }
+}
+
 async function ask(
   candidate: Candidate,
   address: DockerAddress,
@@ -66,7 +80,7 @@ async function ask(
     if (!(error instanceof LabError)) throw error;
     if (error.code === 'engine/denied') return { ...candidate, outcome: 'denied', reason: 'permission denied' };
     const code = (error.cause as NodeJS.ErrnoException | undefined)?.code;
-    if (code === 'ENOENT' || code === 'ENOTDIR') return { ...candidate, outcome: 'none', reason: 'no such file' };
+    if (code === 'ENOENT' || code === 'ENOTDIR') return none(candidate);
     return { ...candidate, outcome: 'silent', reason: reasonOf(code, error) };
   } finally {
     api.close();

@@ -62,7 +62,9 @@ export class LabStore {
       else {
         const file = { version: 1, place, nodes: nodes.map(nodeOf), networks: networks.map(networkOf) };
         // Labels can contain secrets of a lab's settings.
-        await new StateFile(path).write(JSON.stringify(file));
+        const [kept, text] = [new StateFile(path), JSON.stringify(file)];
+        // Most commands change no lab, and need not wait for the disk.
+        if ((await kept.read()) !== text) await kept.write(text);
       }
       this.#written.set(place, { ids, at: await changeTime(path) });
     };

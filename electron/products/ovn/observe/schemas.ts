@@ -9,6 +9,7 @@ import type { ObservedLab, Part } from '../../../observe/observed-lab.ts';
 import { parsed } from '../../../state/state-file.ts';
 import type { TablesWatch } from './network/tables-watch.ts';
 import type { OvnDatabase } from './ovsdb/database-server.ts';
+import { compareNames } from '../../../../shared/text/name-order.ts';
 
 /** Milliseconds for each of the two schemas. */
 const limit = 5000;
@@ -16,8 +17,7 @@ const limit = 5000;
 const withVersion = v.object({ version: v.pipe(v.string(), v.regex(/^\d+\.\d+\.\d+$/)) });
 
 /** Whether a version of a schema, e.g. `20.33.0`, is before another one. */
-export const isOlder = (version: string, other: string): boolean =>
-  version.localeCompare(other, 'en', { numeric: true }) < 0;
+export const isOlder = (version: string, other: string): boolean => compareNames(version, other) < 0;
 
 /**
  * Compares the schema of a database with that of the programs. A conversion ends all monitors (ovsdb-server(7), 4.1.17), so it only reads
