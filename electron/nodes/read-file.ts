@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { LabError } from '../../shared/errors.ts';
 import { tooLarge, wholeFileLimit } from '../lib/file-end.ts';
 import { nodeTimers } from '../lib/node-timers.ts';
@@ -17,11 +18,13 @@ export async function readFile(sockets: NodeSockets, path: string, timeout: numb
   try {
     const chunks: Uint8Array[] = [];
     let size = 0;
-    for await (const chunk of stream as AsyncIterable<Uint8Array>) {
+    // `for await` would make an error with a stack at the end of each file.
+    stream.on('data', (chunk: Uint8Array) => {
       size += chunk.length;
-      if (size > wholeFileLimit) throw tooLarge(path.slice(path.indexOf('/')));
-      chunks.push(chunk);
-    }
+      if (size > wholeFileLimit) stream.destroy(tooLarge(path.slice(path.indexOf('/'))));
+      else chunks.push(chunk);
+    });
+    await once(stream, 'end');
     return Buffer.concat(chunks);
   } catch (error) {
     // A file in /proc fails with the second reason if its process ends meanwhile.
@@ -30,6 +33,7 @@ export async function readFile(sockets: NodeSockets, path: string, timeout: numb
     throw error;
   } finally {
     stop();
+    stream.destroy();
   }
 }
 

@@ -77,6 +77,8 @@ export async function bundleBackend() {
         ...common,
         format: 'cjs',
         stdin: { contents: packageEntry(name), resolveDir: root },
+        // Without it, pg loads all of `fetch` to find out where it runs. Node only has it from version 21.
+        ...(name === 'pg' && { define: { navigator: '{"userAgent":"Node.js"}' } }),
         outdir: undefined,
         outfile: `dist/packages/${name}.cjs`,
       }),

@@ -18,8 +18,10 @@
 # The program ends with its input, but not before the commands that still run. Docker 20.10 does not close this input if Quorate is
 # killed while the program is starting, so it also ends if its first frame is not answered within 15 s.
 
-use Fcntl;
-use POSIX ();
+# The module POSIX would take three times as long to load as all the rest. On other processors, the engine starts each command.
+exit 126 unless knows_system_calls();
+sub ENOENT () { 2 }
+sub EAGAIN () { 11 }
 
 $0 = 'quorate-agent';
 
@@ -32,12 +34,7 @@ sub send_unless_closed {
   $is_closed ||= !send_frame(@_);
 }
 
-sub make_nonblocking {
-  my ($handle) = @_;
-  fcntl $handle, F_SETFL, fcntl($handle, F_GETFL, 0) | O_NONBLOCK;
-}
-
-sub is_temporary { $! == POSIX::EAGAIN() || $! == EINTR }
+sub is_temporary { $! == EAGAIN || $! == EINTR }
 
 # How many programs the kernel has killed for memory: in a container with cgroup v2 or v1, or else in a virtual machine. Only there is
 # process 2 the kernel's own. In a container, /proc/vmstat would count the kills of all others, too.
@@ -72,26 +69,26 @@ sub run {
     return;
   }
   if (!$waiter) {
-    POSIX::setsid();
+    system_call('setsid');
     $SIG{CHLD} = 'DEFAULT';
     my $command = fork;
-    POSIX::_exit(1) if !defined $command;
+    system_call('exit_group', 1) if !defined $command;
     report_end($to_status, $command) if $command;
-    POSIX::dup2(fileno $input, 0);
-    POSIX::dup2(fileno $to_stdout, 1);
-    POSIX::dup2(fileno $to_stderr, 2);
+    system_call('dup3', fileno $input, 0, 0);
+    system_call('dup3', fileno $to_stdout, 1, 0);
+    system_call('dup3', fileno $to_stderr, 2, 0);
     $SIG{PIPE} = 'DEFAULT';
     for (@environment) {
       my ($name, $value) = split /=/, $_, 2;
       $ENV{$name} = $value;
     }
     exec { $words[0] } @words;
-    my $code = $! == POSIX::ENOENT() ? 127 : 126;
+    my $code = $! == ENOENT ? 127 : 126;
     syswrite STDERR, "exec: \"$words[0]\": $!\n";
-    POSIX::_exit($code);
+    system_call('exit_group', $code);
   }
 
-  make_nonblocking($_) for grep { defined } $to_input, $stdout, $stderr;
+  set_blocking($_, 0) for grep { defined } $to_input, $stdout, $stderr;
   $running{$id} = { in => $to_input, unsent => '', O => $stdout, X => $stderr, status => $status, kills => $kills };
 }
 
@@ -102,11 +99,11 @@ sub report_end {
   my $own = fileno $to_status;
   opendir(my $files, '/proc/self/fd');
   my @others = grep { /^\d+$/ && $_ != $own } readdir $files;
-  POSIX::close($_) for @others;
+  system_call('close', 0 + $_) for @others;
   waitpid $command, 0;
   my $signal = $? & 127;
   syswrite $to_status, $signal ? 128 + $signal : $? >> 8;
-  POSIX::_exit(0);
+  system_call('exit_group', 0);
 }
 
 # Sends what the command has written. Returns false at the end of that output.
@@ -152,7 +149,7 @@ sub finish {
         send_unless_closed($type, $id, $bytes) unless $command->{is_unwanted};
         next;
       }
-      push @left_open, $command->{$type} if !defined $length && $! == POSIX::EAGAIN();
+      push @left_open, $command->{$type} if !defined $length && $! == EAGAIN;
       last;
     }
   }
@@ -180,7 +177,10 @@ sub handle_frame {
 my $input = '';
 
 send_unless_closed('H', 0, '');
-finish_killed_copies();
+# The argument is drafts.pl, which is seldom needed.
+if (opendir my $folder, '/var/tmp') {
+  eval "$ARGV[0]; finish_killed_copies(); 1" or die $@ if grep /^\.quorate-journal-/, readdir $folder;
+}
 my $answer_until = time + 15;
 while (1) {
   exit 0 if $is_closed && !%running;

@@ -12,20 +12,6 @@ use POSIX ();
 my $disk_folder = '/var/tmp';
 my $journal_name = '.quorate-journal-';
 
-# The numbers of system calls that Perl has no function for (syscalls(2)).
-my %system_calls = (
-  x86_64  => { fadvise => 221, fallocate => 285, listxattr => 194, ppoll => 271, renameat2 => 316, statfs => 137, sync_file_range => 277 },
-  aarch64 => { fadvise => 223, fallocate => 47,  listxattr => 11,  ppoll => 73,  renameat2 => 276, statfs => 43,  sync_file_range => 84 },
-);
-my $system_calls = $system_calls{ (POSIX::uname())[4] };
-
-sub system_call {
-  my $name = shift;
-  return syscall $system_calls->{$name}, @_ if $system_calls;
-  $! = POSIX::ENOSYS();
-  return -1;
-}
-
 # Pages that wait for the disk count against the memory of the node, and would push out those of its server. So each part of a file is
 # sent to the disk at once, and dropped from the cache a few parts later.
 my $part_bytes = 8 << 20;

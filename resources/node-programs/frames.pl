@@ -42,3 +42,31 @@ sub next_frame {
   substr($$input, 0, $end) = '';
   return ($type, $id, $bytes);
 }
+
+# F_GETFL, F_SETFL and O_NONBLOCK of fcntl(2).
+sub set_blocking {
+  my ($handle, $blocks) = @_;
+  my $flags = fcntl $handle, 3, 0;
+  fcntl $handle, 4, $blocks ? $flags & ~04000 : $flags | 04000;
+}
+
+# The numbers of system calls that Perl has no function for (syscalls(2)), by the machine in an ELF header: x86-64 and ARM.
+my %system_calls = (
+  62  => { close => 3,  dup3 => 292, exit_group => 231, fadvise => 221, fallocate => 285, listxattr => 194,
+           ppoll => 271, renameat2 => 316, setsid => 112, statfs => 137, sync_file_range => 277 },
+  183 => { close => 57, dup3 => 24,  exit_group => 94,  fadvise => 223, fallocate => 47,  listxattr => 11,
+           ppoll => 73,  renameat2 => 276, setsid => 157, statfs => 43,  sync_file_range => 84 },
+);
+my $system_calls = do {
+  my ($perl, $header);
+  open($perl, '<', $^X) && sysread($perl, $header, 20) ? $system_calls{ unpack 'x18 S', $header } : undef;
+};
+
+sub knows_system_calls { defined $system_calls }
+
+sub system_call {
+  my $name = shift;
+  return syscall $system_calls->{$name}, @_ if $system_calls;
+  $! = 38;    # ENOSYS
+  return -1;
+}

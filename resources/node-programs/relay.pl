@@ -36,8 +36,6 @@
 # The program ends with its input. Docker 20.10 does not close this input if Quorate is killed while the program is starting, so it
 # also ends if its first frame is not answered within 15 s, or the number of seconds in its first argument.
 
-use Fcntl;
-
 # Numbers and structures of socket(7), ip(7) and unix(7) on x86-64 and ARM. The module Socket would take longer to load than this whole program.
 sub AF_UNIX () { 1 }
 sub AF_INET () { 2 }
@@ -113,7 +111,7 @@ sub start_connecting {
   my ($id, $address, $port, $seconds, $is_knock) = @_;
   socket(my $socket, AF_INET, SOCK_STREAM, 0) or return fail($id, "$!");
   setsockopt $socket, IPPROTO_TCP, TCP_NODELAY, 1;
-  fcntl $socket, F_SETFL, O_NONBLOCK;
+  set_blocking($socket, 0);
   if ($is_knock) {
     # The last ACK of the handshake is held back, and closing sends a reset in its place (tcp(7), socket(7)).
     setsockopt $socket, IPPROTO_TCP, TCP_QUICKACK, 0;
@@ -140,7 +138,7 @@ sub finish_connecting {
   local $! = unpack 'i', getsockopt $socket, SOL_SOCKET, SO_ERROR;
   return end_knock($id, $! == ECONNREFUSED ? '' : "$!") if $connection->{is_knock};
   return send_or_exit('E', $id, "$!") if $!;
-  fcntl $socket, F_SETFL, 0;
+  set_blocking($socket, 1);
   $open{$id} = $socket;
   write_all($socket, $connection->{unsent}) or ended($id, "$!");
 }
@@ -268,10 +266,9 @@ sub opened {
 sub connect_to_unix_socket {
   my ($id, $path) = @_;
   socket(my $socket, AF_UNIX, SOCK_STREAM, 0) or return;
-  my $flags = fcntl $socket, F_GETFL, 0;
-  fcntl $socket, F_SETFL, $flags | O_NONBLOCK;
+  set_blocking($socket, 0);
   if (connect $socket, pack_sockaddr_un($path)) {
-    fcntl $socket, F_SETFL, $flags;
+    set_blocking($socket, 1);
     opened($id, $socket);
   }
   elsif (!$waiting{$id}{tries}++) { send_or_exit('A', $id, "$!") }
@@ -285,19 +282,11 @@ sub send_list_of_sockets {
   fail($id, 'end of file');
 }
 
-# Perl has no function for statfs(2). Its number is 43 on ARM, which the ELF header of Perl itself calls machine 183, and 137 on x86-64.
-my $statfs;
-
 # Free bytes, all inodes and free inodes.
 sub file_system_of {
   my ($path) = @_;
-  if (!$statfs) {
-    open(my $program, '<', '/proc/self/exe') or return;
-    sysread $program, my $header, 20;
-    $statfs = unpack('x18 S', $header) == 183 ? 43 : 137;
-  }
   my $facts = "\0" x 120;
-  return if syscall($statfs, "$path", $facts) < 0;
+  return if system_call('statfs', "$path", $facts) < 0;
   my ($block_size, $available, @inodes) = unpack 'x8 Q x16 Q3', $facts;
   return [ $block_size * $available, @inodes ];
 }

@@ -16,8 +16,13 @@ export function nodeProgram(name: NodeProgram): readonly string[] {
     // Error messages then contain this file name and the right line.
     return `#line 1 "${file}"\n${text}`;
   };
-  const files = ['frames', ...(name === 'agent' || name.endsWith('-files') ? ['drafts'] : []), name];
-  const command = ['perl', '-e', files.map((file) => source(`${file}.pl`)).join('')];
+  const files = ['frames', ...(name.endsWith('-files') ? ['drafts'] : []), name];
+  const command = [
+    'perl',
+    '-e',
+    files.map((file) => source(`${file}.pl`)).join(''),
+    ...(name === 'agent' ? [source('drafts.pl')] : []),
+  ];
   commands.set(name, command);
   return command;
 }
