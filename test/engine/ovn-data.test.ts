@@ -131,7 +131,7 @@ describe.each([
     child.kill('SIGKILL');
     expect((await ended).stdout).toBe('');
     await on('rm', slow);
-    await answer('finish', lab);
+    expect(await quorate('finish', lab)).toMatchObject({ exitCode: 0 });
     await on('sh', '-c', '! pgrep -f "ovsdb-client.* [r]estore"');
     expect([1, 102]).toContain((await switches()).length);
     expect(await filesInNode()).toBe(before);

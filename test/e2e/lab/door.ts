@@ -1,5 +1,3 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { extname, join } from 'node:path';
 import type { Page, WebSocketRoute } from '@playwright/test';
 import { dockerLines } from '../../../electron/engines/docker/lines.ts';
 import type { WireError } from '../../../shared/errors.ts';
@@ -18,14 +16,7 @@ import { ready } from '../shell/stage.ts';
 import { election } from './logs.ts';
 import { lxdRecipe } from './lxd-parts.ts';
 import { recipe } from './views.ts';
-
-const origin = 'http://127.0.0.1:7';
-const types: Readonly<Record<string, string>> = {
-  '.html': 'text/html',
-  '.js': 'text/javascript',
-  '.css': 'text/css',
-  '.svg': 'image/svg+xml',
-};
+import { servePage } from './page-files.ts';
 
 /** Replaces the backend for a page. Sends the views of a test, echoes terminal input, and records all calls. */
 export class Door {
@@ -72,15 +63,7 @@ export class Door {
 
   /** Opens the built page in `folder` at the lab. */
   async open(page: Page, folder: string): Promise<void> {
-    await page.route(`${origin}/**`, (route) => {
-      const path = new URL(route.request().url()).pathname;
-      const file = join(folder, path === '/' ? 'index.html' : path);
-      if (!existsSync(file)) return route.fulfill({ status: 404, body: '' });
-      return route.fulfill({
-        body: readFileSync(file),
-        contentType: types[extname(file)] ?? 'application/octet-stream',
-      });
-    });
+    const origin = await servePage(page, folder);
     await page.routeWebSocket(/\/rpc$/, (socket) => {
       this.#socket = socket;
       this.#lab.clear();
