@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
-import { comparison, format, roundsOr, spread, type Result } from './measure.ts';
+import { cli, quorate, timed } from './commands.ts';
+import { compare, comparison, format, roundsOr, spread, type Result } from './measure.ts';
 import { plainEnvironment } from './plain-environment.ts';
 import { openSubject, type Subject } from './subject.ts';
+import { checksOf, lookByHand, ownChecks } from './reference-look.ts';
 
 const lab = 'bench-cli';
-const cli = join(import.meta.dirname, 'cli.js');
 /** The `dist/cli.js` of another version, which then runs in the same rounds. */
 const other = process.env['QUORATE_BENCH_OTHER'];
 
@@ -20,7 +20,15 @@ const commands = [
 export async function benchCli(): Promise<Result[]> {
   await inQuorate((subject) => subject.deploy({ recipe: 'ovn-raft', name: lab }));
   try {
-    return commands.map(({ words, bar }) => measure(words, bar));
+    const withChecks = await compare({
+      name: "quorate inspect, against OVN's own commands",
+      unit: 'ms',
+      rounds: roundsOr(10),
+      bar: 1.5,
+      subject: () => timed(() => quorate('inspect', lab)),
+      reference: () => timed(() => lookByHand([[lab, checksOf(ownChecks['ovn-raft'])]])),
+    });
+    return [...commands.map(({ words, bar }) => measure(words, bar)), withChecks];
   } finally {
     await inQuorate((subject) => subject.destroy(lab));
   }
@@ -36,7 +44,7 @@ function measure(words: readonly string[], bar: number): Result {
   const lines = [['-e', '0'], [cli, ...words], ...(other === undefined ? [] : [[other, ...words]])];
   const turns = lines.map((line) => ({ line, samples: [] as number[] }));
   for (let round = 0; round <= roundsOr(10); round++)
-    for (const { line, samples } of round % 2 === 0 ? turns : turns.toReversed()) samples.push(timed(line));
+    for (const { line, samples } of round % 2 === 0 ? turns : turns.toReversed()) samples.push(runTime(line));
   // The first round fills the caches.
   const [bare = [], ours = [], theirs] = turns.map(({ samples }) => samples.slice(1));
   const result = comparison({ name: `quorate ${words[0]}`, unit: 'ms', bar }, ours, bare);
@@ -47,7 +55,7 @@ function measure(words: readonly string[], bar: number): Result {
 }
 
 /** Milliseconds that Node runs with these arguments. @throws if it fails */
-function timed(line: readonly string[]): number {
+function runTime(line: readonly string[]): number {
   const begun = performance.now();
   const { status, stderr } = spawnSync(process.execPath, line, { env: plainEnvironment, timeout: 60_000 });
   if (status !== 0) throw new Error(`node ${line.join(' ')} ended with ${status}: ${String(stderr)}`);

@@ -1,15 +1,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { text } from 'node:stream/consumers';
-import Docker from 'dockerode';
 import { shellLine } from '../../shared/text/shell-line.ts';
 import { cli, quorate, timed } from './commands.ts';
 import { untilIdle } from './idle-machine.ts';
 import { compare, limit, roundsOr, type Result } from './measure.ts';
 import { plainEnvironment } from './plain-environment.ts';
+import { checksOf, lookByHand, ownChecks } from './reference-look.ts';
 
-const docker = new Docker();
-const recipes = ['ovn-raft', 'microovn', 'postgres', 'etcd', 'valkey'];
+const recipes = Object.entries(ownChecks);
 const prefix = 'bench-list-';
 const rounds = roundsOr(8);
 
@@ -17,34 +15,30 @@ const rounds = roundsOr(8);
 export async function benchList(): Promise<Result[]> {
   const deployed: string[] = [];
   try {
-    for (const recipe of recipes) {
+    for (const [recipe] of recipes) {
       await quorate('deploy', recipe, '--name', `${prefix}${recipe}`);
       deployed.push(`${prefix}${recipe}`);
     }
-    const nodes = await docker.listContainers({ filters: { name: [prefix] } });
-    const least = async () => {
-      await quorate('--version');
-      await Promise.all(nodes.map(({ Id }) => execIn(Id)));
-    };
-    const whole = await compare({
-      name: 'list of five labs',
-      unit: 'ms',
-      rounds,
-      bar: 1.5,
-      subject: () => timed(() => quorate('list')),
-      reference: () => timed(least),
-    });
+    const against = (name: string, command: (checks: string) => readonly string[]) =>
+      compare({
+        name,
+        unit: 'ms',
+        rounds,
+        bar: 1.5,
+        subject: () => timed(() => quorate('list')),
+        reference: () =>
+          timed(() => lookByHand(recipes.map(([recipe, checks]) => [`${prefix}${recipe}`, command(checks)]))),
+      });
+    const whole = [
+      await against('list of five labs', () => ['true']),
+      await against("the same, against the products' own commands", checksOf),
+    ];
     const samples: number[] = [];
     while (samples.length < rounds) samples.push(await untilNames());
-    return [whole, limit({ name: 'their names on a terminal', unit: 'ms', judged: 'median', bar: 300, samples })];
+    return [...whole, limit({ name: 'their names on a terminal', unit: 'ms', judged: 'median', bar: 300, samples })];
   } finally {
     await Promise.all(deployed.map((lab) => quorate('destroy', lab)));
   }
-}
-
-async function execIn(id: string): Promise<void> {
-  const exec = await docker.getContainer(id).exec({ Cmd: ['true'], AttachStdout: true });
-  await text(await exec.start({}));
 }
 
 /** `script` of util-linux gives the command a terminal. */

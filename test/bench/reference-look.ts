@@ -1,0 +1,36 @@
+import { text } from 'node:stream/consumers';
+import Docker from 'dockerode';
+import { quorate } from './commands.ts';
+
+const docker = new Docker();
+
+const ovn = (sockets: string) => `
+ovs-appctl -t ${sockets}/ovnnb_db.ctl cluster/status OVN_Northbound
+ovs-appctl -t ${sockets}/ovnsb_db.ctl cluster/status OVN_Southbound
+ovn-appctl -t ovn-northd status
+ovn-appctl -t ovn-controller connection-status
+ovn-nbctl show
+ovn-sbctl show`;
+
+/** By recipe: what an operator would type on each node, to learn a part of what a headline rests on. */
+export const ownChecks = {
+  'ovn-raft': ovn('/var/run/ovn'),
+  microovn: `microovn cluster list${ovn('/var/snap/microovn/common/run/ovn')}`,
+  postgres: "psql -c 'TABLE pg_stat_replication' -c 'TABLE pg_stat_wal_receiver'",
+  etcd: 'etcdctl endpoint status; etcdctl member list',
+  valkey: 'valkey-cli INFO replication; valkey-cli -p 26379 SENTINEL SENTINELS lab',
+};
+
+/** Quorate's start, and then one engine exec in each of the three nodes of these labs at once. @param labs each with its command */
+export async function lookByHand(labs: readonly (readonly [lab: string, command: readonly string[]])[]): Promise<void> {
+  await quorate('--version');
+  await Promise.all(labs.flatMap(([lab, command]) => [1, 2, 3].map((k) => execIn(`${lab}-node-${k}`, command))));
+}
+
+export const checksOf = (script: string): readonly string[] => ['sh', '-ec', `exec >/dev/null; ${script}`];
+
+async function execIn(node: string, command: readonly string[]): Promise<void> {
+  const exec = await docker.getContainer(node).exec({ Cmd: [...command], AttachStderr: true });
+  const error = await text(await exec.start({}));
+  if (error !== '') throw new Error(`${node}: ${error}`);
+}
