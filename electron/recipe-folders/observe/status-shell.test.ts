@@ -8,9 +8,9 @@ import { StatusShell } from './status-shell.ts';
 
 const it = test.runIf(process.platform === 'linux');
 
-async function shellFor(script: (folder: string) => string) {
+async function shellFor(script: (folder: string) => string, user: string | null = null) {
   const node = await localNode();
-  const shell = new StatusShell(node.engine, node.id, { status: script(node.folder), user: null });
+  const shell = new StatusShell(node.engine, node.id, { status: script(node.folder), user });
   onTestFinished(async () => {
     shell.close();
     vi.unstubAllEnvs();
@@ -69,4 +69,11 @@ it('starts another shell if somebody has killed it', async () => {
   killProgram();
   await expect.poll(() => programs.running).toBe(0);
   expect(await run()).toMatchObject({ end: 0, stdout: 'fine\n' });
+});
+
+it('works with the as-user of older nodes, which replaces the input', async () => {
+  const { run, folder } = await shellFor(() => 'echo $USER', 'db');
+  writeFileSync(join(folder, 'as-user'), '#!/bin/sh\nexport USER=$1; shift; exec "$@" </dev/null', { mode: 0o755 });
+  vi.stubEnv('PATH', `${folder}:${process.env['PATH']}`);
+  expect(await run()).toMatchObject({ end: 0, stdout: 'db\n' });
 });

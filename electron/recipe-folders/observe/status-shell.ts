@@ -18,7 +18,7 @@ const endFormat = endOfRun.replaceAll('\0', '\\000');
 
 /** Runs the script for each line of input, which has its time limit. It is one line, so that errors have the script's own line numbers. */
 const loop = [
-  `set +p; export -n ${scriptVariable}; exec 3>&1 4>&2 2>/dev/null;`,
+  `set +p; export -n ${scriptVariable}; exec <&3 3>&1 4>&2 2>/dev/null;`,
   'while read -r _limit; do',
   `_mark=unmarked; [ ! -e ${markFile} ] || _mark=marked;`,
   '{ read -r _pid; read -r -t "$_limit" _code ||',
@@ -31,6 +31,9 @@ const loop = [
   `printf '${endFormat}' >&4; printf '${endFormat}%s\\n' "$_code $_mark";`,
   'done',
 ].join(' ');
+
+/** In the nodes of older labs, `as-user` does not pass its input on. */
+const keepInput = ['sh', '-c', 'exec "$@" 3<&0', 'sh'];
 
 export interface StatusRun {
   /** Its exit code, or why it was ended. */
@@ -79,7 +82,7 @@ export class StatusShell {
   async #start(): Promise<Attached> {
     const { status, user } = this.database;
     // With -p, only the runs read BASH_ENV, whose result can change.
-    const words = [...(user === null ? [] : ['as-user', user]), 'bash', '-p', '-c', loop];
+    const words = [...keepInput, ...(user === null ? [] : ['as-user', user]), 'bash', '-p', '-c', loop];
     const environment = { [scriptVariable]: status };
     const shell = (this.#shell = await this.engine.attach(this.nodeId, words, { tty: false, environment }));
     const reader =
