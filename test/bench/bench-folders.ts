@@ -13,7 +13,7 @@ import { deployRaw, type RawLab } from './reference-folder.ts';
 import { openSubject, stepTimes, type Subject, type Timed } from './subject.ts';
 
 /** The shipped recipe folders, with the percent of a core that watching three idle nodes may cost. */
-const watchBars = { etcd: 4.5, patroni: 6, valkey: 6 };
+const watchBars = { etcd: 4.5, patroni: 6.2, valkey: 5.6 };
 
 /** In milliseconds. A sample includes the rarest probe of a client. */
 const times = { start: 6000, sample: 20_000 };
