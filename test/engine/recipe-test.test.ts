@@ -21,19 +21,20 @@ afterAll(async () => {
   for (const folder of folders) await rm(folder, { recursive: true });
 });
 
-const alwaysHealthy = `[ "$node" = node-1 ] && exec echo '{"role":"leader"}'
+const alwaysHealthy = `|
+      [ "$node" = node-1 ] && exec echo '{"role":"leader"}'
       exec echo '{"role":"follower","leader":"node-1","connected":true}'`;
 
 test.for([
   {
     lie: 'a status that stays healthy when its server stops',
-    change: ['valkey', `systemctl -q is-active valkey || exec echo '{"role":"stopped"}'`, alwaysHealthy],
+    change: ['valkey', 'exec valkey-status valkey', alwaysHealthy],
     only: 'status/stopped',
     failed: /^status\/stopped \| status of valkey.* \| role stopped \| role follower$/,
   },
   {
     lie: 'a status that hides that no replica can be promoted',
-    change: ['valkey', '$info.slave_priority == "0"', 'false'],
+    change: ['valkey', 'exec valkey-status valkey', `valkey-status valkey | sed 's/"its replica-priority is 0"/null/'`],
     only: 'verdict/test-2',
     failed: /^verdict\/test-2 \| kill node-\d \(primary\) \| writes go on \| no write for/,
   },

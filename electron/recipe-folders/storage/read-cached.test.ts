@@ -24,5 +24,5 @@ test.for(['etcd', 'patroni', 'valkey'])('%s is read again only if its text or th
   };
   expect(isReadAgain(text, 'one')).toBe(false);
   expect(isReadAgain(text, 'two')).toBe(true);
-  expect(isReadAgain(text.replace('exec jq', 'exec yq'), 'two')).toBe(true);
+  expect(isReadAgain(text.replace(/^title: ./m, 'title: X'), 'two')).toBe(true);
 });
