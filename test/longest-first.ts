@@ -6,10 +6,10 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
  */
 const longest = `
   walkthroughs rounds kill-microovn kill-lxd-upgrade kill-lxd kill-machines on-hosts faults-ovn-pacemaker faults-ovn-pacemaker-resources
-  recipe-ovn-pacemaker-life recipe-ovn-pacemaker-two recipe-ovn-balancer lxd-flows script labs-apart other-engines recipe-lxd-life
-  cli-lab-others contract recipe-ovn-pacemaker incus-contract vm-lab engines incus-flows recipe-microovn-life cli-input install
+  recipe-ovn-pacemaker-life recipe-ovn-pacemaker-two recipe-ovn-balancer lxd-flows script labs-apart other-engines troubles
+  recipe-lxd-life cli-lab-others contract recipe-ovn-pacemaker incus-contract vm-lab engines incus-flows recipe-microovn-life cli-input install
   postgres-safety hosts cli-lab openattic-database recipe-ovn-raft-life lxd-upgrade-away postgres-roles recipe-lxd recipe-incus
-  recipe-microovn recipe-ovn-raft`
+  recipe-microovn recipe-ovn-raft recipe-etcd`
   .trim()
   .split(/\s+/);
 
