@@ -1,18 +1,13 @@
-import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { appendFile, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { compare, limit, roundsOr, type Result } from './measure.ts';
-import { plainEnvironment } from './plain-environment.ts';
-import { peakOf } from './commands.ts';
+import { peakOf, run } from './commands.ts';
 
 const lab = 'bench-copy';
 const container = `${lab}-node-1`;
 
-const run = (program: string, ...words: string[]) =>
-  promisify(execFile)(program, words, { env: plainEnvironment, timeout: 600_000, maxBuffer: 2 ** 24 });
-const inNode = async (line: string) => (await run('docker', 'exec', container, 'sh', '-c', line)).stdout;
+const inNode = async (line: string) => (await run('docker', ['exec', container, 'sh', '-c', line])).stdout;
 
 const quorate = (...words: string[]) => peakOf(words);
 
@@ -37,13 +32,13 @@ async function copies(folder: string): Promise<Result[]> {
     const timed = async (work: () => Promise<unknown>) => {
       await clear();
       // The disk would still be busy with the round before.
-      await run('sync');
+      await run('sync', []);
       const begun = performance.now();
       await work();
       return performance.now() - begun;
     };
     const subject = () => timed(async () => peaks.push(await quorate('cp', lab, ...ours)));
-    const reference = () => timed(() => run('docker', 'cp', ...theirs));
+    const reference = () => timed(() => run('docker', ['cp', ...theirs]));
     return compare({ name, unit: 'ms', rounds: roundsOr(5), bar: 1.5, subject, reference });
   };
   const [remote, ofDocker] = ['node-1:/root/large', `${container}:/root/large`];
@@ -52,7 +47,7 @@ async function copies(folder: string): Promise<Result[]> {
     await contest('cp of 1 GiB out of a node', [remote, back], [ofDocker, back], () => rm(back, { force: true })),
   ];
   const inside = [await peakInNode(source, remote), await peakInNode(remote, back)];
-  await run('cmp', source, back);
+  await run('cmp', [source, back]);
   return [
     ...times,
     limit({ name: 'memory of cp on this computer', unit: 'MiB', judged: 'worst', bar: 150, samples: peaks }),
