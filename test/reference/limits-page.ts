@@ -30,7 +30,7 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     '`list`, `inspect`, `wait`':
       'They wait up to 10 s for all checks, and longer in a large lab. If some have not ended, the headline is "Checking…".',
     'status scripts':
-      'That of a working server runs every 2 s. After a change, it runs up to five times a second at first, and once a second for 15 s. So a new leader can show a second late, and a stopped server 2 s.',
+      'That of a working server runs every 2 s. After a change, it runs up to five times a second at first, and once a second for 15 s. So a new leader can show a second late, and a stopped server 2 s. Each run is a subshell of one shell that stays in the node, so `$$` does not change.',
     'firewalls in nodes':
       "In OVN's Raft, and in recipe folders with `net-admin`, each follower sends a SYN to the other followers' port for elections every 5 s. A rule that answers with a TCP reset looks like a closed port, and is not reported.",
     'slow links':
@@ -45,7 +45,7 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'The headline keeps its last value for at most 15 s after the nodes resume. The snapshot of a process on another machine looks like paused nodes.',
     'recipe folders':
       'While a node has a problem, the last 24 KiB of each of its logs are read every 2 s. A line explains the problem if it is from the last 2 minutes, and from after the last start of the service. A service keeps crashing if it has ended twice within 30 s, each time after less than 8 s.',
-    etcd: 'A slow disk is only seen after two writes, by the log, and for at most 3 minutes after the last one. With `auth enable`, Quorate only tries a read.',
+    etcd: 'A slow disk is only seen after two writes, by the log, and for at most 3 minutes after the last one. With `auth enable`, Quorate only tries a read. Members whose data differs are only reported once etcd raises its CORRUPT alarm.',
     Valkey:
       'An ACL that keeps Sentinel from promoting a replica is not seen. The scripts use the `requirepass` in `valkey.conf` of their own node, and no other user.',
   },
