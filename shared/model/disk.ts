@@ -46,6 +46,9 @@ export const diskWords = ({ slowMs, full, errors }: DiskFaults): string =>
     ...(errors ? ['fails each sync'] : []),
   ]);
 
+/** The worst of its faults in two words. */
+export const diskLabel = ({ full, errors }: DiskFaults): string => `disk ${errors ? 'fails' : full ? 'full' : 'slow'}`;
+
 /** What such a change is called. @param nodes in words */
 export function diskTitle(fault: DiskFault, nodes: string): string {
   if (fault.is === 'bad') {

@@ -28,6 +28,11 @@ const view = (
 ): LabView => ({ nodes, databases, members: [], networks: [{ name: 'a-mgmt', role: 'mgmt' }] }) as unknown as LabView;
 
 describe('cardsOf', () => {
+  it('names the worst fault of a disk', () => {
+    const cards = cardsOf(view([node(1, { disk: { slowMs: 9, full: true } }), node(2, { disk: { slowMs: 9 } })]));
+    expect([...cards.values()].map(({ incident }) => incident?.words)).toEqual(['disk full', 'disk slow']);
+  });
+
   it('derives the state of a card from the observed node', () => {
     const state = (facts: Partial<NodeView>) => cardsOf(view([node(1, facts)])).get('node-1')?.state;
     expect(state({})).toBe('running');

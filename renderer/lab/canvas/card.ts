@@ -10,6 +10,7 @@ import { domainsOf, isOnline } from '../../lib/members.ts';
 import { movingAddresses, type MovingAddress } from './addresses.ts';
 import { holdsOf, type CardHolds } from './holds.ts';
 import { kindWords, roleOf, weakestOf, type CardRole, type Tone } from './role.ts';
+import { diskLabel } from '../../../shared/model/disk.ts';
 
 /**
  * `waiting`: running, but not a member. `silent`: running, but does not respond. `dead`: killed or ended by itself. `stopped`: stopped by a
@@ -126,7 +127,7 @@ function stateOf(view: LabView, node: NodeView, roles: readonly CardRole[]): Car
 function incidentOf(node: NodeView, state: CardState): Card['incident'] {
   switch (state) {
     case 'running':
-      return null;
+      return node.disk === undefined ? null : { words: diskLabel(node.disk), since: null, mode: 'for' };
     case 'dead':
       return {
         words: node.state === 'gone' ? 'removed' : (node.ended ?? 'ended'),

@@ -58,7 +58,7 @@
   {/each}
   {#if card.incident !== null && (whole || card.state !== 'waiting')}<span
       class="incident cut"
-      class:cause={card.state === 'dead'}>{whole ? incident : card.incident.words}</span
+      class:cause={card.state === 'dead' || card.state === 'running'}>{whole ? incident : card.incident.words}</span
     >
   {:else if whole}<code class="cut">{card.address}</code>
   {:else}<code>{octetOf(card.address)}</code>{/if}
