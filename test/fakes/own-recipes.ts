@@ -11,6 +11,7 @@ import type { RunView } from '../../shared/model/run.ts';
 import { commandLine } from './cli/command-line.ts';
 import { FakeEngine } from './engines/fake-engine.ts';
 import { recipeText } from './recipe-text.ts';
+import { statusShell } from './recipe-folders/status-shell.ts';
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
 
@@ -45,7 +46,10 @@ export class OwnRecipes {
   constructor() {
     vi.stubEnv('XDG_STATE_HOME', this.state);
     this.engine.imageTags.add('quorate/base:trixie');
-    this.engine.onExec = () => ({ stdout: '{"role":"none"}\n' });
+    this.engine.onAttach = statusShell(
+      () => ({ stdout: '{"role":"none"}\n' }),
+      () => false,
+    );
     this.#workbench = this.#open();
     onTestFinished(async () => {
       await this.#workbench.close();

@@ -15,7 +15,7 @@ import type { LabLink } from '../../../shared/model/link.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import { FakeEngine } from '../engines/fake-engine.ts';
 import { recipeText, said } from '../recipe-text.ts';
-import { endOfRun, scriptVariable } from '../../../electron/recipe-folders/observe/status-shell.ts';
+import { statusShell } from './status-shell.ts';
 
 /** What a status script does: prints this object, ends in this way, or hangs. */
 export type Said = { readonly role: string; readonly [field: string]: unknown } | Partial<ExecResult> | 'hangs';
@@ -71,22 +71,10 @@ export class StatusLab {
       }
       return this.#run(command.at(-1) ?? '', node.node) ?? new Promise(() => {});
     };
-    this.engine.onAttach = (program) => {
-      const script = program.options.environment?.[scriptVariable];
-      if (script === undefined) return;
-      const { node } = program.node;
-      const end = (code: number | 'late', { stdout = '', stderr = '' }: Partial<ExecResult>) => {
-        program.printError(`${stderr}${endOfRun}`);
-        program.print(
-          `${stdout}${endOfRun}${code} ${this.unmarked.includes(Number(node.slice(5))) ? 'un' : ''}marked\n`,
-        );
-      };
-      program.onInput((seconds) => {
-        const result = this.#run(script, node);
-        if (result === null) setTimeout(() => end('late', {}), Number(String(seconds)) * 1000);
-        else end(result.timedOut === true ? 'late' : (result.exitCode ?? 0), result);
-      });
-    };
+    this.engine.onAttach = statusShell(
+      (script, node) => this.#run(script, node),
+      (node) => !this.unmarked.includes(Number(node.slice(5))),
+    );
   }
 
   /** Null if it hangs. */
