@@ -40,7 +40,7 @@ test.for([
   },
   {
     lie: 'a status that claims too small a quorum',
-    change: ['etcd', 'id: $s.header.member_id,', 'needed: 1, id: $s.header.member_id,'],
+    change: ['etcd', 'exec etcd-status', "etcd-status | jq -c '.needed = 1'"],
     only: 'verdict/no-quorum',
     failed: /^verdict\/no-quorum \| kill node-\d and node-\d \| writes go on \| no write for/,
   },

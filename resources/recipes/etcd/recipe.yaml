@@ -37,51 +37,7 @@ databases:
     writtenBy: etcd
     forwardsWrites: true
     words: { id: Member ID }
-    status: |
-      [ -d /var/lib/etcd/member ] || exec echo '{"role":"none"}'
-      # The peer port responds as long as etcd runs. Each port gets a second try, for busy machines.
-      if ! json=$(ask-http 2380 /members); then
-        systemctl -q is-active etcd || exec echo '{"role":"stopped"}'
-        json=$(ask-http 2380 /members)
-      fi
-      if ! json+=$(ask-http 2379 /v3/maintenance/status '{}'); then
-        # After a start, the client port waits for a quorum.
-        last=$(grep -oE 'Running: |etcd Version: |ready to serve client' /var/log/services/etcd/current | tail -n 1 || :)
-        if [[ $last == *': ' ]]; then json+="{\"raftAppliedIndex\":$(applied-index /var/lib/etcd/member/snap/db || echo null)}"
-        else json+=$(ask-http 2379 /v3/maintenance/status '{}'); fi
-      fi
-      # Ids are decimal numbers here, and hexadecimal in etcdctl.
-      for id in ${json//[^0-9]/ }; do
-        [ ${#id} -ge 17 ] || continue
-        printf -v hex '":"%x"' "$id"
-        json=${json//\":\"$id\"/$hex}
-        json=${json//\":$id/$hex}
-      done
-      # Reads need no sync, so only the log shows a slow disk. That is over when the WAL was written later without such a line.
-      log=/var/log/services/etcd/current slow=
-      if [[ $(<$log) == *'slow fdatasync'* ]]; then
-        since=$(($(stat -c %Y /var/lib/etcd/member/wal/*.wal | sort -n | tail -n 1) - 15))
-        since=$(date -u +%FT%T -d "@$((since > EPOCHSECONDS - 180 ? since : EPOCHSECONDS - 180))")
-        slow=$(awk -v since="$since" '$1 >= since && /slow fdatasync/ && ++count == 2 { print "yes" }' $log)
-      fi
-      # Each member checks the writes that it gets against its own quota.
-      limit=0 tiny= config=$(</etc/etcd.yaml)
-      # The probe only reads, and reads have no such limit.
-      ! [[ $config =~ $'\n'max-request-bytes:\ *([12]?[0-9])($|[^0-9]) ]] || tiny=${BASH_REMATCH[1]}
-      ! [[ $config =~ $'\n'quota-backend-bytes:\ *([0-9]+) ]] || limit=${BASH_REMATCH[1]}
-      exec jq -sc --arg slow "$slow" --arg limit "$limit" --arg tiny "$tiny" '. as [$members, $s] | if $s.error then error($s.error) end
-        | ([$s.errors[]? | capture("alarm:(?<name>\\w+)").name] | unique | join(" and ")) as $alarms | {
-        role: (if $s.isLearner then "learner" elif $s.leader == null then "candidate"
-               elif $s.leader == $s.header.member_id then "leader" else "follower" end),
-        version: $s.version, id: $s.header.member_id, cluster: $s.header.cluster_id, leader: $s.leader,
-        term: ($s.raftTerm | tonumber? // null), index: ($s.raftAppliedIndex | tonumber? // null),
-        members: [$members[] | {id: (.id | tostring), address: .peerURLs[0], votes: (.isLearner | not)}],
-        outage: (if $alarms != "" then "etcd has raised the alarm \($alarms)"
-          elif $tiny != "" then "its max-request-bytes is only \($tiny)" else null end),
-        warning: (if $slow != "" then "etcd has logged a slow fdatasync for its last writes"
-          elif $alarms == "" and ($limit | tonumber | 0 < . and . < ($s.dbSizeInUse // 0 | tonumber))
-          then "the data is larger than the quota of this member, \($limit) bytes, so its next write stops all writes" else null end),
-        facts: {Revision: $s.header.revision, Size: ($s.dbSize | if . then "\(tonumber / 1024) KiB" end)}}' <<<"$json"
+    status: exec etcd-status
 
 prepare:
   - title: Configure etcd

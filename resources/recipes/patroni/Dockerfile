@@ -10,6 +10,6 @@ RUN mkdir -p /etc/postgresql-common/createcluster.d \
  && rm -rf /var/lib/apt/lists/* /var/lib/etcd /etc/patroni /usr/share/doc /usr/share/man /usr/share/locale \
            /usr/lib/*/libLLVM* /usr/lib/llvm-* /usr/lib/postgresql/17/lib/bitcode /usr/lib/postgresql/17/lib/llvmjit* \
  && install -d -o root -g postgres -m 0750 /etc/patroni
-COPY data/ /usr/local/bin/
+COPY applied-index etcd-status postgres-status data/ /usr/local/bin/
 # psql itself comes first: Debian's wrapper in Perl takes longer than a query.
 ENV PATH=/usr/lib/postgresql/17/bin:$PATH PGUSER=postgres PATRONICTL_CONFIG_FILE=/etc/patroni/config.yml EDITOR=nano

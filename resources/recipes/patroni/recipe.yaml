@@ -63,76 +63,7 @@ databases:
       psql -XAt0c 'SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1' |
         xargs -0 -I{} env PGDATABASE={} psql -XAtc "SELECT 'the unlogged table ' || current_database() || '.' || oid::regclass FROM pg_class
           WHERE relpersistence = 'u' AND relkind = 'r' AND (pg_stat_file(pg_relation_filepath(oid), true)).size > 0"
-    status: |
-      data=/var/lib/postgresql/data
-      # On a busy machine, one late response does not mean that Patroni hangs.
-      # If it does, its queue of connections is soon full, and bash's /dev/tcp would wait without a limit.
-      patroni=$(ask-http 8008 /patroni 2>/dev/null) || patroni=$(ask-http 8008 /patroni 2>/dev/null) || patroni=null
-      # With "xlog", Patroni has just asked PostgreSQL. Otherwise psql does, because PostgreSQL keeps running without Patroni.
-      server=$patroni
-      if [[ $patroni != *'"xlog"'* ]] && ! server=$(psql -XAtc "SELECT json_build_object(
-          'role', CASE WHEN pg_is_in_recovery() THEN 'replica' ELSE 'primary' END,
-          'replication_state', (SELECT status FROM pg_stat_wal_receiver))"); then
-        if pg_isready -q; then exit 1; fi
-        [[ $patroni != *'"creating replica"'* ]] || exec echo '{"role":"joining","word":"creating replica"}'
-        [ -e $data/PG_VERSION ] || systemctl -q is-enabled patroni || exec echo '{"role":"none"}'
-        # A copy on the primary's timeline has no writes of its own, so it can be removed while it is stopped.
-        timeline=$(LC_ALL=C pg_controldata $data 2>/dev/null |
-          awk '/ TimeLineID:|Min recovery ending loc.s timeline:/ && $NF > most { most = $NF } END { print most }') || timeline=
-        stopped='"role":"stopped","term":'${timeline:-null}
-        [[ $patroni == *'"pause": true'* ]] || exec echo "{$stopped}"
-        exec echo "{$stopped,"'"warning":"Patroni is paused, and does not start PostgreSQL","repair":"resume"}'
-      fi
-      source= config={} readOnly=off
-      if [[ $server == *'"replica"'* ]]; then
-        settings=$(<$data/postgresql.conf)$'\n'$(<$data/postgresql.auto.conf)
-        ! [[ $settings =~ primary_conninfo[^$'\n']*host=([0-9.]+) ]] || source=${BASH_REMATCH[1]}
-        # Every session of a standby is read-only, so only its files show what it would do as the primary. The last line counts.
-        ! [[ $settings =~ .*$'\n'default_transaction_read_only[\ =\']+([a-zA-Z01]+) ]] || readOnly=${BASH_REMATCH[1]}
-      fi
-      [ ! -s $data/patroni.dynamic.json ] || config=$(<$data/patroni.dynamic.json)
-      # A working Patroni demotes a primary without the leader lock by itself. The key is /service/lab/leader.
-      lock=null
-      if [[ $server != *'"replica"'* && ($patroni == null || $patroni == *'"pause": true'*) ]]; then
-        lock=$(ask-http 2379 /v3/kv/range '{"key":"L3NlcnZpY2UvbGFiL2xlYWRlcg==","serializable":true}' 2>/dev/null | jq '.kvs[0].value // "" | @base64d') || lock=null
-      fi
-      # In quorum mode, a candidate has to hear from as many other standbys as the key /service/lab/sync says.
-      voters=null
-      if [[ $server != *'"replica"'* && ${config,,} == *'"quorum"'* ]]; then
-        voters=$(ask-http 2379 /v3/kv/range '{"key":"L3NlcnZpY2UvbGFiL3N5bmM=","serializable":true}' 2>/dev/null | jq '.kvs[0].value // "e30=" | @base64d | fromjson.quorum') || voters=null
-      fi
-      exec jq -nc --argjson lock "${lock:-null}" --argjson voters "${voters:-null}" --arg node "$node" --argjson patroni "$patroni" --argjson server "$server" --argjson config "$config" --arg source "$source" --arg readOnly "$readOnly" '
-        def on: tostring | ascii_downcase | IN("on", "true", "yes", "1", "quorum");
-        ($config.synchronous_mode | on) as $synchronous
-        | ($patroni.sync_standby or $patroni.quorum_standby) as $confirms
-        | (now - ($patroni.dcs_last_seen // 0) > ($config.loop_wait // 10) + ($config.retry_timeout // 10)) as $withoutEtcd
-        | {term: $server.timeline, cluster: $patroni.database_system_identifier,
-           index: ($server.xlog | .location // ([.received_location, .replayed_location] | max)),
-           facts: {"Synchronous mode": $synchronous, "Failsafe mode": ($config.failsafe_mode | on), "Restart pending": $patroni.pending_restart}}
-        + if $server.role == "primary" then {
-            role: "leader", failsafe: ($patroni.failsafe_mode_is_active and ($config.failsafe_mode | on)),
-            needsCandidates: (($voters // 0) + 1),
-            needsFollowers: (if $synchronous and ($config.synchronous_mode_strict | on) then 1 else 0 end)}
-          + if ($lock // "") != "" and $lock != $node then {warning: "PostgreSQL takes writes, but \($lock) holds the leader lock", repair: "rejoin"}
-            elif $patroni == null then {warning: "PostgreSQL takes writes, but Patroni does not respond. Without it, the leader lock expires"}
-            elif $patroni.pause then {warning: "Patroni is paused, so no standby is promoted", repair: "resume"}
-            elif $withoutEtcd then {warning: "Patroni does not reach etcd"}
-            else {} end
-          else {
-            role: "follower", word: (if $confirms then "sync standby" else null end),
-            leader: $source, connected: ($server.replication_state == "streaming"),
-            outage: (if $readOnly | on then "it has default_transaction_read_only = on" else null end),
-            passedOver: (if $patroni == null then "its Patroni does not respond"
-              elif $patroni.pause then "Patroni is paused"
-              elif $withoutEtcd then "its Patroni does not reach etcd"
-              elif $patroni.watchdog_failed then "its watchdog is required, and does not work"
-              elif $patroni.tags.nofailover then "it has the tag nofailover"
-              elif ($patroni.tags.failover_priority // 1) <= 0 then "its failover_priority is 0"
-              elif $synchronous and ($confirms | not) then "it is not the synchronous standby"
-              else null end)}
-          + if $patroni == null then {warning: "PostgreSQL runs, but its Patroni does not respond", repair: "restart-patroni"}
-            elif $patroni.watchdog_failed then {warning: "Patroni requires a watchdog that it cannot use, so it does not promote this standby"}
-            else {} end end'
+    status: exec postgres-status
   etcd:
     kind: majority
     label: Raft
@@ -141,35 +72,7 @@ databases:
     writtenBy: etcd
     forwardsWrites: true
     words: { id: Member ID }
-    status: |
-      [ -d /var/lib/etcd/member ] || exec echo '{"role":"none"}'
-      # This runs often, and an HTTP client would take longer to start than etcd to respond. The last line is JSON.
-      ask() {
-        reply=
-        { printf '%s HTTP/1.0\r\nContent-Length: 0\r\n\r\n' "$2" >&3 && while read -r -t 1 reply <&3 && [[ $reply != [[{]* ]]; do :; done; } \
-          2>/dev/null 3<>"/dev/tcp/127.0.0.1/$1" && [[ $reply == [[{]*[]}] ]]
-      }
-      members() { ask 2380 'GET /members'; }
-      status() { ask 2379 'POST /v3/maintenance/status'; }
-      silent() { echo 'etcd does not respond.' >&2 && exit 1; }
-      # The peer port always responds. After a start, the client port waits for a quorum; later it can only be slow.
-      starts() { [[ $(grep -oE 'Running: |ready to serve client' /var/log/services/etcd/current | tail -n 1) == Running* ]]; }
-      members || if systemctl -q is-active etcd; then members || silent; else exec echo '{"role":"stopped"}'; fi
-      json=$reply
-      status || if starts; then reply={}; else status || silent; fi
-      json+=$reply
-      # Ids are decimal numbers here, and hexadecimal in etcdctl.
-      while [[ $json =~ (id|leader)\":\"?([0-9]{17,})\"? ]]; do
-        printf -v hex '%s":"%x"' "${BASH_REMATCH[@]:1}"
-        json=${json//"${BASH_REMATCH[0]}"/$hex}
-      done
-      exec jq -sc '. as [$members, $s] | if $s.error then error($s.error) end
-        | ([$s.errors[]? | capture("alarm:(?<name>\\w+)").name] | unique | join(" and ")) as $alarms | {
-        role: (if $s.isLearner then "learner" elif $s.leader == null then "candidate"
-               elif $s.leader == $s.header.member_id then "leader" else "follower" end),
-        id: $s.header.member_id, cluster: $s.header.cluster_id, leader: $s.leader, term: ($s.raftTerm | tonumber? // null),
-        members: [$members[] | {id: (.id | tostring), address: .peerURLs[0], votes: (.isLearner | not)}],
-        outage: (if $alarms == "" then null else "etcd has raised the alarm \($alarms)" end)}' <<<"$json"
+    status: exec etcd-status
 
 prepare:
   - title: Configure etcd and Patroni
@@ -572,6 +475,12 @@ causes:
     sentence: /etc/patroni/config.yml has a mistake. Correct it, and Patroni starts again.
   - pattern: alarm*CORRUPT
     sentence: The data of a member of etcd differs from that of the others. Find it with etcdctl endpoint hashkv --cluster, and replace it. Then run etcdctl alarm disarm.
+  - pattern: larger than the quota of this member
+    sentence: Raise quota-backend-bytes in /etc/etcd.yaml and restart etcd, or delete keys.
+  - pattern: its max-request-bytes is only
+    sentence: That counts bytes. Raise it in /etc/etcd.yaml, and restart etcd.
+  - pattern: slow fdatasync
+    sentence: The disk needs more than a second for a sync, so writes and heartbeats time out. Give etcd a faster disk, or one of its own.
   - pattern: alarm NOSPACE
     sentence: etcd has reached its quota. Run etcdctl compact and etcdctl defrag --cluster, and then etcdctl alarm disarm.
   - pattern:
