@@ -174,8 +174,10 @@
   onclick={(event) => {
     event.preventDefault();
     document.getElementById('main')?.focus();
-  }}>{words.top.skipToMain}</a
+  }}
 >
+  {words.top.skipToMain}
+</a>
 <div class="app">
   <TopBar
     {...lab === null ? {} : { crumb: lab }}

@@ -28,7 +28,7 @@ export const testSuites = () => [
   { name: 'unit', parallel: true, packages: ['qemu-utils', ...browser, ...scriptCheckers], run: vitest(['unit']) },
   // TypeScript 7 is seven times as fast. Version 6, which also has a `tsc`, is needed by ESLint and svelte-check.
   check('types', '../@typescript/native/bin/tsc -b'),
-  check('format', 'prettier --check . --log-level warn'),
+  check('format', 'oxfmt --check'),
   check('lint', 'eslint . --config test/eslint.config.js --max-warnings 0'),
   ownCheck('promises'),
   { ...ownCheck('scripts'), packages: scriptCheckers },

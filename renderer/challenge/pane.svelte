@@ -100,9 +100,9 @@
     {#if view.state === 'running'}
       <Button kind="quiet" disabled={isBusy} onclick={() => void challenge.giveUp()}>{text.giveUp}</Button>
       {#if view.hints.length < hintKinds.length}
-        <Button busy={challenge.busy === 'challenge.hint'} onclick={() => void hint()}
-          >{text.hint(view.hints.length, hintKinds.length)}</Button
-        >
+        <Button busy={challenge.busy === 'challenge.hint'} onclick={() => void hint()}>
+          {text.hint(view.hints.length, hintKinds.length)}
+        </Button>
       {/if}
     {:else if view.state !== 'starting'}
       <Button disabled={isBusy} onclick={() => void challenge.call('challenge.close')}>{text.keepLab}</Button>
@@ -115,8 +115,10 @@
           kind="primary"
           disabled={view.state === 'starting'}
           busy={challenge.busy === 'challenge.check'}
-          onclick={() => void check()}>{text.check}</Button
+          onclick={() => void check()}
         >
+          {text.check}
+        </Button>
       {/if}
     </span>
   {/snippet}

@@ -74,8 +74,10 @@
           aria-label={text.startIn(title)}
           disabled={counts[level] === 0 || !shell.canDeploy}
           busy={starting === recipe}
-          onclick={() => void start(recipe)}>{text.start}</Button
+          onclick={() => void start(recipe)}
         >
+          {text.start}
+        </Button>
       </li>
     {/each}
   </ul>

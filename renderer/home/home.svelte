@@ -93,9 +93,9 @@
     >
       {#snippet actions()}
         {#if hasFilter}<FilterField name={words.home.filterLabs} bind:value={typed} />{/if}
-        <Button small kind="quiet" icon={ListChecks} onclick={() => shell.router.go(resultsRoute(null))}
-          >{words.home.results}</Button
-        >
+        <Button small kind="quiet" icon={ListChecks} onclick={() => shell.router.go(resultsRoute(null))}>
+          {words.home.results}
+        </Button>
         <ImportFile bind:this={importFile} {onOptions} {attempt} onRefused={(file) => (refused = file)} />
       {/snippet}
       {#if featured === undefined}

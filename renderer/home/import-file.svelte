@@ -69,9 +69,9 @@
   }
 </script>
 
-<Button small kind="quiet" icon={Download} disabled={shell.stores.recipes === null} onclick={pick}
-  >{words.home.importFile}</Button
->
+<Button small kind="quiet" icon={Download} disabled={shell.stores.recipes === null} onclick={pick}>
+  {words.home.importFile}
+</Button>
 <input
   bind:this={picker}
   type="file"

@@ -41,16 +41,18 @@
   isRegion
 >
   {#snippet actions()}
-    <Button small kind="quiet" icon={Puzzle} onclick={() => (shell.asksForChallenge = true)}
-      >{words.challenge.open}</Button
-    >
+    <Button small kind="quiet" icon={Puzzle} onclick={() => (shell.asksForChallenge = true)}>
+      {words.challenge.open}
+    </Button>
     <Button small kind="quiet" icon={List} onclick={() => (opened = '')}>{text.all}</Button>
     <Button
       small
       kind="quiet"
       icon={FileText}
-      onclick={() => void attempt(text.cannotOpen, () => chooseWalkthrough(shell))}>{text.openFile}</Button
+      onclick={() => void attempt(text.cannotOpen, () => chooseWalkthrough(shell))}
     >
+      {text.openFile}
+    </Button>
   {/snippet}
   <div class="learn">
     {#if next !== undefined}<Cards cards={[next]} form="next" {attempt} />{/if}

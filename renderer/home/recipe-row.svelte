@@ -65,8 +65,10 @@
       {busy}
       aria-label={words.home.deployName(recipe.title)}
       title={words.home.deploys(recipe.defaultNodes)}
-      onclick={onDeploy}>{words.home.deployButton}</Button
+      onclick={onDeploy}
     >
+      {words.home.deployButton}
+    </Button>
     <Button
       icon={SlidersHorizontal}
       disabled={!enabled}

@@ -47,8 +47,10 @@
       small
       kind="quiet"
       icon={FolderPlus}
-      onclick={() => void attempt(words.recipe.cannotRead, () => chooseRecipe(shell))}>{words.recipe.add}</Button
+      onclick={() => void attempt(words.recipe.cannotRead, () => chooseRecipe(shell))}
     >
+      {words.recipe.add}
+    </Button>
   {/snippet}
   {#if stores.recipesError !== null && stores.recipes === null}
     <div>

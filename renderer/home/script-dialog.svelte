@@ -38,9 +38,9 @@
     <Button onclick={onClose}>{words.common.close}</Button>
     {#if script !== null}
       {@const text = script}
-      <Button icon={Download} onclick={() => saveText(`${lab}.sh`, text, 'text/x-shellscript')}
-        >{words.script.save}</Button
-      >
+      <Button icon={Download} onclick={() => saveText(`${lab}.sh`, text, 'text/x-shellscript')}>
+        {words.script.save}
+      </Button>
       <CopyButton {text} labelled small={false} />
     {/if}
   {/snippet}

@@ -44,24 +44,26 @@
         {#snippet trigger()}<b class="cut">{lab.name}</b><Icon icon={ChevronDown} size={14} />{/snippet}
       </Menu>
     </span>
-    <button class="chip cut" aria-pressed={lab.isWhole} title={words.about(lab.name)} onclick={showRecipe}
-      >{chip}</button
-    >
+    <button class="chip cut" aria-pressed={lab.isWhole} title={words.about(lab.name)} onclick={showRecipe}>
+      {chip}
+    </button>
     <ViewTabs />
   </Portal>
   <Portal to="#screen-bar">
     <span class="buttons">
       {#if recording.isOn}
-        <Button icon={CircleStop} title={pageWords.walkthrough.endRecording} onclick={() => void recording.end()}
-          >{pageWords.walkthrough.recording}</Button
-        >
+        <Button icon={CircleStop} title={pageWords.walkthrough.endRecording} onclick={() => void recording.end()}>
+          {pageWords.walkthrough.recording}
+        </Button>
       {/if}
       {#if walkthrough.isHidden || walkthrough.view !== null}
         <Button
           icon={GraduationCap}
           aria-pressed={!walkthrough.isHidden}
-          onclick={() => walkthrough.show(walkthrough.isHidden)}>{pageWords.walkthrough.pane}</Button
+          onclick={() => walkthrough.show(walkthrough.isHidden)}
         >
+          {pageWords.walkthrough.pane}
+        </Button>
       {/if}
       <BreakMenu {breaks} />
       {#if tests.isOffered}<Button icon={FlaskConical} onclick={() => tests.open()}>{labWords.test.item}</Button>{/if}

@@ -202,9 +202,9 @@
       {...tests.isOffered && lab.end === null ? { onRunAgain: (result) => tests.open(askedAgain(result)) } : {}}
     />
   {:else if lab.end === null || lab.live !== null}
-    <Strip
-      >{#if lab.live?.concealed !== true}<WritingSwitch />{/if}</Strip
-    >
+    <Strip>
+      {#if lab.live?.concealed !== true}<WritingSwitch />{/if}
+    </Strip>
     <LabLayout
       pane={hasPane ? pane : null}
       above={first.isShown && !hasPane ? firstSteps : null}

@@ -22,8 +22,10 @@
 {#if isName}<b>{remedyTitle(remedy, actions).replace(/…$/, '')}</b>{:else}<button
     type="button"
     data-remedy={remedy.do}
-    onclick={() => void new Remedies(shell).apply(lab, remedy)}>{remedyTitle(remedy, actions)}</button
-  >{/if}
+    onclick={() => void new Remedies(shell).apply(lab, remedy)}
+  >
+    {remedyTitle(remedy, actions)}
+  </button>{/if}
 
 <style>
   button {

@@ -47,9 +47,9 @@
         onSelect={() => item.run()}
       >
         {#if hasIcons(of)}
-          <span class="at"
-            >{#if item.icon}<Icon icon={item.icon} />{/if}</span
-          >
+          <span class="at">
+            {#if item.icon}<Icon icon={item.icon} />{/if}
+          </span>
         {/if}
         <span class="words">
           <span>{item.title}</span>

@@ -17,9 +17,9 @@
 
 <!-- The buttons of a dialog whose own action does harm: that one stands apart, and is never the primary one. -->
 <span><Button kind="danger" {busy} onclick={() => onAnswer('yes')}>{go}</Button></span>
-<Button bind:element={cancel} kind={instead === null ? 'primary' : 'plain'} onclick={() => onAnswer('no')}
-  >{keep}</Button
->
+<Button bind:element={cancel} kind={instead === null ? 'primary' : 'plain'} onclick={() => onAnswer('no')}>
+  {keep}
+</Button>
 {#if instead !== null}<Button kind="primary" onclick={() => onAnswer('instead')}>{instead}</Button>{/if}
 
 <style>

@@ -12,8 +12,9 @@
 </script>
 
 <!-- Browsers wrap after a hyphen, which tears `node-2` and `--force` apart. A word that is longer than a line still wraps. -->
-{#each parts as part, at (at)}{#if at % 2 === 1}{#each piecesOf(part) as piece, index (index)}<span>{piece}</span
-      >{/each}{:else}{part}{/if}{/each}
+{#each parts as part, at (at)}{#if at % 2 === 1}{#each piecesOf(part) as piece, index (index)}<span>
+        {piece}
+      </span>{/each}{:else}{part}{/if}{/each}
 
 <style>
   span {

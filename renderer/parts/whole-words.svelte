@@ -7,9 +7,9 @@
 </script>
 
 <!-- Long words wrap as a whole if possible, then after an underscore, then anywhere. -->
-{#each text.split(' ') as word, at (at)}{at > 0 ? ' ' : ''}<span
-    >{#each word.split(/(?<=_)/) as part, place (place)}{#if place > 0}<wbr />{/if}{part}{/each}</span
-  >{/each}
+{#each text.split(' ') as word, at (at)}{at > 0 ? ' ' : ''}<span>
+    {#each word.split(/(?<=_)/) as part, place (place)}{#if place > 0}<wbr />{/if}{part}{/each}
+  </span>{/each}
 
 <style>
   span {

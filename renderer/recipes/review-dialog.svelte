@@ -99,14 +99,15 @@
         kind={allowsHost ? 'danger-primary' : 'primary'}
         busy={isBusy}
         onclick={({ detail }) => void (detail < 2 && approve(shown))}
-        >{purpose === 'approve' ? text.approve : review.approved ? text.addGo : text.approveAndAdd}</Button
       >
+        {purpose === 'approve' ? text.approve : review.approved ? text.addGo : text.approveAndAdd}
+      </Button>
     {:else if review === null && 'path' in source}
       <Button kind="primary" busy={isBusy} onclick={() => void look()}>{text.checkAgain}</Button>
     {:else if review === null && 'files' in source}
-      <Button kind="primary" busy={isBusy} onclick={() => void shell.attempt(chooseRecipe(shell))}
-        >{text.chooseAgain}</Button
-      >
+      <Button kind="primary" busy={isBusy} onclick={() => void shell.attempt(chooseRecipe(shell))}>
+        {text.chooseAgain}
+      </Button>
     {/if}
   {/snippet}
 </Dialog>

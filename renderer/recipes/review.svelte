@@ -47,8 +47,9 @@
 <section aria-label={text.files}>
   <h3>
     {text.files}
-    {#if review.earlier !== undefined}<span class="sub t12">{text.comparedWith(shortHash(review.earlier.hash))}</span
-      >{/if}
+    {#if review.earlier !== undefined}<span class="sub t12">
+        {text.comparedWith(shortHash(review.earlier.hash))}
+      </span>{/if}
   </h3>
   {#if review.partial}<p class="sub">{text.partial}</p>{/if}
   {#each review.files as file (file.path)}<FileView {file} startsOpen={opened.includes(file)} />{/each}

@@ -18,8 +18,9 @@
 
 {#snippet name()}
   <code>{file.path}</code>
-  {#if file.change !== undefined}<span class="t12" class:news={file.change !== 'same'}>{text.changes[file.change]}</span
-    >{/if}
+  {#if file.change !== undefined}<span class="t12" class:news={file.change !== 'same'}>
+      {text.changes[file.change]}
+    </span>{/if}
 {/snippet}
 
 {#if file.text === null}
@@ -36,9 +37,9 @@
       </div>
     {/if}
     {#if file.difference !== undefined}
-      <Button small kind="quiet" onclick={() => (isWhole = !isWhole)}
-        >{isWhole ? text.onlyChanges : text.wholeFile}</Button
-      >
+      <Button small kind="quiet" onclick={() => (isWhole = !isWhole)}>
+        {isWhole ? text.onlyChanges : text.wholeFile}
+      </Button>
     {/if}
   </details>
 {/if}

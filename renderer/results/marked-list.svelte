@@ -17,9 +17,9 @@
     <ul aria-label={title}>
       {#each lines as { mark, text, time, href }, index (index)}
         <li>
-          <span class="sign"
-            >{#if mark !== null}<Mark kind={mark} />{/if}</span
-          >
+          <span class="sign">
+            {#if mark !== null}<Mark kind={mark} />{/if}
+          </span>
           {#if href === undefined}<span><Unbroken {text} /></span>{:else}<a {href}><Unbroken {text} /></a>{/if}
           <span class="sub figures">{time}</span>
         </li>

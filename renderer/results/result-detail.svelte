@@ -115,8 +115,8 @@
       typed={whole.typed ?? []}
     />
   {:else if result.kind === 'writing'}<WritingReport counts={result.figures} results={stores.results ?? []} {lab} />
-  {:else if whole?.traffic !== undefined}<Part title={words.capture.traffic}
-      ><TrafficTable conversations={whole.traffic} isOnPage /></Part
-    >
+  {:else if whole?.traffic !== undefined}<Part title={words.capture.traffic}>
+      <TrafficTable conversations={whole.traffic} isOnPage />
+    </Part>
   {:else if whole !== null}{@render before()}{@render steps()}{/if}
 </Sheet>

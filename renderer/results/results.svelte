@@ -96,8 +96,9 @@
       {:else if kind === 'snapshot' && lab !== null && !isGone(lab)}
         {@const take = () => void shell.attempt(new SnapshotTasks(shell).take(lab))}
         <Empty title={pageWords.snapshots.none} text={pageWords.snapshots.noneText(lab)}>
-          {#snippet action()}<Button kind="primary" icon={Camera} onclick={take}>{pageWords.snapshots.take}</Button
-            >{/snippet}
+          {#snippet action()}<Button kind="primary" icon={Camera} onclick={take}>
+              {pageWords.snapshots.take}
+            </Button>{/snippet}
         </Empty>
       {:else}
         <Empty title={words.none.title(kind === null ? undefined : words.kinds[kind][1])} text={words.none.text} />

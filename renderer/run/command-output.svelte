@@ -68,8 +68,10 @@
       class:clamped
       aria-expanded={open && !clamped}
       onclick={() => (chosen = clamped || !open)}
-      title={open && !clamped ? undefined : line}><code><Unbroken text={line} /></code></button
+      title={open && !clamped ? undefined : line}
     >
+      <code><Unbroken text={line} /></code>
+    </button>
     {#if command.hasSecret}
       <Button
         kind="quiet"

@@ -88,14 +88,15 @@
       />{/if}
     <span class="on cut">{step.on}</span>
     <span class="what" class:titled>
-      {#if text.command === null || open || titled}<span class="title" class:cut={!titled}>{text.title}</span
-        >{:else}<code class="cut">{text.command}</code>{/if}
+      {#if text.command === null || open || titled}<span class="title" class:cut={!titled}>
+          {text.title}
+        </span>{:else}<code class="cut">{text.command}</code>{/if}
       {#if note}<span class="note cut" title={note}>{note}</span>{/if}
     </span>
     <time>{time}</time>
-    <span class="fold"
-      >{#if foldable}<Icon icon={open ? ChevronDown : ChevronRight} size={14} />{/if}</span
-    >
+    <span class="fold">
+      {#if foldable}<Icon icon={open ? ChevronDown : ChevronRight} size={14} />{/if}
+    </span>
   </svelte:element>
   {#if open}
     <div class="body" {id}>

@@ -127,8 +127,10 @@
             onclick={() => {
               shell.leave(run.lab);
               shell.router.go({ page: 'lab', lab: run.lab });
-            }}>{words.run.openLab(run.lab)}</Button
+            }}
           >
+            {words.run.openLab(run.lab)}
+          </Button>
         {/if}
         <Button small kind={hasLab ? 'plain' : 'primary'} onclick={() => shell.router.go({ page: 'home' })}>
           {words.common.home}

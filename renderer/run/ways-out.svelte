@@ -72,8 +72,10 @@
       kind={isDown ? 'plain' : 'primary'}
       {...isDown ? {} : { icon: RotateCw }}
       {busy}
-      onclick={() => void retry()}>{words.run.retry}</Button
+      onclick={() => void retry()}
     >
+      {words.run.retry}
+    </Button>
     {#if node?.state === 'running'}
       <Button small icon={SquareTerminal} onclick={() => onShell(node.name)}>{words.run.shell(node.name)}</Button>
     {/if}

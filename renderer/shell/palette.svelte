@@ -86,10 +86,11 @@
           onclick={() => run(action)}
           onpointermove={() => (selected = action.id)}
         >
-          <span class="grow cut" title={action.title}
-            >{#each action.title as letter, place (place)}{#if at.includes(place)}<b>{letter}</b
-                >{:else}{letter}{/if}{/each}</span
-          >
+          <span class="grow cut" title={action.title}>
+            {#each action.title as letter, place (place)}{#if at.includes(place)}<b>
+                  {letter}
+                </b>{:else}{letter}{/if}{/each}
+          </span>
           {#if action.unavailable}<span class="dim t12">{action.unavailable}</span>{/if}
           {#if action.keys}<kbd>{action.keys}</kbd>{/if}
           <span class="group">{found[index - 1]?.action.group === action.group ? '' : action.group}</span>

@@ -46,8 +46,10 @@
           onclick={() => {
             shell.toasts.close(toast.id);
             action.run();
-          }}>{action.title}</Button
+          }}
         >
+          {action.title}
+        </Button>
       {/if}
       <Button kind="quiet" small icon={X} name={words.common.close} onclick={() => shell.toasts.close(toast.id)} />
     </div>

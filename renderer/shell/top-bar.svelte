@@ -60,9 +60,9 @@
   {#if status !== null}
     <span class="engine {status.tone}" role="status">
       <Mark kind={status.mark} size={14} />
-      <span
-        >{status.title}{#if status.facts}<span class="dim hide-s">{` · ${status.facts}`}</span>{/if}</span
-      >
+      <span>
+        {status.title}{#if status.facts}<span class="dim hide-s">{` · ${status.facts}`}</span>{/if}
+      </span>
     </span>
   {/if}
   <!-- The current screen adds its buttons here, with a portal. -->

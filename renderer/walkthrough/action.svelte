@@ -37,8 +37,10 @@
       busy={progress === 'running'}
       disabled={walkthrough.isWorking || progress === 'done'}
       aria-label="{label.replace('…', '')}: {title}"
-      onclick={() => void walkthrough.run(command)}>{label}</Button
+      onclick={() => void walkthrough.run(command)}
     >
+      {label}
+    </Button>
   </div>
   {#if view !== undefined}<CommandOutcome {view} fails={command.fails} />{/if}
 </div>

@@ -24,16 +24,16 @@
   {:else if block.type === 'table'}
     <div class="wide">
       <table>
-        <thead
-          ><tr
-            >{#each block.head as cell, at (at)}<th><Inline content={cell} /></th>{/each}</tr
-          ></thead
-        >
+        <thead>
+          <tr>
+            {#each block.head as cell, at (at)}<th><Inline content={cell} /></th>{/each}
+          </tr>
+        </thead>
         <tbody>
           {#each block.rows as row, at (at)}
-            <tr
-              >{#each row as cell, column (column)}<td><Inline content={cell} /></td>{/each}</tr
-            >
+            <tr>
+              {#each row as cell, column (column)}<td><Inline content={cell} /></td>{/each}
+            </tr>
           {/each}
         </tbody>
       </table>

@@ -51,8 +51,10 @@
     disabled={!enabled}
     {busy}
     aria-label="{button}: {card.title}"
-    onclick={onStart}>{button}</Button
+    onclick={onStart}
   >
+    {button}
+  </Button>
 </li>
 
 <style>

@@ -36,9 +36,9 @@
     {#if isStuck}
       <div class="ways">
         {#if earlier !== undefined}
-          <Button small disabled={walkthrough.isWorking} onclick={() => walkthrough.go(earlier.step)}
-            >{text.showStep(earlier.step + 1)}</Button
-          >
+          <Button small disabled={walkthrough.isWorking} onclick={() => walkthrough.go(earlier.step)}>
+            {text.showStep(earlier.step + 1)}
+          </Button>
         {/if}
         <Button small disabled={walkthrough.isWorking} onclick={() => void walkthrough.jump(at)}>{text.restart}</Button>
       </div>

@@ -46,8 +46,9 @@
         disabled={isBlocked}
         onclick={run}
         aria-label="{text.runOn(command.node, progress === 'done')}: {line}"
-        >{progress === 'done' ? text.runAgain : text.run}</Button
       >
+        {progress === 'done' ? text.runAgain : text.run}
+      </Button>
     </header>
     <button
       class="line"

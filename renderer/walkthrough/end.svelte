@@ -43,9 +43,9 @@
   <section class="next" aria-label={text.nextOne}>
     <header>
       <h3 class="grow">{text.nextTitle(next.title)}</h3>
-      <Button kind="primary" busy={isStarting} aria-label={text.startName(next.title)} onclick={() => void start(next)}
-        >{text.start}</Button
-      >
+      <Button kind="primary" busy={isStarting} aria-label={text.startName(next.title)} onclick={() => void start(next)}>
+        {text.start}
+      </Button>
     </header>
     <p>{next.summary}</p>
     <p class="dim t12">{text.minutes(next.minutes)} · {text.needs(next.needs.nodes, next.recipeTitle)}</p>

@@ -100,8 +100,10 @@
       kind="primary"
       disabled={walkthrough === null || hasMistakes || !shell.canDeploy || (isOverHost && allowed !== file)}
       busy={isStarting}
-      onclick={() => void start()}>{text.confirmGo}</Button
+      onclick={() => void start()}
     >
+      {text.confirmGo}
+    </Button>
   {/snippet}
 </Dialog>
 

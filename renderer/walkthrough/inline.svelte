@@ -18,16 +18,20 @@
   {:else if part.type === 'link'}<button
       class="words link"
       title={part.url}
-      onclick={() => walkthrough.openLink(part.url)}><Self content={part.content} /></button
+      onclick={() => walkthrough.openLink(part.url)}
     >
+      <Self content={part.content} />
+    </button>
   {:else if part.type === 'pointer'}<button
       class="words pointer"
       onpointerenter={() => walkthrough.point(part.to)}
       onpointerleave={() => walkthrough.point(null)}
       onfocus={() => walkthrough.point(part.to)}
       onblur={() => walkthrough.point(null)}
-      onclick={() => walkthrough.choose(part.to)}><Self content={part.content} /></button
+      onclick={() => walkthrough.choose(part.to)}
     >
+      <Self content={part.content} />
+    </button>
   {:else}<svelte:element this={elements[part.type]}><Self content={part.content} /></svelte:element>{/if}
 {/each}
 

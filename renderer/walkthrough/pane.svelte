@@ -143,9 +143,9 @@
       {/if}
     {/if}
     <span class="right">
-      <Button kind={view.complete && view.end === null ? 'primary' : 'plain'} disabled={isBusy} onclick={onward.run}
-        >{onward.title}</Button
-      >
+      <Button kind={view.complete && view.end === null ? 'primary' : 'plain'} disabled={isBusy} onclick={onward.run}>
+        {onward.title}
+      </Button>
     </span>
   {/snippet}
 </PaneFrame>

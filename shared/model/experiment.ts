@@ -34,7 +34,8 @@ export interface ExperimentCard {
 
 /** The first fault of a schedule with the nodes that it would hit now, for a forecast. What later ones do depends on it. */
 export type FirstFault = { readonly title: string } & (
-  { readonly lost: readonly string[] } | { readonly links: readonly LinkInput[]; readonly how: 'link' | 'partition' }
+  | { readonly lost: readonly string[] }
+  | { readonly links: readonly LinkInput[]; readonly how: 'link' | 'partition' }
 );
 
 /** What an experiment would do in a lab. */

@@ -43,7 +43,7 @@ async function fromTarball(): Promise<Installed> {
 
 /** Packages that only tests and the desktop packages need. npm would install them too, which takes longer than everything else here. */
 const notForBuild =
-  /^(@electron|@playwright|@types|axe-core|electron|eslint|fast-check|prettier|svelte-check|typescript|vitest)/;
+  /^(@electron|@playwright|@types|axe-core|electron|eslint|fast-check|oxfmt|svelte-check|typescript|vitest)/;
 
 /** `npm install git+file://…` of a repository that has the files as they are now. */
 async function fromGit(): Promise<Installed> {

@@ -41,12 +41,10 @@ const match = fc.oneof(
   fc.tuple(fc.constantFrom('src', 'dst'), port).map(([end, one]) => `ip4.${end} == ${workloads[one].address}`),
 );
 const action = fc.constantFrom('allow', 'allow-related', 'allow-stateless', 'drop', 'drop', 'reject');
-const acl = fc
-  .tuple(port, fc.boolean(), match, action)
-  .map(([one, isIn, what, does]) => (priority: number) => [
-    ...['acl-add', workloads[one].on, isIn ? 'to-lport' : 'from-lport', String(priority)],
-    ...[`${isIn ? 'outport' : 'inport'} == "${one}" && ${what}`, does],
-  ]);
+const acl = fc.tuple(port, fc.boolean(), match, action).map(([one, isIn, what, does]) => (priority: number) => [
+  ...['acl-add', workloads[one].on, isIn ? 'to-lport' : 'from-lport', String(priority)],
+  ...[`${isIn ? 'outport' : 'inport'} == "${one}" && ${what}`, does],
+]);
 const policy = match.map((what) => (priority: number) => ['lr-policy-add', 'edge', String(priority), what, 'drop']);
 const mistake = port.chain((one) => {
   const { address } = workloads[one];

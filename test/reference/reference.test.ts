@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
+import { format } from 'oxfmt';
 import { expect, it } from 'vitest';
 import { packageRoot } from '../../electron/package-root.ts';
 import { quorateRecipes } from '../fakes/quorate-recipes.ts';
@@ -49,6 +49,6 @@ const schemas = { quorate: labFileSchema(infos), experiment: experimentSchema(in
 
 it.each(Object.entries(schemas))('resources/%s.schema.json is up to date', async (name, schema) => {
   const path = join(packageRoot, `resources/${name}.schema.json`);
-  const text = await format(JSON.stringify(schema), { ...(await resolveConfig(path)), filepath: path });
-  await expect(text).toMatchFileSnapshot(path);
+  const { code } = await format(path, JSON.stringify(schema), { printWidth: 120 });
+  await expect(code).toMatchFileSnapshot(path);
 });

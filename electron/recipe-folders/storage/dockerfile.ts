@@ -95,9 +95,8 @@ function refuseInNodes({ word, rest }: Instruction): Refusal | null {
   if (word === 'CMD' || word === 'ENTRYPOINT')
     return [`${word} would replace the supervisor of the node.`, 'List the program under `services` in recipe.yaml.'];
   if (word !== 'LABEL') return null;
-  const keys = rest.replaceAll(
-    /\\.|"(?:\\.|[^"\\])*"|'[^']*'|=(?:\\.|"(?:\\.|[^"\\])*"|'[^']*'|[^\s"'\\])*/g,
-    (part) => (part.startsWith('=') ? '=' : part),
+  const keys = rest.replaceAll(/\\.|"(?:\\.|[^"\\])*"|'[^']*'|=(?:\\.|"(?:\\.|[^"\\])*"|'[^']*'|[^\s"'\\])*/g, (part) =>
+    part.startsWith('=') ? '=' : part,
   );
   if (keys.includes('$')) return ['The name of a label cannot have a variable.', 'Write it out.'];
   return /io\.quorate\./i.test(keys.replaceAll(/["'\\]/g, ''))

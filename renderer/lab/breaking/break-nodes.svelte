@@ -43,8 +43,10 @@
         aria-checked={node === breaks.node}
         aria-label={nameOf(node)}
         title={nameOf(node)}
-        onclick={() => breaks.choose(node)}>{@render content(node)}</button
+        onclick={() => breaks.choose(node)}
       >
+        {@render content(node)}
+      </button>
     {/each}
   </div>
 {:else}
@@ -67,9 +69,9 @@
               onSelect={closeList}
               aria-label={nameOf(node)}
             >
-              <span class:chosen={node === breaks.node}>{node}</span><span class="dim t12 note"
-                >{noteOf(node) ?? ''}</span
-              >
+              <span class:chosen={node === breaks.node}>{node}</span><span class="dim t12 note">
+                {noteOf(node) ?? ''}
+              </span>
             </DropdownMenu.RadioItem>
           {/each}
         </DropdownMenu.RadioGroup>

@@ -46,8 +46,10 @@
   <ZoomButtons {zoom} {zoomBy} {fit}>
     {#if canvas.arranged && canvas.shape === null}<button
         title="Reset the positions of all nodes"
-        onclick={() => canvas.rearrange()}>Arrange</button
-      >{/if}
+        onclick={() => canvas.rearrange()}
+      >
+        Arrange
+      </button>{/if}
   </ZoomButtons>
   <Popover.Root>
     <Segments name={words.title}>
@@ -67,22 +69,18 @@
           <div>
             <b>{words.layers}</b>
             {#each layers as [layer, title] (layer)}
-              <label
-                ><input
-                  type="checkbox"
-                  checked={lab.layers[layer]}
-                  onchange={() => lab.toggleLayer(layer)}
-                />{title}</label
-              >
+              <label>
+                <input type="checkbox" checked={lab.layers[layer]} onchange={() => lab.toggleLayer(layer)} />{title}
+              </label>
             {/each}
           </div>
           <div>
             <b>{words.legend}</b>
             {#each legend as [kind, word] (kind)}<span><Glyph {kind} size={14} />{word}</span>{/each}
             {#if canvas.layout.links !== undefined}
-              {#each Object.entries(labWords.replication.legend) as [kind, word] (kind)}<span
-                  ><i class={kind}></i>{word}</span
-                >{/each}
+              {#each Object.entries(labWords.replication.legend) as [kind, word] (kind)}<span>
+                  <i class={kind}></i>{word}
+                </span>{/each}
             {/if}
           </div>
         </div>
@@ -91,9 +89,9 @@
   </Popover.Root>
   {#if onAddNode !== undefined && lab.recipe?.canResize === true}
     <Segments name={labWords.lab.addNode}>
-      <button title={labWords.lab.addNodeKey} disabled={lab.live?.runId !== null} onclick={onAddNode}
-        ><Icon icon={Plus} size={14} />{labWords.lab.addNode}</button
-      >
+      <button title={labWords.lab.addNodeKey} disabled={lab.live?.runId !== null} onclick={onAddNode}>
+        <Icon icon={Plus} size={14} />{labWords.lab.addNode}
+      </button>
     </Segments>
   {/if}
 </div>

@@ -43,23 +43,28 @@
   {:else if card.state === 'silent' || card.state === 'unknown'}<Glyph kind="unknown" size={14} />
   {:else if card.state === 'waiting'}<Glyph kind="joining" size={14} />
   {/if}
-  <b class="cut" class:off={card.state === 'dead' || card.state === 'stopped' || card.state === 'paused'}>{card.name}</b
-  >
+  <b class="cut" class:off={card.state === 'dead' || card.state === 'stopped' || card.state === 'paused'}>
+    {card.name}
+  </b>
   <NodeTag {tag} {whole} />
   <!-- A small card has room for one of them, and what happened matters more. -->
   {#if card.domain !== '' && (whole || card.incident === null)}<span
       class="domain cut"
-      title="{domainLabel} {card.domain}">{card.domain}</span
-    >{/if}
-  {#each card.floating as { name, address } (name)}
-    <span class="floating cut" title="{name} {address}"
-      >{name}{#if whole}&nbsp;<code>{address}</code>{/if}</span
+      title="{domainLabel} {card.domain}"
     >
+      {card.domain}
+    </span>{/if}
+  {#each card.floating as { name, address } (name)}
+    <span class="floating cut" title="{name} {address}">
+      {name}{#if whole}&nbsp;<code>{address}</code>{/if}
+    </span>
   {/each}
   {#if card.incident !== null && (whole || card.state !== 'waiting')}<span
       class="incident cut"
-      class:cause={card.state === 'dead' || card.state === 'running'}>{whole ? incident : card.incident.words}</span
+      class:cause={card.state === 'dead' || card.state === 'running'}
     >
+      {whole ? incident : card.incident.words}
+    </span>
   {:else if whole}<code class="cut">{card.address}</code>
   {:else}<code>{octetOf(card.address)}</code>{/if}
 </header>

@@ -75,9 +75,9 @@
         disagrees={card.weakest.tone === 'warn'}
       />{/if}
     <b class="cut" class:lead={card.weakest?.tone === 'lead'}>{id}</b>
-    <span class="corner"
-      >{#if fault !== null}<FaultNumber number={fault} />{/if}<NodeTag {tag} whole={false} /></span
-    >
+    <span class="corner">
+      {#if fault !== null}<FaultNumber number={fault} />{/if}<NodeTag {tag} whole={false} />
+    </span>
     {#if card.holds !== null && lab.layers.logical}<NodeHolds holds={card.holds} />{/if}
   {:else}
     <NodeHead {card} {tag} {fault} whole={form === 'card'} />

@@ -132,9 +132,9 @@
 {#if labels}
   {#each wires as wire (wire.key)}
     {#if (wire.state === 'up' ? roomy : hasRoom(wire)) && !badge}
-      <span class="wire {wire.state}" class:faded={dimmed(wire)} style="left:{wire.label.x}px;top:{wire.label.y}px"
-        >{wordOf(wire)}</span
-      >
+      <span class="wire {wire.state}" class:faded={dimmed(wire)} style="left:{wire.label.x}px;top:{wire.label.y}px">
+        {wordOf(wire)}
+      </span>
     {/if}
   {/each}
 {/if}

@@ -18,18 +18,21 @@
 </script>
 
 <Segments name="Zoom">
-  <button aria-label="Zoom out" title="Zoom out (-)" onclick={() => zoomBy(0.8)}><Icon icon={Minus} size={14} /></button
-  >
+  <button aria-label="Zoom out" title="Zoom out (-)" onclick={() => zoomBy(0.8)}>
+    <Icon icon={Minus} size={14} />
+  </button>
   <button
     class="figure"
     title="Zoom to 100 %"
     aria-label="Zoom {Math.round(zoom * 100)} %, set to 100 %"
-    onclick={() => zoomBy(1 / zoom)}>{Math.round(zoom * 100)} %</button
+    onclick={() => zoomBy(1 / zoom)}
   >
+    {Math.round(zoom * 100)} %
+  </button>
   <button aria-label="Zoom in" title="Zoom in (+)" onclick={() => zoomBy(1.25)}><Icon icon={Plus} size={14} /></button>
-  <button aria-label="Show everything" title="Show everything (0)" onclick={fit}
-    ><Icon icon={Maximize} size={14} /></button
-  >
+  <button aria-label="Show everything" title="Show everything (0)" onclick={fit}>
+    <Icon icon={Maximize} size={14} />
+  </button>
   {@render children?.()}
 </Segments>
 

@@ -118,8 +118,9 @@
   </form>
   {#snippet actions()}
     <Button onclick={close}>{words.cancel}</Button>
-    <Button kind="primary" type="submit" form={id} busy={isStarting} disabled={nodes.length === 0}>{words.start}</Button
-    >
+    <Button kind="primary" type="submit" form={id} busy={isStarting} disabled={nodes.length === 0}>
+      {words.start}
+    </Button>
   {/snippet}
 </Dialog>
 

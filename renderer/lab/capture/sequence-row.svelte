@@ -43,12 +43,12 @@
         title={words.packet(row.packet)}
       >
         <code>{row.name}</code>
-        {#if row.role !== undefined}<span class="start" aria-hidden="true"
-            ><Glyph kind={row.role.glyph} size={14} /></span
-          >{/if}
-        <span class="end"
-          >{#if row.fate === 'lost'}<Icon icon={X} size={14} />{/if}</span
-        >
+        {#if row.role !== undefined}<span class="start" aria-hidden="true">
+            <Glyph kind={row.role.glyph} size={14} />
+          </span>{/if}
+        <span class="end">
+          {#if row.fate === 'lost'}<Icon icon={X} size={14} />{/if}
+        </span>
       </span>
     {/if}
   </span>

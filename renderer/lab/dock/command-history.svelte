@@ -67,11 +67,11 @@
 <div class="history">
   <header>
     <span class="sub t12 cut" {title}>{title}</span>
-    <span class="right"
-      ><Button small icon={Copy} disabled={script === null} onclick={() => void copy()}
-        >{script !== null && copied === script ? words.copied : words.copy}</Button
-      ></span
-    >
+    <span class="right">
+      <Button small icon={Copy} disabled={script === null} onclick={() => void copy()}>
+        {script !== null && copied === script ? words.copied : words.copy}
+      </Button>
+    </span>
   </header>
   {#if history?.error !== undefined}<p class="pad t12 c-danger" role="alert">{history.error.message}</p>{/if}
   {#if entries.length > 0}

@@ -34,8 +34,10 @@
     onclick={() => {
       lab.resize({ dockShown: true });
       dock.toggleBroadcast(running);
-    }}><Icon icon={Keyboard} size={14} /><span class="hide-s">{words.typeInAll}</span></button
+    }}
   >
+    <Icon icon={Keyboard} size={14} /><span class="hide-s">{words.typeInAll}</span>
+  </button>
   <Button
     kind="quiet"
     small

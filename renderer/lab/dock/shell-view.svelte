@@ -71,9 +71,9 @@
     <p class="notice" class:bad={session.state === 'failed'} role="status">
       {notice}
       {#if session.state === 'closed'}<Button small icon={RotateCw} onclick={onReopen}>{words.new}</Button>{/if}
-      {#if session.state === 'failed'}<Button small icon={RotateCw} onclick={() => void session.connect()}
-          >{words.again}</Button
-        >{/if}
+      {#if session.state === 'failed'}<Button small icon={RotateCw} onclick={() => void session.connect()}>
+          {words.again}
+        </Button>{/if}
     </p>
   {/if}
   <div class="place" bind:this={place}></div>

@@ -113,8 +113,10 @@
             tabindex="-1"
             aria-hidden="true"
             title={words.close(title)}
-            onclick={() => void dock.close(id)}><Icon icon={X} size={14} /></button
+            onclick={() => void dock.close(id)}
           >
+            <Icon icon={X} size={14} />
+          </button>
         {/if}
       </div>
     {/each}

@@ -78,17 +78,17 @@
     {/if}
     {#if drills.error !== null}
       <p class="error" role="alert">
-        <Mark kind="danger" /><span
-          ><RichText advice text={[drills.error.message, drills.error.fix ?? ''].join(' ').trim()} /></span
-        >
+        <Mark kind="danger" /><span>
+          <RichText advice text={[drills.error.message, drills.error.fix ?? ''].join(' ').trim()} />
+        </span>
       </p>
     {/if}
     {#if drill.left !== null}<p class="error"><Mark kind="warn" />{drill.left}</p>{/if}
     <div class="actions">
       {#if drills.isUnderWay}
-        <Button small onclick={() => void drills.cancel()}
-          >{drill.outcome === null ? words.cancel : words.cancelRest}</Button
-        >
+        <Button small onclick={() => void drills.cancel()}>
+          {drill.outcome === null ? words.cancel : words.cancelRest}
+        </Button>
       {/if}
       {#if drills.run !== null && !drills.isUnderWay}<ResultLink run={drills.run} />{/if}
       {#if drills.canRetry}
@@ -96,8 +96,10 @@
           small
           {...drills.error?.code === 'input/invalid' ? {} : { kind: 'primary' }}
           icon={RotateCw}
-          onclick={() => void drills.retry()}>{words.retry}</Button
+          onclick={() => void drills.retry()}
         >
+          {words.retry}
+        </Button>
       {/if}
       {#if remedy !== null}
         <Button small icon={tasks.icon(remedy.action)} onclick={() => void drills.repair()}>

@@ -41,8 +41,10 @@
         small
         disabled={repair === null}
         busy={repair !== null && tasks.busy(repair.node)}
-        onclick={() => repair !== null && void tasks.act(repair.node, repair.action)}>{repairTitle}</Button
+        onclick={() => repair !== null && void tasks.act(repair.node, repair.action)}
       >
+        {repairTitle}
+      </Button>
     </li>
   </ol>
   <Button kind="quiet" small icon={X} name={words.dismiss} onclick={() => steps.dismiss()} />

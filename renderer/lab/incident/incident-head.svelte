@@ -32,8 +32,9 @@
   {#if card.isFolded && repair !== undefined}
     <div class="repair" role="group" aria-label={words.repairs}><RepairButton {repair} isPrimary small={isLine} /></div>
     {#if repair.remedy.do === 'type'}
-      <code class="sub" class:cut={isLine} title={repair.remedy.command}><Unbroken text={repair.remedy.command} /></code
-      >
+      <code class="sub" class:cut={isLine} title={repair.remedy.command}>
+        <Unbroken text={repair.remedy.command} />
+      </code>
     {/if}
   {/if}
   <Button

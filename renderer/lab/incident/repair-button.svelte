@@ -26,5 +26,7 @@
   {small}
   title={repair.title}
   busy={busy === repair.id}
-  onclick={() => void run()}>{remedy.do === 'type' ? labWords.incident.typeOn(remedy.node) : repair.title}</Button
+  onclick={() => void run()}
 >
+  {remedy.do === 'type' ? labWords.incident.typeOn(remedy.node) : repair.title}
+</Button>

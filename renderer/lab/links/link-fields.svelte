@@ -70,9 +70,9 @@
     <input type="checkbox" bind:this={first} bind:checked={form.isCut} />{words.cut}
   </label>
   {#if !form.isCut}
-    <Entry title={words.delayMs}
-      ><input autocomplete="off" spellcheck="false" placeholder={words.none} bind:value={form.delayMs} /></Entry
-    >
+    <Entry title={words.delayMs}>
+      <input autocomplete="off" spellcheck="false" placeholder={words.none} bind:value={form.delayMs} />
+    </Entry>
     <Entry title={words.jitterMs}>
       <input autocomplete="off" spellcheck="false" placeholder={words.none} bind:value={form.jitterMs} />
     </Entry>
@@ -90,9 +90,9 @@
       <option value={to}>{words.oneWay(to, from)}</option>
     </select>
   </Entry>
-  <Entry title={words.port}
-    ><input inputmode="numeric" autocomplete="off" placeholder={words.allPorts} bind:value={form.port} /></Entry
-  >
+  <Entry title={words.port}>
+    <input inputmode="numeric" autocomplete="off" placeholder={words.allPorts} bind:value={form.port} />
+  </Entry>
   <ScopeFields {networks} bind:network={form.network} bind:seconds={form.seconds} />
   <div class="across end">
     {#if problem === null}<Preview
@@ -102,9 +102,9 @@
       />{/if}
     <p class="c-warn t12" class:unseen={problem === null} aria-live="polite">{problem ?? ''}</p>
     <div>
-      <Button small type="submit" disabled={problem !== null} busy={links.isChanging}
-        >{labWords.break.asks(does)}</Button
-      >
+      <Button small type="submit" disabled={problem !== null} busy={links.isChanging}>
+        {labWords.break.asks(does)}
+      </Button>
     </div>
     <Progress />
     {#if failure.error !== null}<Failure error={failure.error} />{/if}

@@ -51,8 +51,10 @@
             icon={Plug}
             title={linkCommand(lab.name, repair)}
             busy={links.isChanging}
-            onclick={() => void failure.attempt(links.set(repair))}>{words.healOne}</Button
+            onclick={() => void failure.attempt(links.set(repair))}
           >
+            {words.healOne}
+          </Button>
         </div>
       {/if}
       {#if failure.error !== null}<Failure error={failure.error} />{/if}

@@ -136,9 +136,9 @@
       {#if failure.error !== null}<Failure error={failure.error} />{/if}
     </div>
     <Button bind:element={safe} onclick={close}>{pageWords.common[links.isChanging ? 'close' : 'cancel']}</Button>
-    <Button kind="danger-primary" disabled={typeof plan === 'string'} busy={links.isChanging} onclick={() => void go()}
-      >{words.go(view.name)}</Button
-    >
+    <Button kind="danger-primary" disabled={typeof plan === 'string'} busy={links.isChanging} onclick={() => void go()}>
+      {words.go(view.name)}
+    </Button>
   {/snippet}
 </Dialog>
 

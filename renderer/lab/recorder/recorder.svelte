@@ -58,9 +58,9 @@
   <div class="names">
     <div class="head">
       {#if lab.past.cursor === null}<span class="live">{words.live}</span>
-      {:else}<button class="back" onclick={() => lab.past.live()} title={past.backKey}
-          >{past.backFrom(lab.past.cursor)}</button
-        >{/if}
+      {:else}<button class="back" onclick={() => lab.past.live()} title={past.backKey}>
+          {past.backFrom(lab.past.cursor)}
+        </button>{/if}
     </div>
     {#each lanes as lane (lane.id)}<span class="cut lane" title={lane.title}>{lane.title}</span>{/each}
     {#each writes as { title } (title)}<span class="cut lane" {title}>{title}</span>{/each}

@@ -96,9 +96,9 @@
     {#if inView(mark.at)}<i class="line" class:danger={mark.danger} style="left:{view.percent(mark.at)}"></i>{/if}
   {/each}
   {#each view.named as mark (`${String(mark.at)} ${mark.words}`)}
-    <span class="flag" class:danger={mark.danger} style="left:{view.middle(mark)}px"
-      >{#if mark.number !== undefined}<FaultNumber number={mark.number} />{/if}{mark.words}</span
-    >
+    <span class="flag" class:danger={mark.danger} style="left:{view.middle(mark)}px">
+      {#if mark.number !== undefined}<FaultNumber number={mark.number} />{/if}{mark.words}
+    </span>
   {/each}
   {#each lanes as lane (lane.id)}
     <div class="track">
@@ -110,8 +110,9 @@
             class:now={bar.to === null}
             title={words.bar(lane.title, bar.label, bar.from, bar.to)}
             style="left:{view.percent(bar.from)};width:calc({view.percent(end)} - {view.percent(bar.from)})"
-            >{hasRoom(Math.max(bar.from, view.from), Math.min(end, view.to)) ? bar.label : ''}</span
           >
+            {hasRoom(Math.max(bar.from, view.from), Math.min(end, view.to)) ? bar.label : ''}
+          </span>
         {/if}
       {/each}
     </div>

@@ -36,10 +36,11 @@
   {@const state = stateOf(entity)}
   <li class:pending={entity.pending}>
     <span class="line">
-      <span class="name"
-        ><button onclick={() => lab.selectEntity(keyOf(entity))}><b>{entity.name}</b></button
-        >{#if node !== undefined && kind === undefined}&nbsp;<i>{entity.kind}</i>{/if}</span
-      >
+      <span class="name">
+        <button onclick={() => lab.selectEntity(keyOf(entity))}>
+          <b>{entity.name}</b>
+        </button>{#if node !== undefined && kind === undefined}&nbsp;<i>{entity.kind}</i>{/if}
+      </span>
       {#if state !== null}<span class="state">{state}</span>{/if}
     </span>
     {#if (node === undefined && entity.on.length > 0) || (entity.facts.length > 0 && !isCompact)}
@@ -48,10 +49,11 @@
           <span>{words.onAll(entity.on.length)}</span>
         {:else if node === undefined}
           {#each entity.on as one (one.node)}
-            <span
-              ><button onclick={() => lab.selectNode(one.node)}>{one.node}</button
-              >{#if differs(entity)}&nbsp;{one.state ?? ''}{/if}</span
-            >
+            <span>
+              <button onclick={() => lab.selectNode(one.node)}>
+                {one.node}
+              </button>{#if differs(entity)}&nbsp;{one.state ?? ''}{/if}
+            </span>
           {/each}
         {/if}
         {#each entity.facts as fact (fact.label)}<span class="fact"><i>{fact.label}</i> {fact.value}</span>{/each}

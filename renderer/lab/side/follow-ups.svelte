@@ -37,9 +37,9 @@
           <Mark kind={marks[action.state]} size={14} />
           <span class="what">
             <b class:over={!isOpen(action)}>{title}</b>
-            <span class="state" class:open={action.state === 'begun' || action.state === 'unknown'}
-              >{words.states[action.state]}</span
-            >
+            <span class="state" class:open={action.state === 'begun' || action.state === 'unknown'}>
+              {words.states[action.state]}
+            </span>
           </span>
           {#if isOpen(action) && onContinue !== null}
             {@const begun = action.state === 'begun'}
@@ -47,8 +47,10 @@
               small
               title={(begun ? words.againName : words.fromName)(title)}
               aria-label={(begun ? words.againName : words.fromName)(title)}
-              onclick={() => onContinue(index + 1)}>{begun ? words.again : words.from}</Button
+              onclick={() => onContinue(index + 1)}
             >
+              {begun ? words.again : words.from}
+            </Button>
           {/if}
         </li>
       {/each}

@@ -40,9 +40,9 @@
     <tbody>
       {#each rows as row (row.node)}
         <tr>
-          <th scope="row"
-            ><button onclick={() => lab.selectNode(row.node)} title={words.select(row.node)}>{row.node}</button></th
-          >
+          <th scope="row">
+            <button onclick={() => lab.selectNode(row.node)} title={words.select(row.node)}>{row.node}</button>
+          </th>
           {#if silent(row.cells)}
             {@const seen = lastSeen(row.cells)}
             <td class="off" colspan={databases.length}>

@@ -47,13 +47,13 @@
           <td class="role">{member.role}</td>
           <td class:odd={hasFacts && member.status !== null && !isOnline(member.status) && member.outdated !== true}>
             {member.status ?? ''}
-            {#if !member.answers && member.observedAt !== null}<span
-                >{labWords.past.lastKnown(member.observedAt, null)}</span
-              >{/if}
+            {#if !member.answers && member.observedAt !== null}<span>
+                {labWords.past.lastKnown(member.observedAt, null)}
+              </span>{/if}
             {#if onRemove !== null && node === undefined}
-              <button aria-label={words.removeOf(member.name)} onclick={() => onRemove(member.name)}
-                >{words.remove}</button
-              >
+              <button aria-label={words.removeOf(member.name)} onclick={() => onRemove(member.name)}>
+                {words.remove}
+              </button>
             {/if}
           </td>
           {#if hasFacts}

@@ -47,8 +47,10 @@
           kind={back === null ? 'primary' : 'plain'}
           small
           icon={SquareTerminal}
-          onclick={() => onOpenShell(node.name)}>{words.shell}</Button
+          onclick={() => onOpenShell(node.name)}
         >
+          {words.shell}
+        </Button>
       {/if}
       {#if repair !== undefined}
         <Button
@@ -56,19 +58,22 @@
           small
           icon={tasks.icon(repair)}
           busy={tasks.busy(node.name)}
-          onclick={() => void tasks.act(node.name, repair)}>{tasks.shortTitle(node.name, repair)}</Button
+          onclick={() => void tasks.act(node.name, repair)}
         >
+          {tasks.shortTitle(node.name, repair)}
+        </Button>
       {/if}
       {#if breaks.has(node.name)}
-        <Button small icon={Zap} aria-label={words.breakName(node.name)} onclick={() => breaks.open(node.name)}
-          >{labWords.break.item}</Button
-        >
+        <Button small icon={Zap} aria-label={words.breakName(node.name)} onclick={() => breaks.open(node.name)}>
+          {labWords.break.item}
+        </Button>
       {/if}
       {#if actions.has(node.name)}
         {@const head = actions.head(node.name)}
         <Menu items={actions.items(node.name)} {head} name={head.title} kind="plain" align="start">
-          {#snippet trigger()}<Icon icon={ListChecks} size={14} /><span class="t12">{labWords.actions.item}</span
-            >{/snippet}
+          {#snippet trigger()}<Icon icon={ListChecks} size={14} /><span class="t12">
+              {labWords.actions.item}
+            </span>{/snippet}
         </Menu>
       {/if}
       <span class="right">

@@ -56,9 +56,9 @@
       {/if}
     {/if}
     <div>
-      <Button small onclick={() => void shell.recipeDialogs.review({ source: { hash }, purpose: 'show' })}
-        >{pageWords.recipe.show}</Button
-      >
+      <Button small onclick={() => void shell.recipeDialogs.review({ source: { hash }, purpose: 'show' })}>
+        {pageWords.recipe.show}
+      </Button>
     </div>
   </div>
 </Section>

@@ -31,9 +31,9 @@
   <thead>
     <tr>
       <th scope="col">{words.database}</th><th scope="col">{words.role}</th>
-      {#if hasTerm}<th scope="col" class="n">{heading('term')}</th>{:else if withId}<th scope="col" class="n"
-          >{withId.database.traits.words.id}</th
-        >{/if}
+      {#if hasTerm}<th scope="col" class="n">{heading('term')}</th>{:else if withId}<th scope="col" class="n">
+          {withId.database.traits.words.id}
+        </th>{/if}
       {#if hasIndex}<th scope="col" class="n">{words.index}</th>{/if}<th scope="col">{heading('leader')}</th>
     </tr>
   </thead>
@@ -42,21 +42,21 @@
       {@const replica = row.replica}
       <tr class:on={row.database.id === chosen} class:warn={row.disagrees}>
         <td>
-          <button aria-pressed={row.database.id === chosen} onclick={() => lab.selectDatabase(row.database.id, node)}
-            >{row.database.short}</button
-          >
+          <button aria-pressed={row.database.id === chosen} onclick={() => lab.selectDatabase(row.database.id, node)}>
+            {row.database.short}
+          </button>
         </td>
         <td class="role" class:lead={replica.kind === 'leader' || replica.kind === 'active'}>
-          <span class="with"
-            ><Glyph
+          <span class="with">
+            <Glyph
               kind={glyphOf({ kind: replica.kind, votes: replica.votes !== false })}
               disagrees={row.disagrees}
-            />{roleWord(replica, row.database)}</span
-          >
+            />{roleWord(replica, row.database)}
+          </span>
         </td>
-        {#if hasTerm || withId}<td class="n"
-            >{replica.answers ? ((hasTerm ? replica.term : replica.serverId) ?? '') : ''}</td
-          >{/if}
+        {#if hasTerm || withId}<td class="n">
+            {replica.answers ? ((hasTerm ? replica.term : replica.serverId) ?? '') : ''}
+          </td>{/if}
         {#if hasIndex}<td class="n">{replica.answers ? (replica.index ?? '') : ''}</td>{/if}
         <td>{row.names ?? ''}</td>
       </tr>

@@ -23,9 +23,9 @@
 {#snippet heading()}
   <h3>
     {#if folded !== undefined}<span class="arrow"><Icon icon={ChevronRight} size={14} /></span>{/if}
-    {title}{#if note !== undefined}<small
-        >{#if typeof note === 'string'}{note}{:else}{@render note()}{/if}</small
-      >{/if}
+    {title}{#if note !== undefined}<small>
+        {#if typeof note === 'string'}{note}{:else}{@render note()}{/if}
+      </small>{/if}
   </h3>
 {/snippet}
 

@@ -64,15 +64,15 @@
 </script>
 
 <PanelHead title={database.title} note={databaseWords(database)} onClose={() => lab.deselect()} />
-<Section title={database.traits.leaderless ? words.groupByNode : words.leaderByNode}
-  ><Matrix databases={[database]} /></Section
->
+<Section title={database.traits.leaderless ? words.groupByNode : words.leaderByNode}>
+  <Matrix databases={[database]} />
+</Section>
 {#if quorum.votes}
   <Section title={words.votes}><Facts facts={votes} /></Section>
 {:else}
-  <Section title={sync.title} note={database.traits.lagSource ?? ''}
-    ><Facts facts={[...activity, ...replication]} /></Section
-  >
+  <Section title={sync.title} note={database.traits.lagSource ?? ''}>
+    <Facts facts={[...activity, ...replication]} />
+  </Section>
 {/if}
 {#if database.clientCheck !== undefined}
   {@const { from, address, works } = database.clientCheck}
@@ -92,7 +92,7 @@
 {/if}
 <Connections connections={(view.connections ?? []).filter(({ port }) => port === database.ports?.clients)} />
 {#if view.databases.length > 1}
-  <Section title={words.all} note={String(view.databases.length)} folded
-    ><Matrix databases={view.databases} unexplained /></Section
-  >
+  <Section title={words.all} note={String(view.databases.length)} folded>
+    <Matrix databases={view.databases} unexplained />
+  </Section>
 {/if}

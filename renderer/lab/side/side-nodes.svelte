@@ -35,9 +35,9 @@
     {:else}<p>{words.noVote}</p>{/each}
     {#if lab.nodes.length < view.nodes.length}
       <div class="actions">
-        <Button small icon={Split} onclick={() => links.ask({ shape: 'groups', groups: [[...lab.nodes]] })}
-          >{labWords.links.partition.selected}</Button
-        >
+        <Button small icon={Split} onclick={() => links.ask({ shape: 'groups', groups: [[...lab.nodes]] })}>
+          {labWords.links.partition.selected}
+        </Button>
       </div>
     {/if}
   </Section>

@@ -42,8 +42,8 @@
 >
   <Rows {rows} onSelect={(key) => lab.selectLink(key)} />
   {#if showsAll || shown.length < tunnels.length}
-    <Button small kind="quiet" aria-expanded={showsAll} onclick={() => (showsAll = !showsAll)}
-      >{showsAll ? pageWords.common.showFewer : pageWords.common.showAll(tunnels.length)}</Button
-    >
+    <Button small kind="quiet" aria-expanded={showsAll} onclick={() => (showsAll = !showsAll)}>
+      {showsAll ? pageWords.common.showFewer : pageWords.common.showAll(tunnels.length)}
+    </Button>
   {/if}
 </Section>

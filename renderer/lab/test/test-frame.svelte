@@ -63,8 +63,10 @@
     icon={Play}
     disabled={command === null || tests.obstacle !== null}
     busy={isStarting}
-    onclick={() => void run()}>{go}</Button
+    onclick={() => void run()}
   >
+    {go}
+  </Button>
 </div>
 
 <style>

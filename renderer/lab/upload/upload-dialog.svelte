@@ -77,9 +77,9 @@
             <span class="dim">{words.size(upload.picked.filter(({ file }) => file !== null).length, bytes)}</span>{/if}
         </p>
         <div class="row">
-          <Button small bind:element={chooser} disabled={isCopying} onclick={() => choose('files')}
-            >{words.chooseFiles}</Button
-          >
+          <Button small bind:element={chooser} disabled={isCopying} onclick={() => choose('files')}>
+            {words.chooseFiles}
+          </Button>
           <Button small disabled={isCopying} onclick={() => choose('folder')}>{words.chooseFolder}</Button>
         </div>
       </div>
@@ -117,18 +117,18 @@
     {/if}
   </form>
   {#snippet actions()}
-    <Button bind:element={safe} onclick={onClose}
-      >{upload.stage === 'placing' ? pageWords.common.close : pageWords.common.cancel}</Button
-    >
+    <Button bind:element={safe} onclick={onClose}>
+      {upload.stage === 'placing' ? pageWords.common.close : pageWords.common.cancel}
+    </Button>
     {#if upload.existing.length > 0}
       <!-- The second click of a double click was meant for Copy. -->
-      <Button kind="danger-primary" busy={isCopying} onclick={({ detail }) => void (detail < 2 && copy())}
-        >{words.replace}</Button
-      >
+      <Button kind="danger-primary" busy={isCopying} onclick={({ detail }) => void (detail < 2 && copy())}>
+        {words.replace}
+      </Button>
     {:else}
-      <Button kind="primary" type="submit" form="upload" disabled={names.length === 0 || isRelative} busy={isCopying}
-        >{words.go}</Button
-      >
+      <Button kind="primary" type="submit" form="upload" disabled={names.length === 0 || isRelative} busy={isCopying}>
+        {words.go}
+      </Button>
     {/if}
   {/snippet}
 </Dialog>

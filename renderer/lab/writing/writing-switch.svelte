@@ -39,8 +39,10 @@
         aria-checked={writing.isOn}
         aria-busy={writing.isBusy}
         title={words.tip}
-        onclick={() => void writing.toggle(shell)}><i></i>{words.name}</button
+        onclick={() => void writing.toggle(shell)}
       >
+        <i></i>{words.name}
+      </button>
       {#if note !== null}<span class="note" class:bad={note.isBad} title={note.tip}>{note.text}</span>{/if}
     </div>
     {#if view !== null}
@@ -56,9 +58,9 @@
         {/each}
       </dl>
     {:else if problem !== null}
-      <button class="problem" onclick={() => shell.fail({ code: 'engine/refused', message: problem })}
-        >{words.problem}</button
-      >
+      <button class="problem" onclick={() => shell.fail({ code: 'engine/refused', message: problem })}>
+        {words.problem}
+      </button>
     {/if}
   </div>
 {/if}

@@ -7,9 +7,9 @@
   let { bar }: Props = $props();
 </script>
 
-<span class="bars" aria-hidden="true"
-  ><b style="width:{String(bar.leader * 100)}%"></b><u style="width:{String(bar.write * 100)}%"></u></span
->
+<span class="bars" aria-hidden="true">
+  <b style="width:{String(bar.leader * 100)}%"></b><u style="width:{String(bar.write * 100)}%"></u>
+</span>
 
 <style>
   .bars {

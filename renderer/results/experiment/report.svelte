@@ -29,8 +29,8 @@
       {#if why !== null}<p class="sub t12">{words.lastError(node, why)}</p>{/if}
     {/each}
   </Fold>
-  <Fold title={words.faults} count={view.faults.length}
-    ><FigureTable name={words.faults} rows={faultTable(view)} /></Fold
-  >
+  <Fold title={words.faults} count={view.faults.length}>
+    <FigureTable name={words.faults} rows={faultTable(view)} />
+  </Fold>
   {@render steps()}
 </div>

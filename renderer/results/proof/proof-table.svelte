@@ -45,9 +45,9 @@
         <tr>
           <th scope="row"><span><Mark kind={marks[trial.judgement]} />{node}</span></th>
           <td>{cells.predicted}</td>
-          <td
-            >{cells.happened}{#if isRight}<span class="unseen">, {cells.judgement}</span>{/if}</td
-          >
+          <td>
+            {cells.happened}{#if isRight}<span class="unseen">, {cells.judgement}</span>{/if}
+          </td>
           <td class="number">{cells.seconds}</td>
         </tr>
         {#if notes.length > 0 || !isRight}

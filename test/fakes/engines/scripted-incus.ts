@@ -7,7 +7,9 @@ import { fingerprintOf } from '../../../electron/engines/incus/trust.ts';
 
 /** What a test answers a request with: the metadata, an error as Incus writes it, or nothing at all. */
 export type IncusReply =
-  { readonly metadata: unknown } | { readonly error: string; readonly status: number } | 'silence';
+  | { readonly metadata: unknown }
+  | { readonly error: string; readonly status: number }
+  | 'silence';
 
 export interface IncusRequest {
   /** E.g. `GET /1.0/instances`. */

@@ -29,7 +29,8 @@ const verbs = [
 
 /** An action as it is written. What a deploy asks for is checked later, because that needs the recipes. */
 export type AskedAction =
-  Exclude<LabAction, { readonly verb: 'deploy' }> | { readonly verb: 'deploy'; readonly input: RequestInput };
+  | Exclude<LabAction, { readonly verb: 'deploy' }>
+  | { readonly verb: 'deploy'; readonly input: RequestInput };
 
 /** Where a command names its lab. Walkthroughs do not know the name, and may not change other labs. */
 const labWord = '$lab';

@@ -48,9 +48,9 @@
   {#each arrows as { link, path } (link.key)}<path class={['copy', link.state]} d={path} />{/each}
 </Lines>
 {#each cuts as { zone, x }, at (at)}
-  <b class="label t12" style="left:{x}px;top:{zone.top + 15}px"
-    >{#if fault > 0}<FaultNumber number={fault} />{/if}{words.cut}</b
-  >
+  <b class="label t12" style="left:{x}px;top:{zone.top + 15}px">
+    {#if fault > 0}<FaultNumber number={fault} />{/if}{words.cut}
+  </b>
   {#if zone.side === null && zone.right - zone.left > 140}
     {@const y = Math.min(...zone.nodes.map((node) => canvas.places.get(node)?.y ?? 0)) - canvas.drawnBox.height / 2}
     {#if y > zone.top + 60}<span class="label between t12" style="left:{x}px;top:{y - 22}px">{words.between}</span>{/if}

@@ -25,8 +25,10 @@
       xmlns="http://www.w3.org/2000/svg"
       {...attributes}
       class:hop={hop !== undefined}
-      style:--hop={hop}>{text}</svelte:element
+      style:--hop={hop}
     >
+      {text}
+    </svelte:element>
   {/each}
 {/snippet}
 
@@ -47,8 +49,10 @@
       aria-label={name}
       aria-pressed={ids.includes(selected ?? '')}
       data-select={ids[0]}
-      data-key={key}><title>{name}</title></rect
+      data-key={key}
     >
+      <title>{name}</title>
+    </rect>
   {/each}
 </g>
 

@@ -55,18 +55,18 @@
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <div class="flows" role="region" aria-label={words.title(name)} tabindex="0">
       <table>
-        <thead
-          ><tr
-            >{#each words.columns as column (column)}<th>{column}</th>{/each}</tr
-          ></thead
-        >
+        <thead>
+          <tr>
+            {#each words.columns as column (column)}<th>{column}</th>{/each}
+          </tr>
+        </thead>
         <tbody>
           {#each shown as flow, index (index)}
             {@const isFirst = flow.stage !== shown[index - 1]?.stage}
             <tr class:first={isFirst}>
-              <td
-                >{#if isFirst}{flow.table} <b>{flow.stage}</b>{/if}</td
-              >
+              <td>
+                {#if isFirst}{flow.table} <b>{flow.stage}</b>{/if}
+              </td>
               <td>{flow.priority}</td>
               <td>{flow.match}</td>
               <td>{flow.actions}</td>

@@ -79,8 +79,10 @@
               onclick={() => {
                 network.trace[end] = rowOf(object).name;
                 network.openTrace();
-              }}>{title}</Button
+              }}
             >
+              {title}
+            </Button>
           {/if}
         {/each}
         {#each gatewayNodes as gateway (gateway)}

@@ -53,14 +53,14 @@
         {@const drops = isDropping(acl)}
         <li class={result} class:drops {@attach result === 'matches' ? scrollTo : undefined}>
           <code>{acl.priority}</code>
-          <span class="rule"
-            >{#if acl.name !== ''}<span class="name">{acl.name}</span>{/if} <span>{actionOf(acl)}</span></span
-          >
+          <span class="rule">
+            {#if acl.name !== ''}<span class="name">{acl.name}</span>{/if} <span>{actionOf(acl)}</span>
+          </span>
           <span class="result">{words.results[result]}</span>
-          <span class="match"
-            ><code>{acl.match}</code>
-            {#if groups !== ''}<span>{groups}</span>{/if}</span
-          >
+          <span class="match">
+            <code>{acl.match}</code>
+            {#if groups !== ''}<span>{groups}</span>{/if}
+          </span>
         </li>
       {/each}
     </ol>

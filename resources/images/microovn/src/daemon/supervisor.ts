@@ -11,7 +11,13 @@ import { until } from './until.ts';
  * such units.
  */
 export type Unit =
-  'cluster' | 'ovn-ovsdb-server-nb' | 'ovn-ovsdb-server-sb' | 'ovn-northd' | 'chassis' | 'switch-database' | 'switch';
+  | 'cluster'
+  | 'ovn-ovsdb-server-nb'
+  | 'ovn-ovsdb-server-sb'
+  | 'ovn-northd'
+  | 'chassis'
+  | 'switch-database'
+  | 'switch';
 
 export const units: readonly Unit[] = [
   'ovn-northd',
