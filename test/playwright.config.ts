@@ -26,7 +26,8 @@ export default defineConfig<Options>({
   reporter: [['list'], ...(process.env['TEST_REPORT'] === undefined ? [] : [['./page-report.ts'] as const])],
   use: {
     viewport: { width: 1440, height: 900 },
-    launchOptions: { executablePath: chromiumPath },
+    // Otherwise V8 parses the page's script a second time, for the stack of an error that a library creates in advance.
+    launchOptions: { executablePath: chromiumPath, args: ['--js-flags=--no-enable-lazy-source-positions'] },
     actionTimeout: 30_000,
     screenshot: 'only-on-failure',
     // Nobody opens CI's, and recording takes a tenth of the time. Pictures of every frame would take another; the page's snapshots show as much.

@@ -26,6 +26,9 @@ export interface Ended {
 /** Keeps the results of these drills apart from those of the user who runs the tests. */
 export const ownState = { XDG_STATE_HOME: join(import.meta.dirname, '..', 'output', 'state') };
 
+/** With extra certificates, Node 20 takes 60 ms longer to start. */
+const usualEnvironment = () => ({ ...process.env, ...ownState, NODE_EXTRA_CA_CERTS: undefined });
+
 /** Runs the command line in its own process, for up to four minutes. Does not throw if the exit code is not 0. */
 export async function quorate(...words: readonly string[]): Promise<Ended> {
   noticeReturn(words);
@@ -33,7 +36,7 @@ export async function quorate(...words: readonly string[]): Promise<Ended> {
     const { stdout, stderr } = await run(process.execPath, [cli, ...words], {
       timeout: 240_000,
       maxBuffer: 64 * 1024 * 1024,
-      env: { ...process.env, ...ownState },
+      env: usualEnvironment(),
     });
     return { exitCode: 0, stdout, stderr };
   } catch (thrown) {
@@ -78,7 +81,7 @@ export function startQuorate(
   environment: Readonly<Record<string, string>> = {},
 ): { readonly child: ChildProcessWithoutNullStreams; readonly ended: Promise<Ended> } {
   noticeReturn(words, environment);
-  const child = spawn(process.execPath, [cli, ...words], { env: { ...process.env, ...ownState, ...environment } });
+  const child = spawn(process.execPath, [cli, ...words], { env: { ...usualEnvironment(), ...environment } });
   const closed = once(child, 'close') as Promise<[number]>;
   const ended = Promise.all([closed, text(child.stdout), text(child.stderr)]).then(
     ([[exitCode], stdout, stderr]): Ended => ({ exitCode, stdout, stderr }),
