@@ -114,6 +114,8 @@ function chassisTroubles(run: string, stops: Stops): readonly Trouble[] {
       'ovn-remote on * lacks',
       { code: 'client/few-addresses' },
     ),
+    on('encap-typo', 'The ovn-encap-type of a chassis has a typo', set('ovn-encap-type=genve'), 'is genve'),
+    on('wrong-bridge', 'A chassis has a wrong ovn-bridge', set('ovn-bridge=br-other'), 'is br-other'),
     on('new-system-id', 'A chassis has a new system-id', set('system-id=other'), 'Its system-id is other'),
     on(
       'no-encap-type',

@@ -42,7 +42,7 @@ export interface ChassisContext {
 
 export type ChassisProblem =
   | ChassisFault
-  | { readonly is: 'unregistered' | 'unconfigured' | 'older' }
+  | { readonly is: 'unregistered' | 'unconfigured' | 'older' | 'other-bridge' }
   | { readonly is: 'other-version'; readonly quote: Quote }
   | { readonly is: 'behind'; readonly has: number };
 
@@ -79,8 +79,13 @@ export function explainChassis(
     case 'unconfigured':
       return {
         message: `ovn-controller on ${node} lacks the settings of its tunnels. ${stale}`,
-        ...logged([/Need to specify/]),
+        ...logged([/Need to specify/, /Unknown encap|No supported encaps/]),
         ...encapAdvice(context, node),
+      };
+    case 'other-bridge':
+      return {
+        message: `ovn-controller on ${node} does not program br-int. ${stale}`,
+        ...setting(lab, chassis, 'ovn-bridge', 'br-int', 'the workloads of this lab are on br-int'),
       };
     case 'behind':
       return {

@@ -12,6 +12,9 @@ import {
   type ChassisProblem,
 } from './causes.ts';
 
+/** Those that ovn-controller knows. */
+const encapTypes = /\b(?:geneve|vxlan|stt)\b/;
+
 export interface ChassisPicture extends ChassisContext {
   readonly tunnels: readonly TunnelView[];
   /** The Southbound accepts clients. Otherwise its own warning explains why chassis are not connected or registered. */
@@ -52,14 +55,16 @@ function problemOf(context: ChassisContext, chassis: ChassisFacts): ChassisProbl
   const quote = versionMismatch(context, chassis);
   if (quote !== null) return { is: 'other-version', quote };
   if (isOlderThanNorthd(context, chassis)) return { is: 'older' };
-  if (settings !== null && !(settings.has('ovn-encap-ip') && settings.has('ovn-encap-type')))
+  if (settings !== null && !(settings.has('ovn-encap-ip') && encapTypes.test(settings.get('ovn-encap-type') ?? '')))
     return { is: 'unconfigured' };
+  if ((settings?.get('ovn-bridge') ?? 'br-int') !== 'br-int') return { is: 'other-bridge' };
   if (!registered) return { is: 'unregistered' };
   return lag === null ? null : { is: 'behind', has: lag };
 }
 
 function delayOf({ is }: ChassisProblem): Parameters<IsDue>[1] {
-  if (is === 'paused' || is === 'frozen' || is === 'other-version' || is === 'older') return 'certain';
+  if (is === 'paused' || is === 'frozen' || is === 'other-version' || is === 'older' || is === 'other-bridge')
+    return 'certain';
   if (is === 'stopped' || is === 'failing' || is === 'no-bridge' || is === 'unconfigured') return 'absent';
   return is === 'silent' ? 'busy' : 'slow';
 }
