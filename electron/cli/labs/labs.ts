@@ -66,10 +66,14 @@ function labLines(labs: readonly Listed[]): readonly string[] {
       lab.createdAt === null ? '' : new Date(lab.createdAt).toISOString().slice(0, 19) + 'Z',
       ...(hasOthers ? [foreignOwner(lab) ?? ''] : []),
       ...(hasPlaces ? [lab.place ?? ''] : []),
-      lab.verdict?.text ?? 'Checking…',
+      lab.verdict === undefined ? 'Checking…' : headlineCell(lab.verdict),
     ]),
   ]);
 }
+
+/** A lab with a fault can still have nodes to spare, and the table has no colours to show that. */
+const headlineCell = ({ text, margin, healthy }: VerdictSummary): string =>
+  margin > 0 && !healthy ? `${text} (not healthy)` : text;
 
 /** The number of running nodes, and the state. Nobody knows them while the engine does not respond. */
 function stateCells({ nodes, state }: LabSummary): readonly string[] {
