@@ -29,6 +29,7 @@ export async function guardReturn(
     .map(({ node, state }) => ({ node, isImplied, keepsMemory: action === 'reconnect' || state === 'paused' }));
   const canLose = ({ keepsMemory }: (typeof returning)[number]) =>
     copies.takesOver !== undefined ||
+    copies.givenUp !== undefined ||
     (isImplied && copies.isDiskUnknown === true) ||
     (!keepsMemory && (copies.startsEmpty !== undefined || (action === 'restart' && copies.unsaved !== undefined)));
   if (!returning.some(canLose)) return;

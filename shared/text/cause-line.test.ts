@@ -16,6 +16,7 @@ test.each([
     'Caused by: B: b',
   ],
   ['psql', 'ERROR:  no table x\nLINE 1: TABLE x\n              ^\n', 'ERROR:  no table x'],
+  ['a refused psql', 'FATAL:  wrong\npassword retrieved from file "/root/.pgpass"\n', 'FATAL:  wrong'],
   ['an indented last line', 'usage:\n  x --help', 'x --help'],
   ['no output', '\n', ''],
 ])('the cause in %s', (_what, output, cause) => expect(causeLine(output)).toBe(cause));

@@ -4,8 +4,8 @@ const beforeFrames = /^(?:panic: |fatal error: |thread '.*' panicked|Exception i
 /** A line of a stack. */
 const frame = /^\s|^goroutine \d|^created by |^[\w./*()-]+\(.*\)$|^Node\.js v|^note: run with /;
 
-/** How psql points into a statement, after its error. */
-const pointer = /^LINE \d+: |^\s*\^$/;
+/** What psql prints after its error: a place in the statement, or a hint. */
+const pointer = /^LINE \d+: |^\s*\^$|^password retrieved from file |^\s+Is the server running /;
 
 /** The index of the line that says why a program has ended: its last one, or the one before a stack at its end. -1 without any. */
 export function causeIndex(lines: readonly string[]): number {

@@ -43,14 +43,6 @@ it('moves the leader, and is reached with the commands that inspect shows', asyn
   expect(await connectTo(lab.name, user, 'etcd')).toContain(`, ${serverId}, `);
 });
 
-it('stays healthy when etcd asks for passwords', async () => {
-  await lab.on('node-1', 'etcdctl user add root:secret && etcdctl user grant-role root root && etcdctl auth enable');
-  const { databases } = await lab.healthy();
-  await lab.on('node-1', 'etcdctl put refused "" 2>&1 | grep "user name is empty"');
-  await lab.on('node-1', 'etcdctl --user root:secret auth disable');
-  expect(databases[0]?.clientCheck).toMatchObject({ works: true });
-});
-
 it('advises the action that ends the space alarm', async () => {
   await lab.do('do', 'fill');
   await lab.says('Clients cannot write to etcd');

@@ -4,6 +4,7 @@ import { expect, it, vi } from 'vitest';
 import { run } from '../endurance/place-suite.ts';
 import { openForward } from './daily-work.ts';
 import { folderLab, leaderIn } from './folder-lab.ts';
+import { quorate } from './quorate.ts';
 
 /** What `quorate recipe test` leaves out. The tests share one lab. */
 const lab = folderLab('valkey', 'actions');
@@ -39,6 +40,22 @@ it('shows the error of a server that refuses its status script', async () => {
       quote: { node: 'node-1', text: expect.stringContaining('NOAUTH') },
     }),
   );
+});
+
+it('starts no old primary while Sentinel calls the new one down', async () => {
+  const old = leaderIn(await lab.healthy());
+  const others = ['node-1', 'node-2', 'node-3'].filter((node) => node !== old);
+  const protect = (is: string) =>
+    Promise.all(others.map((node) => lab.on(node, `valkey-cli -e CONFIG SET protected-mode ${is}`)));
+  await protect('yes');
+  await lab.do('kill', old);
+  const heir = leaderIn(await lab.says('Clients cannot write to Valkey'));
+  await lab.on(heir, 'valkey-cli -e SADD rows local');
+  const refused = await quorate('start', lab.name, old);
+  await protect('no');
+  await lab.do('start', old);
+  expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('Sentinel calls it down') });
+  expect(await lab.rows(leaderIn(await lab.healthy()))).toContain('local');
 });
 
 it('loses the writes of a primary that is cut off', async () => {

@@ -45,7 +45,7 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'The headline keeps its last value for at most 15 s after the nodes resume. The snapshot of a process on another machine looks like paused nodes.',
     'recipe folders':
       'While a node has a problem, the last 24 KiB of each of its logs are read every 2 s. A line explains the problem if it is from the last 2 minutes, and from after the last start of the service. A service keeps crashing if it has ended twice within 30 s, each time after less than 8 s.',
-    etcd: 'A slow disk is only seen after two writes, by the log, and for at most 3 minutes after the last one. With `auth enable`, Quorate only tries a read. Members whose data differs are only reported once etcd raises its CORRUPT alarm.',
+    etcd: 'A slow disk is only seen after two writes, by the log, and for at most 3 minutes after the last one. With `auth enable`, Quorate only tries a read, and each login is an entry in the Raft log. Members whose data differs are only reported once etcd raises its CORRUPT alarm.',
     Valkey:
       'An ACL that keeps Sentinel from promoting a replica is not seen. The scripts use the `requirepass` in `valkey.conf` of their own node, and no other user.',
   },

@@ -74,6 +74,7 @@ const builtIn = ({ action }: Names): readonly string[] => [
 const folders = [
   '## Recipe folders',
   'An action is refused according to its [`effect`](../own-recipes.md#actions-and-the-guard). The guard compares copies by the `index` of their status, or else by a write of the canary, which it removes again. With neither, connected followers are enough. Two copies that have both taken writes are only known to be equal by `canary.digest`. Data counts as on disk if a write of the canary changes a file outside `/var/log`.',
+  'Bringing a node back is refused without `force` while the script `givenUp` says that the manager wants to replace the running primary.',
   table(
     ['removing a node', 'is refused'],
     [

@@ -14,6 +14,7 @@ const scripts = {
   list: 'list',
   remove: 'remove',
   probe: null,
+  probeFollower: null,
   digest: null,
 };
 const canary: FileCanary = { ...scripts, database: 'db', failover: 10, user: null, refused: ['READONLY'] };

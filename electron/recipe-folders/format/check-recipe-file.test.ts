@@ -94,3 +94,11 @@ it.each([
 it('leaves scripts alone in the recipe that a lab carries', () => {
   expect(readRecipeFile(withScript('echo $port')).problems).toEqual([]);
 });
+
+it.each([
+  ['pattern: "*"', 'matches every line'],
+  ['pattern: "^DENIED.*mode$"', 'no regular expression'],
+  [`pattern: a, command: "echo 'a"`, 'Bash cannot read this command'],
+])('warns of a cause with %s', (keys, warning) => {
+  expect(found(recipeText(`causes: [{ sentence: It fails., ${keys} }]`))).toEqual([expect.stringContaining(warning)]);
+});

@@ -27,6 +27,22 @@ function check(recipe: RecipeFile, found: Findings): void {
   });
   if (outlines.every((outline) => outline !== null)) warnOfUnusedServices(outlines, recipe, found);
   warnOfConnect(recipe, found);
+  warnOfCauses(recipe, found);
+}
+
+function warnOfCauses({ causes }: RecipeFile, found: Findings): void {
+  for (const [index, { pattern, command }] of causes.entries()) {
+    const at = (key: string) => ['causes', index, key];
+    if (pattern.some((one) => /^[*\s]*$/.test(one)))
+      found.warn(at('pattern'), ['This pattern matches every line.', 'Use words of the error.']);
+    else if (pattern.some((one) => /^\^|\.\*|\\[dsw]|\$$/.test(one)))
+      found.warn(at('pattern'), [
+        'A pattern is no regular expression.',
+        'Only `*` is special: it stands for any characters.',
+      ]);
+    if (command !== null && parsed(command).errors.length > 0)
+      found.warn(at('command'), ['Bash cannot read this command.', 'Check its quotes and brackets.']);
+  }
 }
 
 /** Null if the script cannot be parsed. */

@@ -108,6 +108,11 @@ export const database = section(
       null,
       'For `primary` whose server can start empty: files that show that it starts with its writes, each with the first words of a line, e.g. `/etc/server.conf: persist yes`. The last line with that first word counts. Otherwise a start that would empty the others, a stop of the last copy, and a snapshot need `force`.',
     ),
+    givenUp: optional(
+      script,
+      null,
+      'Runs on the primary, and prints why its manager wants to replace it, if so. Bringing a node back then needs `force`, since it could be promoted with old data.',
+    ),
     empty: optional(
       script,
       null,

@@ -116,6 +116,11 @@ const canary = section('the canary', {
     null,
     'Succeeds if the server at the address `$server` would accept a write from this node. It must commit nothing.',
   ),
+  probeFollower: optional(
+    script,
+    null,
+    'Succeeds if the follower at the address `$server` lets in a client of this node. Otherwise it could not succeed its leader.',
+  ),
   digest: optional(
     script,
     null,

@@ -132,6 +132,8 @@ export interface FileDatabase {
   readonly onDisk: readonly (readonly [string, string])[] | null;
   /** Only for `primary`: succeeds if the server on a node holds no data. */
   readonly empty: Script | null;
+  /** Prints why the manager wants to replace the primary on this node, although it runs. */
+  readonly givenUp: Script | null;
   /** What the `index` of its status counts. */
   readonly indexCounts: 'bytes' | null;
   /** Only for `primary` without `promotedBy`: id of the action that promotes its node. It has `on: node`. */
@@ -245,6 +247,8 @@ export interface FileCanary {
   readonly remove: Script;
   /** Whether the server at the address `$server` would accept a write from this node. It commits nothing. */
   readonly probe: Script | null;
+  /** Whether the follower at `$server` lets in a client of this node. */
+  readonly probeFollower: Script | null;
   /** Prints what changes with the data of the copy on this node, apart from the canary's writes. */
   readonly digest: Script | null;
 }

@@ -84,7 +84,7 @@ function checkNames(all: readonly Parameter[], path: Path, taken: readonly Param
 
 const onlyFor = {
   majority: ['leaderless', 'forwardsWrites', 'withoutQuorum'],
-  primary: ['promotedBy', 'promote', 'holdWrites', 'releaseWrites', 'unreplicated', 'onDisk', 'empty'],
+  primary: ['promotedBy', 'promote', 'holdWrites', 'releaseWrites', 'unreplicated', 'onDisk', 'empty', 'givenUp'],
 } as const;
 
 function checkDatabase(database: FileDatabase, recipe: RecipeFile, found: Findings): void {

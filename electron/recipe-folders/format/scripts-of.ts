@@ -34,6 +34,7 @@ const canaryScripts = {
   list: 'client',
   remove: 'series',
   probe: 'probe',
+  probeFollower: 'probe',
   digest: 'node',
 } as const;
 
@@ -51,7 +52,7 @@ export function scriptsOf(recipe: RecipeFile): readonly RecipeScript[] {
       one(['services', name, 'run'], `service ${name}`, run, { kind: 'node', user }),
     ),
     ...databases.flatMap((database) =>
-      (['status', 'kill', 'holdWrites', 'releaseWrites', 'unreplicated', 'empty'] as const).flatMap((key) =>
+      (['status', 'kill', 'holdWrites', 'releaseWrites', 'unreplicated', 'empty', 'givenUp'] as const).flatMap((key) =>
         one(['databases', database.id, key], `${key} of ${database.id}`, database[key], {
           kind: 'node',
           user: database.user,

@@ -230,3 +230,16 @@ canary: { write: 'w $drill $n', has: 'h $drill $n', list: l, remove: 'r $drill',
   });
   if (!forwards) expect(lab.asked).not.toContain('probe $server node-1');
 });
+
+it('cannot lose a leader whose followers let no client in', async () => {
+  const lab = new StatusLab(
+    fileWith(`databases: { raft: { kind: majority, status: raft, kill: k } }
+canary: { write: 'w $drill $n', has: 'h $drill $n', list: l, remove: 'r $drill', probe: 'p $server', probeFollower: 'f $server' }`),
+  );
+  lab.says = (script, n) =>
+    script === 'raft' ? raftLine(n, 1) : { exitCode: script === 'f $server' ? 1 : 0, stderr: 'denied' };
+  await (await lab.start()).now(100);
+  const { view } = await lab.now(5000);
+  expect(verdictOf(view, 0).expendable).not.toContain('node-1');
+  expect(view.warnings.map(({ node, quote }) => `${node} ${quote?.text}`)).toEqual(['node-2 denied', 'node-3 denied']);
+});

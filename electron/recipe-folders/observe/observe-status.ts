@@ -1,7 +1,5 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
-import { LabError } from '../../../shared/errors.ts';
-import { markLinks } from '../../../shared/verdict/mark-links.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 import { addressOn } from '../../nodes/addresses.ts';
 import type { Lasts } from '../../observe/lasting.ts';
@@ -14,9 +12,7 @@ import { observedBy } from '../../observe/poll-nodes.ts';
 import { mainDatabase, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { logsOf } from '../logs.ts';
 import { forms } from '../plans/nodes.ts';
-import { network, memberValues, scriptWords } from '../run-script.ts';
-import { probeClients, type ClientProbe, type Probed } from '../../observe/client-probe.ts';
-import { foreignText } from '../foreign-text.ts';
+import { network } from '../run-script.ts';
 import { askStatus, type StatusFailure } from './ask-status.ts';
 import { databaseView, type NodeReport } from './database-view.ts';
 import { bestLine, Diagnosis, type Symptom } from './diagnose.ts';
@@ -25,7 +21,7 @@ import { ServiceLooks } from '../../recipes/service-looks.ts';
 import { Lag } from './lag.ts';
 import { StatusSource } from './status-source.ts';
 import { databaseWarnings, nodeWarnings } from './warnings.ts';
-import { causeLine } from '../../../shared/text/cause-line.ts';
+import { probeWith } from './probe.ts';
 import { StatusShell } from './status-shell.ts';
 
 /** Milliseconds that a change of roles waits for the answers of the other nodes. With their old ones, a handover would look like a split. */
@@ -219,42 +215,4 @@ function answersOf(reports: readonly NodeReport[]) {
     asking: !answers && reports.some(({ asking }) => asking),
     lastAnswerAt: times.length === 0 ? null : Math.max(...times),
   });
-}
-
-/** Adds to a database what its links mean, and what the canary's `probe` says about the way of clients. */
-function probeWith(
-  { canary, databases }: RecipeFile,
-  lab: ObservedLab,
-  explain: ClientProbe['explain'],
-): (database: DatabaseView) => Probed {
-  const unprobed = (database: DatabaseView): Probed => ({ database: markLinks(database, lab.links), warnings: [] });
-  const script = canary?.probe ?? null;
-  const probed = databases.find(({ id }) => id === canary?.database);
-  if (canary === null || script === null || probed === undefined) return unprobed;
-  const addressOf = (node: string) => addressOn(lab.nodes.named(node), network.role) ?? '';
-  let clients: readonly string[] = [];
-  const judge = probeClients(lab, {
-    addressOf: ({ node }, writes) => (writes || probed.forwardsWrites || probed.leaderless ? addressOf(node) : null),
-    canRunOn: (node) => clients.includes(node),
-    explain,
-    attempt: async ({ from, address, timeout }) => {
-      const environment = { ...memberValues(lab.nodes.names.map((node) => [node, addressOf(node)])), server: address };
-      const words = scriptWords(script, canary.user, timeout);
-      const result = await lab.engine.exec(lab.nodes.named(from)?.id ?? '', words, {
-        timeout,
-        environment,
-        isPoll: true,
-      });
-      if (result.timedOut) throw new LabError('source/silent', `No response within ${timeout / 1000} s.`);
-      if (result.exitCode === 0) return;
-      const why = foreignText(causeLine(result.stderr) || causeLine(result.stdout));
-      throw new LabError('source/unreadable', why || `the probe ended with exit code ${result.exitCode}`);
-    },
-  });
-  return (database) => {
-    if (database.id !== probed.id) return unprobed(database);
-    // A node that is still joining may lack what a client needs, e.g. a password.
-    clients = database.replicas.filter(({ kind }) => kind !== 'none' && kind !== 'joining').map(({ node }) => node);
-    return judge(database);
-  };
 }

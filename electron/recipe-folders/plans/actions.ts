@@ -23,7 +23,7 @@ import { digestOf } from './copies.ts';
 import { FileSteps } from './file-steps.ts';
 import { actionGuard, startGuard } from './guarded.ts';
 import { mainIn, membersIn, withMember, type Members } from './members.ts';
-import { canStartEmpty } from './on-disk.ts';
+import { canStartLose } from './on-disk.ts';
 import { refuseOlderCopy } from './refusals.ts';
 import { crashWatch, roleStep } from './waits.ts';
 
@@ -38,7 +38,7 @@ export function actionsOf(file: RecipeFile): readonly RecipeAction[] {
 function actionOf(file: RecipeFile, action: FileAction): RecipeAction {
   const { id, title, help, group, whichNode, settings, needs, loses, repairs } = action;
   const isGuarded =
-    effectOf(file, action) !== 'none' || repairs === 'quorum' || (repairs === 'server' && canStartEmpty(file));
+    effectOf(file, action) !== 'none' || repairs === 'quorum' || (repairs === 'server' && canStartLose(file));
   const canForce = isGuarded && settings.every(({ key }) => key !== forceParameter.key);
   return {
     info: {
@@ -147,7 +147,7 @@ function startServices(file: RecipeFile): RecipeAction {
       title: 'Start the services',
       help: 'Starts the stopped services of this node, and restarts one whose server does not respond.',
       group: 'Services',
-      parameters: canStartEmpty(file) ? [forceParameter] : [],
+      parameters: canStartLose(file) ? [forceParameter] : [],
       ...(file.actions.some(({ repairs }) => repairs === 'server') ? {} : { repairs: 'server' }),
     },
     hasNothingToDo: ({ view, node }) =>

@@ -37,6 +37,7 @@ export function digestOf({ canary }: RecipeFile): Digest | undefined {
 /** Compares the copies of a recipe folder by what its scripts say: their `index`, their digest, or a write of the canary. */
 export class FolderCopies implements Copies {
   readonly startsEmpty?: NonNullable<Copies['startsEmpty']>;
+  readonly givenUp?: NonNullable<Copies['givenUp']>;
   readonly isDiskUnknown?: true;
   readonly #seconds: number;
 
@@ -51,6 +52,15 @@ export class FolderCopies implements Copies {
       this.startsEmpty = (operator, database, node) =>
         whyNotOnDisk(operator, this.#described(database), database, node);
     else this.isDiskUnknown = true;
+    if (file.databases.some(({ givenUp }) => givenUp !== null)) this.givenUp = this.#givenUp;
+  }
+
+  async #givenUp(operator: Operator, database: DatabaseView, node: string): Promise<string | null> {
+    const { givenUp: script, user } = this.#described(database);
+    if (script === null) return null;
+    const { exitCode, stdout, stderr } = await operator.attempt(scriptOn(node, script, user));
+    if (exitCode === 0) return foreignText(stdout.trim()) || null;
+    return `its manager could not be asked: ${foreignText(causeLine(stderr)) || `exit code ${exitCode}`}`;
   }
 
   lacks(operator: Operator, pair: Pair): Promise<string | null> {

@@ -10,7 +10,7 @@ import type { ActionRequest } from '../../recipes/lab.ts';
 import type { Step } from '../../steps/step.ts';
 import { effectOf, type FileAction, type RecipeFile } from '../format/recipe-file.ts';
 import { FolderCopies } from './copies.ts';
-import { canStartEmpty } from './on-disk.ts';
+import { canStartLose } from './on-disk.ts';
 import { isOnlyPrimary, type Removal } from './refusals.ts';
 
 /** The guard in front of an action of the recipe. */
@@ -58,7 +58,7 @@ function changesOf(
 /** The guard in front of an action that starts the servers of its node that are down. */
 export function startGuard(file: RecipeFile, action: string, asked: ActionRequest): readonly Step[] {
   const { node } = asked;
-  if (node === null || !canStartEmpty(file)) return [];
+  if (node === null || !canStartLose(file)) return [];
   const changes = viewOf(asked)
     .databases.filter((database) => !hasVotes(database) && !responds(database, node))
     .map((database): Change => ({ does: 'start', database, node }));

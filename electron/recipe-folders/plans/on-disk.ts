@@ -6,6 +6,10 @@ import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
 /** Whether a recipe says that a server of it can start without its writes. */
 export const canStartEmpty = ({ databases }: RecipeFile): boolean => databases.some(({ onDisk }) => onDisk !== null);
 
+/** Whether a recipe knows any way in which the start of a server loses writes. */
+export const canStartLose = (file: RecipeFile): boolean =>
+  canStartEmpty(file) || file.databases.some(({ givenUp }) => givenUp !== null);
+
 /**
  * Why the server of a node would start without its writes, by the recipe's `onDisk`. Null if it would not. Not every engine can read a stopped
  * node, so the first other copy that can be read stands in for it: a recipe sets them up alike.

@@ -53,6 +53,8 @@ export interface Copies {
   readonly isDiskUnknown?: true;
   /** Whether a server that responds is known to hold no data at all. */
   isEmpty?(operator: Operator, database: DatabaseView, node: string): Promise<boolean>;
+  /** Why the manager wants to replace a primary that responds. Null if it does not. */
+  givenUp?(operator: Operator, database: DatabaseView, node: string): Promise<string | null>;
   /** Whether the manager's records on a node name it as the last primary. For {@link Copies.takesOver} while there is none. */
   wasPromoted?(operator: Operator, node: string): Promise<boolean>;
   /** What is lost if a manager promotes `keeper` as soon as it is back, before it has copied from the primary `source`. */

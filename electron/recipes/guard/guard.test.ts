@@ -41,6 +41,14 @@ describe('a start', () => {
     ]).toEqual([null, null, null]);
   });
 
+  it.for([false, true])('is refused while the manager wants to replace the primary; resumed: %s', async (resumed) => {
+    const replaced = activeBackup(['dead', 'active', 'backup'], 2, { promotedBy: 'Manager' });
+    expect(await start(replaced, { givenUp: async () => 'it counts as down' }, 'node-1', resumed)).toContain(
+      'but it counts as down. node-1 could be promoted without the writes that it has missed. Repair node-2 first.',
+    );
+    expect(await start(replaced, { givenUp: async () => null }, 'node-1', resumed)).toBeNull();
+  });
+
   it('that nobody has asked for is refused if the recipe does not say what the primary keeps', async () => {
     const implied = (database: DatabaseView) =>
       refusalOf({ does: 'start', database, node: 'node-1', isImplied: true }, { isDiskUnknown: true });

@@ -23,7 +23,19 @@ export async function lossesOfStart(operator: Operator, change: Start, copies: C
       : await (leaders.includes(node)
           ? lossOfRestart(operator, change, copies)
           : lossOfFollowers(operator, change, own, copies));
-  return [takeover, emptied ?? []].flat();
+  return [takeover, emptied ?? [], (await lossOfGivenUp(operator, change, copies)) ?? []].flat();
+}
+
+/** A manager that is looking for a successor takes the first copy that it gets, however old. */
+async function lossOfGivenUp(operator: Operator, { database, node }: Start, copies: Copies): Promise<Loss | null> {
+  const primary = database.replicas.find(({ answers, leads, cut }) => answers && leads && cut !== true)?.node;
+  if (primary === undefined || primary === node) return null;
+  const why = (await copies.givenUp?.(operator, database, primary)) ?? null;
+  if (why === null) return null;
+  return {
+    what: `${primary} is ${copyWords(database).theActive}, but ${why}. ${node} could be promoted without the writes that it has missed`,
+    instead: `Repair ${primary} first.`,
+  };
 }
 
 /** What is lost if a manager promotes a node as soon as it has it back. */

@@ -114,6 +114,7 @@ export interface ClientScripts {
   readonly list: Script;
   readonly remove?: Script;
   readonly probe?: Script | null;
+  readonly probeFollower?: string | null;
   /** What else works on every node of a healthy lab, e.g. that its chassis gets a change. */
   readonly works?: Script;
 }

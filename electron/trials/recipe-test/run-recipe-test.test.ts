@@ -80,7 +80,7 @@ describe('a trouble fails', () => {
     [
       'law 4 if no warning has the cause',
       own('about: follower, says: disk full, stage: [{ on: follower, run: systemctl stop server }]'),
-      /law 4: .* about node-2 with "disk full" \| there is none/,
+      /law 4: .* about node-2 with "disk full" \| no warning says that/,
     ],
     [
       'law 5 if the advice does not help',

@@ -210,9 +210,10 @@ canary:
     # ask-http starts faster, and curl waits longer.
     said=$(ask-http "$server:2379" /v3/kv/range "$range" 2>/dev/null) || said=$(curl -sS "$server:2379/v3/kv/range" -d "$range")
     [[ $said != '{"header"'* ]] || exit 0
-    # After `etcdctl auth enable`, etcd's own check makes such a read without a password.
-    [[ $said != *'user name is empty'* ]] || said=$(curl -sS "$server:2379/health")
-    [[ $said == *'"health":"true"'* ]] || { jq -r '.message // .reason' <<<"$said" >&2; exit 1; }
+    # After `etcdctl auth enable`, only etcdctl can log in.
+    [[ $said != *'user name is empty'* ]] || exec etcdctl --endpoints "$server:2379" get quorate/
+    jq -r .message <<<"$said" >&2
+    exit 1
 
 console:
   - etcdctl endpoint status --cluster -w table
@@ -236,6 +237,8 @@ causes:
     sentence: Raise quota-backend-bytes in /etc/etcd.yaml and restart etcd, or delete keys.
   - pattern: its max-request-bytes is only
     sentence: That counts bytes. Raise it in /etc/etcd.yaml, and restart etcd.
+  - pattern: [user name is empty, authentication failed]
+    sentence: etcd asks for a password. Quorate uses the line export ETCDCTL_USER=NAME:PASSWORD in /etc/default/etcdctl of each node.
   - pattern: slow fdatasync
     sentence: The disk needs more than a second for a sync, so writes and heartbeats time out. Give etcd a faster disk, or one of its own.
   - pattern: no space left on device
@@ -267,6 +270,13 @@ troubles:
     stage: [{ do: fill }]
     says: [NOSPACE, free-space]
     expect: no-writes
+  password-set:
+    title: etcd asks for a password that clients do not have
+    stage: [{ run: 'etcdctl user add root:example && etcdctl user grant-role root root && etcdctl auth enable' }]
+    about: leader
+    says: ETCDCTL_USER
+    expect: no-writes
+    mend: [{ on: all, run: 'echo export ETCDCTL_USER=root:example >/etc/default/etcdctl' }]
   quota-typo:
     title: The quota of one member is 16 bytes instead of 16 MiB
     stage: [{ on: follower, run: "sed -i '/^quota/s/[0-9]*$/16/' /etc/etcd.yaml && systemctl restart etcd" }]

@@ -418,6 +418,7 @@ canary:
     psql -Xq "host=${addresses// /,} target_session_attrs=read-write load_balance_hosts=random connect_timeout=1" -v ON_ERROR_STOP=1 \
       -v drill="$drill" <<<"SELECT format('DELETE FROM quorate_canary WHERE drill = %L', :'drill') WHERE to_regclass('quorate_canary') IS NOT NULL \gexec"
   probe: psql -X "host=$server target_session_attrs=read-write" -c ''
+  probeFollower: psql -X "host=$server" -c ''
 
 console:
   - patronictl list
@@ -461,6 +462,15 @@ causes:
     sentence: The pg_hba.conf of the primary does not let it replicate. Correct postgresql.pg_hba in /etc/patroni/config.yml there, and reload Patroni.
   - pattern: password authentication failed for user "postgres"
     sentence: The password of postgres is not the one in /root/.pgpass of the client. Change one of them.
+  - pattern: [no pg_hba.conf entry for host, pg_hba.conf rejects connection]
+    sentence: Its pg_hba.conf does not let the client in. Correct postgresql.pg_hba in /etc/patroni/config.yml there, and reload Patroni.
+  - pattern: its synchronous_standby_names
+    sentence: Remove that with ALTER SYSTEM or patronictl edit-config. With synchronous_mode, Patroni sets it itself.
+  - pattern: the leader lock lasts
+    sentence: A failover waits for that long.
+    command: patronictl edit-config --force -s ttl=30
+  - pattern: waiting on etcd
+    sentence: Patroni only starts PostgreSQL once it reaches etcd. If etcd works, correct etcd3.hosts in /etc/patroni/config.yml, and restart Patroni.
   - pattern: session is read-only
     sentence: The primary makes every transaction read-only. Turn off default_transaction_read_only.
   - pattern: has default_transaction_read_only
@@ -576,6 +586,43 @@ troubles:
     mend:
       - on: followers
         run: psql -X -c 'ALTER SYSTEM RESET default_transaction_read_only' -c 'SELECT pg_reload_conf()'
+  successors-closed:
+    title: The standbys let no client in
+    stage:
+      [
+        {
+          on: followers,
+          run: sed -i s/'host all all'/'host other all'/ /etc/patroni/config.yml && patronictl reload lab "$node" --force,
+        },
+      ]
+    about: followers
+    says: postgresql.pg_hba
+    expect: followers
+    mend:
+      [
+        {
+          on: followers,
+          run: sed -i s/'host other all'/'host all all'/ /etc/patroni/config.yml && patronictl reload lab "$node" --force,
+        },
+      ]
+  standby-misnamed:
+    title: Commits wait for a standby that does not exist
+    stage: [{ run: patronictl edit-config --force -p synchronous_standby_names=typo }]
+    about: leader
+    says: synchronous_standby_names
+    expect: no-writes
+    mend: [{ run: patronictl edit-config --force -p synchronous_standby_names= }]
+  long-lock:
+    title: The leader lock lasts 50 minutes
+    stage: [{ run: patronictl edit-config --force -s ttl=3000 }]
+    says: lasts 3000 s
+    expect: followers
+  wrong-etcd:
+    title: A standby has a wrong port for etcd
+    stage: [{ on: follower, run: sed -i /^etcd3/s/2379/2397/g /etc/patroni/config.yml && systemctl restart patroni }]
+    about: follower
+    says: etcd3.hosts
+    mend: [{ on: follower, run: sed -i /^etcd3/s/2397/2379/g /etc/patroni/config.yml && systemctl restart patroni }]
   config-typo:
     title: The configuration of a standby has a typo
     stage: [{ on: follower, run: "echo 'tags: {' >>/etc/patroni/config.yml && systemctl restart patroni" }]

@@ -61,6 +61,13 @@ databases:
       [[ $held == *number_of_libraries:0* && $held != *keys=* ]]
     unreplicated: |
       [[ $(ask-valkey 6379 'INFO replication') != *slave_read_only:0* ]] || echo 'what clients have written to this writable replica'
+    # A Sentinel needs a second to notice that a server is back.
+    givenUp: |
+      for _ in 1 2 3 4; do
+        [[ $(ask-valkey 26379 'SENTINEL PRIMARY lab') =~ "$address".*(s_down|disconnected) ]] || exit 0
+        sleep 1
+      done
+      echo 'Sentinel calls it down'
     status: exec valkey-status valkey
   sentinel:
     title: Sentinel
@@ -212,6 +219,17 @@ actions:
         run: |
           valkey-cli -e CONFIG SET replica-priority "$priority"
           valkey-cli -e CONFIG REWRITE
+  monitor:
+    title: Monitor the primary again
+    help: For a Sentinel after SENTINEL REMOVE. It gets the primary that the others name, and the settings of the lab.
+    on: node
+    effect: none
+    steps:
+      - title: Tell Sentinel its primary
+        run: |
+          primary=$(primary-address $addresses)
+          valkey-cli -e -p 26379 SENTINEL MONITOR lab "$primary" 6379 "$quorum"
+          valkey-cli -e -p 26379 SENTINEL SET lab down-after-milliseconds "$downAfter" failover-timeout 4000 auth-pass "${REDISCLI_AUTH:-}"
   min-replicas:
     title: Set the replicas needed to write
     help: A primary that is cut off then stops taking writes that it would lose, after min-replicas-max-lag (10 s).
@@ -308,6 +326,7 @@ canary:
     valkey-cli -e -t 1 -h "$primary" KEYS "quorate:$drill:*" | xargs -r valkey-cli -e -h "$primary" DEL
   # Writing no bytes is refused like any write, also for lack of memory, and changes nothing.
   probe: valkey-cli -e -h "$server" SETRANGE quorate-probe 0 ''
+  probeFollower: valkey-cli -e -h "$server" ROLE
 
 console:
   - valkey-cli INFO replication
@@ -344,6 +363,12 @@ causes:
     sentence: The server asks for a password, and Quorate only knows the requirepass in /etc/valkey/valkey.conf. CONFIG REWRITE saves it there.
   - pattern: [its ACL denies, NOPERM]
     sentence: Clients and Sentinel log in as the user default. Allow the command with ACL SETUSER, or give Sentinel an auth-user that may run it.
+  - pattern: Running in protected mode
+    sentence: Without a password, protected-mode only lets in clients of its own node.
+    command: valkey-cli -e CONFIG SET protected-mode no
+  - pattern: No such master with that name
+    sentence: This Sentinel no longer monitors the primary.
+    repair: monitor
   - pattern: max number of clients reached
     sentence: The server has as many connections as maxclients allows, and replicas and Sentinels count, too. Close some, or raise it in /etc/valkey/valkey.conf and restart the server.
   - pattern: more than all Sentinels together
@@ -381,6 +406,24 @@ troubles:
     says: [refuses, password]
     quotes: NOAUTH
     mend: [{ on: follower, run: REDISCLI_AUTH=example valkey-cli -e CONFIG SET requirepass '' }]
+  successors-protected:
+    title: The replicas only let in local clients
+    stage: [{ on: followers, run: valkey-cli -e CONFIG SET protected-mode yes }]
+    about: followers
+    says: protected-mode
+    expect: followers
+  set-denied:
+    title: Clients may not run SET
+    stage: [{ run: valkey-cli -e ACL SETUSER default -set }]
+    about: leader
+    says: ACL SETUSER
+    expect: no-writes
+    mend: [{ run: valkey-cli -e ACL SETUSER default +@all }]
+  monitor-removed:
+    title: A Sentinel was told to forget the primary
+    stage: [{ on: follower, run: valkey-cli -e -p 26379 SENTINEL REMOVE lab }]
+    about: follower
+    says: no longer monitors
   too-many-clients:
     title: A replica allows too few connections
     stage: [{ on: follower, run: valkey-cli -e CONFIG SET maxclients 1 }]

@@ -82,7 +82,7 @@ async function tryStopped(trying: FolderTrying): Promise<void> {
   const services = recipe.services.map(({ name }) => name);
   if (services.length > 0) await stopServices(lab, lab.usable, services);
   else await killServers(trying, client);
-  const names = client.canary.probe === null ? (['write'] as const) : (['write', 'probe'] as const);
+  const names = (['write', 'probe', 'probeFollower'] as const).filter((name) => client.canary[name] != null);
   const attempts = await Promise.all(
     names.flatMap((name) =>
       lab.usable.map(async (node) => {

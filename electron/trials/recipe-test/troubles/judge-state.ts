@@ -109,7 +109,7 @@ class State {
     const what = 'law 4: read the warnings';
     if (says === null || (mayHeal === true && verdict.healthy && verdict.mark === 'ok'))
       return checkOf(what, 'the lab is healthy', verdict.healthy ? null : 'it is not');
-    const wrong = isSaid(view, says, this.#about) ? wrongQuote(view) : 'there is none';
+    const wrong = isSaid(view, says, this.#about) ? wrongQuote(view) : 'no warning says that';
     return checkOf(what, saysWords(says, this.#about), wrong);
   }
 

@@ -14,7 +14,7 @@ const scriptTimeout = 10_000;
 /** Milliseconds between two attempts at a script that has failed. */
 const retryPause = 500;
 
-type ScriptName = 'prepare' | 'write' | 'has' | 'list' | 'remove' | 'probe' | 'works';
+type ScriptName = 'prepare' | 'write' | 'has' | 'list' | 'remove' | 'probe' | 'probeFollower' | 'works';
 
 type Values = { readonly n?: number; readonly server?: string };
 
