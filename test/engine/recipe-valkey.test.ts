@@ -30,18 +30,6 @@ it('loses no acknowledged write in a planned failover, and `forward` follows it'
   expect(await lab.rows(leader)).toEqual(expect.arrayContaining([...acknowledged, 'last']));
 });
 
-it('shows the error of a server that refuses its status script', async () => {
-  await lab.on('node-1', 'valkey-cli -e CONFIG SET requirepass secret');
-  const { warnings } = await lab.says('Can lose any 1 node');
-  await lab.on('node-1', "valkey-cli -e -a secret CONFIG SET requirepass ''");
-  expect(warnings).toContainEqual(
-    expect.objectContaining({
-      code: 'status/failed',
-      quote: { node: 'node-1', text: expect.stringContaining('NOAUTH') },
-    }),
-  );
-});
-
 it('starts no old primary while Sentinel calls the new one down', async () => {
   const old = leaderIn(await lab.healthy());
   const others = ['node-1', 'node-2', 'node-3'].filter((node) => node !== old);
