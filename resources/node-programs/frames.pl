@@ -28,8 +28,12 @@ sub write_all {
 
 # Sends a frame. Returns false if nobody reads it.
 sub send_frame {
+  return write_all(\*STDOUT, frame(@_));
+}
+
+sub frame {
   my ($type, $id, $bytes) = @_;
-  return write_all(\*STDOUT, "$type $id " . length($bytes) . "\n$bytes");
+  return "$type $id " . length($bytes) . "\n$bytes";
 }
 
 # Removes the first frame from the input. Returns its type, id and bytes, or nothing if it is not complete.

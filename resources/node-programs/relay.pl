@@ -63,6 +63,7 @@ my %waiting;    # unix sockets on which nobody listens: { path, unsent, tries }
 my %connecting; # TCP connections: { socket, unsent, until, is_knock }
 my %open;       # handles that are read
 my %is_timed;   # whether data is sent with its time
+my %is_file;    # whether a handle is a plain file
 my %process;    # pid of the command behind a handle
 
 my $last_request = '';
@@ -73,7 +74,14 @@ END {
   send_last_request();
 }
 
-sub send_or_exit { send_frame(@_) or exit 1 }
+# Each write wakes the agent, the engine and Quorate, so the frames of a round are written together.
+my $output = '';
+sub answer { $output .= frame(@_) }
+
+sub flush {
+  write_all(\*STDOUT, $output) or exit 1;
+  $output = '';
+}
 
 sub uptime {
   open(my $file, '<', '/proc/uptime') or return 0;
@@ -83,8 +91,8 @@ sub uptime {
 
 sub received {
   my ($id, $bytes) = @_;
-  return send_or_exit('D', $id, $bytes) unless $is_timed{$id};
-  send_or_exit('T', $id, uptime() . "\n$bytes");
+  return answer('D', $id, $bytes) unless $is_timed{$id};
+  answer('T', $id, uptime() . "\n$bytes");
 }
 
 # Opening
@@ -92,7 +100,7 @@ sub received {
 sub fail {
   my ($id, $reason) = @_;
   delete $waiting{$id};
-  send_or_exit('E', $id, $reason);
+  answer('E', $id, $reason);
 }
 
 # Connects from the same address to which it connects. So nothing leaves the node, and an address that it does not have (any more)
@@ -127,7 +135,7 @@ sub start_connecting {
 
 sub end_knock {
   my ($id, $reason) = @_;
-  send_or_exit('D', $id, $reason) if length $reason;
+  answer('D', $id, $reason) if length $reason;
   fail($id, 'end of file');
 }
 
@@ -137,7 +145,7 @@ sub finish_connecting {
   my $socket = $connection->{socket};
   local $! = unpack 'i', getsockopt $socket, SOL_SOCKET, SO_ERROR;
   return end_knock($id, $! == ECONNREFUSED ? '' : "$!") if $connection->{is_knock};
-  return send_or_exit('E', $id, "$!") if $!;
+  return answer('E', $id, "$!") if $!;
   set_blocking($socket, 1);
   $open{$id} = $socket;
   write_all($socket, $connection->{unsent}) or ended($id, "$!");
@@ -193,7 +201,9 @@ sub list_sockets {
     $is_own{$1} = 1 if (readlink("/proc/$pid/fd/$handle") // '') =~ /^socket:\[(\d+)\]$/;
   }
   my $text = '';
-  for my $table ('tcp', 'tcp6') {
+  # Reading a table takes the kernel milliseconds, even if it is empty.
+  my $counts = open_file("/proc/$pid/net/sockstat6");
+  for my $table ('tcp', $counts && <$counts> =~ /^TCP6: inuse 0$/ ? () : 'tcp6') {
     open(my $lines, '<', "/proc/$pid/net/$table") or next;
     while (<$lines>) {
       my @columns = split;
@@ -260,6 +270,7 @@ sub try_to_open {
 sub opened {
   my ($id, $handle) = @_;
   $open{$id} = $handle;
+  $is_file{$id} = 1 if -f $handle;
   write_all($handle, delete($waiting{$id})->{unsent});
 }
 
@@ -271,14 +282,14 @@ sub connect_to_unix_socket {
     set_blocking($socket, 1);
     opened($id, $socket);
   }
-  elsif (!$waiting{$id}{tries}++) { send_or_exit('A', $id, "$!") }
+  elsif (!$waiting{$id}{tries}++) { answer('A', $id, "$!") }
 }
 
 sub send_list_of_sockets {
   my ($id, $pid_file) = @_;
   my $text = list_sockets($pid_file);
   return fail($id, "cannot read them: $!") unless defined $text;
-  send_or_exit('D', $id, $text) if length $text;
+  answer('D', $id, $text) if length $text;
   fail($id, 'end of file');
 }
 
@@ -295,7 +306,7 @@ sub send_free_space {
   my ($id, $user, $path) = @_;
   my $facts = defined $user ? as_user($user, sub { file_system_of($path) }) : file_system_of($path);
   return fail($id, "$!") unless $facts;
-  send_or_exit('D', $id, $facts->[0]);
+  answer('D', $id, $facts->[0]);
   fail($id, 'end of file');
 }
 
@@ -306,7 +317,7 @@ sub send_folder {
   # As "use filetest 'access'", a module that nodes do not have: -w asks the kernel instead of looking at the mode.
   BEGIN { $^H |= 0x400000 }
   my $refusal = -w $path ? '' : "$!";
-  send_or_exit('D', $id, join "\n", $bytes, $inodes ? $free_inodes : '', $refusal, grep { !/^\.\.?$/ } readdir $folder);
+  answer('D', $id, join "\n", $bytes, $inodes ? $free_inodes : '', $refusal, grep { !/^\.\.?$/ } readdir $folder);
   fail($id, 'end of file');
 }
 
@@ -321,15 +332,16 @@ sub stop_process {
 sub ended {
   my ($id, $reason) = @_;
   close delete $open{$id};
+  delete $is_file{$id};
   stop_process($id);
-  send_or_exit('E', $id, $reason);
+  answer('E', $id, $reason);
 }
 
 sub close_by_request {
   my ($id) = @_;
   stop_process($id);
   close $open{$id} if $open{$id};
-  delete $_->{$id} for \%open, \%waiting, \%connecting, \%is_timed;
+  delete $_->{$id} for \%open, \%waiting, \%connecting, \%is_timed, \%is_file;
 }
 
 # If Quorate is killed, the node itself removes what Quorate has left in a database. It sends the request to one server after the
@@ -371,7 +383,11 @@ sub handle_frame {
   elsif ($type eq 'W') { $last_request = $bytes }
   elsif ($type eq 'C') { close_by_request($id) }
   elsif (my $later = $waiting{$id} || $connecting{$id}) { $later->{unsent} .= $bytes }
-  elsif ($open{$id}) { write_all($open{$id}, $bytes) or ended($id, "$!") }
+  elsif ($open{$id}) {
+    # A server that does not read would hold back the answers of the others.
+    flush();
+    write_all($open{$id}, $bytes) or ended($id, "$!");
+  }
 }
 
 # Seconds until something must be done even if nothing arrives; undefined: never.
@@ -385,9 +401,12 @@ my $input = '';
 my $has_more = 0; # The input may have another complete frame.
 my $last_try = 0;
 
-send_or_exit('H', 0, '');
+answer('H', 0, '');
 while (1) {
   exit 1 if !$is_answered && time > $answer_until;
+
+  # The rest of a file is there in the next round.
+  flush() if length $output >= 65536 || !%is_file;
 
   my ($readable, $writable) = ('', '');
   vec($readable, fileno $_, 1) = 1 for \*STDIN, values %open;
@@ -416,7 +435,7 @@ while (1) {
   }
 
   if (!$has_more && vec $readable, fileno STDIN, 1) {
-    sysread STDIN, $input, 65536, length $input or exit 0;
+    sysread STDIN, $input, 65536, length $input or last;
   }
 
   # Opening can start a process. So what is open is read before the next one is opened, else many of them would delay all answers.
@@ -426,3 +445,4 @@ while (1) {
     $has_more = $type eq 'O';
   }
 }
+flush();

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { connect, type TLSSocket } from 'node:tls';
+import { connect, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import { LabError, type ErrorReason } from '../../../../shared/errors.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 import { readFile } from '../../../nodes/read-file.ts';
@@ -56,11 +56,29 @@ async function send(attempt: Way, sources: LxdSources, request: Omit<Question, '
   }
 }
 
+type Files = Readonly<Record<'cert' | 'key' | 'cluster', Buffer>>;
+
+interface Login {
+  readonly text: string;
+  readonly secureContext: SecureContext;
+  /** The cluster's certificate. */
+  readonly known: Buffer;
+}
+
+const logins = new WeakMap<Way['sockets'], Login>();
+
+/** Parsing takes half as long as a handshake, so it is only repeated when the files of a node have changed. */
+function loginOf(sockets: Way['sockets'], { cert, key, cluster }: Files): Login {
+  const text = [cert, key, cluster].join('\0');
+  const last = logins.get(sockets);
+  if (last?.text === text) return last;
+  const login = { text, known: new X509Certificate(cluster).raw, secureContext: createSecureContext({ cert, key }) };
+  logins.set(sockets, login);
+  return login;
+}
+
 /** Like `lxc`, it accepts exactly the certificate that it knows for the cluster. */
-function shakeHands(
-  { sockets, address, timeout }: Way,
-  { cert, key, cluster }: Readonly<Record<'cert' | 'key' | 'cluster', Buffer>>,
-): Promise<TLSSocket> {
+function shakeHands({ sockets, address, timeout }: Way, files: Files): Promise<TLSSocket> {
   const path = `peer:tcp:${address.replace('https://', '')} ${Math.ceil(timeout / 1000)}`;
   const carrier = sockets.stream(path);
   return new Promise((resolve, reject) => {
@@ -73,8 +91,8 @@ function shakeHands(
     const stopTimer = nodeTimers.after(timeout, () => fail('Connection timed out', 'no-response'));
     carrier.on('error', fail);
     try {
-      const known = new X509Certificate(cluster).raw;
-      const socket = connect({ socket: carrier, cert, key, rejectUnauthorized: false }, () => {
+      const { known, secureContext } = loginOf(sockets, files);
+      const socket = connect({ socket: carrier, secureContext, rejectUnauthorized: false }, () => {
         stopTimer();
         if (socket.getPeerX509Certificate()?.raw.equals(known) === true) resolve(socket);
         else fail("The server's certificate is not that of the cluster", 'other-certificate');

@@ -3,7 +3,7 @@ import { connect } from 'node:tls';
 import type { Duplex } from 'node:stream';
 import type { Millis } from '../../../../shared/model/lab.ts';
 import type { NodeSockets } from '../../../nodes/node-sockets.ts';
-import { nodeTimers } from '../../../lib/node-timers.ts';
+import { nodeTimers, untilBeat } from '../../../lib/node-timers.ts';
 import { DqliteReader, handshake, leaderQuestion, serversQuestion, type DqliteAnswer } from './dqlite-wire.ts';
 import type { RaftNode } from './raft-node.ts';
 import type { LxdSources } from './sources.ts';
@@ -172,7 +172,7 @@ export class DqliteSource {
         const steady = answer.leader !== null && answer.leader === this.#status?.leader;
         this.#report({ leader: answer.leader, steady, servers: this.#status?.servers ?? null });
         this.#stopTimer();
-        this.#stopTimer = nodeTimers.after(pace.leader, () => this.#ask());
+        this.#stopTimer = nodeTimers.after(untilBeat(pace.leader), () => this.#ask());
       }
     }
   }

@@ -1,6 +1,6 @@
 import { buffer } from 'node:stream/consumers';
 import type { NodeSockets } from '../../../nodes/node-sockets.ts';
-import { nodeTimers } from '../../../lib/node-timers.ts';
+import { nodeTimers, untilBeat } from '../../../lib/node-timers.ts';
 
 /**
  * Milliseconds: between two looks, after a look with a segment that was sent twice, and for a response. dqlite's leader sends something every
@@ -137,7 +137,7 @@ export class UnreachablePeers {
     if (sockets !== this.#sockets) return;
     this.#stop();
     const soon = connections?.some((one) => one.established && one.resent === 1) === true;
-    this.#stop = nodeTimers.after(soon ? pace.soon : pace.look, () => void this.#look(sockets));
+    this.#stop = nodeTimers.after(soon ? pace.soon : untilBeat(pace.look), () => void this.#look(sockets));
     if (connections === null) return;
     const before = [...this.#peers].join();
     this.#peers = this.#reachability.look(connections, this.linkDelay());
