@@ -118,7 +118,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
         const text = readText(Buffer.from(content, 'base64'), fileName);
         return checkFile(text, fileName, path === undefined ? recipes : beside(recipes, dirname(path)));
       },
-      'lab.inspect': ({ lab, usage, warnings = true }) =>
+      'lab.inspect': ({ lab, usage = true, warnings = true }) =>
         labs.inspect(lab, { timeout: inspectTimeout, warnings, usage }),
       'lab.past': async ({ lab, at }) => labs.past(lab, at),
       'lab.script': async (target) => ({ script: await runs.script(target) }),
@@ -225,8 +225,8 @@ export function createHandlers(parts: HandlerParts): Handlers {
       images: (_input, push) => watchImages(images, recipes, onEngineOrRecipes, push),
       netImage: (_input, push) => images.watchLine(netImage, push),
       labs: (_input, push) => labs.watchList(push),
-      lab: ({ lab, boundPortsOnly }, push, end) => {
-        const stop = labs.watch(lab, boundPortsOnly ? (view) => push(withBoundPorts(view)) : push, end);
+      lab: ({ lab, boundPortsOnly, usage }, push, end) => {
+        const stop = labs.watch(lab, boundPortsOnly ? (view) => push(withBoundPorts(view)) : push, end, usage);
         const leave = parts.incidents?.follow(lab);
         return () => {
           leave?.();

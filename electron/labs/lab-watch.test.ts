@@ -138,3 +138,15 @@ test('combines changes even if one view takes longer than a frame', async ({ onT
   for (let run = 1; run <= 10; run++) lab.labs.setRun('a', `run-${run}`);
   expect(onView.mock.calls.length).toBeLessThanOrEqual(1);
 });
+
+test('measures the usage of the nodes only for a watcher that wants it', async () => {
+  await lab.labs.summaries();
+  const stats = vi.spyOn(lab.engine, 'stats');
+  vi.useFakeTimers();
+  lab.labs.watch('a', vi.fn(), vi.fn(), false);
+  await Promise.all([lab.labs.inspect('a', { timeout: 100 }), vi.advanceTimersByTimeAsync(5000)]);
+  expect(stats).not.toHaveBeenCalled();
+  lab.look();
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(stats).toHaveBeenCalled();
+});

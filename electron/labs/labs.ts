@@ -80,8 +80,13 @@ export class Labs {
    * gets null when the lab is destroyed, or an error if there is no such lab. A lab can be watched before a run
    * has created it. Returns a function that unsubscribes.
    */
-  watch(lab: string, onView: (view: LabView) => void, onEnd: (error: WireError | null) => void): () => void {
-    return this.#add(lab, { onView, onEnd, usage: true });
+  watch(
+    lab: string,
+    onView: (view: LabView) => void,
+    onEnd: (error: WireError | null) => void,
+    usage = true,
+  ): () => void {
+    return this.#add(lab, { onView, onEnd, usage });
   }
 
   /** Like `watch`, for the lab's logical network. Sends nothing while the lab has none. */
@@ -132,7 +137,7 @@ export class Labs {
 
   /** The warnings of its observers, also those that a view leaves out during a run. @throws LabError of {@link inspect} */
   async productWarnings(lab: string): Promise<readonly Warning[]> {
-    await this.inspect(lab, { timeout: causeTimeout, warnings: true, usage: false });
+    await this.inspect(lab, { timeout: causeTimeout, warnings: true });
     return this.#watch(lab).productWarnings;
   }
 

@@ -15,7 +15,7 @@ export interface SettleOptions {
   readonly timeout: number;
   /** Also wait for warnings that are about to come. A view at the time limit is then marked as `unsettled`. */
   readonly warnings?: boolean;
-  /** False if the usage of the nodes is not needed. */
+  /** Also measure the usage of the nodes. */
   readonly usage?: boolean | undefined;
   /** No other view follows, so the sources close at once unless somebody else watches. */
   readonly once?: true;
@@ -39,7 +39,7 @@ export function settledView(lab: string, watch: LabWatch, options: SettleOptions
     // `add` may send the first view before it returns.
     let undo = () => {};
     undo = watch.add({
-      usage: options.usage ?? true,
+      usage: options.usage === true,
       once: options.once === true,
       onView: (view) => {
         last = view;

@@ -32,8 +32,8 @@ export const topicSchemas = {
   /** The last line of the build of the image that faults of links and captures need; null while it is not being built. */
   netImage: v.strictObject({}),
   labs: v.strictObject({}),
-  /** The observers of a lab run while it is watched. `boundPortsOnly` is for screens: conditions need all logical ports. */
-  lab: v.strictObject({ lab: v.string(), boundPortsOnly: v.optional(v.boolean()) }),
+  /** The observers of a lab run while it is watched. `boundPortsOnly` is for screens: conditions need all logical ports. `usage: false` spares the engine its measurements. */
+  lab: v.strictObject({ lab: v.string(), boundPortsOnly: v.optional(v.boolean()), usage: v.optional(v.boolean()) }),
   /** The logical network of a lab with OVN, and again after each change. */
   network: labName,
   /** All events so far, then new ones, in batches. */

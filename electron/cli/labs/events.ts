@@ -12,7 +12,7 @@ export async function events(cli: Cli, lab: string): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     const ended = (error: WireError | null) => (error ? reject(fromWireError(error)) : resolve());
     const undo = [
-      cli.client.subscribe('lab', { lab }, () => undefined, ended),
+      cli.client.subscribe('lab', { lab, usage: false }, () => undefined, ended),
       cli.client.subscribe('events', { lab }, (batch) => batch.forEach((event) => write(cli, event)), ended),
     ];
     cli.signal.addEventListener('abort', () => {

@@ -65,7 +65,7 @@ export async function followLeader(
   if (leader !== null) await pipes.open(leader);
   onLeader(leader);
   pipes.on('change', admit);
-  const unsubscribe = cli.client.subscribe('lab', { lab, boundPortsOnly: true }, (view) =>
+  const unsubscribe = cli.client.subscribe('lab', { lab, boundPortsOnly: true, usage: false }, (view) =>
     onLeader(leaderIn(view, database)),
   );
   return {

@@ -37,7 +37,7 @@ export class TestedLab {
     const gone = new LabError('internal', `${first.name} was destroyed during the test.`);
     this.#unwatch = backend.client.subscribe(
       'lab',
-      { lab: first.name },
+      { lab: first.name, usage: false },
       (view) => this.#see(view),
       (error) => this.#changes.end(error?.code.startsWith('engine/') === true ? fromWireError(error) : gone),
     );
