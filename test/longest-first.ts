@@ -2,14 +2,15 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /**
  * Files of `test/engine/` and `test/endurance/` that take more than about a minute, the longest first. Only the order within a part
- * matters, and the summary of a run lists its slowest files.
+ * matters, and the summary of a run lists its slowest files. The last line has unit tests, which mostly wait while the linters work.
  */
 const longest = `
   walkthroughs rounds kill-microovn kill-lxd-upgrade kill-lxd kill-machines on-hosts faults-ovn-pacemaker faults-ovn-pacemaker-resources
   recipe-ovn-pacemaker-life recipe-ovn-pacemaker-two recipe-ovn-balancer lxd-flows script labs-apart other-engines troubles
   recipe-lxd-life cli-lab-others contract recipe-ovn-pacemaker incus-contract vm-lab engines incus-flows recipe-microovn-life cli-input install
   postgres-safety hosts cli-lab openattic-database recipe-ovn-raft-life lxd-upgrade-away postgres-roles recipe-lxd recipe-incus
-  recipe-microovn recipe-ovn-raft recipe-etcd`
+  recipe-microovn recipe-ovn-raft recipe-etcd
+  shell/start-up released/stored-labs released/trials nodes/copy shell/packaging writing/writings`
   .trim()
   .split(/\s+/);
 
