@@ -3,7 +3,6 @@ import { once } from 'node:events';
 import { createServer, STATUS_CODES, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { Logger } from 'pino';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { maxFrameBytes } from '../../shared/rpc/frames.ts';
 import type { Handlers } from '../rpc/door.ts';
@@ -44,7 +43,7 @@ export interface BrowserDoorOptions {
   /** 0 for any free port. */
   readonly port: number;
   /** Logs refused requests and bugs, but never the token. */
-  readonly log: Logger;
+  readonly log: Readonly<Record<'warn' | 'error', (fields: object, message: string) => void>>;
 }
 
 export interface BrowserDoor {

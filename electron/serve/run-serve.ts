@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { hostname } from 'node:os';
-import { destination, pino } from 'pino';
+import { destination, pino, type Logger } from 'pino';
 import { LabError } from '../../shared/errors.ts';
 import { packageRoot } from '../package-root.ts';
 import { createWorkbench, startOptions } from '../workbench.ts';
@@ -43,7 +43,11 @@ export async function runServe(port: string, print: (line: string) => void, sign
 }
 
 async function open(port: number, handlers: Parameters<typeof openBrowserDoor>[0]['handlers']) {
-  const log = pino({ base: null }, destination({ dest: 2, sync: true }));
+  // Most servers never log, and need not load pino.
+  let logger: Logger | undefined;
+  const at = (level: 'warn' | 'error') => (fields: object, message: string) =>
+    (logger ??= pino({ base: null }, destination({ dest: 2, sync: true })))[level](fields, message);
+  const log = { warn: at('warn'), error: at('error') };
   try {
     return await openBrowserDoor({ handlers, folder: join(packageRoot, 'dist', 'renderer'), port, log });
   } catch (error) {

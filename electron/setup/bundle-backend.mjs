@@ -47,7 +47,6 @@ export async function bundleBackend() {
     build({
       ...asModule,
       entryPoints: {
-        serve: 'electron/serve.ts',
         job: 'electron/job.ts',
         prepare: 'electron/prepare.ts',
         backend: 'electron/shell/backend.ts',
@@ -69,7 +68,7 @@ export async function bundleBackend() {
       logOverride: { 'empty-import-meta': 'error' },
       ...lean,
     }),
-    build({ ...asModule, entryPoints: { cli: 'electron/cli.ts' }, plugins: [lazyModules] }),
+    build({ ...asModule, entryPoints: { cli: 'electron/cli.ts', serve: 'electron/serve.ts' }, plugins: [lazyModules] }),
     // A sandboxed preload script cannot be an ES module.
     build({ ...asScript, entryPoints: { preload: 'electron/shell/preload.ts' } }),
     ...Object.keys(lazyPackages).map((name) =>

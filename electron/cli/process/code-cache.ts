@@ -1,4 +1,5 @@
-import { readFileSync } from 'node:fs';
+import { isAscii } from 'node:buffer';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { Script } from 'node:vm';
@@ -20,16 +21,32 @@ export function codeFile(words: readonly string[]): string | null {
  * @returns a function that keeps what has been compiled by then, unless the kept code was used. It never throws
  */
 export function runScript(filename: string, kept: string | null): () => void {
-  const source = readFileSync(filename);
+  const source = readAsFunction(filename);
   // V8 itself only compares the length of the source.
   const cachedData = kept === null ? null : readCached(kept, source);
-  const wrapped = `(function (module, exports, require, __filename, __dirname) {${source.toString()}\n})`;
+  // Node keeps a long Latin-1 string outside of V8's heap, which spares a garbage collection.
+  const wrapped = source.toString(isAscii(source) ? 'latin1' : 'utf8');
   const script = new Script(wrapped, { filename, ...(cachedData === null ? {} : { cachedData }) });
   const module = { exports: {} };
   const run = script.runInThisContext() as (...given: unknown[]) => void;
   run(module, module.exports, createRequire(filename), filename, dirname(filename));
-  return () => {
-    if (kept === null || script.cachedDataRejected === false) return;
-    writeCached(kept, source, script.createCachedData());
-  };
+  return kept === null || script.cachedDataRejected === false ? () => {} : keeper(kept, source, script);
+}
+
+/** Apart from its caller, so that a process with nothing to keep lets go of the source. */
+const keeper = (file: string, source: Buffer, script: Script) => (): void =>
+  writeCached(file, source, script.createCachedData());
+
+/** Reads the file into its place, since joining strings would copy its megabytes again. */
+function readAsFunction(filename: string): Buffer {
+  const [head, tail] = ['(function (module, exports, require, __filename, __dirname) {', '\n})'];
+  const file = openSync(filename, 'r');
+  try {
+    const bytes = Buffer.allocUnsafe(head.length + fstatSync(file).size + tail.length);
+    let end = bytes.write(head);
+    for (let read = 1; read > 0; end += read) read = readSync(file, bytes, end, bytes.length - tail.length - end, null);
+    return bytes.subarray(0, end + bytes.write(tail, end));
+  } finally {
+    closeSync(file);
+  }
 }
