@@ -1,8 +1,9 @@
 import Docker from 'dockerode';
 import { join } from 'node:path';
 import { Images } from '../../electron/images/images.ts';
+import { issueCertificate } from '../../resources/images/microovn/src/daemon/x509.ts';
 import { compare, roundsOr, type Contest, type Result } from './measure.ts';
-import { deployReference, removeReference } from './reference.ts';
+import { deployReference, removeReference, type ReferenceLab } from './reference.ts';
 import { openSubject, stepTimes, type Timed } from './subject.ts';
 
 const rounds = roundsOr(8);
@@ -33,9 +34,9 @@ export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]>
       await subject.destroy(lab).catch(() => {});
     }
   };
-  const raw = async () => {
+  const raw = (shape: ReferenceLab) => async () => {
     try {
-      return await deployReference(docker, image, reference);
+      return await deployReference(docker, image, shape);
     } finally {
       await removeReference(docker, reference.name);
     }
@@ -48,9 +49,16 @@ export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]>
   };
   try {
     if (parts.has('deploy-ovn-raft'))
-      await contest({ name: 'ovn-raft deploy', bar: 1.1, subject: deployed('ovn-raft'), reference: raw });
-    if (parts.has('deploy-microovn'))
-      await contest({ name: 'microovn deploy', bar: 1.5, subject: deployed('microovn'), reference: raw });
+      await contest({ name: 'ovn-raft deploy', bar: 1.1, subject: deployed('ovn-raft'), reference: raw(reference) });
+    if (parts.has('deploy-microovn')) {
+      const microovn = { bar: 1.5, subject: deployed('microovn') };
+      await contest({ ...microovn, name: 'microovn deploy', reference: raw(reference) });
+      await contest({
+        ...microovn,
+        name: "the same, against MicroOVN's own work",
+        reference: raw(withKeys(reference)),
+      });
+    }
     if (parts.has('destroy'))
       await contest({
         name: 'destroy',
@@ -68,4 +76,11 @@ export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]>
     await subject.close();
   }
   return results;
+}
+
+/** Keys of MicroOVN's kind. The reference does not pay for making them. */
+function withKeys(lab: ReferenceLab): ReferenceLab {
+  const issuer = issueCertificate({ subject: [['CN', 'bench CA']], days: 1, isCa: true });
+  const { key, certificate } = issueCertificate({ subject: [['CN', 'bench']], days: 1, issuer });
+  return { ...lab, keys: { key, cert: certificate, ca: issuer.certificate } };
 }

@@ -2,14 +2,18 @@ import type Docker from 'dockerode';
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
+import { addAbortSignal } from 'node:stream';
+import { connect as connectTls, createSecureContext } from 'node:tls';
 import { memoryLimits } from '../../shared/model/request.ts';
 import { JsonRpcSession, type Json, type TextStream } from '../../shared/ovsdb/session.ts';
 
 /** Names and addresses of one reference lab of three nodes. */
-interface ReferenceLab {
+export interface ReferenceLab {
   readonly name: string;
   readonly mgmt: string;
   readonly underlay: string;
+  /** With these, in PEM, the nodes also do what every MicroOVN has to: see reference-node.sh. */
+  readonly keys?: { readonly key: string; readonly cert: string; readonly ca: string };
 }
 
 const members = [1, 2, 3] as const;
@@ -30,7 +34,7 @@ export async function deployReference(docker: Docker, image: string, lab: Refere
   ]);
   const containers = await Promise.all(members.map((k) => createNode(docker, image, lab, k)));
   await Promise.all(containers.map((container) => container.start()));
-  await Promise.all([healthy(members.map((k) => `${lab.mgmt}.${10 + k}`)), pinged(docker, `${lab.name}-node-1`)]);
+  await Promise.all([healthy(lab), pinged(docker, `${lab.name}-node-1`)]);
   return performance.now() - begun;
 }
 
@@ -59,6 +63,7 @@ async function createNode(docker: Docker, image: string, lab: ReferenceLab, k: n
       `REMOTE_IP=${k === 1 ? '' : `${lab.mgmt}.11`}`,
       `MEMBERS=${members.map((m) => `${lab.mgmt}.${10 + m}`).join(',')}`,
       'UIF=eth1',
+      ...Object.entries(lab.keys ?? {}).map(([part, text]) => `TLS_${part.toUpperCase()}=${text}`),
     ],
     HostConfig: {
       Init: true,
@@ -99,11 +104,16 @@ async function pinged(docker: Docker, container: string): Promise<void> {
 }
 
 /** Resolves when all database servers are connected, each database has a leader, and the Southbound has a chassis per node. */
-async function healthy(addresses: readonly string[]): Promise<void> {
-  const deadline = performance.now() + 60_000;
+async function healthy({ mgmt, keys }: ReferenceLab): Promise<void> {
+  const addresses = members.map((k) => `${mgmt}.${10 + k}`);
+  const done = new AbortController();
+  const secureContext = keys && createSecureContext(keys);
+  const open = (host: string, port: number) =>
+    secureContext
+      ? connectTls({ host, port, secureContext, checkServerIdentity: () => undefined })
+      : connect({ host, port });
   const state = new Map<string, { connected: boolean; leader: boolean }>();
   let chassis = 0;
-  const sessions: JsonRpcSession[] = [];
   try {
     await new Promise<void>((resolve, reject) => {
       const limit = setTimeout(
@@ -123,7 +133,7 @@ async function healthy(addresses: readonly string[]): Promise<void> {
           ['OVN_Southbound', 6642],
         ] as const) {
           const key = `${address} ${database}`;
-          follow(address, port, database, deadline, sessions, {
+          follow(() => open(address, port), database, done.signal, {
             server: (row) => {
               const before = state.get(key) ?? { connected: false, leader: false };
               state.set(key, {
@@ -141,7 +151,7 @@ async function healthy(addresses: readonly string[]): Promise<void> {
       }
     });
   } finally {
-    for (const session of sessions) session.close();
+    done.abort();
   }
 }
 
@@ -153,21 +163,13 @@ interface Listener {
 }
 
 /** Opens a session, and tries again every 20 ms while the port is closed or the server ends the session. */
-function follow(
-  host: string,
-  port: number,
-  database: string,
-  deadline: number,
-  sessions: JsonRpcSession[],
-  listener: Listener,
-): void {
-  if (performance.now() > deadline) return;
-  const socket = connect({ host, port });
-  socket.on('error', () => setTimeout(() => follow(host, port, database, deadline, sessions, listener), 20));
+function follow(open: () => Socket, database: string, done: AbortSignal, listener: Listener): void {
+  if (done.aborted) return;
+  const socket = addAbortSignal(done, open());
+  socket.on('error', () => socket.destroy());
+  socket.on('close', () => setTimeout(() => follow(open, database, done, listener), 20));
   socket.on('connect', () => {
-    socket.removeAllListeners('error').on('error', () => socket.destroy());
-    const session = new JsonRpcSession(`${host}:${port}`, textStream(socket), { after: timer });
-    sessions.push(session);
+    const session = new JsonRpcSession(database, textStream(socket), { after: timer });
     let chassis = 0;
     const apply = (updates: Json) => {
       const tables = updates as Record<string, Record<string, Record<string, Record<string, Json>>>>;
@@ -178,11 +180,6 @@ function follow(
     };
     session.onNotify((method, params) => {
       if (method === 'update2') apply((params as readonly Json[])[1] ?? {});
-    });
-    session.onClose(() => {
-      if (!sessions.includes(session)) return;
-      sessions.splice(sessions.indexOf(session), 1);
-      setTimeout(() => follow(host, port, database, deadline, sessions, listener), 20);
     });
     const ask = (id: string, monitored: Json) =>
       session.call('monitor_cond', [id === 'srv' ? '_Server' : database, id, monitored], 30_000).then(apply, () => {});
