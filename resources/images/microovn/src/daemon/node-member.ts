@@ -6,7 +6,7 @@ import { databaseSources } from './database-sources.ts';
 import { Heartbeat } from './heartbeat.ts';
 import { type Identity, loadTruststore, saveTruststore, type Trusted } from './identity.ts';
 import type { LocalMember, MemberSettings } from './local-member.ts';
-import { centralAddresses, deleteMember, set, updateMember } from './operations.ts';
+import { announcedAddresses, centralAddresses, deleteMember, set, updateMember } from './operations.ts';
 import { bareAddress } from './ovn-env.ts';
 import { OvnServices } from './ovn-services.ts';
 import type { Paths } from './paths.ts';
@@ -50,7 +50,12 @@ export class NodeMember implements LocalMember {
     this.#trusted = loadTruststore(paths);
     this.pki = new Pki(paths.pki, name);
     this.server = new ClusterServer(paths);
-    this.services = new OvnServices(paths, { name, address, encapIp, electionTimer: settings.electionTimer }, this.pki);
+    this.services = new OvnServices(
+      paths,
+      { name, address, encapIp, electionTimer: settings.electionTimer },
+      this.pki,
+      () => this.database.snapshot && announcedAddresses(this.database.snapshot),
+    );
     this.database = new ClusterDatabase(() => databaseSources(this));
     this.#heartbeat = new Heartbeat(this);
     this.#roles = new RoleKeeper(this);
@@ -257,7 +262,7 @@ export class NodeMember implements LocalMember {
   }
 
   async #environment(snapshot: Snapshot): Promise<boolean> {
-    const centrals = centralAddresses(snapshot);
+    const centrals = announcedAddresses(snapshot);
     if (!this.services.writeEnvironment(centrals)) return false;
     await this.services.follow(this.self(snapshot).services, centrals);
     return true;

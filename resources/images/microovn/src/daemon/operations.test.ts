@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { centralAddresses, foundCluster, insertMember, placement } from './operations.ts';
+import { announcedAddresses, centralAddresses, foundCluster, insertMember, placement } from './operations.ts';
 import { configKey, type Member, type Snapshot } from './snapshot.ts';
 
 function member(name: string, position: number, part: Partial<Member>): Member {
@@ -49,6 +49,15 @@ test('central addresses are those of the running members, oldest first, unless a
     '10.9.9.9',
     'fd00::1',
   ]);
+});
+
+test('clients also get the address of a member that is still joining with central', () => {
+  const members = [
+    member('a', 1, central),
+    member('b', 2, { planned: ['central'] }),
+    member('c', 3, { planned: ['switch'] }),
+  ];
+  expect(announcedAddresses(snapshot(members))).toEqual(['10.0.0.1', '10.0.0.2']);
 });
 
 test('does not reuse positions of removed members', () => {

@@ -119,3 +119,9 @@ export function centralAddresses(snapshot: Snapshot): readonly string[] {
     .filter((member: Member) => member.services.includes('central'))
     .map((member) => bareAddress(member.address));
 }
+
+/** The addresses for OVN's clients. Members that are still joining count, so that clients need not start again when they are done. */
+export function announcedAddresses(snapshot: Snapshot): readonly string[] {
+  const members = snapshot.members.map((member) => ({ ...member, services: [...member.services, ...member.planned] }));
+  return centralAddresses({ ...snapshot, members });
+}

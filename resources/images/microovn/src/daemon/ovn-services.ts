@@ -45,6 +45,8 @@ export class OvnServices {
     private readonly paths: Paths,
     private readonly member: LocalMember,
     private readonly pki: Pki,
+    /** The addresses that clients get, once the cluster database has answered. */
+    private readonly announced: () => readonly string[] | null,
   ) {
     this.#local = bareAddress(member.address);
   }
@@ -54,27 +56,28 @@ export class OvnServices {
    * @param centrals addresses without port of the members that already run `central`
    */
   async start(services: readonly Service[], centrals: readonly string[], authority: KeyPair): Promise<void> {
-    this.pki.issue(certificatesFor(services), authority);
     const central = services.includes('central');
     const [hasSwitch, hasChassis] = [services.includes('switch'), services.includes('chassis')];
-    const first = central && centrals.length === 0 ? [this.#local] : centrals;
-    this.writeEnvironment(first);
-    const startChassis = async () => {
-      if (hasSwitch) await supervisor.start('switch-database', 'switch');
-      if (hasSwitch || hasChassis) await this.#settings(first);
-      // Connect the chassis to the other members until this member's own servers are ready, because a refused
-      // connection costs a second.
-      if (centrals.length === 0) return;
-      if (hasChassis) await supervisor.start('chassis');
-      log('services: the switch and its chassis are started');
+    // Open vSwitch needs no keys, and starts while they are made.
+    if (hasSwitch) await supervisor.start('switch-database', 'switch');
+    this.pki.issue(certificatesFor(services), authority);
+    const remotes = () => [...new Set([...(this.announced() ?? centrals), ...(central ? [this.#local] : [])])];
+    this.writeEnvironment(remotes());
+    let written: string | null = null;
+    const setUpSwitch = async () => {
+      if (!hasSwitch && !hasChassis) return;
+      await until('the database of Open vSwitch', 10_000, async () => existsSync(this.paths.switchSocket) || null);
+      written = remotes().join();
+      await this.#settings(remotes(), hasChassis);
     };
-    const results = await Promise.allSettled([central ? this.#startDatabases(centrals) : null, startChassis()]);
+    const results = await Promise.allSettled([central ? this.#startDatabases(centrals) : null, setUpSwitch()]);
     for (const result of results) if (result.status === 'rejected') throw result.reason;
-    const all = central ? [...new Set([...centrals, this.#local])] : centrals;
+    // The clients start last: a refused connection costs them a second, and a changed address restarts ovn-northd.
+    const all = remotes();
     this.writeEnvironment(all);
     if (central) await supervisor.start('ovn-northd');
-    if (all.length !== first.length || !(hasSwitch || hasChassis)) await this.setRemote(all);
-    if (hasChassis && centrals.length === 0) await supervisor.start('chassis');
+    if (all.join() !== written) await this.setRemote(all);
+    if (hasChassis) await supervisor.start('chassis');
     log('services: all are started');
   }
 
@@ -152,18 +155,30 @@ export class OvnServices {
     throw new Error(`failed to get OVN ${title} active schema version`);
   }
 
-  /** @param centrals see {@link setRemote} */
-  async #settings(centrals: readonly string[]): Promise<void> {
-    await until('the database of Open vSwitch', 10_000, async () => existsSync(this.paths.switchSocket) || null);
+  /**
+   * @param centrals see {@link setRemote}
+   * @param withBridge also creates br-int as ovn-controller would, which then connects to it too early, and again only after a second
+   */
+  async #settings(centrals: readonly string[], withBridge: boolean): Promise<void> {
+    const datapath = process.env['QUORATE_DATAPATH'] ?? 'netdev';
     const ids = {
       'system-id': this.member.name,
       hostname: this.member.name,
       'ovn-encap-type': 'geneve',
       'ovn-encap-ip': this.member.encapIp,
-      'ovn-bridge-datapath-type': process.env['QUORATE_DATAPATH'] ?? 'netdev',
+      'ovn-bridge-datapath-type': datapath,
     };
     const settings = Object.entries(ids).map(([key, value]) => `external_ids:${key}="${value}"`);
-    await this.#vsctl(['set', 'Open_vSwitch', '.', ...settings, '--', ...remoteChange(centrals)]);
+    const bridge = `-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure other_config:disable-in-band=true`;
+    await this.#vsctl([
+      'set',
+      'Open_vSwitch',
+      '.',
+      ...settings,
+      '--',
+      ...remoteChange(centrals),
+      ...(withBridge ? bridge.split(' ') : []),
+    ]);
   }
 
   async #vsctl(args: readonly string[]): Promise<void> {
