@@ -65,7 +65,7 @@ const common = '/var/snap/microovn/common';
 // The condition is checked inside the node, because from outside the kill would come too late.
 test.each([
   ['right after it was accepted', `[ -e ${common}/state/daemon.yaml ]`],
-  ['after its chassis was started', `grep -q 'switch and its chassis are started' ${common}/logs/daemon.log`],
+  ['after its chassis was started', `grep -q 'services: all are started' ${common}/logs/daemon.log`],
 ])('a node can join again if its daemon is killed during a join, %s', async (_, reached) => {
   const token = await nodes.ok(1, 'microovn', 'cluster', 'add', 'node-4');
   const watch = `until ${reached}; do :; done; kill -9 $(cat /etc/service/daemon/supervise/pid)`;

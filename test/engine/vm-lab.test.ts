@@ -78,8 +78,8 @@ it('cuts a machine off and connects it again', async () => {
 });
 
 it('keeps running when its owner process is killed, and when a machine is killed, that one can be started again', async () => {
-  const [owner = 0] = await processes(folder);
-  process.kill(owner, 'SIGKILL');
+  const [owner] = await processes(folder);
+  process.kill(owner ?? expect.fail('the owner does not run'), 'SIGKILL');
   await run('kill', lab, 'node-2');
   await run('start', lab, 'node-2');
   await healthy();
