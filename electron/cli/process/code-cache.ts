@@ -33,11 +33,11 @@ export function runScript(filename: string, kept: string | null): () => void {
   return kept === null || script.cachedDataRejected === false ? () => {} : keeper(kept, source, script);
 }
 
-/** Apart from its caller, so that a process with nothing to keep lets go of the source. */
+/** A closure inside `runScript` would hold the source in memory even if there is nothing to keep. */
 const keeper = (file: string, source: Buffer, script: Script) => (): void =>
   writeCached(file, source, script.createCachedData());
 
-/** Reads the file into its place, since joining strings would copy its megabytes again. */
+/** The file inside a function, in one buffer. Joining strings would copy its megabytes again. */
 function readAsFunction(filename: string): Buffer {
   const [head, tail] = ['(function (module, exports, require, __filename, __dirname) {', '\n})'];
   const file = openSync(filename, 'r');
