@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { LabError } from '../../../../../shared/errors.ts';
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { NodeSocket, NodeSockets } from '../../../../nodes/node-sockets.ts';
 import { DaemonLink } from './daemon-link.ts';
 
 const pid = { '/run/ovn-northd.pid': '412\n' };
@@ -28,4 +28,30 @@ test.each([
   const sockets = { stream, timeoutFactor: 1 } as unknown as NodeSockets;
   const link = new DaemonLink(sockets, { program: 'ovn-northd', run: '/run', service: 'northd' });
   expect([await link.whySilent(), link.hasRun]).toEqual([silence, hasRun]);
+});
+
+test('waits for the socket of a daemon that starts, but not of one that ends', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const files: Readonly<Record<string, string>> = process('ovn-northd', 'S');
+  const stream = (path: string) => Readable.from([Buffer.from(files[path.replace(/^file:/, '')] ?? '')]);
+  let listens = true;
+  let hangUp = (_reason: string) => {};
+  const open = (): NodeSocket => {
+    let respond = (_text: string) => {};
+    return {
+      onAbsent: queueMicrotask,
+      onText: (listener) => (respond = listener),
+      onClose: (listener) => (hangUp = listener),
+      write: (text) => listens && setTimeout(respond, 10, text.replace(/"method":"\w+"/, '"result":"active"')),
+      close: () => {},
+    };
+  };
+  const sockets = { stream, open, timeoutFactor: 1 } as unknown as NodeSockets;
+  const link = new DaemonLink(sockets, { program: 'ovn-northd', run: '/run' });
+  const askedSoon = () => Promise.race([link.ask('status'), vi.advanceTimersByTimeAsync(100).then(() => 'waits')]);
+  expect(await askedSoon()).toEqual(['active']);
+  listens = false;
+  hangUp('ended');
+  expect(await askedSoon()).toBe('silent');
 });

@@ -39,6 +39,8 @@ export class DaemonLink {
   hasRun = false;
   #session: JsonRpcSession | null = null;
   #version: string | null = null;
+  /** Of the process that responded last. */
+  #knownPid: number | null = null;
   #hasSeenService = false;
   #closed = false;
 
@@ -101,14 +103,18 @@ export class DaemonLink {
     if (typeof pid === 'string') return pid;
     this.words = (await this.#read(`/proc/${pid}/cmdline`)).split('\0');
     if (this.#closed) return 'silent';
-    const session = new JsonRpcSession(program, this.sockets.open(`${run}/${program}.${pid}.ctl`), nodeTimers);
+    const socket = this.sockets.open(`${run}/${program}.${pid}.ctl`);
+    const session = new JsonRpcSession(program, socket, nodeTimers);
     this.#session = session;
+    // A process that ends closes its socket first. Waiting for that socket would keep its last status on show.
+    if (pid === this.#knownPid) socket.onAbsent(() => session.close());
     session.onClose(() => {
       if (this.#session === session) this.onEnd();
     });
     this.#version = null;
     // E.g. `ovn-northd 25.03.0`, and the version of its library in the next line.
     const said = await session.call('version', [], this.#limit);
+    this.#knownPid = pid;
     this.#version = typeof said === 'string' ? (/\d+\.\d[\w.]*/.exec(said)?.[0] ?? null) : null;
     return session;
   }
