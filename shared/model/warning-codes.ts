@@ -24,7 +24,8 @@ export const genericWarnings: WarningCodes = {
   'drill/interrupted': 'A drill did not bring its node back. Finishing the lab does.',
   'experiment/interrupted': 'An experiment did not end its faults, or remove its rows. Finishing the lab does.',
   'experiment/running': 'Another Quorate process is running an experiment in the lab.',
-  'lab/at-risk': 'The headline is not green, and no other warning says why. E.g. the lab is too small to lose a node.',
+  'lab/at-risk':
+    'The lab is too small to lose a node, its quorum needs every vote, or no other warning says why it is not green.',
   'link/cut': 'Links between nodes are cut, for all ports or for one.',
   'link/slow': 'Links between nodes delay or lose packets, or have a limited rate.',
   'member/no-container': 'The cluster counts a member whose container is gone.',

@@ -24,13 +24,14 @@ const lab = (name: string, node: NodeState, state: LabState = 'unknown'): LabSum
 
 it('gets the state and the headline of each lab from its nodes, if any runs', async () => {
   const labs = [
-    ...['well', 'broken', 'slow', 'destroyed'].map((name) => lab(name, 'running')),
+    ...['well', 'hurt', 'broken', 'slow', 'destroyed'].map((name) => lab(name, 'running')),
     lab('asleep', 'stopped'),
     lab('away', 'unreachable'),
   ];
   const well = labOf([cluster(['up', 'up', 'up'])]);
+  const hurt = labOf([cluster(['up', 'up', 'up', 'up', 'silent'])]);
   const broken = { ...labOf([cluster(['up', 'silent', 'silent'], false)]), state: 'incomplete' };
-  const views: Readonly<Record<string, object>> = { well, broken, slow: { ...well, unsettled: true } };
+  const views: Readonly<Record<string, object>> = { well, hurt, broken, slow: { ...well, unsettled: true } };
   const asked: string[] = [];
   const call = (name: string, input: { readonly lab: string }) => {
     if (name === 'engine.look') return Promise.resolve({ state: 'ready' });
@@ -50,13 +51,14 @@ it('gets the state and the headline of each lab from its nodes, if any runs', as
   ).toEqual([
     'STATE CREATED HEADLINE',
     'complete Can lose any 1 node',
+    'complete Can lose any 1 node (not healthy)',
     'incomplete OVN NB has no quorum',
     'complete Checking…',
     'unknown Unknown',
     'unknown Unknown',
     'unreachable Unknown',
   ]);
-  expect(asked).toEqual(['well', 'broken', 'slow', 'destroyed']);
+  expect(asked).toEqual(['well', 'hurt', 'broken', 'slow', 'destroyed']);
 });
 
 it('shows names and quick headlines on a terminal while another lab is slow, and leaves only the result', async () => {

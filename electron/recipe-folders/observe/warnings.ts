@@ -84,6 +84,14 @@ function voteWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
       message: `${short} has ${voters} voters and can lose ${voters / 2 - 1}, the same as with ${voters - 1}. An even number adds no fault tolerance.`,
       fix: 'Add a node, or remove one.',
     });
+  const strict = reports.filter(({ answers, report }) => answers && report?.needed === voters).map(({ name }) => name);
+  if (isWhole && voters > 2 && strict[0] !== undefined)
+    warnings.push({
+      code: 'lab/at-risk',
+      message: `${short} on ${listed(strict)} needs all ${voters} votes.`,
+      fix: 'Lower the quorum there, or add a node.',
+      ...(strict.length === 1 ? { node: strict[0] } : {}),
+    });
   return warnings;
 }
 

@@ -496,6 +496,13 @@ troubles:
     says: down-after-milliseconds
     expect: followers
     mend: [{ on: followers, run: valkey-cli -e -p 26379 SENTINEL SET lab down-after-milliseconds 3000 }]
+  quorum-raised:
+    title: Two Sentinels need all three for a failover
+    stage: [{ on: followers, run: valkey-cli -e -p 26379 SENTINEL SET lab quorum 3 }]
+    about: followers
+    says: needs all 3 votes
+    expect: followers
+    mend: [{ on: followers, run: valkey-cli -e -p 26379 SENTINEL SET lab quorum 2 }]
   save-fails:
     title: The primary cannot save its snapshot
     stage:
