@@ -1,3 +1,4 @@
+import pLimit from 'p-limit';
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../engine.ts';
 import type { Ability, Lack } from '../specs.ts';
@@ -43,6 +44,9 @@ export interface DockerEngineOptions {
   readonly buildArguments?: () => Promise<Readonly<Record<string, string>>>;
 }
 
+/** If dozens of containers leave a network at once, Docker 20.10 can miscount them, and then keeps the network until it is restarted. */
+const removalsAtOnce = 4;
+
 /** An engine with Docker's API. Podman's service has the same API (v1.41). Does not connect before the first call. */
 export function createDockerEngine(options: DockerEngineOptions): Engine {
   const { kind, buildArguments = () => Promise.resolve({}) } = options;
@@ -52,6 +56,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
   const agents = new NodeAgents(sessions);
   const events = new DockerEvents(api);
   const stats = new Stats(api);
+  const removing = pLimit(removalsAtOnce);
   let traits = traitsOf(options, options.lacks);
   const links = new SidecarLinks(api, kind, () => traits);
   const refuse = (...wanted: readonly Ability[]) => refuseLacking({ traits }, wanted);
@@ -103,7 +108,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
       unpause: (id) => unpause(api, id),
       remove: async (id, removal) => {
         await links.releaseNode(id, removal?.keepVolumes === true);
-        await removeNode(api, id, removal);
+        await removing(() => removeNode(api, id, removal));
       },
       connect: (id, network, address) => connect(api, id, network, address),
       disconnect: (id, network) => disconnect(api, id, network),

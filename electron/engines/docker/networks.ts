@@ -102,7 +102,6 @@ async function remove(api: DockerApi, name: string): Promise<void> {
     if (error instanceof LabError && /active endpoints|being used|in use/i.test(error.detail ?? '')) {
       throw new LabError('engine/conflict', `Nodes are still attached to the network ${name}.`, {
         cause: error,
-        // Seen with Docker 20.10 after fifty containers had started at once.
         fix: 'Remove the containers that use it. If there are none, Docker has miscounted them: restart Docker, then repeat this.',
         ...(error.detail === undefined ? {} : { detail: error.detail }),
       });
