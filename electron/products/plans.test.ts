@@ -96,7 +96,7 @@ describe('the plan of a deploy', () => {
     expect(order.slice(2)).toEqual([
       'nodes',
       'ready as nodes start',
-      'bootstrap',
+      'bootstrap beside',
       'add:node-2',
       'add:node-3 beside',
       'join:node-2',

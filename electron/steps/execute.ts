@@ -38,19 +38,23 @@ export async function execute(
     const [after] = open;
     if (next.step.kind === 'nodes' && after?.step.kind === 'commands' && after.step.asNodesStart === true) {
       open.shift();
-      await runAsNodesStart(next, after, execution, options.onStep);
+      await runAsNodesStart(next, [after, ...takeBeside(open)], execution, options.onStep);
       continue;
     }
-    const others = open.findIndex(({ step }) => !(step.kind === 'commands' && step.beside === true));
-    const together = [next, ...open.splice(0, others === -1 ? open.length : others)];
-    await allEnded(together.map((step) => runOne(step, execution, options.onStep)));
+    await allEnded([next, ...takeBeside(open)].map((step) => runOne(step, execution, options.onStep)));
   }
 }
 
-/** Runs both steps in parallel: the second starts as soon as the first node runs. Returns or throws when both have ended. */
+/** Removes and returns the steps at the front that run beside the one before. */
+function takeBeside(open: StepRecord[]): readonly StepRecord[] {
+  const others = open.findIndex(({ step }) => !(step.kind === 'commands' && step.beside === true));
+  return open.splice(0, others === -1 ? open.length : others);
+}
+
+/** Runs these steps in parallel: the commands start as soon as the first node runs. Returns or throws when all have ended. */
 async function runAsNodesStart(
   nodes: StepRecord,
-  commands: StepRecord,
+  commands: readonly StepRecord[],
   execution: Execution,
   onStep: ((step: StepRecord) => void) | undefined,
 ): Promise<void> {
@@ -59,7 +63,7 @@ async function runAsNodesStart(
   const starts = [...execution.starting.values()];
   const starting = runOne(nodes, execution, onStep).finally(() => starts.forEach((start) => start.resolve(false)));
   const running = Promise.any(starts.map(({ promise }) => promise.then(throwUnlessStarted))).then(
-    () => runOne(commands, execution, onStep),
+    () => allEnded(commands.map((step) => runOne(step, execution, onStep))),
     () => undefined,
   );
   try {

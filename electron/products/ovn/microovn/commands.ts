@@ -39,7 +39,7 @@ export function revokeToken(peer: string, node: string): NodeCommand {
   return on(peer, 'ovsdb-client', 'transact', `unix:${common}/run/cluster/db.sock`, JSON.stringify(transaction));
 }
 
-/** The integration bridge, which ovn-controller may not have created yet. */
+/** The integration bridge, which nodes with older images may not have yet. */
 const bridge = (datapath: DatapathType) =>
   words(`--may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`);
 

@@ -64,16 +64,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
   const health = healthStep(places, demo);
   return [
     ...ground,
-    ...(members.has(first.node)
-      ? []
-      : [
-          commandsStep(
-            'bootstrap',
-            `Bootstrap on ${first.node}`,
-            [[on(first.node, 'microovn', 'cluster', 'bootstrap')]],
-            { timeout: 120_000, explain },
-          ),
-        ]),
+    ...(members.has(first.node) ? [] : [bootstrapStep(first.node)]),
     ...(members.size === 0 ? [] : joining.flatMap(({ node }) => resetSteps(lab.view, node))),
     ...joining.map(({ node }) => tokenStep(first.node, node, members.size > 0)).map(besideOthers),
     ...joining.map(({ node }) => joinStep(node)).map(besideOthers),
@@ -92,21 +83,28 @@ function resetSteps(view: LabView | null, node: string): readonly Step[] {
   const kicks = view === null ? [] : kick(view, node, false);
   if (kicks.length === 0) return [];
   const reset = on(node, 'sh', '-c', `[ ! -e ${common}/state/cluster.crt ] || microovn cluster remove ${node} --force`);
-  const ready = on(node, 'microovn', 'waitready', '--timeout', '60');
   const title = `Reset ${node}, which was removed from the cluster`;
-  return [commandsStep(`reset:${node}`, title, [[...kicks, reset, ready]], { timeout: 120_000, explain })];
+  return [commandsStep(`reset:${node}`, title, [[...kicks, reset, waitReady(node)]], { timeout: 120_000, explain })];
 }
 
 /** Waits for the daemons, which run before there is a cluster. */
 export function readyStep(places: readonly Pick<OvnPlace, 'node'>[]): Step {
   const names = places.length === 1 ? `:${places[0]?.node}` : '';
-  const chains = places.map(({ node }) => [on(node, 'microovn', 'waitready', '--timeout', '60')]);
+  const chains = places.map(({ node }) => [waitReady(node)]);
   return commandsStep(`ready${names}`, 'Wait for the daemons', chains, {
     timeout: 65_000,
     asNodesStart: true,
     explain,
   });
 }
+
+/** It does not wait for the other nodes. */
+function bootstrapStep(node: string): Step {
+  const chain = [waitReady(node), on(node, 'microovn', 'cluster', 'bootstrap')];
+  return commandsStep('bootstrap', `Bootstrap on ${node}`, [chain], { timeout: 180_000, beside: true, explain });
+}
+
+const waitReady = (node: string): NodeCommand => on(node, 'microovn', 'waitready', '--timeout', '60');
 
 /** Lets several steps of a kind run at the same time. */
 const besideOthers = (step: CommandsStep, index: number): Step => (index === 0 ? step : { ...step, beside: true });

@@ -157,7 +157,7 @@ export class OvnServices {
 
   /**
    * @param centrals see {@link setRemote}
-   * @param withBridge also creates br-int as ovn-controller would, which then connects to it too early, and again only after a second
+   * @param withBridge also creates br-int. If ovn-controller has to create it, its first connection fails and costs a second
    */
   async #settings(centrals: readonly string[], withBridge: boolean): Promise<void> {
     const datapath = process.env['QUORATE_DATAPATH'] ?? 'netdev';

@@ -43,8 +43,8 @@ const attribute = { O: '2.5.4.10', OU: '2.5.4.11', CN: '2.5.4.3' } as const;
 export function issueCertificate(request: CertificateRequest): KeyPair {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-384' });
   const subject = encodeName(request.subject);
-  const signer = request.issuer === undefined ? privateKey : createPrivateKey(request.issuer.key);
-  const issuerName = request.issuer === undefined ? subject : subjectOf(request.issuer.certificate);
+  const { signer, issuerName } =
+    request.issuer === undefined ? { signer: privateKey, issuerName: subject } : loadIssuer(request.issuer);
   const from = request.from ?? new Date();
   const algorithm = signatureAlgorithm(signer);
   const body = sequence(
@@ -59,6 +59,20 @@ export function issueCertificate(request: CertificateRequest): KeyPair {
   );
   const whole = sequence(body, algorithm.identifier, bitString(sign(algorithm.digest, body, signer)));
   return { certificate: pem(whole), key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString() };
+}
+
+interface Issuer {
+  readonly signer: KeyObject;
+  readonly issuerName: Uint8Array;
+}
+
+/** Loading an issuer takes as long as making a key, and one signs several in a row. */
+const issuers = new WeakMap<KeyPair, Issuer>();
+
+function loadIssuer(pair: KeyPair): Issuer {
+  const issuer = issuers.get(pair) ?? { signer: createPrivateKey(pair.key), issuerName: subjectOf(pair.certificate) };
+  issuers.set(pair, issuer);
+  return issuer;
 }
 
 function encodeName(name: Name): Uint8Array {
