@@ -34,7 +34,8 @@ export const testSuites = () => [
   { ...ownCheck('scripts'), packages: scriptCheckers },
   check('screen types', 'svelte-check --tsconfig renderer/tsconfig.json --fail-on-warnings --output human'),
   { name: 'screens', retry: true, packages: browser, run: playwright(['screens']) },
-  ...suitesOf(everyCommit, 'engine', 'end to end'),
+  // These labs are small: with two files at a time, a quarter of two processors stays idle.
+  ...suitesOf(everyCommit, 'engine', 'end to end', { VITEST_MAX_WORKERS: '3' }),
 ];
 
 /** The suites of `npm run test:all`. @returns {Suite[]} */
@@ -46,9 +47,10 @@ export const partSuites = () => [
 /**
  * A suite for each test runner that has files in this part.
  * @param {import('./test-parts.mjs').Part} part
+ * @param {Record<string, string>} [environment] for Vitest
  * @returns {Suite[]}
  */
-function suitesOf(part, backendName, browserName) {
+function suitesOf(part, backendName, browserName, environment) {
   const files = filesOf(part, root);
   const specs = files.filter((file) => file.endsWith('.spec.ts'));
   const tests = files.filter((file) => !specs.includes(file));
@@ -57,7 +59,7 @@ function suitesOf(part, backendName, browserName) {
     ...common,
     name: backendName,
     packages: wordsOf(part.packages),
-    run: vitest(['engine', 'endurance'], tests),
+    run: vitest(['engine', 'endurance'], tests, environment),
   };
   const pages = {
     ...common,
@@ -82,9 +84,10 @@ function ownCheck(name) {
 }
 
 /** @param {string[]} files all of these projects if there are none @returns {Suite['run']} */
-function vitest(projects, files = []) {
+function vitest(projects, files = [], environment = {}) {
   const line = [...split('vitest run --config test/vitest.config.ts'), ...projects.map((name) => `--project=${name}`)];
-  return (label, again) => reported(label, [...line, ...(again === undefined ? files : [relative(root, again)])]);
+  return (label, again) =>
+    reported(label, [...line, ...(again === undefined ? files : [relative(root, again)])], environment);
 }
 
 /** @param {string[]} files all of these projects if there are none @returns {Suite['run']} */
@@ -101,9 +104,9 @@ function playwright(projects, files = []) {
 }
 
 /** @returns {Run} */
-function reported(label, command) {
+function reported(label, command, environment = {}) {
   const report = join(output, `${label}.json`);
-  return { command, environment: { TEST_REPORT: report }, report };
+  return { command, environment: { ...environment, TEST_REPORT: report }, report };
 }
 
 function split(line) {
