@@ -36,9 +36,9 @@ test('waits for the socket of a daemon that starts, but not of one that ends', a
   const files: Readonly<Record<string, string>> = process('ovn-northd', 'S');
   const stream = (path: string) => Readable.from([Buffer.from(files[path.replace(/^file:/, '')] ?? '')]);
   let listens = true;
-  let hangUp = (_reason: string) => {};
+  let hangUp: (reason: string) => void = () => {};
   const open = (): NodeSocket => {
-    let respond = (_text: string) => {};
+    let respond: (text: string) => void = () => {};
     return {
       onAbsent: queueMicrotask,
       onText: (listener) => (respond = listener),
