@@ -98,7 +98,7 @@ export function readyStep(places: readonly Pick<OvnPlace, 'node'>[]): Step {
   });
 }
 
-/** It does not wait for the other nodes. */
+/** Runs while the other nodes still start, so it has to wait for its own daemon. */
 function bootstrapStep(node: string): Step {
   const chain = [waitReady(node), on(node, 'microovn', 'cluster', 'bootstrap')];
   return commandsStep('bootstrap', `Bootstrap on ${node}`, [chain], { timeout: 180_000, beside: true, explain });

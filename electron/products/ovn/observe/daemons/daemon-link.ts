@@ -106,7 +106,7 @@ export class DaemonLink {
     const socket = this.sockets.open(`${run}/${program}.${pid}.ctl`);
     const session = new JsonRpcSession(program, socket, nodeTimers);
     this.#session = session;
-    // A process that ends closes its socket first. Waiting for that socket would keep its last status on show.
+    // A process that ends closes its socket first. During a wait for that socket, its old status would still be shown.
     if (pid === this.#knownPid) socket.onAbsent(() => session.close());
     session.onClose(() => {
       if (this.#session === session) this.onEnd();
