@@ -26,6 +26,11 @@ describe('the state of a lab', () => {
     expect(labState(running, { ...all, unfinished: new Set() }, null, true)).toBe('complete');
   });
 
+  it('is incomplete if a node is not set up, even if nothing says who is a member', () => {
+    expect(labState(running, members(), null, true)).toBe('unknown');
+    expect(labState(running, { ...members(), unfinished: new Set(['node-1']) }, null, true)).toBe('incomplete');
+  });
+
   it('is complete although a load balancer is not a member', () => {
     const balancer = node('balancer', 'running', { [label.role]: 'balancer' });
     expect(labState([...running, balancer], members('node-1', 'node-2'), null, true)).toBe('complete');

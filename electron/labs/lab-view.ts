@@ -133,7 +133,7 @@ export function labState(
   if (nodes.length === 0 || nodes.some((node) => node.state === 'created')) return 'incomplete';
   if (!forms) return 'complete';
   const members = observations === null ? null : memberNodes(observations);
-  if (members === null) return 'unknown';
+  if (members === null) return (observations?.unfinished?.size ?? 0) > 0 ? 'incomplete' : 'unknown';
   const counts = nodes.filter(({ state, labels }) => state !== 'gone' && auxiliaryRole(labels) === null);
   const isFormed = (node: string) => members.has(node) && observations?.unfinished?.has(node) !== true;
   return counts.every(({ node }) => isFormed(node)) ? 'complete' : 'incomplete';

@@ -71,6 +71,14 @@ export class OvnDatabases implements Part {
     return this.#all.flatMap(({ sources }): readonly Server[] => sources).filter((server) => server.node === node);
   }
 
+  /** Whether the Raft servers of this node were never started, and no other node has one that responds. */
+  isUnformed(node: string): boolean {
+    return this.#rafts.some(
+      ({ sources }) =>
+        sources.every(({ absent }) => absent) && sources.some((one) => one.node === node && one.files.isUnstarted),
+    );
+  }
+
   /** See `NodeSources.asking`. */
   asking(node: string): boolean {
     return this.#all.some((one) => one.asking(node));

@@ -16,7 +16,7 @@ import type { TablesWatch } from './network/tables-watch.ts';
 import { northboundTables, southboundTables } from './network/tables.ts';
 import { NorthdWatch, serversAt } from './northd/watch.ts';
 import type { Member, Membership, OvnSources } from './sources.ts';
-import { withUnfinished } from './unfinished.ts';
+import { unformedWarning, withUnfinished } from './unfinished.ts';
 import { SchemaCheck } from './schemas.ts';
 import { withUpgradeFirst } from './versions.ts';
 import { FaultDelays, type IsDue } from './daemons/delays.ts';
@@ -144,6 +144,9 @@ class OvnWatch implements Watch {
       ...probed.flatMap((one) => one.warnings.map(({ quote }) => quote?.node)),
     ];
     const northds = new Map(names.map((node) => [node, this.#northd.versionOn(node)]));
+    const unformed = nodes.running.filter(
+      (node) => this.sources.isClient?.(node) !== true && this.#databases.isUnformed(node),
+    );
     const servicesOf = (node: string) =>
       members === null ? this.#responding(node, databases, chassis) : listed(members, node);
     return {
@@ -166,7 +169,9 @@ class OvnWatch implements Watch {
         ]),
       ),
       answers: new Map(names.map((node) => [node, this.#answers(node)])),
+      unfinished: new Set(unformed),
       warnings: [
+        ...unformed.map((node) => unformedWarning(this.lab.request.name, node)),
         ...this.#databases.warnings(lasts, find),
         ...probed.flatMap((one) => one.warnings),
         ...databases

@@ -60,3 +60,12 @@ const warning = (lab: string, node: string): Warning => ({
   ...advise(lab, '', { do: 'finish' }),
   node,
 });
+
+/** About a node whose deploy ended before there was a cluster. */
+export const unformedWarning = (lab: string, node: string): Warning => ({
+  code: 'node/not-a-member',
+  unfinished: true,
+  message: `The database servers of ${node} were never started.`,
+  ...advise(lab, '', { do: 'finish' }),
+  node,
+});

@@ -12,6 +12,7 @@ const pace = 2000;
 /** The files of a database server. They show whether a server that does not respond has a database, and why it cannot use it. */
 export class ServerFiles {
   #hasDatabase: boolean | null = null;
+  #isUnstarted = false;
   #error: LoggedError | null = null;
   #readAt: Millis | null = null;
   #reading = false;
@@ -27,6 +28,11 @@ export class ServerFiles {
   /** There is a database file, and a server has used it; null while unknown. */
   get hasDatabase(): boolean | null {
     return this.#hasDatabase;
+  }
+
+  /** Its server was never started on this node; false while unknown. */
+  get isUnstarted(): boolean {
+    return this.#isUnstarted;
   }
 
   /** The last error in the log; null if there is none. */
@@ -58,9 +64,10 @@ export class ServerFiles {
     ]);
     this.#reading = false;
     this.#readAt = this.now();
-    const before = JSON.stringify([this.#hasDatabase, this.#error]);
+    const before = JSON.stringify([this.#hasDatabase, this.#isUnstarted, this.#error]);
     this.#hasDatabase = file === undefined ? null : contents !== null && mark === null;
+    this.#isUnstarted = mark !== null;
     this.#error = lines == null ? null : readLoggedError(lines);
-    if (before !== JSON.stringify([this.#hasDatabase, this.#error])) this.onChange();
+    if (before !== JSON.stringify([this.#hasDatabase, this.#isUnstarted, this.#error])) this.onChange();
   }
 }
