@@ -106,6 +106,13 @@ describe('the plan of a deploy', () => {
       'packet',
     ]);
   });
+
+  it('for microovn lets the first three nodes become members before the others join', () => {
+    const lab = labOf('microovn', emptyLab);
+    const steps = recipes.get('microovn')?.deploy({ ...lab, request: { ...lab.request, nodes: 5 } }) ?? [];
+    const joins = steps.filter(({ id }) => id.startsWith('join:'));
+    expect(joins.map((step) => 'beside' in step)).toEqual([false, true, false, true]);
+  });
 });
 
 describe('removing a member', () => {

@@ -43,7 +43,7 @@ export function readSettings({ settings }: LabRequest): { form: boolean; electio
 }
 
 /**
- * The steps of MicroOVN's multi-node tutorial: bootstrap on node-1, a token for each other node, and a join on each. All nodes join at the same time.
+ * The steps of MicroOVN's multi-node tutorial: bootstrap on node-1, a token for each other node, and a join on each.
  * In an incomplete lab, existing members are not changed.
  */
 export function deploySteps(lab: OvnLab): readonly Step[] {
@@ -61,13 +61,16 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
   const first = places.find(({ node }) => members.has(node)) ?? places[0];
   if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const joining = places.filter(({ node }) => node !== first.node && !members.has(node));
+  // The first three members get `central` and the votes, so the others wait for them.
+  const free = Math.max(0, 3 - Math.max(1, members.size));
+  const waves = [joining.slice(0, free), joining.slice(free)];
   const health = healthStep(places, demo);
   return [
     ...ground,
     ...(members.has(first.node) ? [] : [bootstrapStep(first.node)]),
     ...(members.size === 0 ? [] : joining.flatMap(({ node }) => resetSteps(lab.view, node))),
     ...joining.map(({ node }) => tokenStep(first.node, node, members.size > 0)).map(besideOthers),
-    ...joining.map(({ node }) => joinStep(node)).map(besideOthers),
+    ...waves.flatMap((wave) => wave.map(({ node }) => joinStep(node)).map(besideOthers)),
     workloadStep(request, first.node, places),
     health,
     ...packetSteps(lab, places, demo, health),
