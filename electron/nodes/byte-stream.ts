@@ -5,6 +5,7 @@ import type { Millis } from '../../shared/model/lab.ts';
 /** Receives what arrives from a socket. `close` is called last. */
 export interface SocketListener {
   data(bytes: Uint8Array, at: Millis | null): void;
+  listening?(): void;
   absent(): void;
   close(reason: string): void;
 }

@@ -1,8 +1,10 @@
+import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { createServer as createHttpServer, get } from 'node:http';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { localNode, type LocalNode } from '../../test/fakes/engines/local-node.ts';
 import { NodeSockets, type NodeSocket } from './node-sockets.ts';
 
@@ -62,6 +64,24 @@ test('reports that nobody listens, and sends earlier data as soon as somebody do
   await vi.waitFor(() => expect(late.absent).toBe(true), 3000);
   await listen('late', (peer) => peer.pipe(peer));
   await vi.waitFor(() => expect(late.text).toBe('early'), 3000);
+});
+
+test('reports that a server listens, also after it has hung for so long that its queue is full', async () => {
+  const server = spawn(process.execPath, [
+    '-e',
+    'net.createServer().listen({ path: process.argv[1], backlog: 1 }, () => process.kill(process.pid, "SIGSTOP"))',
+    path('hung'),
+  ]);
+  onTestFinished(() => void server.kill('SIGKILL'));
+  await vi.waitFor(() => expect(readFileSync(`/proc/${server.pid}/stat`, 'utf8')).toContain(') T '), 10_000);
+  const reports = Array.from({ length: 5 }, () => {
+    const socket = sockets.open(path('hung'));
+    return new Promise((resolve) => {
+      socket.onListening(() => resolve('listens'));
+      socket.onAbsent(() => resolve('absent'));
+    });
+  });
+  expect(new Set(await Promise.all(reports))).toEqual(new Set(['listens']));
 });
 
 test('reads open sockets before it opens the next one, so many new connections do not delay answers', async () => {

@@ -9,6 +9,8 @@ import { byteStream, type SocketInput, type SocketListener } from './byte-stream
 
 /** A unix socket in a node. */
 export interface NodeSocket extends TextStream {
+  /** A process listens on the path. From now on, a missing answer is not due to the engine or the relay. */
+  onListening(listener: () => void): void;
   /** Nobody listens on the path yet. It is tried again until somebody does. */
   onAbsent(listener: () => void): void;
   /** @param listener `at`: when the text arrived in the node, for `peer:`; otherwise null */
@@ -57,10 +59,12 @@ export class NodeSockets {
     const decoder = new TextDecoder();
     let ended: string | null = null;
     let onText: (text: string, at?: Millis | null) => void = () => {};
+    let onListening = () => {};
     let onAbsent = () => {};
     const listeners: ((reason: string) => void)[] = [];
     const input = this.#connect(path, {
       data: (bytes, at) => onText(decoder.decode(bytes, { stream: true }), at),
+      listening: () => onListening(),
       absent: () => onAbsent(),
       close: (reason) => {
         ended = reason;
@@ -70,6 +74,7 @@ export class NodeSockets {
     return {
       write: (text) => input.write(encoder.encode(text)),
       onText: (listener) => (onText = listener),
+      onListening: (listener) => (onListening = listener),
       onAbsent: (listener) => (onAbsent = listener),
       onClose: (listener) => {
         if (ended === null) listeners.push(listener);
@@ -220,6 +225,7 @@ export class NodeSockets {
     if (open === undefined) return;
     if (type === 'D') open.data(bytes, null);
     else if (type === 'T') this.#receiveTimed(open, bytes);
+    else if (type === 'L') open.listening?.();
     else if (type === 'A') open.absent();
     else open.close(new TextDecoder().decode(bytes));
   }

@@ -30,6 +30,7 @@
 # Frames to Quorate:
 #   D  data
 #   T  data of "peer:" and "addresses:", after a line with the time of arrival, in milliseconds of the node's uptime
+#   L  a process listens on the unix socket. It may hang
 #   A  nobody listens yet (reason)     E  ended (reason)
 #   H  the first frame
 #
@@ -47,6 +48,7 @@ sub IPPROTO_TCP () { 6 }
 sub TCP_NODELAY () { 1 }
 sub TCP_QUICKACK () { 12 }
 sub SO_LINGER () { 13 }
+sub EAGAIN () { 11 }
 sub ECONNREFUSED () { 111 }
 sub EINPROGRESS () { 115 }
 sub pack_sockaddr_un { pack 'S Z108', AF_UNIX, @_ }
@@ -59,7 +61,7 @@ my $answer_until = time + (shift || 15);
 my $is_answered;
 
 # All by id.
-my %waiting;    # unix sockets on which nobody listens: { path, unsent, tries }
+my %waiting;    # unix sockets on which nobody listens: { path, unsent, tries, reported }
 my %connecting; # TCP connections: { socket, unsent, until, is_knock }
 my %open;       # handles that are read
 my %is_timed;   # whether data is sent with its time
@@ -280,9 +282,14 @@ sub connect_to_unix_socket {
   set_blocking($socket, 0);
   if (connect $socket, pack_sockaddr_un($path)) {
     set_blocking($socket, 1);
-    opened($id, $socket);
+    answer('L', $id, '');
+    return opened($id, $socket);
   }
-  elsif (!$waiting{$id}{tries}++) { answer('A', $id, "$!") }
+  # EAGAIN: the queue of a server that accepts no connections is full (connect(2)).
+  my $type = $! == EAGAIN ? 'L' : 'A';
+  my $entry = $waiting{$id};
+  answer($type, $id, "$!") unless $entry->{tries}++ && $entry->{reported} eq $type;
+  $entry->{reported} = $type;
 }
 
 sub send_list_of_sockets {

@@ -39,6 +39,7 @@ export class FakeRaft {
           }, this.latency);
         },
         onText: (listener) => (onText = listener),
+        onListening: () => {},
         onAbsent: () => {},
         onClose: (listener) => {
           if (path.startsWith('tail:')) listener('No such file or directory');

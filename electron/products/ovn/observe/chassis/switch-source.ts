@@ -51,7 +51,7 @@ export class SwitchSource {
   }
 
   get settled(): boolean {
-    return this.#loaded || this.#connection.absent || (this.#connection.lastAnswerAt !== null && !this.answers);
+    return this.#loaded || this.#connection.absent || this.#connection.silent;
   }
 
   get lastAnswerAt(): Millis | null {

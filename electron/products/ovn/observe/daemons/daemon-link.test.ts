@@ -40,6 +40,7 @@ test('waits for the socket of a daemon that starts, but not of one that ends', a
   const open = (): NodeSocket => {
     let respond: (text: string) => void = () => {};
     return {
+      onListening: () => {},
       onAbsent: queueMicrotask,
       onText: (listener) => (respond = listener),
       onClose: (listener) => (hangUp = listener),

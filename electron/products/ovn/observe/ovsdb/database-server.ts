@@ -100,6 +100,11 @@ export class DatabaseServer {
     return this.#connection.asking || (this.#connection.answers && !this.#hasBegun);
   }
 
+  /** It has stopped responding, or has not begun to in time. */
+  get silent(): boolean {
+    return this.#connection.silent;
+  }
+
   /** The node reports that no process listens on the socket. */
   get absent(): boolean {
     return this.#connection.absent && !this.#closed;

@@ -6,6 +6,7 @@ import { OvsdbConnection, type Probe } from './ovsdb-connection.ts';
 /** One opened socket, and what a test can let happen on it. */
 interface Opened {
   text: (text: string) => void;
+  listening: () => void;
   absent: () => void;
   close: (reason: string) => void;
 }
@@ -19,11 +20,12 @@ let changes: boolean[];
 
 function connect(use: Probe | null = null, timeoutFactor = 1): OvsdbConnection {
   const open = (): NodeSocket => {
-    const one: Opened = { text: () => {}, absent: () => {}, close: () => {} };
+    const one: Opened = { text: () => {}, listening: () => {}, absent: () => {}, close: () => {} };
     opened.push(one);
     return {
       write: () => void echoes.push(Date.now()),
       onText: (listener) => (one.text = listener),
+      onListening: (listener) => (one.listening = listener),
       onAbsent: (listener) => (one.absent = listener),
       onClose: (listener) => (one.close = listener),
       close: () => {},
@@ -126,4 +128,16 @@ test('an answer that arrived while this process was busy still counts', async ()
   answer();
   await vi.advanceTimersByTimeAsync(500);
   expect(changes).toEqual([true]);
+});
+
+test('a server that already hangs is silent 3 s after it was reached, however long that took', async () => {
+  connect(probe);
+  await vi.advanceTimersByTimeAsync(5000);
+  opened[0]?.listening();
+  await vi.advanceTimersByTimeAsync(2900);
+  expect([connection.asking, connection.silent, changes]).toEqual([true, false, []]);
+  await vi.advanceTimersByTimeAsync(200);
+  expect([connection.asking, connection.silent, changes]).toEqual([false, true, [false]]);
+  answer();
+  expect([connection.answers, connection.silent]).toEqual([true, false]);
 });

@@ -24,12 +24,15 @@ export interface ConnectionOptions {
   readonly onSession: (session: JsonRpcSession) => void;
   /** Data arrived. */
   readonly onData?: () => void;
-  /** `answers` or `absent` changed. */
+  /** `answers`, `asking` or `absent` changed. */
   readonly onChange: () => void;
 }
 
 /** Milliseconds between two attempts to connect. */
 const backoff = { first: 250, most: 4000 };
+
+/** Milliseconds after which a process that listens, and has never sent anything, counts as one that hangs. */
+const firstData = 3000;
 
 /**
  * A connection to an OVSDB or unixctl socket of a node, opened again whenever it breaks. It needs neither a published port nor a route, so it also
@@ -40,6 +43,7 @@ export class OvsdbConnection {
   #answers = false;
   #absent = false;
   #failed = false;
+  #isOverdue = false;
   #lastAnswerAt: Millis | null = null;
   #echoSentAt: Millis | null = null;
   #pause = backoff.first;
@@ -62,7 +66,12 @@ export class OvsdbConnection {
 
   /** Nothing has been received yet, and nothing has failed. */
   get asking(): boolean {
-    return !this.#closed && this.#lastAnswerAt === null && !this.#absent && !this.#failed;
+    return !this.#closed && this.#lastAnswerAt === null && !this.#absent && !this.#failed && !this.#isOverdue;
+  }
+
+  /** The process has stopped responding, or has not begun to in time. */
+  get silent(): boolean {
+    return !this.#answers && (this.#isOverdue || this.#lastAnswerAt !== null);
   }
 
   /** When data was last received; kept after the connection broke. */
@@ -87,6 +96,7 @@ export class OvsdbConnection {
   #open(): void {
     const { sockets, socket, name } = this.options;
     const stream = sockets.open(socket);
+    stream.onListening(() => this.#expectData());
     stream.onAbsent(() => {
       this.#absent = true;
       this.options.onChange();
@@ -99,6 +109,17 @@ export class OvsdbConnection {
     this.#session = session;
     session.onClose(() => this.#ended());
     this.options.onSession(session);
+  }
+
+  #expectData(): void {
+    const { probe, sockets, onChange } = this.options;
+    if (probe === null || !this.asking) return;
+    const giveUp = () => {
+      this.#isOverdue = true;
+      onChange();
+    };
+    // Data that waits in the input of this process is read before the second timer, and ends it.
+    this.#after(firstData * sockets.timeoutFactor, () => this.#after(0, giveUp));
   }
 
   #onText(text: string, listener: (text: string) => void): void {

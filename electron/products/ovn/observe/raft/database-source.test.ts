@@ -36,6 +36,7 @@ class Server {
         });
       },
       onText: (listener) => (text = listener),
+      onListening: () => {},
       onAbsent: () => {},
       onClose: (listener) => this.#closes.push(listener),
       close: () => {},

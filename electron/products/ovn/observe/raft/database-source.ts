@@ -120,7 +120,7 @@ export class DatabaseSource {
 
   /** Everything that can be known now has been read. */
   get settled(): boolean {
-    if (!this.answers) return this.absent || this.lastAnswerAt !== null;
+    if (!this.answers) return this.absent || this.lastAnswerAt !== null || this.#server.silent;
     return this.#row?.model !== 'clustered' || this.#statusAt !== null || this.#left;
   }
 

@@ -27,6 +27,7 @@ function server(status = 'state: active\n') {
         queueMicrotask(() => text(JSON.stringify({ id, result, error: null })));
       },
       onText: (listener) => (text = listener),
+      onListening: () => {},
       onAbsent: () => {},
       onClose: () => {},
       close: () => {},
@@ -44,6 +45,7 @@ function connections(onAsked: () => void): NodeSocket {
       onAsked();
       listener('end of file');
     },
+    onListening: () => {},
     onAbsent: () => {},
     close: () => {},
   };
@@ -101,6 +103,7 @@ test.each([
   const open = (path: string): NodeSocket => ({
     write: () => {},
     onText: (listener) => void (path === 'file:/nb.db' && isThere && listener('OVSDB JSON 1')),
+    onListening: () => {},
     onAbsent: (listener) => void (path === database.socket && setImmediate(listener)),
     onClose: (listener) => void (path === 'file:/nb.db' && listener('No such file or directory')),
     close: () => {},

@@ -102,11 +102,7 @@ export class SyncSource {
 
   /** Everything that can be known now has been read. */
   get settled(): boolean {
-    return (
-      this.answers ||
-      (this.absent && this.#isExplained) ||
-      (!this.absent && this.lastAnswerAt !== null && !this.#server.responds)
-    );
+    return this.answers || (this.absent && this.#isExplained) || (!this.absent && this.#server.silent);
   }
 
   /** For monitors of the contents; null while the server does not respond. */

@@ -21,6 +21,7 @@ it('a balancer is late for a while before it counts as not responding', async ()
       },
       onText: (listener) => (emit = listener),
       onClose: (listener) => (ended = listener),
+      onListening: () => {},
       onAbsent: () => {},
       close: () => {},
     };

@@ -35,6 +35,7 @@ class FakeNode {
       },
       onText: (listener) => (send = listener),
       onClose: (listener) => (ended = listener),
+      onListening: () => {},
       onAbsent: () => {},
       close: () => {},
     };
