@@ -118,8 +118,8 @@ export function createHandlers(parts: HandlerParts): Handlers {
         const text = readText(Buffer.from(content, 'base64'), fileName);
         return checkFile(text, fileName, path === undefined ? recipes : beside(recipes, dirname(path)));
       },
-      'lab.inspect': ({ lab, usage = true, warnings = true }) =>
-        labs.inspect(lab, { timeout: inspectTimeout, warnings, usage }),
+      'lab.inspect': ({ lab, usage = true, warnings = true, afresh = false }) =>
+        labs.inspect(lab, { timeout: inspectTimeout, warnings, usage, afresh }),
       'lab.past': async ({ lab, at }) => labs.past(lab, at),
       'lab.script': async (target) => ({ script: await runs.script(target) }),
       'lab.documents': ({ lab }) => labDocuments(parts, lab),

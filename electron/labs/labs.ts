@@ -125,14 +125,18 @@ export class Labs {
   /**
    * One view, after every source answered or `timeout` milliseconds passed, with many or slow nodes more.
    * @param options `warnings`: also wait for warnings that need some time or a measurement. Plans are made
-   * without them.
+   * without them. `afresh`: with observers of its own, so that it shows what a new process would see.
    * @throws LabError 'input/unknown' | 'engine/unreachable'
    */
-  async inspect(lab: string, options: SettleOptions): Promise<LabView> {
+  async inspect(lab: string, options: SettleOptions & { readonly afresh?: boolean }): Promise<LabView> {
     const found = await this.#refreshed(lab);
     const nodes = withTimeoutFactor(found.nodes, linksOf(found));
     const timeoutFactor = Math.max(1, nodes.length / 10, ...nodes.map((node) => node.timeoutFactor ?? 1));
-    return settledView(lab, this.#watch(lab), { ...options, timeout: options.timeout * timeoutFactor });
+    const look = (watch: LabWatch) => settledView(lab, watch, { ...options, timeout: options.timeout * timeoutFactor });
+    if (options.afresh !== true) return look(this.#watch(lab));
+    const own = this.#newWatch(lab, new Endings(), new Recorder(this.#now));
+    own.setFound(found);
+    return look(own).finally(() => own.close());
   }
 
   /** The warnings of its observers, also those that a view leaves out during a run. @throws LabError of {@link inspect} */
@@ -206,20 +210,24 @@ export class Labs {
   #watch(lab: string): LabWatch {
     const known = this.#watches.get(lab);
     if (known !== undefined) return known;
-    const watch = new LabWatch({
-      lab,
-      engine: this.#engine,
-      recipes: this.#recipes,
-      endings: this.#endings,
-      recorder: this.#recorder,
-      now: this.#now,
-      records: this.#records,
-      onSummary: () => this.#listChanged(),
-    });
+    const watch = this.#newWatch(lab, this.#endings, this.#recorder);
     this.#watches.set(lab, watch);
     const found = this.#inventory.labs.get(lab);
     if (found !== undefined) watch.setFound(found);
     return watch;
+  }
+
+  #newWatch(lab: string, endings: Endings, recorder: Recorder): LabWatch {
+    return new LabWatch({
+      lab,
+      engine: this.#engine,
+      recipes: this.#recipes,
+      endings,
+      recorder,
+      now: this.#now,
+      records: this.#records,
+      onSummary: () => this.#listChanged(),
+    });
   }
 
   #add(lab: string, watcher: Watcher): () => void {

@@ -122,7 +122,13 @@ export const callSchemas = {
   }),
   /** The lab once all checks have ended. With `usage: false`, the engine is not asked for the usage of the nodes. With
    * `warnings: false`, warnings that need some time are not waited for. */
-  'lab.inspect': v.strictObject({ lab: v.string(), usage: v.optional(v.boolean()), warnings: v.optional(v.boolean()) }),
+  'lab.inspect': v.strictObject({
+    lab: v.string(),
+    usage: v.optional(v.boolean()),
+    warnings: v.optional(v.boolean()),
+    /** Leaves out what was observed before, as a new process would. */
+    afresh: v.optional(v.boolean()),
+  }),
   /** The lab as it was at a moment, in milliseconds of the backend's clock. */
   'lab.past': v.strictObject({ lab: v.string(), at: v.pipe(v.number(), v.finite()) }),
   /** The commands that deploy a lab, or a recipe's default lab, as a POSIX shell script. */

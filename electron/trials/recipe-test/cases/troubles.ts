@@ -4,6 +4,7 @@ import { shapeOf } from '../lab/shape.ts';
 import { worstOf } from '../report.ts';
 import { Cast } from '../troubles/cast.ts';
 import { followAdvice, whyNoWork } from '../troubles/follow-advice.ts';
+import { judgeFirstLook } from '../troubles/judge-first-look.ts';
 import { judgeState, shownLines, type Staged } from '../troubles/judge-state.ts';
 import { Moves } from '../troubles/moves.ts';
 import { User } from '../troubles/user.ts';
@@ -60,7 +61,9 @@ async function staged(trying: Trying, trouble: Trouble, isAgain = false) {
   const lab: Staged = { trouble, cast, client };
   const { checks, acknowledged } = await judgeState(trying, lab);
   for (const check of checks) if (!isAgain || check.result === 'failed') report(check);
-  return worstOf(checks) === 'failed' ? null : { client, user, moves, acknowledged };
+  if (worstOf(checks) === 'failed') return null;
+  if (!isAgain) report(await judgeFirstLook(lab));
+  return { client, user, moves, acknowledged };
 }
 
 /** A node that still works, and that the headline says the lab can lose. The leader is the hardest. */
