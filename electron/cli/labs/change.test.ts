@@ -19,6 +19,10 @@ it.each([
   ['stop', 'stopped', 'was not running'],
   ['start', 'stopped', 'started'],
   ['start', 'running', 'was already running'],
+  ['pause', 'paused', 'was already paused'],
+  ['resume', 'paused', 'resumed'],
+  ['resume', 'running', 'was not paused'],
+  ['reconnect', 'running', 'was not disconnected'],
 ])('`%s` on a node that is %s prints "%s"', async (verb, state, result) => {
   expect(await run(`${verb} a node-1`, state)).toMatchObject({ code: 0, stdout: `a node-1: ${result}\n`, stderr: '' });
 });

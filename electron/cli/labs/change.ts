@@ -9,6 +9,7 @@ import { isCut, labelledRequest } from '../../labs/lab-view.ts';
 import { requireConsent, needEngine, note, print, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';
+import { allEnded } from '../../lib/all-ended.ts';
 import { unknownLab } from '../../lib/unknown.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 import { namedNode } from '../nodes/find-node.ts';
@@ -42,15 +43,14 @@ export async function change(
   };
   const node = await namedNode(cli, lab, word).catch(withHint);
   const nodes = node === undefined ? await allNodes(cli, lab) : [node];
-  const needsStates = !cli.json && ['kill', 'stop', 'start', 'restart'].includes(action);
-  const found = needsStates ? (await cli.engine.list(lab)).nodes : [];
+  const found = cli.json ? [] : (await cli.engine.list(lab)).nodes;
   const before = found.filter((one) => nodes.includes(one.node));
   await warnOfSecondPrimary(cli, action, lab, nodes);
   const forced = options.force === true ? { force: true } : {};
   if (node === undefined && (action === 'stop' || action === 'start' || action === 'restart'))
     await cli.client.call('lab.act', { lab, action, ...forced });
   else
-    await together(nodes.map((name) => cli.client.call('node.act', { lab, node: name, action, ...forced }))).catch(
+    await allEnded(nodes.map((name) => cli.client.call('node.act', { lab, node: name, action, ...forced }))).catch(
       withHint,
     );
   const resultOf = (name: string) =>
@@ -68,8 +68,12 @@ export async function change(
 
 /** What is printed if the node already had the wanted state. Otherwise null. */
 function unchanged(action: NodeAction, before: FoundNode | undefined): string | null {
-  if (action === 'start' && before?.state === 'running') return 'was already running';
-  return (action === 'kill' || action === 'stop') && before?.state === 'stopped' ? 'was not running' : null;
+  if (before === undefined) return null;
+  if (action === 'start' && before.state === 'running') return 'was already running';
+  if (action === 'pause' && before.state === 'paused') return 'was already paused';
+  if (action === 'resume' && before.state === 'running') return 'was not paused';
+  if (action === 'reconnect' && before.state === 'running' && !isCut(before)) return 'was not disconnected';
+  return (action === 'kill' || action === 'stop') && before.state === 'stopped' ? 'was not running' : null;
 }
 
 /** `restore` is another name of `reconnect`, so a word that is not a node may be meant as a snapshot. */
@@ -155,11 +159,6 @@ export async function allNodes(cli: Cli, lab: string): Promise<string[]> {
   const found = (await labSummaries(cli)).find((candidate) => candidate.name === lab);
   if (found) return found.nodes.map((node) => node.name);
   throw unknownLab(lab);
-}
-
-/** Waits for all calls, then throws the first error. */
-async function together(calls: readonly Promise<void>[]): Promise<void> {
-  for (const result of await Promise.allSettled(calls)) if (result.status === 'rejected') throw result.reason;
 }
 
 /** Says so before an action makes a second primary. It asks and refuses nothing, because scripts cause splits on purpose. */
