@@ -1,7 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 
 /** Waits until all promises are settled, so that nothing is still running when undo starts. Then throws the first error. */
-export async function allEnded(promises: readonly Promise<void>[]): Promise<void> {
+export async function allEnded(promises: readonly Promise<unknown>[]): Promise<void> {
   const results = await Promise.allSettled(promises);
   const failures = results.filter((result) => result.status === 'rejected').map((result): unknown => result.reason);
   // A cancelled sibling must not hide the actual error.

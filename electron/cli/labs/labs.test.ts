@@ -25,13 +25,15 @@ const lab = (name: string, node: NodeState, state: LabState = 'unknown'): LabSum
 it('gets the state and the headline of each lab from its nodes, if any runs', async () => {
   const labs = [
     ...['well', 'hurt', 'broken', 'slow', 'destroyed'].map((name) => lab(name, 'running')),
+    lab('frozen', 'paused'),
     lab('asleep', 'stopped'),
     lab('away', 'unreachable'),
   ];
   const well = labOf([cluster(['up', 'up', 'up'])]);
   const hurt = labOf([cluster(['up', 'up', 'up', 'up', 'silent'])]);
   const broken = { ...labOf([cluster(['up', 'silent', 'silent'], false)]), state: 'incomplete' };
-  const views: Readonly<Record<string, object>> = { well, hurt, broken, slow: { ...well, unsettled: true } };
+  const frozen = { ...labOf([cluster(['silent', 'silent', 'silent'], false)]), state: 'unknown' };
+  const views: Readonly<Record<string, object>> = { well, hurt, broken, frozen, slow: { ...well, unsettled: true } };
   const asked: string[] = [];
   const call = (name: string, input: { readonly lab: string }) => {
     if (name === 'engine.look') return Promise.resolve({ state: 'ready' });
@@ -54,11 +56,11 @@ it('gets the state and the headline of each lab from its nodes, if any runs', as
     'complete Can lose any 1 node (not healthy)',
     'incomplete OVN NB has no quorum',
     'complete Checking…',
-    'unknown Unknown',
+    'unknown No response',
     'unknown Unknown',
     'unreachable Unknown',
   ]);
-  expect(asked).toEqual(['well', 'hurt', 'broken', 'slow', 'destroyed']);
+  expect(asked).toEqual(['well', 'hurt', 'broken', 'slow', 'destroyed', 'frozen']);
 });
 
 it('shows names and quick headlines on a terminal while another lab is slow, and leaves only the result', async () => {

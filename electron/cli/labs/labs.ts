@@ -1,7 +1,8 @@
 import { toWireError } from '../../../shared/errors.ts';
 import { foreignOwner } from '../../../shared/model/foreign-owner.ts';
-import type { LabSummary, LabView } from '../../../shared/model/lab.ts';
+import type { LabSummary } from '../../../shared/model/lab.ts';
 import { summaryOf, type VerdictSummary } from '../../../shared/verdict/summary.ts';
+import { allEnded } from '../../lib/all-ended.ts';
 import { needEngine, print, table, type Cli } from '../cli.ts';
 import { draftLines } from '../draft-lines.ts';
 import { firstValue } from '../first-value.ts';
@@ -15,18 +16,18 @@ export async function labSummaries(cli: Cli): Promise<readonly LabSummary[]> {
   return firstValue(cli, 'labs', {}, { what: 'the list of labs' });
 }
 
-/** Adds what only the nodes know, not the engine: whether each is a member, and the verdict. */
-async function observed(cli: Cli, lab: LabSummary): Promise<LabSummary & { readonly verdict: VerdictSummary }> {
-  const view = lab.nodes.some(({ state }) => state === 'running') ? await viewOf(cli, lab.name) : null;
-  return { ...lab, state: view?.state ?? lab.state, verdict: summaryOf(view ?? lab) };
-}
-
-/** Null if the lab was destroyed since it was listed, or its engine has stopped responding. The other labs are still shown. */
-async function viewOf(cli: Cli, lab: string): Promise<LabView | null> {
+/** Adds what only the nodes know, not the engine: whether each is a member, and the verdict. Null if the lab was destroyed meanwhile. */
+async function observed(cli: Cli, lab: LabSummary): Promise<Judged | null> {
+  const unobserved = { ...lab, verdict: summaryOf(lab) };
+  if (!lab.nodes.some(({ state }) => state === 'running' || state === 'paused')) return unobserved;
   try {
-    return await cli.client.call('lab.inspect', { lab, usage: false }, cli.signal);
+    const view = await cli.client.call('lab.inspect', { lab: lab.name, usage: false }, cli.signal);
+    return { ...lab, state: view.state, verdict: summaryOf(view) };
   } catch (thrown) {
-    if (['input/unknown', 'engine/unreachable'].includes(toWireError(thrown).code)) return null;
+    const { code } = toWireError(thrown);
+    if (code === 'input/unknown') return null;
+    // The labs of other engines are still shown.
+    if (code === 'engine/unreachable') return unobserved;
     throw thrown;
   }
 }
@@ -34,21 +35,23 @@ async function viewOf(cli: Cli, lab: string): Promise<LabView | null> {
 /** Prints the labs, one per line. A terminal shows their names at once, and each headline when its nodes have responded. */
 export async function list(cli: Cli): Promise<void> {
   const found = await labSummaries(cli);
-  const sofar: Listed[] = [...found];
+  const sofar: (Listed | null)[] = [...found];
   const draft = cli.json ? () => undefined : draftLines(cli.stdout);
   const fillIn = async (lab: LabSummary, at: number) => {
     const one = (sofar[at] = await observed(cli, lab));
-    draft(labLines(sofar));
+    draft(labLines(sofar.filter((other) => other !== null)));
     return one;
   };
-  draft(labLines(sofar));
+  draft(labLines(found));
   const asked = found.map(fillIn);
-  await Promise.allSettled(asked);
+  // After Ctrl+C or an error, the draft stays.
+  await allEnded(asked);
+  const labs = (await Promise.all(asked)).filter((lab) => lab !== null);
   draft([]);
-  const labs = await Promise.all(asked);
   print(cli, 'list', labs, () => labLines(labs));
 }
 
+type Judged = LabSummary & { readonly verdict: VerdictSummary };
 type Listed = LabSummary & { readonly verdict?: VerdictSummary };
 
 function labLines(labs: readonly Listed[]): readonly string[] {
@@ -76,7 +79,7 @@ const headlineCell = ({ text, margin, healthy }: VerdictSummary): string =>
   margin > 0 && !healthy ? `${text} (not healthy)` : text;
 
 /** The number of running nodes, and the state. Nobody knows them while the engine does not respond. */
-function stateCells({ nodes, state }: LabSummary): readonly string[] {
+function stateCells({ nodes, state, verdict }: Listed): readonly string[] {
   if (nodes.length > 0 && nodes.every((node) => node.state === 'unreachable')) return ['?', 'unreachable'];
-  return [String(nodes.filter((node) => node.state === 'running').length), state];
+  return [String(nodes.filter((node) => node.state === 'running').length), verdict === undefined ? '…' : state];
 }
