@@ -12,6 +12,8 @@ export interface StatusFailure {
   readonly problem: string;
   /** The last line of its stderr. Can be empty. */
   readonly error: string;
+  /** It ended with an exit code other than 0, so its error says why. */
+  readonly hasExited?: true;
   /** It did not end in time. */
   readonly isLate?: true;
   /** Its error is one of the recipe's causes, so the server has responded. */
@@ -31,6 +33,7 @@ export async function askStatus(shell: StatusShell, timeoutFactor: number): Prom
   if (end === 'flood') return { failure: { problem: 'printed more than 64 KiB', error: '' }, isMarked };
   if (end === 'late')
     return { failure: { ...failure(`did not end within ${timeout / 1000} s`), isLate: true }, isMarked };
-  const read = end === 0 ? readStatusLine(stdout) : { problem: `ended with exit code ${end}` };
+  if (end !== 0) return { failure: { ...failure(`ended with exit code ${end}`), hasExited: true }, isMarked };
+  const read = readStatusLine(stdout);
   return 'status' in read ? { status: read.status, isMarked } : { failure: failure(read.problem), isMarked };
 }

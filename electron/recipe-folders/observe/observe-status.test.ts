@@ -57,10 +57,11 @@ it('asks the others at once when the engine reports a change, and slows down aga
 });
 
 it.each<[Said, string]>([
-  [{ exitCode: 5, stderr: 'a\njq: error: Cannot index null\n' }, 'ended with exit code 5'],
-  ['hangs', 'did not end within 3 s'],
-  [{ stdout: '{"role":"boss"}' }, 'printed an invalid line: "role" must be one of'],
-  [{ stdout: 'y\n'.repeat(200_000) }, 'printed more than 64 KiB'],
+  [{ exitCode: 5, stderr: 'a\njq: error: Cannot index null\n' }, 'jq: error: Cannot index null'],
+  [{ exitCode: 5 }, 'its status script ended with exit code 5'],
+  ['hangs', 'its status script did not end within 3 s'],
+  [{ stdout: '{"role":"boss"}' }, 'its status script printed an invalid line: "role" must be one of'],
+  [{ stdout: 'y\n'.repeat(200_000) }, 'its status script printed more than 64 KiB'],
 ])('forgets the role of a leader whose script fails, and tells the author why: %#', async (said, problem) => {
   const lab = await healthy();
   lab.says = (_, n) => (n === 1 ? said : raftLine(n, 1));
@@ -72,9 +73,9 @@ it.each<[Said, string]>([
     {
       code: 'status/failed',
       node: 'node-1',
-      message: expect.stringContaining(`its status script ${problem}`) as string,
+      message: expect.stringContaining(`is unknown: ${problem}`) as string,
       fix: expect.stringContaining('`quorate exec a node-1 -- node-status raft`') as string,
-      ...(problem.includes('exit code') ? { quote: { text: 'jq: error: Cannot index null' } } : {}),
+      ...(problem.startsWith('jq') ? { quote: { text: 'jq: error: Cannot index null' } } : {}),
     },
   ]);
 });

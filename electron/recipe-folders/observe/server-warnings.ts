@@ -94,11 +94,16 @@ function asFailed({ lab, file, view, diagnosis }: WarningFacts, symptom: Symptom
   const known = diagnosis.known({ ...symptom, error });
   if (failure.isRefusal === true)
     return { code: 'status/refused', message: `${view.short} on ${node} refuses to report its state.`, ...known };
-  const message = `The state of ${view.short} on ${node} is unknown: its status script ${failure.problem}.`;
+  // If it fails everywhere, the script is the likelier cause.
+  const worksElsewhere = view.replicas.some(({ answers }) => answers);
+  const why =
+    worksElsewhere && failure.hasExited === true && error !== null
+      ? error.text.replace(/\.$/, '')
+      : `its status script ${failure.problem}`;
+  const message = `The state of ${view.short} on ${node} is unknown: ${why}.`;
   if (known !== null) return { code: 'status/failed', message, ...known };
   const run = { do: 'type', node, command: `node-status ${view.id}` } as const;
-  // If it fails everywhere, the script is the likelier cause.
-  const mayHang = file.services.length > 0 && (failure.isLate === true || view.replicas.some(({ answers }) => answers));
+  const mayHang = file.services.length > 0 && (failure.isLate === true || worksElsewhere);
   const restart = startRemedy(file, node);
   const quote = error ?? bestLine(symptom);
   return {
