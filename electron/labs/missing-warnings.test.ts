@@ -52,3 +52,10 @@ test('the headline after a failover names the dead node', () => {
   const view = viewOf(activeBackup(['dead', 'active', 'backup'], 2), ['node-1']);
   expect(verdictOf(view, 0).detail).toMatch(/^node-1 is not running · /);
 });
+
+test('advice on the size of the quorum does not hide that a fault has no known repair', () => {
+  const size: Warning = { code: 'database/even-voters', message: 'Even.', fix: 'Add a node.' };
+  const fault: Warning = { code: 'replica/crashing', message: 'Crashes.', node: 'node-3' };
+  const view = viewOf(dqlite(['up', 'up', 'silent']), [], [size, fault]);
+  expect(said(view)).toEqual(['Even. Add a node.', 'Crashes. No repair is known.']);
+});

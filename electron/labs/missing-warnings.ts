@@ -11,6 +11,8 @@ import type { Lasts } from '../observe/lasting.ts';
 /** Milliseconds that a state must last. A supervisor restarts a server, and an election ends, in less. */
 const delay = 2000;
 
+const aboutSize: readonly Warning['code'][] = ['lab/at-risk', 'database/even-voters'];
+
 /**
  * Completes the warnings of a product, so that whatever is not green has one that names the node, and says if no repair is known.
  * @param actions of the recipe
@@ -21,7 +23,9 @@ export function withMissingWarnings(view: LabView, actions: readonly ActionInfo[
   const named = { ...view, warnings: [...view.warnings, ...awayWarnings(view), ...silentWarnings(view, lasts)] };
   const { mark, text, detail, healthy, cells } = verdictOf(named, view.at);
   if (mark !== 'warn' && mark !== 'danger') return named;
-  const hasAdvice = named.warnings.some(({ fix }) => fix !== undefined) || repairsOf(named, actions).length > 0;
+  // Advice on the size of a quorum repairs no fault.
+  const faults = healthy ? named.warnings : named.warnings.filter(({ code }) => !aboutSize.includes(code));
+  const hasAdvice = faults.some(({ fix }) => fix !== undefined) || repairsOf(named, actions).length > 0;
   const isTooSmall = healthy && cells.every(({ quorum }) => quorum.members.length < 3) && detail === '';
   const advice = hasAdvice
     ? {}
@@ -32,11 +36,11 @@ export function withMissingWarnings(view: LabView, actions: readonly ActionInfo[
             ? 'No repair is known, but another node may help.'
             : 'No repair is known.',
       };
-  const [first, ...others] = named.warnings;
-  if (first !== undefined) return { ...named, warnings: [{ ...first, ...advice }, ...others] };
+  if (faults.length > 0)
+    return { ...named, warnings: named.warnings.map((one) => (one === faults[0] ? { ...one, ...advice } : one)) };
   if (!healthy && !lasts('headline', delay)) return named;
   const message = `${text}${detail === '' ? '' : `: ${detail}`}.`;
-  return { ...named, warnings: [{ code: 'lab/at-risk', message, ...advice }] };
+  return { ...named, warnings: [{ code: 'lab/at-risk', message, ...advice }, ...named.warnings] };
 }
 
 /** The repairs beside the headline bring these nodes back, since only they know which start would make a second primary. */
