@@ -34,8 +34,7 @@ export const testSuites = () => [
   { ...ownCheck('scripts'), packages: scriptCheckers },
   check('screen types', 'svelte-check --tsconfig renderer/tsconfig.json --fail-on-warnings --output human'),
   { name: 'screens', retry: true, packages: browser, run: playwright(['screens']) },
-  // These labs are small: with two files at a time, a quarter of two processors stays idle.
-  ...suitesOf(everyCommit, 'engine', 'end to end', { VITEST_MAX_WORKERS: '3' }),
+  ...suitesOf(everyCommit, 'engine', 'end to end'),
 ];
 
 /** The suites of `npm run test:all`. @returns {Suite[]} */
@@ -47,10 +46,9 @@ export const partSuites = () => [
 /**
  * A suite for each test runner that has files in this part.
  * @param {import('./test-parts.mjs').Part} part
- * @param {Record<string, string>} [environment] for Vitest
  * @returns {Suite[]}
  */
-function suitesOf(part, backendName, browserName, environment) {
+function suitesOf(part, backendName, browserName) {
   const files = filesOf(part, root);
   const specs = files.filter((file) => file.endsWith('.spec.ts'));
   const tests = files.filter((file) => !specs.includes(file));
@@ -59,7 +57,7 @@ function suitesOf(part, backendName, browserName, environment) {
     ...common,
     name: backendName,
     packages: wordsOf(part.packages),
-    run: vitest(['engine', 'endurance'], tests, environment),
+    run: vitest(['engine', 'endurance'], tests),
   };
   const pages = {
     ...common,
@@ -84,10 +82,9 @@ function ownCheck(name) {
 }
 
 /** @param {string[]} files all of these projects if there are none @returns {Suite['run']} */
-function vitest(projects, files = [], environment = {}) {
+function vitest(projects, files = []) {
   const line = [...split('vitest run --config test/vitest.config.ts'), ...projects.map((name) => `--project=${name}`)];
-  return (label, again) =>
-    reported(label, [...line, ...(again === undefined ? files : [relative(root, again)])], environment);
+  return (label, again) => reported(label, [...line, ...(again === undefined ? files : [relative(root, again)])]);
 }
 
 /** @param {string[]} files all of these projects if there are none @returns {Suite['run']} */
@@ -104,9 +101,9 @@ function playwright(projects, files = []) {
 }
 
 /** @returns {Run} */
-function reported(label, command, environment = {}) {
+function reported(label, command) {
   const report = join(output, `${label}.json`);
-  return { command, environment: { ...environment, TEST_REPORT: report }, report };
+  return { command, environment: { TEST_REPORT: report }, report };
 }
 
 function split(line) {
