@@ -363,6 +363,9 @@ causes:
     sentence: The server asks for a password, and Quorate only knows the requirepass in /etc/valkey/valkey.conf. CONFIG REWRITE saves it there.
   - pattern: [its ACL denies, NOPERM]
     sentence: Clients and Sentinel log in as the user default. Allow the command with ACL SETUSER, or give Sentinel an auth-user that may run it.
+  - pattern: CLIENT PAUSE holds back
+    sentence: The messages of Sentinel wait too, so it soon calls this server down.
+    command: valkey-cli -e CLIENT UNPAUSE
   - pattern: Running in protected mode
     sentence: Without a password, protected-mode only lets in clients of its own node.
     command: valkey-cli -e CONFIG SET protected-mode no
@@ -419,6 +422,12 @@ troubles:
     says: ACL SETUSER
     expect: no-writes
     mend: [{ run: valkey-cli -e ACL SETUSER default +@all }]
+  writes-paused:
+    title: All servers were told to pause their writes
+    stage: [{ on: all, run: valkey-cli -e CLIENT PAUSE 600000 WRITE }]
+    about: leader
+    says: CLIENT PAUSE
+    expect: no-writes
   monitor-removed:
     title: A Sentinel was told to forget the primary
     stage: [{ on: follower, run: valkey-cli -e -p 26379 SENTINEL REMOVE lab }]
