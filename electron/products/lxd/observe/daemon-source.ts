@@ -22,14 +22,16 @@ import { ifReadable } from '../../../recipes/losses.ts';
  * - `ask`: between two questions.
  * - `askSteady`: the same while it serves requests and its dqlite server follows a leader. That server is asked far more often.
  * - `askAlone`: the same without a dqlite server, which would notice earlier that the daemon hangs. With `answerAlone` this is less than 2 s.
- * - `first`: for the first response. Plans are made from it, and a busy machine must not look like a daemon that hangs.
+ * - `node`: until the node itself responds. A busy engine must not look like a daemon that hangs.
+ * - `first`: for the daemon's first response after that. A single look at the lab has to outlast it.
  * - `answer`, `answerAlone`: for every other response.
  */
 const pace = {
   ask: 1000,
   askSteady: 2500,
   askAlone: 500,
-  first: 10_000,
+  node: 10_000,
+  first: 4000,
   answer: 2000,
   answerAlone: 1400,
   file: 1000,
@@ -180,6 +182,7 @@ export class DaemonSource extends PolledSource {
 
   protected async ask(): Promise<void> {
     const { sockets, sources, now } = this.options;
+    if (this.asking) await this.#readMetadata(pace.node);
     try {
       const timeout = this.asking ? pace.first : this.self === null ? pace.answerAlone : pace.answer;
       const answer = await askDaemon(sockets, sources.socket, { path: '/internal/sql', body: localQuestion, timeout });
@@ -260,11 +263,11 @@ export class DaemonSource extends PolledSource {
     }
   }
 
-  async #readMetadata(): Promise<void> {
+  async #readMetadata(timeout: number = pace.file): Promise<void> {
     const { sockets, sources } = this.options;
     // Without the files, the last known values stay.
     const read = (name: string) =>
-      readFile(sockets, `file:${sources.globalDatabase}/${name}`, pace.file).catch(() => null);
+      readFile(sockets, `file:${sources.globalDatabase}/${name}`, timeout).catch(() => null);
     const metadata = readRaftMetadata(await Promise.all(['metadata1', 'metadata2'].map(read)));
     if (metadata !== null) this.#metadata = metadata;
   }

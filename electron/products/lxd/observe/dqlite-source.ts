@@ -11,13 +11,13 @@ import type { LxdSources } from './sources.ts';
 /**
  * Milliseconds.
  * - `leader`, `servers`: between two questions about the leader and about the servers.
- * - `first`: for the first response. A busy machine may need that long.
+ * - `first`: for the first response. A busy machine may need that long, and a single look at the lab has to outlast it.
  * - `late`: after this time without a response, the server counts as not responding. With `leader` and `grace` this is less than 2 s.
  * - `grace`: if this process was busy itself, the response may have arrived and not been read yet.
  * - `broken`: after this time without a response, the connection is closed.
  * - `retry`: until the next attempt to connect.
  */
-const pace = { leader: 250, servers: 1000, first: 10_000, late: 1400, grace: 50, broken: 5000, retry: 1000 };
+const pace = { leader: 250, servers: 1000, first: 4000, late: 1400, grace: 50, broken: 5000, retry: 1000 };
 
 /** What the dqlite server of a node reports. */
 export interface DqliteStatus {
