@@ -20,7 +20,7 @@ const joinTime = 10_000;
 export function memberNodes(observations: Observations): ReadonlySet<string> | null {
   const { members = [], databases, clients = [], otherMembers = [] } = observations;
   if (members.some((member) => member.answers))
-    return new Set(members.filter((member) => member.role !== noRole).map((member) => member.name));
+    return new Set([...members.filter(({ role }) => role !== noRole).map(({ name }) => name), ...otherMembers]);
   // If every server responds and none has a copy, there are no members.
   const copies = databases.flatMap(({ replicas }) => replicas);
   if (copies.length > 0 && copies.every(({ kind, answers }) => answers && kind === 'none')) return new Set();

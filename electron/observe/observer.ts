@@ -36,7 +36,7 @@ export interface Observations {
   readonly disks?: ReadonlyMap<string, DiskFaults>;
   /** Nodes that belong to the cluster although they have no database server, e.g. a chassis. */
   readonly clients?: readonly string[];
-  /** Members that no list of voters has, e.g. a learner. */
+  /** Nodes that count as members although no list has them, e.g. a learner. */
   readonly otherMembers?: readonly string[];
   /** Members that are not completely set up; absent if this is not observed. */
   readonly unfinished?: ReadonlySet<string>;

@@ -3,8 +3,8 @@ import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/re
 import type { Lasts } from '../../../observe/lasting.ts';
 import type { AgentFacts } from './inventory.ts';
 
-/** Milliseconds. An agent that has ended is started again within seconds. */
-const silence = 5000;
+/** Milliseconds. An agent that has ended is started again within seconds. One that has never responded had the time of a whole question. */
+const silence = { usual: 5000, atFirst: 500 };
 
 /** What the warnings about hosts come from. */
 export interface HostFacts {
@@ -23,7 +23,7 @@ export function hostWarnings(facts: HostFacts, lasts: Lasts): readonly Warning[]
   return facts.hosts.flatMap((host): readonly Warning[] => {
     const { node, answers, status } = host;
     if (!answers) {
-      if (!lasts(`agent ${node}`, silence)) return [];
+      if (!lasts(`agent ${node}`, status === null ? silence.atFirst : silence.usual)) return [];
       const advice = advise(facts.lab, 'Restart its node', { do: 'restart', nodes: [node] });
       return [{ code: 'host/silent', message: `The agent on ${node} does not respond.`, ...advice, node }];
     }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { hostWarnings } from './host-warnings.ts';
-import { readEntities, readMembers, type AgentFacts } from './inventory.ts';
+import { possibleHosts, readEntities, readMembers, type AgentFacts } from './inventory.ts';
 
 const hosts = [1, 2].map((n) => ({ name: `openattic0${n}`, address: `172.28.0.1${n}`, version: '2.0.20' }));
 const volume = { name: 'data', host: 'openattic02', megs: 100, type: 'sparse file', pool: 'pool2' };
@@ -38,4 +38,11 @@ it('still knows its hosts without any database, but none of their objects', () =
   const all = [agent(1, 'Connection refused'), agent(2, 'Connection refused')];
   expect(readMembers(all, nodeAt).map(({ name }) => name)).toEqual(['node-1', 'node-2']);
   expect(readEntities(all, nodeAt)).toMatchObject({ answers: false, entities: [] });
+});
+
+it('only rules out that a silent node is a host if it has read the shared list', () => {
+  const silent = { node: 'node-1', answers: false, lastAnswerAt: null, status: null };
+  expect(possibleHosts([silent, agent(2, 'timeout expired')])).toEqual(['node-1']);
+  expect(possibleHosts([silent, agent(2, null)])).toEqual([]);
+  expect(possibleHosts([silent])).toEqual([]);
 });

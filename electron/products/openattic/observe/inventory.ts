@@ -46,6 +46,12 @@ export function readMembers(
   });
 }
 
+/** The nodes that may be hosts too: without the shared list, only their own agents could say. */
+export function possibleHosts(all: readonly AgentFacts[]): readonly string[] {
+  if (bestOf(all) !== undefined || all.every(({ status }) => status?.isSetUp !== true)) return [];
+  return all.filter(({ status }) => status === null).map(({ node }) => node);
+}
+
 /** Disks, pools and volumes of all hosts, each on its owner. */
 export function readEntities(all: readonly AgentFacts[], nodeOf: (host: string) => string | null): EntitiesView {
   const best = bestOf(all);

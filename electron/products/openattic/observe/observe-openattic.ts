@@ -5,7 +5,7 @@ import { watchPostgres, type PostgresSubject } from '../../postgres/observe/obse
 import { client, databaseIni } from '../commands.ts';
 import { agentPoll } from './agent-source.ts';
 import { hostWarnings } from './host-warnings.ts';
-import { readEntities, readMembers, type AgentFacts } from './inventory.ts';
+import { possibleHosts, readEntities, readMembers, type AgentFacts } from './inventory.ts';
 import { mirrorEntities, mirrorWarnings } from './mirrors.ts';
 
 /** Watches the agents of all hosts, and their shared database. */
@@ -46,6 +46,7 @@ export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Watc
       return {
         ...database,
         members,
+        otherMembers: possibleHosts(facts),
         clients: members.map(({ name }) => name),
         entities: { ...objects, entities: [...objects.entities, ...mirrorEntities(facts)] },
         services: new Map(facts.map((agent) => [agent.node, servicesOf(agent)])),
