@@ -156,6 +156,16 @@ test.for([
   expect([database.outage?.why, warnings.map(({ quote }) => quote?.node)]).toEqual([outage, ['node-3']]);
 });
 
+test('a refused client is no outage of a database that shares its logins either, and is not named again', async () => {
+  const attempt = ({ from }: Attempt) => (from === 'node-3' ? Promise.reject(refused) : null);
+  const { after } = probing(attempt, {}, noLinks, (node) => node !== 'node-2', {
+    hasOwnLogin: true,
+    sharesLogins: true,
+  });
+  const { database, warnings } = await after(5000);
+  expect([database.outage, warnings]).toEqual([undefined, []]);
+});
+
 test('a wrong address stays wrong for the other clients when one is repaired', async () => {
   let wrong = names;
   const attempt = ({ address }: Attempt) => (address === 'tcp:wrong' ? Promise.reject(silent) : null);

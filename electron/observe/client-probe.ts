@@ -52,6 +52,8 @@ export interface ClientProbe {
   configured?(from: string, target: Target): string | undefined;
   /** The client on each node has a login or certificate that no server shares, so one that works says nothing about the others. */
   readonly hasOwnLogin?: boolean;
+  /** The probe of another database already tries each of these logins. */
+  readonly sharesLogins?: boolean;
   /**
    * Opens a new connection, since an old one outlives a changed password, rule or certificate. If the server takes the
    * writes, tries one that is not committed. If this works, it must leave nothing in data, indexes or logs.
@@ -174,7 +176,8 @@ class ClientPaths implements Part {
       address,
       only: able.filter((from) => this.#configured(from, usual) === address),
     }));
-    const singles = usual.writes && this.probe.hasOwnLogin === true ? able.map((own) => ({ ...usual, own })) : [];
+    const { hasOwnLogin = false, sharesLogins = false } = this.probe;
+    const singles = usual.writes && hasOwnLogin && !sharesLogins ? able.map((own) => ({ ...usual, own })) : [];
     return [...(this.#clientsFor(usual).length > 0 ? [usual] : []), ...others, ...singles];
   }
 

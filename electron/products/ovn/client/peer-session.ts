@@ -33,8 +33,12 @@ export async function askPeer(request: PeerRequest): Promise<Json> {
   const plain = sockets.stream(`peer:${address.replace(/^ssl:/, 'tcp:')} ${Math.ceil(timeout / 2000)}`);
   const stream = context === null ? plain : secured(plain, context);
   const broken = new Promise<never>((_, reject) => {
-    for (const one of new Set([plain, stream])) one.on('error', (error) => reject(failureOf(error)));
-    stream.on('end', () => reject(new LabError('source/silent', 'Connection closed by peer')));
+    // With TLS 1.3, a server refuses a certificate after the client's handshake, and its alert can be lost when it hangs up.
+    let isSecured = false;
+    stream.once('secureConnect', () => (isSecured = true));
+    const fail = (error: LabError) => reject(isSecured ? new LabError('source/unreadable', error.message) : error);
+    for (const one of new Set([plain, stream])) one.on('error', (error) => fail(failureOf(error)));
+    stream.on('end', () => fail(new LabError('source/silent', 'Connection closed by peer')));
   });
   const session = new JsonRpcSession(
     address,

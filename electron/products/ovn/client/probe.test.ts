@@ -96,6 +96,12 @@ test("fails if the server's certificate is foreign, or the client's does not fit
   await expect(attempt(address, { tls })).rejects.toThrow(`${path('ours')}: key values mismatch`);
 });
 
+test('a server that hangs up after the handshake has refused', async () => {
+  const { server, address } = await serve(aborted, 'ours');
+  server.removeAllListeners('secureConnection').on('secureConnection', (socket: Socket) => socket.destroy());
+  await expect(attempt(address)).rejects.toMatchObject({ code: 'source/unreadable' });
+});
+
 test('an attempt is only spared after a recent success in the same state', async () => {
   let now = 0;
   const handshakes = new Handshakes(() => now);

@@ -118,7 +118,8 @@ export function ovsdbProbe(
   return {
     addressOf: ({ node }) => addressOf(node),
     configured: (from, { address }) => otherRemote(remotesOf(from), address),
-    hasOwnLogin: id === 'nb' && clients.serverCertificate !== undefined,
+    hasOwnLogin: clients.serverCertificate !== undefined,
+    sharesLogins: id === 'sb',
     attempt: async (attempt) => {
       const { node, address, from, writes, own, sockets } = attempt;
       try {
