@@ -57,6 +57,7 @@ class OvnWatch implements Watch {
       nodeAt: (address) => nodes.at(address),
       nodeAnswers: (node) => this.#answers(node).answers,
       memberRole: (node) => this.#membership?.all.find(({ member }) => member.name === node)?.member.role ?? null,
+      isCentral: (node) => listed(this.#membership?.all ?? [], node).includes('central'),
       isUnjoined: (node) => this.#membership?.unjoined(node) != null,
     });
     this.#databases = lab.add(databases);

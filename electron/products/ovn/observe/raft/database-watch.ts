@@ -19,6 +19,8 @@ export interface Surroundings {
   nodeAt(address: string): string | null;
   nodeAnswers(node: string): boolean;
   memberRole(node: string): string | null;
+  /** The product's list of members says that this node has servers of the Northbound and the Southbound. */
+  isCentral?(node: string): boolean;
   isDiskFull(node: string, database: OvnDatabase): boolean;
   /** The node itself reports that it is in no cluster. */
   isUnjoined?(node: string): boolean;
@@ -212,6 +214,7 @@ export class DatabaseWatch {
       const source = isUnjoined ? undefined : this.#sources.of(node.name);
       const hangs = source !== undefined && this.#isMissing(source) && this.#problemOf(source) !== null;
       const answers = node.state === 'running' && source?.answers === true && !hangs;
+      const isListed = id !== 'cluster' && surroundings.isCentral?.(node.name) === true;
       return replicaOf({
         node: node.name,
         state: node.state,
@@ -223,7 +226,7 @@ export class DatabaseWatch {
         lastAnswerAt: source?.lastAnswerAt ?? null,
         row: source?.row ?? null,
         status: source?.status ?? null,
-        hasFile: source?.files.hasDatabase ?? null,
+        hasFile: source?.files.hasDatabase ?? (isListed ? true : null),
         impaired:
           source?.files.settled === true && node.state === 'running'
             ? impairmentOf({
