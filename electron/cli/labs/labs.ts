@@ -17,7 +17,7 @@ export async function labSummaries(cli: Cli): Promise<readonly LabSummary[]> {
 }
 
 /** Adds what only the nodes know, not the engine: whether each is a member, and the verdict. Null if the lab was destroyed meanwhile. */
-async function observed(cli: Cli, lab: LabSummary): Promise<Judged | null> {
+async function observed(cli: Cli, lab: LabSummary): Promise<WithVerdict | null> {
   const unobserved = { ...lab, verdict: summaryOf(lab) };
   if (!lab.nodes.some(({ state }) => state === 'running' || state === 'paused')) return unobserved;
   try {
@@ -51,7 +51,7 @@ export async function list(cli: Cli): Promise<void> {
   print(cli, 'list', labs, () => labLines(labs));
 }
 
-type Judged = LabSummary & { readonly verdict: VerdictSummary };
+type WithVerdict = LabSummary & { readonly verdict: VerdictSummary };
 type Listed = LabSummary & { readonly verdict?: VerdictSummary };
 
 function labLines(labs: readonly Listed[]): readonly string[] {

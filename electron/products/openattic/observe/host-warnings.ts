@@ -3,7 +3,7 @@ import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/re
 import type { Lasts } from '../../../observe/lasting.ts';
 import type { AgentFacts } from './inventory.ts';
 
-/** Milliseconds. An agent that has ended is started again within seconds. One that has never responded had the time of a whole question. */
+/** Milliseconds. An agent that has ended is started again within seconds. At a first look, the question itself has already waited. */
 const silence = { usual: 5000, atFirst: 500 };
 
 /** What the warnings about hosts come from. */

@@ -100,7 +100,7 @@ export class DatabaseServer {
     return this.#connection.asking || (this.#connection.answers && !this.#hasBegun);
   }
 
-  /** It has stopped responding, or has not begun to in time. */
+  /** It has stopped responding, or its first response is overdue. */
   get silent(): boolean {
     return this.#connection.silent;
   }

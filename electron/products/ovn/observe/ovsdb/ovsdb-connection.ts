@@ -69,7 +69,7 @@ export class OvsdbConnection {
     return !this.#closed && this.#lastAnswerAt === null && !this.#absent && !this.#failed && !this.#isOverdue;
   }
 
-  /** The process has stopped responding, or has not begun to in time. */
+  /** The process has stopped responding, or its first response is overdue. */
   get silent(): boolean {
     return !this.#answers && (this.#isOverdue || this.#lastAnswerAt !== null);
   }
