@@ -31,6 +31,12 @@ describe('the state of a lab', () => {
     expect(labState(running, { ...members(), unfinished: new Set(['node-1']) }, null, true)).toBe('incomplete');
   });
 
+  it('is unknown while a node may or may not be a member', () => {
+    const seen = { ...members('node-1'), possibleMembers: ['node-2'] };
+    expect(labState(running, seen, null, true)).toBe('unknown');
+    expect(labState([...running, node('node-3', 'running')], seen, null, true)).toBe('incomplete');
+  });
+
   it('is complete although a load balancer is not a member', () => {
     const balancer = node('balancer', 'running', { [label.role]: 'balancer' });
     expect(labState([...running, balancer], members('node-1', 'node-2'), null, true)).toBe('complete');

@@ -136,7 +136,8 @@ export function labState(
   if (members === null) return (observations?.unfinished?.size ?? 0) > 0 ? 'incomplete' : 'unknown';
   const counts = nodes.filter(({ state, labels }) => state !== 'gone' && auxiliaryRole(labels) === null);
   const isFormed = (node: string) => members.has(node) && observations?.unfinished?.has(node) !== true;
-  return counts.every(({ node }) => isFormed(node)) ? 'complete' : 'incomplete';
+  if (!counts.every(({ node }) => isFormed(node))) return 'incomplete';
+  return (observations?.possibleMembers?.length ?? 0) > 0 ? 'unknown' : 'complete';
 }
 
 /** What a node is if it is not meant to be a member. */

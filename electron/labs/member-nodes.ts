@@ -18,9 +18,9 @@ const joinTime = 10_000;
  * responds.
  */
 export function memberNodes(observations: Observations): ReadonlySet<string> | null {
-  const { members = [], databases, clients = [], otherMembers = [] } = observations;
+  const { members = [], databases, clients = [], otherMembers = [], possibleMembers = [] } = observations;
   if (members.some((member) => member.answers))
-    return new Set([...members.filter(({ role }) => role !== noRole).map(({ name }) => name), ...otherMembers]);
+    return new Set([...members.filter(({ role }) => role !== noRole).map(({ name }) => name), ...possibleMembers]);
   // If every server responds and none has a copy, there are no members.
   const copies = databases.flatMap(({ replicas }) => replicas);
   if (copies.length > 0 && copies.every(({ kind, answers }) => answers && kind === 'none')) return new Set();

@@ -36,8 +36,10 @@ export interface Observations {
   readonly disks?: ReadonlyMap<string, DiskFaults>;
   /** Nodes that belong to the cluster although they have no database server, e.g. a chassis. */
   readonly clients?: readonly string[];
-  /** Nodes that count as members although no list has them, e.g. a learner. */
+  /** Members that no list of voters has, e.g. a learner. */
   readonly otherMembers?: readonly string[];
+  /** Nodes of which nothing says now whether they belong in `members`. They get the warnings and repairs of a member. */
+  readonly possibleMembers?: readonly string[];
   /** Members that are not completely set up; absent if this is not observed. */
   readonly unfinished?: ReadonlySet<string>;
   readonly warnings: readonly Warning[];

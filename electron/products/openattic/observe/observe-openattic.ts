@@ -46,7 +46,7 @@ export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Watc
       return {
         ...database,
         members,
-        otherMembers: possibleHosts(facts),
+        possibleMembers: possibleHosts(facts),
         clients: members.map(({ name }) => name),
         entities: { ...objects, entities: [...objects.entities, ...mirrorEntities(facts)] },
         services: new Map(facts.map((agent) => [agent.node, servicesOf(agent)])),
