@@ -226,7 +226,7 @@ export class DatabaseWatch {
         lastAnswerAt: source?.lastAnswerAt ?? null,
         row: source?.row ?? null,
         status: source?.status ?? null,
-        hasFile: source?.files.hasDatabase ?? (isListed ? true : null),
+        isExpected: source?.files.hasDatabase ?? (isListed ? true : null),
         impaired:
           source?.files.settled === true && node.state === 'running'
             ? impairmentOf({

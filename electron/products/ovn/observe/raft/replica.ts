@@ -21,8 +21,8 @@ export interface ReplicaFacts {
   readonly lastAnswerAt: Millis | null;
   readonly row: ServerRow | null;
   readonly status: ClusterStatus | null;
-  /** There is a database file; null while unknown. */
-  readonly hasFile: boolean | null;
+  /** The node should have a server: it has a database file, or the list of members says so. Null while unknown. */
+  readonly isExpected: boolean | null;
   readonly impaired: Impairment | null;
   /** The server reports `unknown cluster`. */
   readonly left: boolean;
@@ -96,7 +96,7 @@ function roleOf({ row, status, answers, left, memberRole }: ReplicaFacts): strin
 }
 
 function kindOf(facts: ReplicaFacts): ReplicaKind {
-  const { state, answers, absent, nodeAnswers, row, status, left, memberRole, hasFile } = facts;
+  const { state, answers, absent, nodeAnswers, row, status, left, memberRole, isExpected } = facts;
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';
   if (state !== 'running') return 'unknown';
@@ -104,7 +104,7 @@ function kindOf(facts: ReplicaFacts): ReplicaKind {
     if (!nodeAnswers || !absent) return 'unknown';
     if (memberRole === 'spare') return 'spare';
     if (memberRole === 'PENDING') return 'joining';
-    return (row === null && hasFile !== true) || left ? 'none' : 'stopped';
+    return (row === null && isExpected !== true) || left ? 'none' : 'stopped';
   }
   if (row === null || left) return 'none';
   if (row.model !== 'clustered') return 'standby';

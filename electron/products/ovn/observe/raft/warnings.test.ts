@@ -87,7 +87,7 @@ function recorded(answers: Readonly<Record<string, string>>): DatabaseView {
       absent: false,
       nodeAnswers: true,
       lastAnswerAt: 1,
-      hasFile: true,
+      isExpected: true,
       impaired: null,
       left: false,
       memberRole: null,
