@@ -6,7 +6,8 @@ nodes: { default: 3, min: 2, max: 5 }
 
 services:
   nats:
-    run: exec nats-server -c /etc/nats.conf
+    # With more threads, a race at the start of NATS 2.10.27 can drop all its Raft messages.
+    run: GOMAXPROCS=1 exec nats-server -c /etc/nats.conf
 
 prepare:
   - title: Configure the server
