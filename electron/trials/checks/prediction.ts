@@ -34,7 +34,7 @@ export function judge({ predicted, maybe }: Prediction, happened: Happened): Jud
 }
 
 /**
- * The view once its headline has been the same for a while.
+ * The view once its headline has been the same for a while, and no check is about to change it.
  * @param wait `steady`: for how many milliseconds
  * @throws LabError 'cancelled' | 'input/unknown'
  */
@@ -56,9 +56,15 @@ export async function steadyView(
     const now = canWrite(atRest(latest), []);
     return now.can || (now.cause !== 'unknown' && now.cause !== 'electing');
   };
+  const isSteady = () => Date.now() - since >= steady && isDecided();
+  // A check that has begun to fail only changes the headline some seconds later.
+  const outlastsChecks = async () => {
+    const view = await labs.inspect(lab, { timeout: inspectTimeout, warnings: true });
+    if (view.unsettled !== true) see(view);
+    return isSteady();
+  };
   try {
-    see(await labs.inspect(lab, { timeout: inspectTimeout, warnings: true }));
-    await changes.within({ signal }, steadyLimit + steady, () => Date.now() - since >= steady && isDecided());
+    await changes.within({ signal }, steadyLimit + steady, () => isSteady() && outlastsChecks());
     return latest;
   } finally {
     stop();
