@@ -129,3 +129,15 @@ test('tells a write that a server may still commit from one that no server has t
   await pass(400);
   expect(writer.history.failed.at(-1)).toMatchObject({ result: 'refused', why: 'No leader among node-2, node-3.' });
 });
+
+test('does not call servers silent that end each connection, as they do for a wrong password', async () => {
+  const { remotes } = servers.client();
+  const connect: TestClient['connect'] = (_, events) => {
+    setTimeout(events.ended);
+    return { close: () => {} } as never;
+  };
+  writer.close();
+  writer = openWriter({ client: { remotes, connect } });
+  await pass(500);
+  await expect(writer.ask((connection) => connection.mark('d1'))).rejects.toThrow('cannot connect to any server');
+});

@@ -215,7 +215,7 @@ export class Writer {
   /** Why no server can be written to. */
   #noServer(): string {
     const open = this.#connections.all().filter((session) => session.open);
-    if (open.length === 0) return 'No server responds.';
+    if (open.length === 0) return 'The client cannot connect to any server.';
     return `No leader among ${[...new Set(open.map(({ remote }) => remote.node ?? remote.address))].join(', ')}.`;
   }
 }
