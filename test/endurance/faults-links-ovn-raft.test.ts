@@ -74,7 +74,8 @@ linkFaultSuite({
     },
     'all links have a delay of 700 ms': async (lab) => {
       const all = [lab.leader, ...lab.followers];
-      await lab.link(all, all, { delayMs: 700, loss: 0 });
+      // In one step, the gap between two heartbeats could exceed the election timer.
+      for (const delayMs of [175, 350, 525, 700]) await lab.link(all, all, { delayMs, loss: 0 });
       for (let round = 0; round < 3; round++)
         await lab.shows({
           headline: /^Can lose any 1 node/,
