@@ -38,7 +38,7 @@ export interface Observations {
   readonly clients?: readonly string[];
   /** Members that no list of voters has, e.g. a learner. */
   readonly otherMembers?: readonly string[];
-  /** Nodes of which nothing says now whether they belong in `members`. They get the warnings and repairs of a member. */
+  /** Silent nodes that may be members, while the product's list cannot be read. They get a member's warnings and repairs. */
   readonly possibleMembers?: readonly string[];
   /** Members that are not completely set up; absent if this is not observed. */
   readonly unfinished?: ReadonlySet<string>;

@@ -58,13 +58,13 @@ export async function steadyView(
   };
   const isSteady = () => Date.now() - since >= steady && isDecided();
   // A check that has begun to fail only changes the headline some seconds later.
-  const outlastsChecks = async () => {
+  const isSteadyAfterChecks = async () => {
     const view = await labs.inspect(lab, { timeout: inspectTimeout, warnings: true });
     if (view.unsettled !== true) see(view);
     return isSteady();
   };
   try {
-    await changes.within({ signal }, steadyLimit + steady, () => isSteady() && outlastsChecks());
+    await changes.within({ signal }, steadyLimit + steady, () => isSteady() && isSteadyAfterChecks());
     return latest;
   } finally {
     stop();
