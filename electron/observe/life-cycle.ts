@@ -56,6 +56,7 @@ class LifeCycle implements ObservedLab {
   /** No change is reported before the first list of nodes, and while parts follow a list. */
   #isQuiet = true;
   #closed = false;
+  #settledAt: Millis | null = null;
   #stopConfirm: (() => void) | null = null;
 
   constructor(
@@ -74,6 +75,8 @@ class LifeCycle implements ObservedLab {
     return this.context.links?.() ?? noLinks;
   }
 
+  readonly settledFor = (): number => (this.#settledAt === null ? 0 : this.now() - this.#settledAt);
+
   readonly sockets = (id: string): NodeSockets => this.shared.of(id);
 
   readonly changed = (): void => {
@@ -81,6 +84,7 @@ class LifeCycle implements ObservedLab {
     this.#stopConfirm = null;
     if (this.#isQuiet || this.#closed) return;
     for (const part of this.#parts) part.react?.();
+    if (this.#settledAt === null && this.settled) this.#settledAt = this.now();
     this.context.onChange();
   };
 

@@ -52,7 +52,7 @@ class OvnWatch implements Watch {
   ) {
     const { nodes } = lab;
     this.#lasting = lab.add(new Lasting(lab.changed));
-    this.#delays = lab.add(new FaultDelays(lab.now(), lab.changed));
+    this.#delays = lab.add(new FaultDelays(lab));
     const databases = new OvnDatabases(lab, sources, {
       nodeAt: (address) => nodes.at(address),
       nodeAnswers: (node) => this.#answers(node).answers,
@@ -138,7 +138,7 @@ class OvnWatch implements Watch {
         },
         find,
       ) ?? {};
-    const few = this.#delays.round(this.lab.now(), (isDue) => databases.flatMap((one) => this.#fewRemotes(one, isDue)));
+    const few = this.#delays.round((isDue) => databases.flatMap((one) => this.#fewRemotes(one, isDue)));
     // A client that fails already has a warning with its error.
     const failing = [
       ...warnings.map(({ node }) => node),

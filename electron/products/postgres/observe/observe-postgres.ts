@@ -25,7 +25,7 @@ const port = 5432;
 /** Milliseconds. */
 const commandLimit = 5000;
 
-/** Milliseconds in which a server that hung from the beginning is found. */
+/** Milliseconds after the first answers in which a server that hung from the beginning is found. */
 const firstLook = 6000;
 
 /** Milliseconds. A working standby confirms a write within a few, but a slow link must not count as a broken one. A primary has already missed its time limit before this begins. */
@@ -42,11 +42,10 @@ export function watchPostgres(lab: ObservedLab, subject: PostgresSubject, client
   // Whoever sets up the servers by hand also chooses the clients.
   const asClients = forms(lab.request) ? watchClients(lab, clients) : null;
   const stalls = new Lasting(lab.changed);
-  const openedAt = lab.now();
   lab.add({
     // A busy standby is always behind, and each time at a new position. That must not keep a view waiting forever.
     get waiting() {
-      return stalls.waiting && lab.now() - openedAt < firstLook;
+      return stalls.waiting && lab.settledFor() < firstLook;
     },
     close: () => stalls.close(),
   });

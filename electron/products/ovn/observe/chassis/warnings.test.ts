@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { TunnelView } from '../../../../../shared/model/lab.ts';
 import { ovnSources } from '../../info.ts';
-import { FaultDelays } from '../daemons/delays.ts';
+import { delaysSince } from '../../../../../test/fakes/products/fault-delays.ts';
 import type { ChassisFacts } from './causes.ts';
 import { chassisWarnings } from './warnings.ts';
 
@@ -33,7 +33,7 @@ interface Lab {
 /** The first second at which a lab that is like this from second `begin` on has warnings, and these warnings. */
 function firstWarnings({ third = {}, state = 'up', southboundWorks = true }: Lab, begin: number) {
   const daemons = ovnSources.chassis ?? expect.fail('no daemons');
-  const delays = new FaultDelays(openedAt);
+  const delays = delaysSince(openedAt);
   const chassis = [good('node-1'), good('node-2'), ...(third === null ? [] : [{ ...good('node-3'), ...third }])];
   const tunnels = ['node-1', 'node-2'].map((from) => ({ from, to: 'node-3', type: 'geneve', state }));
   for (let second = begin; second < begin + 120; second++) {

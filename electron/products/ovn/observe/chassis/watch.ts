@@ -48,12 +48,11 @@ export class ChassisWatch implements Part {
       (node) => new SwitchSource({ ...on(node), socket: `${daemons.database.run}/db.sock` }),
     );
     this.#chassis = new NodeSources((node) => {
-      const hasDatabase = () =>
-        this.switches.of(node.name)?.answers === true || this.switches.of(node.name)?.asking === true;
+      const hasDatabase = () => this.switches.of(node.name)?.answers === true;
       return new ChassisSource({ ...on(node), daemons, hasDatabase });
     });
     this.#probe = new TunnelProbe(now, onChange);
-    this.#delays = new FaultDelays(now(), onChange);
+    this.#delays = new FaultDelays(lab);
   }
 
   follow(nodes: readonly WatchedNode[]): void {
@@ -95,7 +94,7 @@ export class ChassisWatch implements Part {
     registry: ChassisRegistry,
     find: FindQuote,
   ): { readonly tunnels: readonly TunnelView[]; readonly warnings: readonly Warning[] } {
-    const { nodes, now, request } = this.lab;
+    const { nodes, request } = this.lab;
     const ends = nodes.all.map((node) => {
       const source = this.switches.of(node.node);
       return {
@@ -127,7 +126,7 @@ export class ChassisWatch implements Part {
       remotes,
       find,
     };
-    return { tunnels, warnings: this.#delays.round(now(), (isDue) => chassisWarnings(picture, isDue)) };
+    return { tunnels, warnings: this.#delays.round((isDue) => chassisWarnings(picture, isDue)) };
   }
 
   close(): void {
@@ -146,7 +145,8 @@ export class ChassisWatch implements Part {
     const isMeant = isEnabled(node) && (names.length > 0 || settings?.has('ovn-remote') === true);
     const wanted = isMeant && state === 'running' && detachedAddresses(found).length === 0;
     const source = this.#chassis.of(node);
-    source?.want(wanted);
+    // A check needs to know whether the database of the switch responds.
+    source?.want(wanted && this.switches.of(node)?.asking !== true);
     if (!wanted) return null;
     const name = (settings === null ? names[0] : settings.get('system-id')) ?? '';
     return {

@@ -1,7 +1,8 @@
 import type { Millis } from '../../../../../shared/model/lab.ts';
 import { Lasting } from '../../../../observe/lasting.ts';
+import type { ObservedLab } from '../../../../observe/observed-lab.ts';
 
-/** Milliseconds. `start`: a node gets this long to start its daemons. `firstLook`: a problem that shows this soon after opening is probably older. */
+/** Milliseconds. `start`: a node gets this long to start its daemons. `firstLook`: a problem that shows this soon after the first answers is probably older. */
 const times = { start: 15_000, firstLook: 5000 };
 /**
  * Milliseconds that a problem must last. `found`: it was there at the first look, and `inspect` waits for it. `begun`: it was seen to begin, e.g.
@@ -46,6 +47,7 @@ export type IsDue = (
 
 /** How long problems of daemons and tunnels have lasted. The time that they need depends on when they began, and on the age of their nodes. */
 export class FaultDelays {
+  readonly #openedAt: Millis;
   readonly #lasting: Lasting;
   /** The problems of the last round, and whether each was there at the first look. */
   #problems = new Map<string, boolean>();
@@ -54,12 +56,9 @@ export class FaultDelays {
   #roundAt = 0;
   #waiting = false;
 
-  /** @param onDue called when a problem has lasted long enough */
-  constructor(
-    private readonly openedAt: Millis,
-    onDue?: () => void,
-  ) {
-    this.#lasting = new Lasting(onDue);
+  constructor(private readonly lab: Pick<ObservedLab, 'now' | 'settledFor' | 'changed'>) {
+    this.#openedAt = lab.now();
+    this.#lasting = new Lasting(lab.changed);
   }
 
   /** A problem that was there at the first look gets its warning within seconds. */
@@ -72,8 +71,8 @@ export class FaultDelays {
   }
 
   /** See `Lasting.round`. */
-  round<T>(now: Millis, check: (isDue: IsDue) => T): T {
-    const { openedAt } = this;
+  round<T>(check: (isDue: IsDue) => T): T {
+    const now = this.lab.now();
     const before = this.#problems;
     this.#problems = new Map();
     this.#waiting = false;
@@ -92,7 +91,8 @@ export class FaultDelays {
           kind === 'certain' ||
           kind === 'ended' ||
           nodes.every(({ since }) => at - (since ?? 0) >= times.start * timeoutFactor);
-        const found = before.get(key) ?? (isOld(openedAt) && now - openedAt < times.firstLook * timeoutFactor);
+        const found =
+          before.get(key) ?? (isOld(this.#openedAt) && this.lab.settledFor() < times.firstLook * timeoutFactor);
         this.#problems.set(key, found);
         const ms = found ? delays[kind].found : Math.max(delays[kind].begun, isOld(now) ? 0 : times.start);
         const due = lasts(key, ms * timeoutFactor);

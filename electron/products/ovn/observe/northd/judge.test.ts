@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { cluster } from '../../../../../test/fakes/shared/replicas.ts';
-import { FaultDelays } from '../daemons/delays.ts';
+import { delaysSince } from '../../../../../test/fakes/products/fault-delays.ts';
 import { judgeNorthd, type NorthdFacts, type NorthdPicture } from './judge.ts';
 import type { NorthdStatus } from './source.ts';
 import { northdWarnings } from './warnings.ts';
@@ -20,7 +20,7 @@ function after(seconds: number, each: readonly Partial<NorthdFacts>[], more: Par
   const instances = each.map((one, at) => ({ ...usual, node: `node-${at + 1}`, ...one }));
   const nb = cluster(['up', 'up', 'up']);
   const picture = { instances, databases: { nb, sb: { ...nb, short: 'OVN SB' } }, backlog: null, ...more };
-  const delays = new FaultDelays(openedAt);
+  const delays = delaysSince(openedAt);
   const at = (second: number) => delays.round(openedAt + second * 1000, (isDue) => judgeNorthd(picture, isDue));
   for (let second = 60; second < 60 + seconds; second++) at(second);
   const judged = at(60 + seconds);

@@ -56,7 +56,7 @@ export class NorthdWatch implements Part {
       (options) => new NorthdSource(options, northdDaemon(ovn.northd)),
       ({ node }) => ovn.isClient?.(node) !== true,
     );
-    this.#delays = new FaultDelays(lab.now(), lab.changed);
+    this.#delays = new FaultDelays(lab);
   }
 
   get waiting(): boolean {
@@ -89,7 +89,7 @@ export class NorthdWatch implements Part {
     // While commits fail, what is missing changes with every write, and none of that is progress.
     const backlog = failing === null ? contents.backlog : { ...(contents.backlog ?? failing), key: failing.key };
     const picture = { instances, databases: { nb, sb }, backlog };
-    const judged = this.#delays.round(this.lab.now(), (isDue) => judgeNorthd(picture, isDue));
+    const judged = this.#delays.round((isDue) => judgeNorthd(picture, isDue));
     // Without a server that takes writes it is not known where it should run.
     if (!instances.some(({ isMeant }) => isMeant)) return { databases, warnings: [] };
     const { part, predictions } = judged;

@@ -1,0 +1,56 @@
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import type { LabRequest } from '../../../../../shared/model/request.ts';
+import { FakeEngine } from '../../../../../test/fakes/engines/fake-engine.ts';
+import type { FoundNode } from '../../../../engines/found.ts';
+import { LabSockets } from '../../../../nodes/lab-sockets.ts';
+import type { NodeSocket, NodeSockets } from '../../../../nodes/node-sockets.ts';
+import { observeWith } from '../../../../observe/life-cycle.ts';
+import { ovnSources } from '../../info.ts';
+import { DaemonLink } from '../daemons/daemon-link.ts';
+import { BridgeLink } from './bridge-link.ts';
+import { ChassisWatch, type ChassisRegistry } from './watch.ts';
+
+const registry: ChassisRegistry = {
+  namesOn: (node) => [node],
+  lags: new Map(),
+  southboundWorks: true,
+  northdVersion: null,
+  remotes: null,
+  isEnabled: () => true,
+};
+
+const observe = observeWith((lab) => {
+  const chassis = lab.add(new ChassisWatch(lab, ovnSources.chassis ?? expect.fail('no daemons')));
+  return {
+    current: () => ({ databases: [], services: new Map(), answers: new Map(), ...chassis.look(registry, () => null) }),
+  };
+});
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers().restoreAllMocks());
+
+test.each([100, 6000])('a first look finds a stopped database of the switch, if that takes %d ms', async (delay) => {
+  const open = (): NodeSocket => ({
+    onAbsent: (listener) => void setTimeout(listener, delay),
+    onListening: () => {},
+    onText: () => {},
+    onClose: () => {},
+    write: () => {},
+    close: () => {},
+  });
+  vi.spyOn(LabSockets.prototype, 'of').mockReturnValue({ open, timeoutFactor: 1 } as unknown as NodeSockets);
+  vi.spyOn(DaemonLink.prototype, 'ask').mockResolvedValue(['connected', 'running']);
+  vi.spyOn(DaemonLink.prototype, 'whySilent').mockResolvedValue('stopped');
+  vi.spyOn(BridgeLink.prototype, 'received').mockResolvedValue(null);
+  const observer = observe({
+    request: { name: 'a', settings: {} } as LabRequest,
+    engine: new FakeEngine(),
+    now: () => Date.now(),
+    onChange: () => void observer.current(),
+  });
+  onTestFinished(() => observer.close());
+  const node: Partial<FoundNode> = { id: '1', node: 'node-1', state: 'running', since: 0, labels: {}, attached: [] };
+  observer.nodes([node as FoundNode]);
+  while (!observer.settled() || observer.awaitsWarnings?.()) await vi.advanceTimersByTimeAsync(50);
+  expect(observer.current().warnings).toMatchObject([{ code: 'chassis/not-working', node: 'node-1' }]);
+});
