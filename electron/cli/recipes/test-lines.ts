@@ -6,6 +6,11 @@ const marks = { passed: '✓', warning: '!', failed: '✗', skipped: '–', 'not
 
 const isRemarkable = ({ result }: Check) => result === 'failed' || result === 'warning';
 
+const named = ({ result, what }: Check): string => `  ${marks[result]} ${what}`;
+
+/** Its name gets a line of its own in the table, since advice can be many commands. */
+const isLong = ({ what }: Check): boolean => what.length > 60;
+
 /** What is printed when a case has ended: its line, and all about the checks that need the author. */
 export function caseLines({ id, title, result, seconds, checks }: CaseResult): readonly string[] {
   return [
@@ -25,10 +30,13 @@ export function caseLines({ id, title, result, seconds, checks }: CaseResult): r
 export function reportLines(recipe: string, report: TestReport, isRecorded = true): readonly string[] {
   const ran = report.cases.filter(({ checks }) => checks.length > 0);
   const rows = ran.flatMap(({ checks }) =>
-    checks.map(({ result, what, claimed, happened }) => [`  ${marks[result]} ${what}`, claimed, happened]),
+    checks.map((one) => [isLong(one) ? '' : named(one), one.claimed, one.happened]),
   );
   const [heading = '', ...lines] = table([['CASE', 'CLAIMED', 'HAPPENED'], ...rows]);
-  const body = ran.flatMap(({ id, title, checks }) => [`${id}: ${title}`, ...lines.splice(0, checks.length)]);
+  const body = ran.flatMap(({ id, title, checks }) => [
+    `${id}: ${title}`,
+    ...checks.flatMap((one) => [...(isLong(one) ? [named(one)] : []), ...lines.splice(0, 1)]),
+  ]);
   return [...(ran.length === 0 ? [] : ['', heading, ...body, '']), ...summaryLines(recipe, report, isRecorded)];
 }
 
