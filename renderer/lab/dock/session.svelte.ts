@@ -8,7 +8,8 @@ import type { TerminalInfo } from '../../../shared/model/terminal.ts';
 import type { Client } from '../../../shared/rpc/rpc.ts';
 import type { TerminalStream } from '../../../shared/rpc/terminal-stream.ts';
 import type { TerminalChoices } from './terminal-options.svelte.ts';
-import { isGpu, isTyped } from './typed.ts';
+import { hasGpu } from './gpu.ts';
+import { isTyped } from './typed.ts';
 
 /** `opening`: requested. `away`: no connection to the backend; it reconnects by itself. The others are reported by the backend. */
 export type SessionState = 'opening' | TerminalInfo['state'] | 'away' | 'failed';
@@ -225,11 +226,7 @@ export class Session {
   }
 
   async #useGpu(): Promise<void> {
-    if (this.#webgl !== null) return;
-    const context = document.createElement('canvas').getContext('webgl2');
-    const info = context?.getExtension('WEBGL_debug_renderer_info');
-    const name: unknown = info ? context?.getParameter(info.UNMASKED_RENDERER_WEBGL) : '';
-    if (typeof name !== 'string' || !isGpu(name)) return;
+    if (this.#webgl !== null || !hasGpu()) return;
     const { WebglAddon } = await import('@xterm/addon-webgl');
     if (this.#disposed || !this.#shown || this.#webgl !== null) return;
     const addon = new WebglAddon();

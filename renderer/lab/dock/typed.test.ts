@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { isWebLink } from '../../lib/open-link.ts';
-import { isGpu, isTyped } from './typed.ts';
+import { isTyped } from './typed.ts';
 
 it('distinguishes typed text from automatic responses of the terminal', () => {
   expect(
@@ -25,12 +25,4 @@ it('opens web links only', () => {
   expect(
     ['https://docs.ovn.org/', 'http://127.0.0.1', 'javascript:alert(1)', 'file:///etc/passwd', 'x'].map(isWebLink),
   ).toEqual([true, true, false, false, false]);
-});
-
-it('uses WebGL on a GPU only', () => {
-  expect(
-    ['ANGLE (Intel, Mesa Intel(R) UHD)', 'ANGLE (Google, Vulkan 1.3.0 (SwiftShader Device))', 'llvmpipe', ''].map(
-      isGpu,
-    ),
-  ).toEqual([true, false, false, false]);
 });

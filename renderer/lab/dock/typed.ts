@@ -7,8 +7,3 @@
 export function isTyped(data: string): boolean {
   return !/^\x1b(\[[?>=]?[\d;]*[cRny]|\[\?[\d;]*\$y|\[[IO]$|\[<[\d;]*[Mm]|\[M|P|\])/.test(data);
 }
-
-/** Whether a WebGL renderer with this name uses a GPU. Software renderers are slower than the DOM. */
-export function isGpu(renderer: string): boolean {
-  return renderer !== '' && !/swiftshader|llvmpipe|softpipe|software|basic render|virgl/i.test(renderer);
-}
