@@ -17,6 +17,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { sortedLinks } from '../../../shared/links/change.ts';
 import { kernelAbilities } from '../../../shared/model/link.ts';
+import { compareNames } from '../../../shared/text/name-order.ts';
 import { FakeCalls, type FakeCall } from './fake-calls.ts';
 import { FakeEvents } from './fake-events.ts';
 import { playExec, type FakeExec } from './fake-exec.ts';
@@ -311,7 +312,7 @@ export class FakeEngine implements Engine, Engines {
     return this.recorded.run('list', lab === undefined ? [] : [lab], () => {
       const ours = (item: { readonly lab: string }) => (lab === undefined ? item.lab !== '' : item.lab === lab);
       const nodes = this.storedNodes.all.map(({ found }) => found).filter(ours);
-      nodes.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+      nodes.sort((a, b) => compareNames(a.name, b.name));
       return { nodes, networks: this.storedNetworks.all.filter(ours), missing: [] };
     });
   }
