@@ -48,7 +48,7 @@ const statusFields: Readonly<Record<keyof Status, string>> = {
     "How far this copy is, in a number that all copies share. A follower is behind, and does not count, if it does not reach its leader's index within 5 s. Without it, Quorate sees no lag.",
   leader: 'Whom it follows: an id, an address, or the name of a node.',
   members:
-    'For `majority`: a list of `{ address, id, votes, reachable }`. Each needs `address` or `id`. The address can also be a URL, or begin with the name of a node. A group that drops an absent member lists those that it has now.',
+    'For `majority`: a list of `{ address, id, votes, reachable }`. Each needs `address` or `id`. The address can also be a URL, or begin with the name of a node. A group that drops an absent member lists those that it has now. A voter does not count if its leader prints `reachable: false` for it.',
   needed: 'For `majority`: the votes that are needed, if that is not a majority of the members.',
   connected: 'For a follower of a `primary`, which requires it: whether it replicates.',
   passedOver: 'Why this follower would not be promoted or elected. A voter keeps its vote. It is not a warning.',

@@ -244,3 +244,39 @@ canary: { write: 'w $drill $n', has: 'h $drill $n', list: l, remove: 'r $drill',
   expect(verdictOf(view, 0).expendable).not.toContain('node-1');
   expect(view.warnings.map(({ node, quote }) => `${node} ${quote?.text}`)).toEqual(['node-2 denied', 'node-3 denied']);
 });
+
+describe('a follower that its leader does not hear', () => {
+  const unheardBy = (witness: number) => (_: string, n: number) => {
+    const line = raftLine(n, 1);
+    return { ...line, members: line.members.map((one) => ({ ...one, reachable: n !== witness || one.id !== 'id3' })) };
+  };
+
+  it('loses its vote after a while, until it is heard again', async () => {
+    const lab = await healthy();
+    await lab.now(100);
+    lab.says = unheardBy(1);
+    expect(verdictOf((await lab.now(3000)).view, 0)).toMatchObject({ margin: 1, healthy: true });
+    const { view } = await lab.now(7000);
+    expect(verdictOf(view, 0)).toMatchObject({ margin: 0, healthy: false });
+    expect(view.warnings).toMatchObject([
+      {
+        code: 'replica/unreachable',
+        node: 'node-3',
+        message: 'node-1 gets no messages from node-3. Its vote does not count.',
+      },
+    ]);
+    lab.says = (_, n) => raftLine(n, 1);
+    expect(verdictOf((await lab.now(3000)).view, 0)).toMatchObject({ margin: 1, healthy: true });
+  });
+
+  it.each([
+    [1, 0],
+    [2, 1],
+  ])('is judged by the leader alone, and `inspect` waits for that: node-%d says so', async (witness, margin) => {
+    const lab = new StatusLab(raft);
+    lab.says = unheardBy(witness);
+    await (await lab.start()).now(500);
+    expect(lab.observer.awaitsWarnings?.()).toBe(margin === 0);
+    expect(verdictOf((await lab.now(6000)).view, 0)).toMatchObject({ margin });
+  });
+});

@@ -20,6 +20,7 @@ import { withManagers } from './managers.ts';
 import { ServiceLooks } from '../../recipes/service-looks.ts';
 import { Lag } from './lag.ts';
 import { StatusSource } from './status-source.ts';
+import { markUnheard } from './unheard.ts';
 import { databaseWarnings, nodeWarnings } from './warnings.ts';
 import { probeWith } from './probe.ts';
 import { StatusShell } from './status-shell.ts';
@@ -83,7 +84,7 @@ class StatusWatch implements Watch {
     const { file, lab } = this;
     const reported = this.#databases.map(({ database, sources, leaderless, lag }) => {
       const reports = sources.nodes.map((node) => this.#report(database, node, sources));
-      const view = lag.mark(databaseView(file, database, reports));
+      const view = markUnheard(lag.mark(databaseView(file, database, reports)), lasts);
       for (const node of lag.open) sources.of(node)?.askOnceMore();
       return { database, leaderless, reports, view };
     });

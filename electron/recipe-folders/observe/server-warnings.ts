@@ -138,9 +138,10 @@ function asCopy(facts: WarningFacts, { report, isMarked }: NodeReport, replica: 
           message: `${node} is a ${replica.role} of ${view.short}: it copies the data, but has no vote.`,
         }
       : null;
-  if (replica.impaired?.cause === 'behind') {
+  const { impaired } = replica;
+  if (impaired?.cause === 'behind' || impaired?.cause === 'unreachable') {
     const effect = hasVotes(view) ? 'Its vote does not count.' : 'A failover to it would lose writes.';
-    return explained('replica/behind', `${replica.impaired.message}. ${effect}`, 0);
+    return explained(`replica/${impaired.cause}`, `${impaired.message}. ${effect}`, 0);
   }
   // Without a leader, nobody follows one, and that has its own warning.
   if (state !== 'quorum' || replica.cut === true) return null;

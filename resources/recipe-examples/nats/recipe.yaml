@@ -46,7 +46,9 @@ databases:
         if . == null then {role: "joining"} else {
           role: (if .state == "LEADER" then "leader" elif .catching_up then "joining" elif .leader then "follower" else "candidate" end),
           id, leader, term, index: .applied, needed: .quorum_needed,
-          members: ([{id, address: $node}] + [.peers | to_entries[] | {id: .key, address: .value.name}])} end'
+          members: ([{id, address: $node}] + [.state as $state | .peers | to_entries[] | {id: .key, address: .value.name,
+            # Only the leader hears all others. last_seen is an age such as 950ms, and has to be below 5s.
+            reachable: ($state != "LEADER" or (.value.last_seen // "" | test("^[0-4][.s]|[^0-9]s$")))}])} end'
 
 join:
   - *start
