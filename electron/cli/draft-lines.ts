@@ -1,14 +1,20 @@
 import { printable } from '../../shared/text/printable.ts';
 
-/** Goes up by a row, and erases it. Some terminals keep a screen that is erased at once in their history. */
-const eraseRow = '\x1b[A\x1b[2K';
+/** DECSC and DECRC of xterm's control sequences. Counting rows would miss those that the user adds with Enter. */
+const [saveCursor, restoreCursor] = ['\x1b7', '\x1b8'];
+
+/** Erases from the cursor's row down, in two parts: some terminals keep a screen that is erased at once in their history. */
+const eraseBelow = '\r\x1b[2K\x1b[C\x1b[J\r';
+
+/** Free rows below the lines. The saved cursor does not move when the screen scrolls, so Enter must not scroll it. */
+const spareRows = 3;
 
 /**
  * Lines that a terminal shows until the result is complete.
  * @returns a function that replaces them, and with no lines removes them. It does nothing if the output is no terminal
  */
 export function draftLines(stdout: NodeJS.WriteStream): (lines: readonly string[]) => void {
-  let shown = 0;
+  let isShown = false;
   return (lines) => {
     if (!stdout.isTTY || process.env['TERM'] === 'dumb') return;
     // A terminal without a size reports 0.
@@ -16,8 +22,10 @@ export function draftLines(stdout: NodeJS.WriteStream): (lines: readonly string[
     const row = new RegExp(`.{1,${width}}`, 'gu');
     // Rows that scroll away could not be replaced.
     const rows = lines.flatMap((line) => printable(line).match(row) ?? ['']).slice(0, height - 1);
-    const erase = shown === 0 ? '' : `\r${eraseRow.repeat(shown)}`;
-    stdout.write(Buffer.from(`${erase}${rows.map((one) => `${one}\n`).join('')}`));
-    shown = rows.length;
+    const room = Math.min(rows.length + spareRows, height - 1);
+    const erase = isShown ? `${restoreCursor}${eraseBelow}` : '';
+    isShown = rows.length > 0;
+    const draw = isShown ? `${'\n'.repeat(room)}\x1b[${room}A${saveCursor}${rows.join('\n')}\n` : '';
+    stdout.write(Buffer.from(`${erase}${draw}`));
   };
 }
