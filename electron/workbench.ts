@@ -22,7 +22,7 @@ import { directClient } from './rpc/direct-client.ts';
 import type { Handlers } from './rpc/door.ts';
 import { History } from './runs/history/history.ts';
 import { keepRun } from './runs/history/run-entries.ts';
-import { lockLab } from './runs/lab-lock.ts';
+import { changingWarning, lockLab } from './runs/lab-lock.ts';
 import type { LiveRun } from './runs/live-run.ts';
 import { Runs } from './runs/runs.ts';
 import { DamagedFiles } from './state/damaged-files.ts';
@@ -103,6 +103,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const history = new History(join(stateFolder(thisHost()), 'history'));
   const openChanges = new OpenChanges(stateFolder(thisHost()));
   const changeWarning = async (lab: string): Promise<Warning | null> => {
+    if (await runs.isChangedElsewhere(lab, await engine.of(lab))) return changingWarning(lab);
     const open = await openChanges.of(lab, () => engine.list(lab));
     return open === null || (await runs.isChanging(lab, await engine.of(lab))) ? null : interruptedWarning(lab, open);
   };

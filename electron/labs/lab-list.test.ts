@@ -100,7 +100,7 @@ test.for([
   );
   await vi.waitFor(() => expect(states).toEqual(['running', 'running']));
   lab.labs.setRun('a', 'run-1');
-  lab.labs.setRun('a', null, removed);
+  lab.labs.setRun('a', null, { removed });
   await lab.engine.nodes.remove(lab.idOf('node-2'));
   await vi.waitFor(() => expect(states).toEqual(shown));
   unwatch();

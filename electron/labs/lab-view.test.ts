@@ -96,6 +96,16 @@ describe('a lab in which node-2 is not a member', () => {
     expect([codes({ forms: false }), codes({ runId: 'run-1' })]).toEqual([[], []]);
   });
 
+  it('has no warning of a lost quorum during its deploy, unless a node is broken', () => {
+    const lost = [{ code: 'database/no-quorum', message: '' }] as const;
+    const observations = { ...members('node-1'), services: new Map(), answers: new Map(), warnings: lost };
+    const run = { runId: 'run-1', observations };
+    const stopped = { nodes: [{ ...node('node-1', 'stopped'), attached: [] }], networks: [], missing: [] };
+    expect(codes({ ...run, isDeploy: true })).toEqual([]);
+    expect(codes({ ...run, isDeploy: true, found: stopped })).toEqual(['database/no-quorum']);
+    expect(codes(run)).toEqual(['database/no-quorum']);
+  });
+
   it('also warns for a minute of a program that was killed for memory', () => {
     const endings = new Endings();
     endings.note({ at: 10_000, kind: 'node', action: 'oom', lab: 'a', name: 'node-1', id: 'node-1', exitCode: null });

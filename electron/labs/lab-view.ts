@@ -12,6 +12,7 @@ import type {
 import type { Connection } from '../../shared/model/recipe.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import { listed, plural } from '../../shared/text/sentences.ts';
+import { isBroken } from '../../shared/verdict/half-formed.ts';
 import { noLinks, type KnownLinks } from '../../shared/verdict/known-links.ts';
 import { withLinkWarnings } from '../../shared/verdict/link-warnings.ts';
 import { markLinks } from '../../shared/verdict/mark-links.ts';
@@ -38,6 +39,8 @@ export interface ViewParts {
   /** False if the user asked for nodes without a cluster. */
   readonly forms: boolean;
   readonly runId: string | null;
+  /** The run is a deploy. */
+  readonly isDeploy?: boolean;
   /** Null while nothing watches the lab. */
   readonly observations: Observations | null;
   /** Those of `found`. */
@@ -90,19 +93,27 @@ export function labView(parts: ViewParts): LabView {
     ...(place === undefined ? {} : { place: place.name, cli: place.cli }),
   };
   const connections = observations === null ? [] : connectionsOf(parts.connections ?? [], view);
-  return { ...view, ...(connections.length === 0 ? {} : { connections }), warnings: withLinkWarnings(view, links) };
+  // New voters count before they vote, and the first answers of the nodes arrive in any order.
+  const isJoining = parts.isDeploy === true && !isBroken(view);
+  const warnings = view.warnings.filter(({ code }) => !(isJoining && code === 'database/no-quorum'));
+  return {
+    ...view,
+    ...(connections.length === 0 ? {} : { connections }),
+    warnings: withLinkWarnings({ ...view, warnings }, links),
+  };
 }
 
+/** Whether a warning is about a part of the set-up that a run may still add. */
+export const isAboutSetUp = ({ code, unfinished }: Warning): boolean =>
+  unfinished === true || code === 'node/not-a-member' || code === 'database/even-voters';
+
 /** Whether a warning is only about a cluster that a run or the user is forming, or about a node that the user has taken out of it. */
-function isIntended(
-  { code, node = '', unfinished }: Warning,
-  { runId, forms, wereMembers }: ViewParts,
-  outside: ReadonlySet<string>,
-): boolean {
-  const isForming = runId !== null || !forms;
-  if (code === 'node/not-a-member') return isForming || wereMembers?.has(node) === true;
-  if (code === 'database/even-voters') return runId !== null || (isForming && outside.size > 0);
-  return unfinished === true && isForming;
+function isIntended(warning: Warning, { runId, forms, wereMembers }: ViewParts, outside: ReadonlySet<string>): boolean {
+  if (runId !== null) return isAboutSetUp(warning);
+  const { code, node = '', unfinished } = warning;
+  if (code === 'node/not-a-member') return !forms || wereMembers?.has(node) === true;
+  if (code === 'database/even-voters') return !forms && outside.size > 0;
+  return unfinished === true && !forms;
 }
 
 /** Where a lab runs, if several engines are in use. */

@@ -39,10 +39,17 @@ export interface Watcher {
 
 /** What this and other processes have noted about labs. Views only show what is given. */
 export interface LabRecords {
-  /** The warning about a proof or an experiment of a lab that has not ended. */
+  /** The warning about a trial or another change of a lab that has not ended. */
   readonly openRun?: (lab: string) => Promise<Warning | null>;
   readonly beingTaken?: (lab: string) => Promise<Taking | null>;
   readonly watchHistory?: (lab: string, ...rest: Parameters<WatchHistory>) => () => void;
+}
+
+/** What views need to know about a run that begins or ends. */
+export interface RunFacts {
+  readonly isDeploy?: boolean;
+  /** The nodes that it has removed. The listing without them can arrive later. */
+  readonly removed?: readonly string[];
 }
 
 export interface LabWatchParts {
@@ -81,12 +88,13 @@ export class LabWatch {
   #lostNodes: readonly FoundNode[] = [];
   #links = noLinks;
   #runId: string | null = null;
+  #isDeploy = false;
   #recipe: Recipe | undefined;
   #observer: Observer | null = null;
   #usage: UsagePoll | null = null;
   #startRoles: StartRoles | null = null;
-  /** Null during a run, which knows about proofs and experiments itself. */
   #removed: readonly string[] = [];
+  /** Null during a run, which knows about proofs and experiments itself. */
   #openRuns: OpenRunWatch | null = null;
   #calm: SnapshotCalm | null = null;
   #failed: FailedRepairs | null = null;
@@ -136,9 +144,9 @@ export class LabWatch {
     return this.#observer?.awaitsWarnings?.() === true || this.#lasting.waiting;
   }
 
-  /** @param removed by the run that has ended. The listing without them can arrive later */
-  setRun(runId: string | null, removed: readonly string[] = []): void {
+  setRun(runId: string | null, { isDeploy = false, removed = [] }: RunFacts = {}): void {
     this.#runId = runId;
+    this.#isDeploy = isDeploy;
     this.#removed = removed;
     // Nodes removed by a run are not reported as lost.
     this.#lostNodes = [];
@@ -193,6 +201,7 @@ export class LabWatch {
       networkTitles: new Map(networks.map(({ role, title }) => [role, title])),
       forms: recipe?.formsCluster?.(request) ?? true,
       runId: this.#runId,
+      isDeploy: this.#isDeploy,
       observations,
       links: this.#links,
       wereMembers: this.#formerMembers.of(observations, this.#runId !== null),

@@ -11,7 +11,7 @@ import type { NodeAccess } from '../engines/node-access.ts';
 import { linksOf, withTimeoutFactor } from './found-links.ts';
 import { Inventory } from './inventory.ts';
 import { labSummary } from './lab-list.ts';
-import { LabWatch, type LabRecords, type Watcher } from './lab-watch.ts';
+import { LabWatch, type LabRecords, type RunFacts, type Watcher } from './lab-watch.ts';
 import { Recorder } from './recorder.ts';
 import { settledView, waitForView, type SettleOptions, type WaitOptions } from './view-waits.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
@@ -162,8 +162,8 @@ export class Labs {
   }
 
   /** Sets the run that is changing this lab, or null. Views show it, and the lab's state is `forming` meanwhile. */
-  setRun(lab: string, runId: string | null, removed?: readonly string[]): void {
-    this.#watch(lab).setRun(runId, removed);
+  setRun(lab: string, runId: string | null, facts?: RunFacts): void {
+    this.#watch(lab).setRun(runId, facts);
     this.#listChanged();
     // Podman has no events for removed networks.
     if (runId === null) void this.#inventory.refresh(lab);

@@ -1,6 +1,7 @@
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { repairsOf } from '../../shared/verdict/repairs.ts';
 import { labView } from '../../test/e2e/lab/views.ts';
+import { changingWarning } from '../runs/lab-lock.ts';
 import { proofWarning } from '../trials/beside-trials.ts';
 import { OpenRunWatch } from './open-run-watch.ts';
 
@@ -33,4 +34,27 @@ it('follows a proof of another process to its end, and then asks no more', async
   expect(shown()).toEqual(['incomplete', 'proof/interrupted', 'finish']);
   await vi.advanceTimersByTimeAsync(60_000);
   expect([shown(), ask.mock.calls.length]).toEqual([['complete', '', 'start'], 3]);
+});
+
+it('advises no repair while another process sets a lab up, but keeps its faults', async () => {
+  const watch = new OpenRunWatch(
+    async () => changingWarning('a'),
+    () => undefined,
+  );
+  onTestFinished(() => watch.close());
+  watch.look();
+  await expect.poll(() => watch.settled).toBe(true);
+  const warnings = [
+    { code: 'node/unfinished', message: '', remedies: [{ do: 'finish' }], unfinished: true },
+    { code: 'database/even-voters', message: '' },
+    { code: 'node/out-of-memory', message: '' },
+  ] as const;
+  const view = { ...labView({ nodes: 3, fate: { 2: 'killed' } }), warnings };
+  const marked = watch.mark({ ...view, state: 'incomplete' });
+  expect([marked.state, marked.warnings.map(({ code }) => code), repairsOf(marked, [])]).toEqual([
+    'incomplete',
+    ['change/running', 'node/out-of-memory'],
+    [],
+  ]);
+  expect(watch.mark(view).warnings).toEqual(warnings);
 });

@@ -1,12 +1,13 @@
 import { LabError } from '../../shared/errors.ts';
 import type { LabView, Warning } from '../../shared/model/lab.ts';
+import { isAboutSetUp } from './lab-view.ts';
 
 /** Milliseconds between two questions while there is such a run. No engine reports that a snapshot was removed. */
 const interval = 3000;
 
 /**
- * Knows whether a lab has a proof or an experiment that is not a run of this backend, while the lab is observed. Both change its nodes or
- * links, so it only asks when those change.
+ * Knows whether a lab has an open trial or change that is not a run of this backend, while the lab is observed. Those that matter to a view
+ * change its nodes or links, so it only asks when these change.
  */
 export class OpenRunWatch {
   /** Undefined until the first answer. */
@@ -45,6 +46,10 @@ export class OpenRunWatch {
     const warning = this.#warning;
     if (warning === undefined) return view.state === 'complete' ? { ...view, state: 'unknown' } : view;
     if (warning === null) return view;
+    if (warning.code === 'change/running') {
+      const others = view.warnings.filter((one) => !isAboutSetUp(one));
+      return view.state === 'complete' ? view : { ...view, warnings: [warning, ...others] };
+    }
     const state = warning.code === 'proof/interrupted' ? 'incomplete' : view.state;
     return { ...view, state, warnings: [warning, ...view.warnings] };
   }

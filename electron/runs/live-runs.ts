@@ -4,7 +4,7 @@ import type { RunKind, RunView } from '../../shared/model/run.ts';
 import type { Engine, Engines } from '../engines/engine.ts';
 import type { RunsDeps } from './deps.ts';
 import { observeDuringRun } from './hold-for-waits.ts';
-import { changedElsewhere, type LockLab } from './lab-lock.ts';
+import { changedElsewhere, isLabLocked, type LockLab } from './lab-lock.ts';
 import { LiveRun, type RunDeps } from './live-run.ts';
 import { Plans } from './plans.ts';
 import type { RunPlan } from './run-plan.ts';
@@ -187,7 +187,7 @@ export class LiveRuns {
 
   #follow(run: LiveRun, running: Promise<void>, unlock: () => void): void {
     const { labs } = this.deps;
-    labs.setRun(run.lab, run.id);
+    labs.setRun(run.lab, run.id, { isDeploy: run.kind === 'deploy' });
     const release = run.kind === 'destroy' ? () => undefined : observeDuringRun(run, labs);
     const releaseTerminals = run.kind === 'restore-snapshot' ? this.deps.holdTerminals?.(run.lab) : undefined;
     void running.finally(() => {
@@ -198,8 +198,13 @@ export class LiveRuns {
       const removed = run.record.steps.flatMap(({ step, state }) =>
         step.kind === 'remove-nodes' && state === 'done' ? step.nodes : [],
       );
-      labs.setRun(run.lab, null, run.kind === 'remove-node' ? removed : []);
+      labs.setRun(run.lab, null, { removed: run.kind === 'remove-node' ? removed : [] });
     });
+  }
+
+  /** Whether a run of another process has a lab. */
+  async isChangedElsewhere(lab: string, engine: Engine): Promise<boolean> {
+    return this.deps.lockLab !== undefined && (await isLabLocked(engine, lab)) && !this.busyLabs().includes(lab);
   }
 
   /** Whether a run of any process has a lab, or is being planned. */

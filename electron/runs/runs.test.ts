@@ -54,7 +54,10 @@ describe('a run', () => {
     fake.unmet = 'waiting';
     const first = await one.addMember(lab);
     await expect(other.addMember(lab)).rejects.toThrow(`Another Quorate process is changing ${lab}.`);
+    const elsewhere = () => Promise.all([one, other].map((runs) => runs.isChangedElsewhere(lab, fake.engine)));
+    expect(await elsewhere()).toEqual([false, true]);
     await one.cancel(first.runId);
+    await expect.poll(elsewhere).toEqual([false, false]);
     const second = await other.addMember(lab);
     expect((await one.done((await one.destroy(lab)).runId)).kind).toBe('destroy');
     await other.cancel(second.runId);

@@ -44,12 +44,23 @@ export async function takeProcessLock(name, limit) {
   const address = lockAddress(name);
   /** @type {Set<import('node:net').Socket>} */
   const waiting = new Set();
-  const server = createServer((socket) => waiting.add(socket.on('error', () => undefined)));
+  const server = createServer((socket) => {
+    waiting.add(socket.resume());
+    socket.on('error', () => undefined).on('close', () => waiting.delete(socket));
+  });
   while (!(await acquire(server, address))) if (!(await released(address, limit))) return null;
   return () => {
     server.close();
     for (const socket of waiting) socket.destroy();
   };
+}
+
+/** Whether any caller holds this lock. Asking delays none of them. @param {string} name */
+export function isProcessLocked(name) {
+  const socket = connect(lockAddress(name));
+  return /** @type {Promise<boolean>} */ (
+    new Promise((resolve) => socket.on('connect', () => resolve(true)).on('error', () => resolve(false)))
+  ).finally(() => socket.destroy());
 }
 
 /** @param {unknown} error */

@@ -96,6 +96,12 @@ test('the row of an incomplete lab offers to finish the deploy', () => {
   ]);
 });
 
+test('the row of a lab that another process is deploying offers no repair', () => {
+  const warnings = [{ code: 'change/running', message: '' }] as const;
+  const row = rowContent(lab(['running', 'running'], { state: 'incomplete', warnings }), healthy);
+  expect([row.headline, row.help.do]).toEqual([words.row.changing, 'open']);
+});
+
 test('there is no number of nodes to lose while a voter has not responded, whether the lab is still watched or not', () => {
   const up = lab(['running', 'running', 'running']);
   const { replicas, ...facts } = northbound([true, true, true]);

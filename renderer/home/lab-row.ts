@@ -82,7 +82,7 @@ function contentOf(lab: LabSummary, facts: RowFacts): RowContent {
   if (!engineAnswers)
     return { ...base, mark: 'todo', group: 'stopped', headline: words.row.unknown, note: words.row.engineAway };
   if (run !== undefined) return { ...base, ...runContent(run) };
-  if (lab.runId !== null || lab.state === 'forming')
+  if (lab.runId !== null || lab.state === 'forming' || lab.warnings[0]?.code === 'change/running')
     return { ...base, mark: 'run', group: 'changing', headline: words.row.changing };
   if (restoring !== undefined)
     return {

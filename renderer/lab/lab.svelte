@@ -2,6 +2,7 @@
   import { onMount, untrack } from 'svelte';
   import type { RecipeCard } from '../../shared/model/recipe-card.ts';
   import type { Client } from '../../shared/rpc/rpc.ts';
+  import { isChangedElsewhere } from '../../shared/verdict/elsewhere.ts';
   import ChallengePane from '../challenge/pane.svelte';
   import { isUnformed } from '../lib/members.ts';
   import { getShell } from '../lib/shell.svelte.ts';
@@ -83,6 +84,7 @@
   /** Only the side panel says how to go on with such a lab. */
   const isUnfinished = $derived(
     lab.live?.runId === null &&
+      !isChangedElsewhere(lab.live) &&
       !hasPane &&
       (isUnformed(lab.live) || lab.live.state === 'incomplete' || made.isOpen || lab.recipeNotes.problem !== undefined),
   );

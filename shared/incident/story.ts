@@ -5,6 +5,7 @@ import { severityOf, verdictOf } from '../verdict/verdict.ts';
 import { settling } from './beginnings.ts';
 import { faultsOf, isAftermath, type Fault } from './faults.ts';
 import { worstEffect, writeEffectOf } from './write-effect.ts';
+import { isChangedElsewhere } from '../verdict/elsewhere.ts';
 
 /** In ms. A lab that is well for less time has the same incident afterwards. */
 export const calmFor = 2000;
@@ -17,8 +18,7 @@ const most = 12;
 
 type Told = StoredIncident['faults'];
 
-const isChanging = ({ runId, warnings }: LabView): boolean =>
-  runId !== null || warnings.some(({ code }) => code === 'experiment/running' || code === 'proof/running');
+const isChanging = (view: LabView): boolean => view.runId !== null || isChangedElsewhere(view);
 
 /** Follows the views of a lab, and tells each of its incidents. */
 export class Story {

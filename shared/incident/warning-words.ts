@@ -35,6 +35,7 @@ const databaseStates: Readonly<Record<WarningCode, string>> = {
 
 /** The same about the whole lab. */
 const labStates: Readonly<Record<WarningCode, string>> = {
+  'change/running': 'The lab is being changed',
   'drill/interrupted': 'A drill was interrupted',
   'experiment/interrupted': 'An experiment was interrupted',
   'experiment/running': 'An experiment is running',

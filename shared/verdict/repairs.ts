@@ -6,6 +6,7 @@ import { promotionForecast } from './promotion-forecast.ts';
 import { bringBack, secondPrimary, secondPrimaryBy } from './second-primary.ts';
 import { verdictOf } from './verdict.ts';
 import type { Judged } from './judged.ts';
+import { isChangedElsewhere } from './elsewhere.ts';
 
 type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
 
@@ -15,9 +16,8 @@ type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
  * @param actions of the recipe
  */
 export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
-  if (lab.state === 'forming' || lab.saving !== undefined || lab.concealed === true) return [];
-  // These break the lab on purpose, and put it back themselves.
-  if (lab.warnings?.some(({ code }) => code === 'proof/running' || code === 'experiment/running') === true) return [];
+  if (lab.state === 'forming' || isChangedElsewhere(lab) || lab.saving !== undefined || lab.concealed === true)
+    return [];
   // Any other repair would be discarded by that.
   if (lab.warnings?.some(({ code }) => code === 'proof/interrupted') === true) return [{ do: 'finish' }];
   const all: readonly Remedy[] = [

@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { LabView } from '../../../shared/model/lab.ts';
+  import { isChangedElsewhere } from '../../../shared/verdict/elsewhere.ts';
   import { isUnformed } from '../../lib/members.ts';
   import Button from '../../parts/button.svelte';
   import Failure from '../../parts/failure.svelte';
@@ -35,7 +36,7 @@
 
   const lab = getLab();
   const words = labWords.lab;
-  const isFree = $derived(view.runId === null && lab.past.shown === null);
+  const isFree = $derived(view.runId === null && !isChangedElsewhere(view) && lab.past.shown === null);
   const canRemove = $derived(lab.recipe?.canResize === true && isFree);
   const nodes = $derived(
     [...lab.cards.values()].map(({ name, address, incident }) => ({
