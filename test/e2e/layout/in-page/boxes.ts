@@ -1,3 +1,5 @@
+import { perLook } from './per-look.ts';
+
 /** A rectangle in the window, in pixels. */
 export interface Box {
   readonly left: number;
@@ -19,42 +21,53 @@ export const common = (a: Box, b: Box): Box => ({
 export const isLarger = ({ left, top, right, bottom }: Box, pixels: number): boolean =>
   right - left > pixels && bottom - top > pixels;
 
-export const windowBox = (): Box => ({ left: 0, top: 0, right: innerWidth, bottom: innerHeight });
+const windowOf = perLook((): Box => ({ left: 0, top: 0, right: innerWidth, bottom: innerHeight }));
+
+export const windowBox = (): Box => windowOf(document.documentElement);
+
+/** What the checks need of a computed style, whose properties are slow to read. */
+export const styleOf = perLook((element) => {
+  const { position, display, overflowX, overflowY } = getComputedStyle(element);
+  return { position, display, overflowX, overflowY, isCanvas: element.matches('.svelte-flow') };
+});
 
 /** The element, and those around it that can clip it. Nothing clips what has a fixed position. */
-export function clippers(element: Element): Element[] {
+export const clippers = perLook((element): readonly Element[] => {
   const found: Element[] = [];
   let escapes = false;
   for (let at: Element | null = element; at !== null && at !== document.body; at = at.parentElement) {
-    const { position, transform, display } = getComputedStyle(at);
-    if (display === 'contents' || (escapes && position === 'static' && transform === 'none')) continue;
+    const { position, display } = styleOf(at);
+    if (display === 'contents' || (escapes && position === 'static' && getComputedStyle(at).transform === 'none'))
+      continue;
     found.push(at);
     if (position === 'fixed') break;
     escapes = position === 'absolute';
   }
   return found;
-}
+});
 
 /** How an element treats what is larger than itself, in one direction. The user pans the canvas instead of scrolling it. */
 export function overflowOf(element: Element, axis: 'x' | 'y'): 'shows' | 'scrolls' | 'hides' {
-  if (element.matches('.svelte-flow')) return 'scrolls';
-  const value = getComputedStyle(element)[axis === 'x' ? 'overflowX' : 'overflowY'];
+  if (styleOf(element).isCanvas) return 'scrolls';
+  const value = styleOf(element)[axis === 'x' ? 'overflowX' : 'overflowY'];
   return value === 'visible' ? 'shows' : value === 'auto' || value === 'scroll' ? 'scrolls' : 'hides';
 }
 
 /** The part of a box that these elements and the window leave visible. */
-export function visiblePart(box: Box, around: readonly Element[]): Box {
+export function visiblePart(box: Box, around: readonly Element[], boxOf: (element: Element) => Box): Box {
   return around
     .filter((one) => overflowOf(one, 'x') !== 'shows')
-    .reduce((part, one) => common(part, one.getBoundingClientRect()), common(box, windowBox()));
+    .reduce((part, one) => common(part, boxOf(one)), common(box, windowBox()));
 }
 
 /** False for what only screen readers get, and for the text of terminals, which is not ours to lay out. */
-export const isShown = (element: Element): boolean =>
-  element.checkVisibility({ opacityProperty: true, visibilityProperty: true }) &&
-  element.closest('.unseen, .xterm, [inert]') === null &&
-  getComputedStyle(element).clipPath !== 'inset(50%)' &&
-  isLarger(element.getBoundingClientRect(), 1);
+export const isShown = perLook(
+  (element): boolean =>
+    element.checkVisibility({ opacityProperty: true, visibilityProperty: true }) &&
+    element.closest('.unseen, .xterm, [inert]') === null &&
+    getComputedStyle(element).clipPath !== 'inset(50%)' &&
+    isLarger(element.getBoundingClientRect(), 1),
+);
 
 /** E.g. `button.tab "Logs"`. */
 export function nameOf(element: Element): string {

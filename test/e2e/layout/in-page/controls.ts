@@ -1,4 +1,15 @@
-import { clippers, isLarger, isShown, nameOf, overflowOf, slack, visiblePart, windowBox, type Box } from './boxes.ts';
+import {
+  clippers,
+  isLarger,
+  isShown,
+  nameOf,
+  overflowOf,
+  slack,
+  styleOf,
+  visiblePart,
+  windowBox,
+  type Box,
+} from './boxes.ts';
 
 const roles = ['button', 'menuitem', 'menuitemcheckbox', 'menuitemradio', 'option', 'tab', 'switch', 'checkbox'];
 const controls = `a[href], button, input, select, textarea, summary, ${roles.map((role) => `[role="${role}"]`).join(', ')}`;
@@ -7,7 +18,7 @@ const controls = `a[href], button, input, select, textarea, summary, ${roles.map
 export function controlFaults(scope: Element): string[] {
   return [...scope.querySelectorAll(controls)].filter(isShown).flatMap((control) => {
     const around = clippers(control).slice(1);
-    const scrollers = [...around, document.documentElement];
+    const scrollers = [...around.filter(scrolls), document.documentElement];
     const before = scrollers.map((one) => [one.scrollLeft, one.scrollTop] as const);
     scrollTo(control, around);
     const fault = faultOf(control, around);
@@ -16,15 +27,17 @@ export function controlFaults(scope: Element): string[] {
   });
 }
 
+const scrolls = (one: Element) => overflowOf(one, 'x') === 'scrolls' || overflowOf(one, 'y') === 'scrolls';
+
 /** `scrollIntoView` would also move elements that hide their overflow, which a user cannot. */
 function scrollTo(control: Element, around: readonly Element[]): void {
   const distance = (view: Box) => {
     const [own, centre] = [centreOf(boxOf(control)), centreOf(view)];
     return { x: own.x - centre.x, y: own.y - centre.y };
   };
-  for (const one of around) {
+  for (const one of around.filter(scrolls)) {
+    if (styleOf(one).isCanvas) return;
     const { x, y } = distance(one.getBoundingClientRect());
-    if (one.matches('.svelte-flow')) return;
     one.scrollBy(overflowOf(one, 'x') === 'scrolls' ? x : 0, overflowOf(one, 'y') === 'scrolls' ? y : 0);
   }
   scrollBy(0, distance(windowBox()).y);
@@ -32,7 +45,7 @@ function scrollTo(control: Element, around: readonly Element[]): void {
 
 function faultOf(control: Element, around: readonly Element[]): string | null {
   const box = boxOf(control);
-  const part = visiblePart(box, around);
+  const part = visiblePart(box, around, (one) => one.getBoundingClientRect());
   const fits = (start: 'left' | 'top', end: 'right' | 'bottom', axis: 'x' | 'y') => {
     const size = (of: Box) => of[end] - of[start];
     const views = around.filter((one) => overflowOf(one, axis) === 'scrolls').map((one) => one.getBoundingClientRect());

@@ -1,4 +1,17 @@
-import { clippers, common, isLarger, isShown, nameOf, overflowOf, slack, visiblePart, type Box } from './boxes.ts';
+import {
+  clippers,
+  common,
+  isLarger,
+  isShown,
+  nameOf,
+  overflowOf,
+  slack,
+  styleOf,
+  visiblePart,
+  windowBox,
+  type Box,
+} from './boxes.ts';
+import { perLook } from './per-look.ts';
 
 /** A word, or the part of it that is on one line. */
 interface Line {
@@ -8,6 +21,12 @@ interface Line {
   readonly torn: string | null;
   readonly around: readonly Element[];
 }
+
+/** Nothing is scrolled while texts are checked. */
+const outlineOf = perLook((element): Box => {
+  const { left, top, right, bottom } = element.getBoundingClientRect();
+  return { left, top, right, bottom };
+});
 
 /** The texts that leave their box, are cut off without an ellipsis and a tooltip, or are printed over each other. */
 export function textFaults(scope: Element): string[] {
@@ -26,10 +45,10 @@ function linesIn(scope: Element): Line[] {
   const range = document.createRange();
   while (walker.nextNode() !== null) {
     const { parentElement: element, textContent } = walker.currentNode;
-    if (element === null || !isShown(element)) continue;
+    if (element === null || !textContent?.trim() || !isShown(element)) continue;
     const around = clippers(element);
     // Spaces at the end of a line may hang over its box.
-    for (const { 0: word, index } of (textContent ?? '').matchAll(/\S+/g)) {
+    for (const { 0: word, index } of textContent.matchAll(/\S+/g)) {
       range.setStart(walker.currentNode, index);
       range.setEnd(walker.currentNode, index + word.length);
       const boxes = [...range.getClientRects()];
@@ -52,13 +71,14 @@ function overflowFault({ element, box, around }: Line, axis: 'x' | 'y'): string 
   const leaves = (outer: Box) => from < outer[start] - slack || to > outer[end] + slack;
   let left: Element | null = null;
   for (const one of around) {
-    const style = getComputedStyle(one);
-    const outer = one.getBoundingClientRect();
+    const style = styleOf(one);
+    const outer = outlineOf(one);
     const overflow = overflowOf(one, axis);
     if (style.display === 'inline' || one instanceof SVGElement) continue;
     if (overflow === 'scrolls') return left === null ? null : `overflows ${nameOf(left)}`;
     if (leaves(outer) && overflow === 'hides') {
-      const hasEllipsis = axis === 'x' ? style.textOverflow === 'ellipsis' : style.webkitLineClamp !== 'none';
+      const { textOverflow, webkitLineClamp } = getComputedStyle(one);
+      const hasEllipsis = axis === 'x' ? textOverflow === 'ellipsis' : webkitLineClamp !== 'none';
       if (!hasEllipsis) return `is cut off by ${nameOf(one)}`;
       if (!hasTooltip(element)) return 'has an ellipsis, but no tooltip';
       [from, to, left] = [outer[start], outer[end], null];
@@ -67,7 +87,7 @@ function overflowFault({ element, box, around }: Line, axis: 'x' | 'y'): string 
     if (style.position === 'absolute' && overflow === 'shows') break;
   }
   if (left !== null) return `overflows ${nameOf(left)}`;
-  const isOutside = axis === 'x' && (from < -slack || to > innerWidth + slack);
+  const isOutside = axis === 'x' && (from < -slack || to > windowBox().right + slack);
   return isOutside && element.closest('.svelte-flow') === null ? 'is outside of the window' : null;
 }
 
@@ -83,16 +103,15 @@ function hasTooltip(element: Element): boolean {
 
 /** Text that scrolls under a heading, or lies under a toast, is hidden rather than printed over. */
 function overlaps(lines: readonly Line[]): string[] {
-  const layerOf = ({ around }: Line) =>
-    around.find((one) => ['sticky', 'fixed'].includes(getComputedStyle(one).position));
+  const layerOf = ({ around }: Line) => around.find((one) => ['sticky', 'fixed'].includes(styleOf(one).position));
   const shown = lines
-    .map((line) => ({ ...line, box: visiblePart(line.box, line.around) }))
+    .map((line) => ({ ...line, box: visiblePart(line.box, line.around, outlineOf) }))
     .filter(({ box }) => isLarger(box, slack));
   return shown.flatMap((one, index) =>
     shown
       .slice(index + 1)
       // A word that ends in an ellipsis has two boxes.
-      .filter((other) => other.element !== one.element)
+      .filter(({ element, box }) => box.top < one.box.bottom && box.bottom > one.box.top && element !== one.element)
       .filter((other) => isLarger(common(one.box, other.box), slack) && layerOf(one) === layerOf(other))
       .map((other) => `${nameOf(one.element)} and ${nameOf(other.element)} are printed over each other`),
   );
