@@ -4,10 +4,22 @@ import { electronBinary } from './e2e/electron-binary.ts';
 import type { Options } from './e2e/app.ts';
 
 const ofElectron = /electron\.spec\.ts$/;
-/** Tests of one screen against pushed views: a page of its own, no backend and no containers. */
+/** Tests of one screen against pushed views: no backend and no containers. */
 const ofPage = /\.test\.ts$/;
 /** Those that run axe and these files are slow, so they belong to the part `layout` instead of `npm test`. */
 const slow = /axe finds|(documents|lxd|snapshots)-screen\.test/;
+
+/** Without the first flag, V8 parses the page's script a second time, for the stack of an error that a library creates in advance. */
+const launchWith = (...flags: readonly string[]) => ({
+  executablePath: chromiumPath,
+  args: [`--js-flags=${['--no-enable-lazy-source-positions', ...flags].join(' ')}`],
+});
+
+/**
+ * Compiling the page takes a quarter of a test. So one tab, which Playwright clears, serves all tests of a worker. V8 only uses the code that it
+ * has kept if it does not parse the script while that arrives.
+ */
+const inOneTab = { reuseContext: true, launchOptions: launchWith('--no-script-streaming') };
 
 /**
  * Screens, then end to end: real containers behind the browser door in Debian's Chromium, then the same behind the desktop app, two files at
@@ -26,16 +38,15 @@ export default defineConfig<Options>({
   reporter: [['list'], ...(process.env['TEST_REPORT'] === undefined ? [] : [['./page-report.ts'] as const])],
   use: {
     viewport: { width: 1440, height: 900 },
-    // Otherwise V8 parses the page's script a second time, for the stack of an error that a library creates in advance.
-    launchOptions: { executablePath: chromiumPath, args: ['--js-flags=--no-enable-lazy-source-positions'] },
+    launchOptions: launchWith(),
     actionTimeout: 30_000,
     screenshot: 'only-on-failure',
     // Nobody opens CI's, and recording takes a tenth of the time. Pictures of every frame would take another; the page's snapshots show as much.
     trace: process.env['CI'] === undefined ? { mode: 'retain-on-failure', screenshots: false } : 'off',
   },
   projects: [
-    { name: 'screens', testMatch: ofPage, grepInvert: slow },
-    { name: 'slow-screens', testMatch: ofPage, grep: slow },
+    { name: 'screens', testMatch: ofPage, grepInvert: slow, use: inOneTab },
+    { name: 'slow-screens', testMatch: ofPage, grep: slow, use: inOneTab },
     { name: 'browser', testIgnore: [ofElectron, ofPage] },
     electronBinary() === null
       ? { name: 'electron', testMatch: ofElectron }

@@ -82,7 +82,7 @@ test('a node can be moved on the grid, and stays there after a reload', async ({
     .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().top));
   expect((tops[1] ?? 0) - (tops[0] ?? 0)).toBeGreaterThan(40);
   // No check of the layout: a node that the user has moved may cover anything.
-  await page.close();
+  await page.goto('about:blank');
 });
 
 test('Ctrl+Z undoes the move of a node, except in a terminal, where the shell gets it', async ({ page }) => {

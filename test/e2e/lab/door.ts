@@ -63,7 +63,7 @@ export class Door {
 
   /** Opens the built page in `folder` at the lab. */
   async open(page: Page, folder: string): Promise<void> {
-    const origin = await servePage(page, folder);
+    const origin = await servePage(folder);
     await page.routeWebSocket(/\/rpc$/, (socket) => {
       this.#socket = socket;
       this.#lab.clear();

@@ -5,6 +5,6 @@ import { expectFitsBoth } from './layout.ts';
 export const test = base.extend({
   page: async ({ page }, use, info) => {
     await use(page);
-    if (info.status === 'passed' && !page.isClosed()) await expectFitsBoth(page, `the end of "${info.title}"`);
+    if (info.status === 'passed') await expectFitsBoth(page, `the end of "${info.title}"`);
   },
 });
