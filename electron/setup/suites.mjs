@@ -68,8 +68,11 @@ function suitesOf(part, backendName, browserName) {
   return [...(tests.length > 0 ? [backend] : []), ...(specs.length > 0 ? [pages] : [])];
 }
 
+/** With Node's usual 16 MiB for new objects, a fifth of ESLint's time goes into collecting garbage. */
+const moreMemory = { NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --max-semi-space-size=128` };
+
 function check(name, line) {
-  return { name, parallel: true, run: () => ({ command: split(line) }) };
+  return { name, parallel: true, run: () => ({ command: split(line), environment: moreMemory }) };
 }
 
 /** A check that is a program in `test/lint/`. @param {string} name @returns {Suite} */
