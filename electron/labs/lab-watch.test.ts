@@ -76,6 +76,17 @@ test.each([
   expect((await lab.labs.summaries())[0]).toMatchObject({ state, databases: { length: 1 } });
 });
 
+test('lists forget that another process changes a lab once nobody watches it', async () => {
+  await lab.labs.summaries();
+  const { views, undo } = lab.look();
+  lab.script.update({ warnings: [{ code: 'change/running', message: '' }] });
+  await vi.waitFor(() => expect(latest(views).warnings).toHaveLength(1));
+  vi.useFakeTimers();
+  undo();
+  vi.advanceTimersByTime(6000);
+  expect(await lab.labs.summaries()).toMatchObject([{ warnings: [] }]);
+});
+
 test('a watch ends when the lab is destroyed, and immediately if there is no such lab', async () => {
   await lab.labs.summaries();
   const { ends } = lab.look();

@@ -2,6 +2,7 @@ import type { WireError } from '../../shared/errors.ts';
 import type { DatabaseView } from '../../shared/model/database.ts';
 import type { LabState, LabView, Millis, Saving, Warning } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
+import { isChangedElsewhere } from '../../shared/verdict/elsewhere.ts';
 import { noLinks } from '../../shared/verdict/known-links.ts';
 import type { Endings } from './endings.ts';
 import type { Found, FoundNode } from '../engines/found.ts';
@@ -308,8 +309,8 @@ export class LabWatch {
     this.#observer = null;
     this.#usage = null;
     this.#startRoles = null;
-    // Its end would never be seen.
-    if (this.#lastSeen?.saving !== undefined) this.#lastSeen = null;
+    // The end of a snapshot or of another process's run would never be seen.
+    if (this.#lastSeen?.saving !== undefined || isChangedElsewhere(this.#lastSeen ?? {})) this.#lastSeen = null;
     this.#followOpenRuns();
     this.parts.recorder.observing(this.parts.lab, false);
   }
