@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { CLIENT_PORT } from '../../resources/images/microovn/src/daemon/cluster-server.ts';
 import { MicroovnNodes } from '../engine/microovn-nodes.ts';
 import { until } from '../engine/until.ts';
 
@@ -62,16 +63,18 @@ test('commands fail with an error message without a majority, and work again wit
 
 const common = '/var/snap/microovn/common';
 
-// The condition is checked inside the node, because from outside the kill would come too late.
 test.each([
   ['right after it was accepted', `[ -e ${common}/state/daemon.yaml ]`],
   ['after its chassis was started', `grep -q 'services: all are started' ${common}/logs/daemon.log`],
 ])('a node can join again if its daemon is killed during a join, %s', async (_, reached) => {
   const token = await nodes.ok(1, 'microovn', 'cluster', 'add', 'node-4');
+  // Without the cluster's database, the join cannot end before the kill.
+  const rule = (verb: string) => nodes.ok(4, 'ip', 'rule', verb, 'dport', String(CLIENT_PORT), 'prohibit');
+  await rule('add');
   const watch = `until ${reached}; do :; done; kill -9 $(cat /etc/service/daemon/supervise/pid)`;
   const killed = nodes.ok(4, 'timeout', '50', 'sh', '-c', watch);
   const join = nodes.run(4, 'microovn', 'cluster', 'join', token);
-  await killed;
+  await killed.finally(() => rule('del'));
   expect((await join).exitCode).toBe(1);
   await nodes.ok(4, 'microovn', 'waitready', '-t', '60');
   await nodes.lists(1, settled);
