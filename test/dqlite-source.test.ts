@@ -1,7 +1,7 @@
 import { connect, type AddressInfo, type Socket } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { DqliteSource, type DqliteStatus } from '../electron/products/lxd/observe/dqlite-source.ts';
 import { lxdSources } from '../electron/products/lxd/observe/sources.ts';
 import type { NodeSockets } from '../electron/nodes/node-sockets.ts';
@@ -14,18 +14,21 @@ const leader = recordedBytes('dqlite-answers.txt', 'leader');
 let server: Server;
 let connections: TLSSocket[];
 let hangs: boolean;
+/** The connection that has sent a question. */
+let asked: TLSSocket | null;
 let source: DqliteSource;
 let statuses: (DqliteStatus | null)[];
 let troubles: number;
 
 beforeEach(async () => {
-  [connections, hangs, statuses, troubles] = [[], false, [], 0];
+  [connections, hangs, asked, statuses, troubles] = [[], false, null, [], 0];
   server = createServer({ cert: pair.certificate, key: pair.key }, (socket) => {
     connections.push(socket);
     socket.on('error', () => undefined);
     socket.once('data', () => {
       socket.write('HTTP/1.1 101 Switching Protocols\r\n\r\n');
       socket.on('data', () => {
+        asked = socket;
         if (!hangs) socket.write(leader);
       });
     });
@@ -66,6 +69,15 @@ test('a dqlite server that hangs has no status after less than 2 s, and has one 
   for (const socket of connections) socket.write(leader);
   await expect.poll(() => source.status?.steady).toBe(true);
   expect([source.isLate, connections.length]).toEqual([false, 1]);
+});
+
+test('reports no missing leader if the list of servers arrives before the leader', async () => {
+  hangs = true;
+  const socket = await vi.waitUntil(() => asked);
+  socket.write(recordedBytes('dqlite-answers.txt', 'servers'));
+  socket.write(leader);
+  await expect.poll(() => source.settled).toBe(true);
+  expect(statuses[0]).toMatchObject({ leader: '10.77.8.11:8443', servers: expect.any(Array) });
 });
 
 test('a server that ends its connection is not late, and is asked again', async () => {

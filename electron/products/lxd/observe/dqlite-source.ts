@@ -52,6 +52,8 @@ export class DqliteSource {
   #hasTried = false;
   #isLate = false;
   #serversAt: Millis = 0;
+  /** They wait for the response about the leader, which follows. A status without it would say that there is no leader. */
+  #servers: readonly RaftNode[] | null = null;
   /** Number of the current attempt. Results of earlier ones are ignored. */
   #attempt = 0;
   #stopTimer: () => void = () => {};
@@ -163,14 +165,14 @@ export class DqliteSource {
     }
     for (const answer of answers) {
       if (answer.kind === 'failure') return this.#broke();
-      this.#isLate = false;
-      if (answer.kind === 'servers')
-        this.#report({ leader: null, steady: false, ...this.#status, servers: answer.servers });
+      if (answer.kind === 'servers') this.#servers = answer.servers;
       else {
+        this.#isLate = false;
         // The servers often change together with the leader.
         if (this.#status?.leader !== answer.leader) this.#serversAt = 0;
         const steady = answer.leader !== null && answer.leader === this.#status?.leader;
-        this.#report({ leader: answer.leader, steady, servers: this.#status?.servers ?? null });
+        this.#report({ leader: answer.leader, steady, servers: this.#servers ?? this.#status?.servers ?? null });
+        this.#servers = null;
         this.#stopTimer();
         this.#stopTimer = nodeTimers.after(untilBeat(pace.leader), () => this.#ask());
       }
@@ -204,6 +206,7 @@ export class DqliteSource {
   #end(): void {
     this.#stopTimer();
     this.#attempt++;
+    this.#servers = null;
     const socket = this.#socket;
     this.#socket = null;
     socket?.destroy();
