@@ -6,8 +6,8 @@ import { isAboutSetUp } from './lab-view.ts';
 const interval = 3000;
 
 /**
- * Knows whether a lab has an open trial or change that is not a run of this backend, while the lab is observed. Those that matter to a view
- * change its nodes or links, so it only asks when these change.
+ * Knows whether an observed lab has an open trial or change that is not a run of this backend. It looks for a new one only when the nodes or
+ * links change.
  */
 export class OpenRunWatch {
   /** Undefined until the first answer. */

@@ -3,6 +3,6 @@ import type { Judged } from './judged.ts';
 
 const codes: readonly WarningCode[] = ['change/running', 'experiment/running', 'proof/running'];
 
-/** Whether a run of another Quorate process has the lab. It refuses repairs until it has ended. */
+/** Whether another Quorate process is changing the lab. No repair is offered meanwhile. */
 export const isChangedElsewhere = ({ warnings = [] }: Pick<Judged, 'warnings'>): boolean =>
   warnings.some(({ code }) => codes.includes(code));

@@ -52,7 +52,7 @@ export class DqliteSource {
   #hasTried = false;
   #isLate = false;
   #serversAt: Millis = 0;
-  /** They wait for the response about the leader, which follows. A status without it would say that there is no leader. */
+  /** The last list of servers, until the response about the leader follows. Reported alone, it would mean that there is no leader. */
   #servers: readonly RaftNode[] | null = null;
   /** Number of the current attempt. Results of earlier ones are ignored. */
   #attempt = 0;
