@@ -8,6 +8,18 @@ const pid = { '/run/ovn-northd.pid': '412\n' };
 const process = (name: string, state: string) => ({ ...pid, '/proc/412/stat': `412 (${name}) ${state} 1 412\n` });
 const wanted = (state: string) => ({ '/etc/service/northd/supervise/status': `${'\0'.repeat(17)}${state}\0\0` });
 
+/** @param files null for one that cannot be read in time */
+function socketsWith(files: Readonly<Record<string, string | null>>) {
+  const stream = (path: string) => {
+    const text = files[path.replace(/^file:/, '')];
+    const failed = new LabError('source/silent', text === null ? 'the relay ended' : 'No such file or directory');
+    return text === undefined || text === null
+      ? new Readable({ read: (): void => void 0 }).destroy(failed)
+      : Readable.from([Buffer.from(text)]);
+  };
+  return { stream, timeoutFactor: 1 } as unknown as NodeSockets;
+}
+
 test.each([
   ['runs', process('ovn-northd', 'S'), 'silent', false],
   ['got SIGSTOP', process('ovn-northd', 'T'), 'frozen', false],
@@ -17,17 +29,17 @@ test.each([
   ['left its pid to another', process('sleep', 'T'), 'stopped', false],
   ['ended and was not waited for', process('ovn-northd', 'Z'), 'stopped', false],
   ['is on a node that does not respond', { '/run/ovn-northd.pid': null }, 'silent', false],
-])('a daemon that %s', async (_, files: Readonly<Record<string, string | null>>, silence, hasRun) => {
-  const stream = (path: string) => {
-    const text = files[path.replace(/^file:/, '')];
-    const failed = new LabError('source/silent', text === null ? 'the relay ended' : 'No such file or directory');
-    return text === undefined || text === null
-      ? new Readable({ read: (): void => void 0 }).destroy(failed)
-      : Readable.from([Buffer.from(text)]);
-  };
-  const sockets = { stream, timeoutFactor: 1 } as unknown as NodeSockets;
-  const link = new DaemonLink(sockets, { program: 'ovn-northd', run: '/run', service: 'northd' });
+])('a daemon that %s', async (_, files, silence, hasRun) => {
+  const link = new DaemonLink(socketsWith(files), { program: 'ovn-northd', run: '/run', service: 'northd' });
   expect([await link.whySilent(), link.hasRun]).toEqual([silence, hasRun]);
+});
+
+test.each([
+  ['was killed', pid, true],
+  ['may be still to start', {}, false],
+])('a daemon without a service that %s', async (_, files, hasRun) => {
+  const link = new DaemonLink(socketsWith(files), { program: 'ovn-northd', run: '/run' });
+  expect([await link.whySilent(), link.hasRun]).toEqual(['stopped', hasRun]);
 });
 
 test('waits for the socket of a daemon that starts, but not of one that ends', async () => {

@@ -35,7 +35,7 @@ export async function wantedState(sockets: NodeSockets, service: string, timeout
 export class DaemonLink {
   /** The words of its command line. Empty until it was found. */
   words: readonly string[] = [];
-  /** It has responded, or somebody had stopped its service before the first look. Otherwise its first start may be still to come. */
+  /** It has responded, or somebody had killed it or stopped its service before the first look. Otherwise its first start may be still to come. */
   hasRun = false;
   #session: JsonRpcSession | null = null;
   #version: string | null = null;
@@ -128,7 +128,11 @@ export class DaemonLink {
     const state = stat.startsWith(start) ? stat.charAt(start.length) : 'X';
     if (state === 'T') return 'frozen';
     if (state !== 'X' && state !== 'Z') return Number(pid);
-    if (service === undefined) return 'stopped';
+    if (service === undefined) {
+      // A node removes old pid files when it starts.
+      this.hasRun ||= pid !== undefined;
+      return 'stopped';
+    }
     const wanted = await wantedState(this.sockets, service, this.#limit);
     // Later, a missing file `down` can also mean that the first start has just begun.
     if (wanted === 'd' && !this.#hasSeenService)
