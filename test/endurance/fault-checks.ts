@@ -22,9 +22,12 @@ export class FaultChecks {
     return false;
   }
 
-  /** Whether three new clients in a row can write. A load balancer can send each to another server. */
+  /**
+   * Whether many new clients in a row can write. A load balancer takes its servers in turn, but backups and Quorate's own checks use up turns
+   * too, so a few clients can all reach the same one.
+   */
   async canAllWrite(node: string, limit: number): Promise<boolean> {
-    for (let client = 0; client < 3; client++) if (!(await this.canWrite([node], limit))) return false;
+    for (let client = 0; client < 15; client++) if (!(await this.canWrite([node], limit))) return false;
     return true;
   }
 
