@@ -119,8 +119,9 @@ export class OvnDatabases implements Part {
 
   /** After a change, it may be better to read the contents from another node. */
   react(): void {
-    for (const { watch, of } of this.#contents) watch.choose(this.lab.nodes.preferConnected<Server>(of.sources));
     for (const one of this.#all) one.refresh();
+    for (const { watch, of } of this.#contents)
+      watch.choose(this.lab.nodes.preferConnected<Server>(of instanceof SyncWatch ? of.readable : of.sources));
   }
 
   get settled(): boolean {

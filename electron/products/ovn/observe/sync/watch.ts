@@ -87,6 +87,13 @@ export class SyncWatch {
     return this.#sources.all;
   }
 
+  /** Those to read the contents from. A backup that cannot write calls itself active, but its copy stands still. */
+  get readable(): readonly SyncSource[] {
+    const active = this.view().replicas.filter(({ answers, leads }) => answers && leads === true);
+    const stuck = active.filter(({ impaired }) => impaired !== undefined).map(({ node }) => node);
+    return stuck.length === active.length ? this.sources : this.sources.filter(({ node }) => !stuck.includes(node));
+  }
+
   nodes(nodes: readonly WatchedNode[]): void {
     this.#sources.set(nodes);
     this.#contents.set(nodes);
