@@ -38,6 +38,17 @@ async function fillDisk({ sh }: FaultLab, node: string): Promise<void> {
   await sh(node, 'head -c 70M /dev/zero >/run/small/fill; df --output=avail /run | grep -qx " *0"');
 }
 
+/** A backup is blocked when its next start has timed out. Until then, a promotion would wait for that start. */
+async function untilBlocked({ sh, leader }: FaultLab, node: string): Promise<void> {
+  const query = `crm_failcount --query --resource ${resource} --node ${node}`;
+  let count = '';
+  await until(
+    async () => /INFINITY/.exec((count = await sh(leader, query))),
+    () => count,
+    300_000,
+  );
+}
+
 export const nodeFaults: readonly Fault[] = [
   {
     title: 'a backup after kill',
@@ -109,15 +120,10 @@ export const resourceFaults: readonly Fault[] = [
   },
   {
     title: 'a backup is blocked after a failure',
-    strike: async ({ sh, followers: [node] }) => {
-      await sh(node, `chmod -x /usr/share/ovn/scripts/ovn-ctl; pkill -KILL -F ${pidFile}`);
-      // It is blocked when its next start has timed out. Until then, a promotion would wait for that start.
-      let count = '';
-      await until(
-        async () => /INFINITY/.exec((count = await sh(node, `crm_failcount --query --resource ${resource}`))),
-        () => count,
-        300_000,
-      );
+    strike: async (lab) => {
+      const [node] = lab.followers;
+      await lab.sh(node, `chmod -x /usr/share/ovn/scripts/ovn-ctl; pkill -KILL -F ${pidFile}`);
+      await untilBlocked(lab, node);
       return [];
     },
     canLose: 1,
@@ -149,6 +155,7 @@ export const resourceFaults: readonly Fault[] = [
     strike: async (lab) => {
       await fillDisk(lab, lab.followers[0]);
       await lab.sh(lab.leader, 'for i in $(seq 30); do ovn-nbctl --timeout=5 ls-add "much-$i" || break; done');
+      await untilBlocked(lab, lab.followers[0]);
       return [];
     },
     // The server calls itself active, so Pacemaker restarts it, which fails: the backup is blocked.
