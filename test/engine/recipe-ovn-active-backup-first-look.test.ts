@@ -3,7 +3,7 @@ import { writeMuch } from '../../electron/products/ovn/troubles/layout.ts';
 import { fillSmallDisk } from '../../electron/recipes/troubles/common.ts';
 import { kind, openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
 
-/** What `quorate inspect` shows, which has not seen a trouble begin. */
+/** What Quorate shows when it first looks at a lab that is already in trouble. */
 const name = `rec-act-look-${process.pid}`;
 let lab: ActiveBackupLab;
 

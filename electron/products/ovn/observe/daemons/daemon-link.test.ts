@@ -36,7 +36,7 @@ test.each([
 
 test.each([
   ['was killed', pid, true],
-  ['may be still to start', {}, false],
+  ['may not have started yet', {}, false],
 ])('a daemon without a service that %s', async (_, files, hasRun) => {
   const link = new DaemonLink(socketsWith(files), { program: 'ovn-northd', run: '/run' });
   expect([await link.whySilent(), link.hasRun]).toEqual(['stopped', hasRun]);

@@ -129,7 +129,7 @@ export class DaemonLink {
     if (state === 'T') return 'frozen';
     if (state !== 'X' && state !== 'Z') return Number(pid);
     if (service === undefined) {
-      // A node removes old pid files when it starts.
+      // A node removes old pid files when it starts, so this one is from a process that has run since.
       this.hasRun ||= pid !== undefined;
       return 'stopped';
     }

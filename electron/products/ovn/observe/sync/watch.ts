@@ -87,7 +87,7 @@ export class SyncWatch {
     return this.#sources.all;
   }
 
-  /** Those to read the contents from. A backup that cannot write calls itself active, but its copy stands still. */
+  /** The servers whose rows may be shown. A backup that cannot write calls itself active, but its rows are out of date. */
   get readable(): readonly SyncSource[] {
     const active = this.view().replicas.filter(({ answers, leads }) => answers && leads === true);
     const stuck = active.filter(({ impaired }) => impaired !== undefined).map(({ node }) => node);
