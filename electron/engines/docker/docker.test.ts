@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { deferred } from '../../lib/deferred.ts';
 import { DockerApi } from './api.ts';
 import { createDockerEngine } from './docker.ts';
 
@@ -21,4 +22,28 @@ it('removes at most four containers at once, and goes on after one that fails', 
   );
   expect(ends.map(({ status }) => status)).toEqual(['rejected', ...Array<string>(11).fill('fulfilled')]);
   expect(Math.max(...atOnce)).toBe(4);
+});
+
+it('starts containers in order and with a gap, without waiting for a slow one or stopping at one that fails', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const slow = deferred<object>();
+  const started: string[] = [];
+  const spy = vi.spyOn(DockerApi.prototype, 'json').mockImplementation(async ({ method, path }) => {
+    if (method !== 'POST') return path.startsWith('/containers/json') ? [] : {};
+    started.push(path.split('/')[2] ?? '');
+    if (path.includes('broken')) throw new Error('no such device');
+    return slow.promise;
+  });
+  onTestFinished(() => spy.mockRestore());
+  await import('dockerode');
+  const engine = createDockerEngine({ address: { socketPath: 'unused' }, kind: 'docker' });
+  const ends = Promise.allSettled(['first', 'broken', 'last'].map((id) => engine.nodes.start(id)));
+  await vi.waitUntil(() => started.length > 0, { interval: 0 });
+  await vi.advanceTimersByTimeAsync(10);
+  expect(started).toEqual(['first']);
+  await vi.advanceTimersByTimeAsync(50);
+  expect(started).toEqual(['first', 'broken', 'last']);
+  slow.resolve({});
+  expect((await ends).map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
 });

@@ -24,6 +24,7 @@ import { lackOf, refuseLacking } from '../lacks.ts';
 import { NodeAgents } from '../commands/agents.ts';
 import { attach } from '../commands/attach.ts';
 import { exec } from '../commands/exec.ts';
+import { staggered } from './staggered.ts';
 import { Stats } from './stats.ts';
 import { beginSnapshot, listSnapshots, noteSnapshot, removeSnapshot, saveNode } from './snapshots.ts';
 import { removeVolume, volumes } from './volumes.ts';
@@ -47,6 +48,12 @@ export interface DockerEngineOptions {
 /** If dozens of containers leave a network at once, Docker 20.10 can miscount them, and then keeps the network until it is restarted. */
 const removalsAtOnce = 4;
 
+/**
+ * Milliseconds between two starts. Containers that start together take turns at the kernel's locks for networks, so they all run late, in
+ * any order. With a gap, the first node is set up while the others still start.
+ */
+const startGap = 50;
+
 /** An engine with Docker's API. Podman's service has the same API (v1.41). Does not connect before the first call. */
 export function createDockerEngine(options: DockerEngineOptions): Engine {
   const { kind, buildArguments = () => Promise.resolve({}) } = options;
@@ -57,6 +64,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
   const events = new DockerEvents(api);
   const stats = new Stats(api);
   const removing = pLimit(removalsAtOnce);
+  const starting = staggered(startGap);
   let traits = traitsOf(options, options.lacks);
   const links = new SidecarLinks(api, kind, () => traits);
   const refuse = (...wanted: readonly Ability[]) => refuseLacking({ traits }, wanted);
@@ -98,7 +106,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
         };
         return createNode(api, kind, { ...spec, ...possible }, signal);
       },
-      start: (id, onCommand) => links.startNode(id, () => start(api, id), onCommand),
+      start: (id, onCommand) => starting(() => links.startNode(id, () => start(api, id), onCommand)),
       stop: (id, graceSeconds) => stop(api, id, graceSeconds),
       kill: (id) => kill(api, id),
       pause: async (id) => {
