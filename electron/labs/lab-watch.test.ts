@@ -1,8 +1,9 @@
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import type { WireError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
 import { ScriptedLab } from '../../test/fakes/runs/scripted-lab.ts';
+import { LabWatch } from './lab-watch.ts';
 
 let lab: ScriptedLab;
 beforeEach(async () => {
@@ -160,4 +161,45 @@ test('measures the usage of the nodes only for a watcher that wants it', async (
   lab.look();
   await vi.advanceTimersByTimeAsync(5000);
   expect(stats).toHaveBeenCalled();
+});
+
+test('makes few views during a first look, and the awaited one without a pause', async () => {
+  await lab.labs.summaries();
+  vi.useFakeTimers();
+  lab.script.settled = false;
+  let seen: LabView | undefined;
+  void lab.labs.inspect('a', { timeout: 5000, warnings: true }).then((view) => (seen = view));
+  await vi.waitUntil(() => lab.script.open === 1, { interval: 0 });
+  const made = vi.spyOn(LabWatch.prototype, 'view');
+  onTestFinished(() => made.mockRestore());
+  for (let i = 0; i < 100; i++) {
+    lab.script.update({ services: new Map([['node-1', [`s${i}`]]]) });
+    await vi.advanceTimersByTimeAsync(10);
+  }
+  // Probes and the timing of problems depend on these.
+  expect(made.mock.calls.length).toBeGreaterThanOrEqual(9);
+  expect(made.mock.calls.length).toBeLessThanOrEqual(11);
+
+  Object.assign(lab.script, { settled: true, awaitsWarnings: true });
+  lab.script.update({});
+  await vi.advanceTimersByTimeAsync(20);
+  lab.script.update({});
+  expect(seen).toBeUndefined();
+  lab.script.awaitsWarnings = false;
+  lab.script.update({ services: new Map([['node-1', ['last']]]) });
+  await vi.advanceTimersByTimeAsync(1);
+  expect(seen?.nodes[0]?.services).toEqual(['last']);
+});
+
+test('does not slow down the views of a screen during a first look', async () => {
+  await lab.labs.summaries();
+  vi.useFakeTimers();
+  lab.script.settled = false;
+  const { views } = lab.look();
+  const looked = lab.labs.inspect('a', { timeout: 5000 });
+  await vi.advanceTimersByTimeAsync(200);
+  lab.script.update({ services: new Map([['node-1', ['central']]]) });
+  expect(latest(views).nodes[0]?.services).toEqual(['central']);
+  await vi.advanceTimersByTimeAsync(5000);
+  await looked;
 });

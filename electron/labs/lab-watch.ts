@@ -22,6 +22,7 @@ import { StartRoles } from './start-roles.ts';
 import { SteadyQuotes } from './steady-quotes.ts';
 import { subnetsOf } from '../engines/subnets.ts';
 import { UsagePoll } from './usage-poll.ts';
+import { ViewPace, type ViewUse } from './view-pace.ts';
 import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
 import { takeTitle } from '../../shared/model/snapshot.ts';
 import { Lasting } from '../observe/lasting.ts';
@@ -36,6 +37,8 @@ export interface Watcher {
   readonly usage: boolean;
   /** See `SettleOptions.once`. */
   readonly once?: boolean;
+  /** Set if it skips all views until this holds. */
+  readonly awaits?: () => boolean;
 }
 
 /** What this and other processes have noted about labs. Views only show what is given. */
@@ -75,10 +78,6 @@ export interface LastSeen {
   readonly saving?: Saving | undefined;
 }
 
-/** Milliseconds, one frame of a screen. The first of several changes is sent immediately, the others together after this time. */
-const frame = 16;
-/** Most milliseconds that the next view waits after a slow one. */
-const longestRest = 200;
 /** Milliseconds that observers stay open without a watcher, so that switching between two pages of a lab does not restart them. */
 const linger = 5000;
 
@@ -105,10 +104,8 @@ export class LabWatch {
   #formerMembers = new FormerMembers();
   readonly #healed = new HealedLinks();
   readonly #quotes = new SteadyQuotes();
-  #timer: NodeJS.Timeout | null = null;
+  readonly #pace = new ViewPace(() => this.#push());
   #closeTimer: NodeJS.Timeout | null = null;
-  /** The earliest time for the next view. */
-  #nextAt = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly parts: LabWatchParts) {}
 
@@ -298,8 +295,8 @@ export class LabWatch {
   }
 
   #closeObservers(): void {
-    for (const timer of [this.#timer, this.#closeTimer]) if (timer !== null) clearTimeout(timer);
-    this.#timer = null;
+    this.#pace.cancel();
+    if (this.#closeTimer !== null) clearTimeout(this.#closeTimer);
     this.#closeTimer = null;
     if (this.#observer === null) return;
     this.#observer.close();
@@ -316,16 +313,17 @@ export class LabWatch {
   }
 
   #changed(): void {
-    if (this.#timer !== null || (!this.watched && this.#observer === null)) return;
-    const wait = this.#nextAt - performance.now();
-    if (wait <= 0) this.#push();
-    else this.#timer = setTimeout(() => this.#push(), wait);
+    if (this.watched || this.#observer !== null) this.#pace.changed(this.#use());
+  }
+
+  #use(): ViewUse {
+    const watchers = [...this.#watchers];
+    if (!this.watched || watchers.some(({ awaits }) => awaits === undefined)) return 'shown';
+    if (watchers.some(({ awaits }) => awaits?.() === true)) return 'awaited';
+    return this.settled ? 'shown' : 'unused';
   }
 
   #push(): void {
-    this.#timer = null;
-    const begun = performance.now();
-    this.#nextAt = begun + frame;
     if (this.#calm?.isKnown === false) return;
     const observations = this.#observations();
     const view = this.view(observations);
@@ -338,8 +336,5 @@ export class LabWatch {
       this.parts.onSummary();
     }
     for (const watcher of [...this.#watchers]) watcher.onView(view);
-    // The view of a large lab can take longer than a frame. Answers of the nodes must still be read in time.
-    const took = performance.now() - begun;
-    this.#nextAt = Math.max(this.#nextAt, begun + took + Math.min(2 * took, longestRest));
   }
 }

@@ -41,6 +41,7 @@ export function settledView(lab: string, watch: LabWatch, options: SettleOptions
     undo = watch.add({
       usage: options.usage === true,
       once: options.once === true,
+      awaits: isSettled,
       onView: (view) => {
         last = view;
         if (isSettled()) queueMicrotask(finish);

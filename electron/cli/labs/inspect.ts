@@ -31,7 +31,7 @@ const logLine = (lab: string, { node, log }: Quote): string[] =>
 /** Prints the state of a lab, once every source has responded or timed out. */
 export async function inspect(cli: Cli, lab: string): Promise<void> {
   await needEngine(cli);
-  const view = await cli.client.call('lab.inspect', { lab }, cli.signal);
+  const view = await cli.client.call('lab.inspect', { lab, usage: cli.json }, cli.signal);
   const followUps = view.request.then === undefined ? [] : await cli.client.call('lab.followUps', { lab }, cli.signal);
   const inspection = inspectionOf(view, followUps, await recipeOfLab(cli, view));
   print(cli, 'inspect', inspection, () => [...viewLines(inspection), ...followUpLines(lab, followUps)]);
