@@ -67,7 +67,7 @@ export function labLabels(request: LabRequest, part: { node?: string; role: stri
 }
 
 /** The addresses of a node by network name. Empty if its label is missing or unreadable. */
-export function labelledAddresses(labels: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+export function addressesIn(labels: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   try {
     const value: unknown = JSON.parse(labels[label.addresses] ?? '{}');
     return typeof value === 'object' && value !== null ? (value as Record<string, string>) : {};

@@ -4,7 +4,7 @@ import { sortedLinks } from '../../shared/links/change.ts';
 import { linksIn, networkWith } from '../../shared/links/reach.ts';
 import { linkInput, type LabLink } from '../../shared/model/link.ts';
 import type { Found } from './found.ts';
-import { label, labelledAddresses } from './labels.ts';
+import { label, addressesIn } from './labels.ts';
 import type { Attached } from './node-access.ts';
 import type { SidecarSpec } from './specs.ts';
 
@@ -48,7 +48,7 @@ export function linkProgram(
   const addressOf = (name: string, role: string) => {
     const peer = lab.nodes.find((one) => one.node === name);
     const network = lab.networks.find(({ labels }) => labels[label.role] === role);
-    const address = peer && labelledAddresses(peer.labels)[network?.name ?? ''];
+    const address = peer && addressesIn(peer.labels)[network?.name ?? ''];
     if (address !== undefined) return address;
     throw new LabError('input/invalid', `${name} has no address in the network ${role}.`, { field: 'network' });
   };

@@ -7,7 +7,7 @@ import { label } from '../engines/labels.ts';
 import { membersWithoutContainer, withNodeNames } from './left-behind.ts';
 
 const found = (...names: readonly string[]): Found =>
-  ({ nodes: names.map((node) => ({ node })), networks: [], missing: [] }) as unknown as Found;
+  ({ nodes: names.map((node) => ({ node, labels: {} })), networks: [], missing: [] }) as unknown as Found;
 const view = (members: readonly string[], databases: LabView['databases'] = []): LabView =>
   ({ members: members.map((name) => ({ name })), databases }) as unknown as LabView;
 

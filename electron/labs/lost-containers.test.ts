@@ -5,7 +5,7 @@ import { withLostContainers } from './lost-containers.ts';
 
 const subnets = { mgmt: '172.28.0' };
 const found = (...names: string[]) =>
-  ({ nodes: names.map((node) => ({ node })), networks: [], missing: [] }) as unknown as Found;
+  ({ nodes: names.map((node) => ({ node, labels: {} })), networks: [], missing: [] }) as unknown as Found;
 const member = (name: string, answers = true) => ({ name, answers }) as MemberView;
 const view = (
   members: readonly MemberView[],

@@ -1,15 +1,16 @@
 import type { FoundNode } from '../engines/found.ts';
-import { label } from '../engines/labels.ts';
+import { addressesIn } from '../engines/labels.ts';
+
+/** Observers ask for them at each answer of a node. */
+const byLabels = new WeakMap<FoundNode['labels'], ReadonlyMap<string, string>>();
 
 /** Addresses of a node by network name, including networks from which it is disconnected now. Empty if the label is missing or unreadable. */
-export function labelledAddresses(node: FoundNode): ReadonlyMap<string, string> {
-  try {
-    const value: unknown = JSON.parse(node.labels[label.addresses] ?? '{}');
-    if (typeof value !== 'object' || value === null) return new Map();
-    return new Map(Object.entries(value).map(([network, address]) => [network, String(address)]));
-  } catch {
-    return new Map();
-  }
+export function labelledAddresses({ labels }: FoundNode): ReadonlyMap<string, string> {
+  const known =
+    byLabels.get(labels) ??
+    new Map(Object.entries(addressesIn(labels)).map(([network, one]) => [network, String(one)]));
+  byLabels.set(labels, known);
+  return known;
 }
 
 /** The address of a node on the network with this role, e.g. `mgmt`. Null if it has none. */

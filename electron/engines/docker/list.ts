@@ -6,7 +6,7 @@ import type { Found, FoundNode } from '../found.ts';
 import type { DockerApi } from './api.ts';
 import { EngineTimeout } from './errors.ts';
 import { listNetworks } from './networks.ts';
-import { label, labelledAddresses } from '../labels.ts';
+import { label, addressesIn } from '../labels.ts';
 import { listSidecars } from './sidecars/containers.ts';
 import { withHeldLinks } from '../link-program.ts';
 import { readHeld } from './sidecars/held-links.ts';
@@ -82,7 +82,7 @@ function readNode(answer: ContainerAnswer): FoundNode | null {
   // This node was stopped when its snapshot was taken, and so is restored as stopped, though the new container never ran.
   const state = now === 'created' && labels[label.idle] !== undefined ? 'stopped' : now;
   const name = answer.Name.replace(/^\//, '');
-  const addresses = labelledAddresses(labels);
+  const addresses = addressesIn(labels);
   const networks = Object.entries(answer.NetworkSettings.Networks ?? {});
   const macs = networks.flatMap(([network, endpoint]) =>
     endpoint?.MacAddress ? [[network, endpoint.MacAddress] as const] : [],
