@@ -28,6 +28,8 @@ export default defineConfig({
           exclude: ['test/{engine,endurance,e2e,output}/**', '**/node_modules/**'],
           // Most files take milliseconds: a process of its own for each would take four times as long as the tests.
           isolate: false,
+          // With Node's usual 16 MiB for new objects, more time goes into collecting garbage.
+          execArgv: ['--max-semi-space-size=128'],
           // Vitest would leave one of two processors free, although many of the tests wait.
           maxWorkers: Math.max(2, availableParallelism() - 1),
           // Some start npm or a browser, which a busy machine takes long for.

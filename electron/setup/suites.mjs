@@ -34,7 +34,8 @@ export const testSuites = () => [
   { ...ownCheck('scripts'), packages: scriptCheckers },
   check('screen types', 'svelte-check --tsconfig renderer/tsconfig.json --fail-on-warnings --output human'),
   { name: 'screens', retry: true, packages: browser, run: playwright(['screens']) },
-  ...suitesOf(everyCommit, 'engine', 'end to end'),
+  // Loading the backend again for each file would take a tenth of the time.
+  ...suitesOf(everyCommit, 'engine', 'end to end', ['--no-isolate']),
 ];
 
 /** The suites of `npm run test:all`. @returns {Suite[]} */
@@ -46,9 +47,10 @@ export const partSuites = () => [
 /**
  * A suite for each test runner that has files in this part.
  * @param {import('./test-parts.mjs').Part} part
+ * @param {string[]} [flags] of Vitest
  * @returns {Suite[]}
  */
-function suitesOf(part, backendName, browserName) {
+function suitesOf(part, backendName, browserName, flags = []) {
   const files = filesOf(part, root);
   const specs = files.filter((file) => file.endsWith('.spec.ts'));
   const tests = files.filter((file) => !specs.includes(file));
@@ -57,7 +59,7 @@ function suitesOf(part, backendName, browserName) {
     ...common,
     name: backendName,
     packages: wordsOf(part.packages),
-    run: vitest(['engine', 'endurance'], tests),
+    run: vitest(['engine', 'endurance'], [...flags, ...tests]),
   };
   const pages = {
     ...common,
@@ -84,10 +86,10 @@ function ownCheck(name) {
   };
 }
 
-/** @param {string[]} files all of these projects if there are none @returns {Suite['run']} */
-function vitest(projects, files = []) {
+/** @param {string[]} words flags and files. Without files, all of these projects run @returns {Suite['run']} */
+function vitest(projects, words = []) {
   const line = [...split('vitest run --config test/vitest.config.ts'), ...projects.map((name) => `--project=${name}`)];
-  return (label, again) => reported(label, [...line, ...(again === undefined ? files : [relative(root, again)])]);
+  return (label, again) => reported(label, [...line, ...(again === undefined ? words : [relative(root, again)])]);
 }
 
 /** @param {string[]} files all of these projects if there are none @returns {Suite['run']} */
