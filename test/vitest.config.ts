@@ -6,7 +6,11 @@ import { LongestFirst } from './longest-first.ts';
 /** The files of `test/endurance/` that accept `KILL_POINT`. */
 const kills = 'kill-{ovn-raft,microovn,lxd,active-backup,pacemaker,postgres,openattic}';
 
+/** A first-level bash whose input is a socket, as Node's pipes are, takes itself for a remote shell and runs the user's `~/.bashrc`. */
+const env = { SHLVL: '1' };
+
 const onContainers = {
+  env,
   setupFiles: ['test/engine/tunnels-after-each.ts'],
   // Longer than any limit within, which tells what was waited for.
   testTimeout: 300_000,
@@ -24,6 +28,7 @@ export default defineConfig({
       {
         test: {
           name: 'unit',
+          env,
           include: ['{shared,electron,renderer,resources,test}/**/*.test.ts'],
           exclude: ['test/{engine,endurance,e2e,output}/**', '**/node_modules/**'],
           // Most files take milliseconds: a process of its own for each would take four times as long as the tests.
