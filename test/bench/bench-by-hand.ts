@@ -11,7 +11,7 @@ import { openSubject, stepTimes, type Timed } from './subject.ts';
 const rounds = roundsOr(8);
 const reference = { name: 'bench-raw-sync', mgmt: '172.27.103' };
 
-/** Time until a lab is healthy, compared with the fastest sequence of engine calls with the same image, daemons and commands. */
+/** Time until a lab is healthy, compared with the fewest engine calls with the same image, daemons and commands. */
 export const benchActiveBackup = (): Promise<Result[]> =>
   benchDeploy('ovn-active-backup deploy', 'ovn-active-backup', { demo: false }, deployActiveBackup);
 

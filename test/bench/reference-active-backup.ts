@@ -7,7 +7,7 @@ const ctl = '/usr/share/ovn/scripts/ovn-ctl';
 const insecure = '--db-nb-create-insecure-remote=yes --db-sb-create-insecure-remote=yes';
 
 /**
- * The fastest sequence of engine calls we know for a lab of `ovn-active-backup`. It creates a network and three containers in parallel, starts
+ * The fewest engine calls we know for a lab of `ovn-active-backup`. It creates a network and three containers in parallel, starts
  * the active node and then the others. Starting all three together takes longer: a backup that is up first waits a second for a response to its
  * first ARP request. The first process of each node starts the daemons with the same commands as Quorate; a backup waits until its source listens.
  * The databases are queried directly over TCP.

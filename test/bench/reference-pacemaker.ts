@@ -57,7 +57,7 @@ const follows = `until ovn-appctl -t /var/run/ovn/ovnnb_db.ctl ovsdb-server/sync
   ovn-appctl -t /var/run/ovn/ovnsb_db.ctl ovsdb-server/sync-status | grep -qE 'state: active|replicating'; do sleep 0.1; done`;
 
 /**
- * The fastest sequence of engine calls we know for OVN on Pacemaker with the same commands and containers. It creates all containers in parallel and
+ * The fewest engine calls we know for OVN on Pacemaker with the same commands and containers. It creates all containers in parallel and
  * starts them in parallel. One shell runs all commands on node-1 before the cluster starts, another one those after it, and then one per node.
  * @returns milliseconds from the first call until one server is promoted, the others replicate and the Southbound lists three chassis
  */

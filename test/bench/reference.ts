@@ -21,7 +21,7 @@ const memory = memoryLimits.default * 1024 * 1024;
 const script = readFileSync(join(import.meta.dirname, '..', 'test', 'bench', 'reference-node.sh'), 'utf8');
 
 /**
- * The fastest sequence of engine calls we know for a healthy OVN Raft cluster with three nodes. It creates two networks, then three containers, and
+ * The fewest engine calls we know for a healthy OVN Raft cluster with three nodes. It creates two networks, then three containers, and
  * starts them, each in parallel. One script per node starts the daemons. The databases are queried directly over TCP.
  * @returns milliseconds from the first call until all six database servers are connected, each database has one leader, the
  * Southbound lists three chassis, and the workload port of the first node has pinged the two others
