@@ -6,7 +6,7 @@ import { LongestFirst } from './longest-first.ts';
 /** The files of `test/endurance/` that accept `KILL_POINT`. */
 const kills = 'kill-{ovn-raft,microovn,lxd,active-backup,pacemaker,postgres,openattic}';
 
-/** A first-level bash whose input is a socket, as Node's pipes are, takes itself for a remote shell and runs the user's `~/.bashrc`. */
+/** Node's pipes are sockets. Without `SHLVL`, bash takes such an input for a remote login and runs the user's `~/.bashrc`. */
 const env = { SHLVL: '1' };
 
 const onContainers = {

@@ -37,7 +37,7 @@ export interface Watcher {
   readonly usage: boolean;
   /** See `SettleOptions.once`. */
   readonly once?: boolean;
-  /** Set if it skips all views until this holds. */
+  /** For a watcher that only needs one view: whether that view can be made now. */
   readonly awaits?: () => boolean;
 }
 

@@ -5,7 +5,7 @@ const longestRest = 200;
 /** Milliseconds between views that nobody uses. They are still made, since they start probes and time how long a problem lasts. */
 const unusedFrame = 100;
 
-/** `shown`: as one of many. `awaited`: as the only one that its watchers want. `unused`: they will skip it. */
+/** What the next view is for. `shown`: watchers follow every change. `awaited`: a watcher waits for just this one. `unused`: all will skip it. */
 export type ViewUse = 'shown' | 'awaited' | 'unused';
 
 /** Decides when the next view of a lab is made. */

@@ -1,7 +1,7 @@
 import type { FoundNode } from '../engines/found.ts';
 import { addressesIn } from '../engines/labels.ts';
 
-/** Observers ask for them at each answer of a node. */
+/** Parsed once, since observers need the addresses at every response of a node. */
 const byLabels = new WeakMap<FoundNode['labels'], ReadonlyMap<string, string>>();
 
 /** Addresses of a node by network name, including networks from which it is disconnected now. Empty if the label is missing or unreadable. */

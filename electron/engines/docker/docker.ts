@@ -49,8 +49,8 @@ export interface DockerEngineOptions {
 const removalsAtOnce = 4;
 
 /**
- * Milliseconds between two starts. Containers that start together take turns at the kernel's locks for networks, so they all run late, in
- * any order. With a gap, the first node is set up while the others still start.
+ * Milliseconds between two starts. Containers that are started together all come up late, and in any order.
+ * With a gap, the first node is set up while the others still start.
  */
 const startGap = 50;
 
