@@ -36,12 +36,12 @@ export interface CertificateRequest {
 const attribute = { O: '2.5.4.10', OU: '2.5.4.11', CN: '2.5.4.3' } as const;
 
 /**
- * Creates an ECDSA P-384 key and its certificate (RFC 5280). `node:crypto` cannot create certificates. A
- * bootstrap needs seven: this takes 2 ms for each, an `openssl` process 20 ms.
+ * Creates an ECDSA P-256 key and its certificate (RFC 5280). `node:crypto` cannot create certificates, and an `openssl` process takes 20 ms for
+ * each. With MicroOVN's P-384, every signature of a handshake would take ten times as long.
  * @throws Error if OVN's TLS does not support the issuer's type of key
  */
 export function issueCertificate(request: CertificateRequest): KeyPair {
-  const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-384' });
+  const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const subject = encodeName(request.subject);
   const { signer, issuerName } =
     request.issuer === undefined ? { signer: privateKey, issuerName: subject } : loadIssuer(request.issuer);
