@@ -7,7 +7,8 @@ import { cacheFolder } from './user-folders.ts';
 /** Bytes at the start of a file: the checksum of the source and of what was made from it. */
 const sumBytes = 4;
 
-const sumOf = (source: Buffer | string, made: Buffer): number => zlib.crc32(made, zlib.crc32(source));
+/** Stands for the source of a file. Only for a path from {@link cacheFile}, since an older Node has no such function. */
+export const checksum = (source: Buffer | string): number => zlib.crc32(source);
 
 /**
  * The path of a file that spares the next process some work.
@@ -22,20 +23,20 @@ export function cacheFile(name: string): string | null {
   });
 }
 
-/** Null unless the file is whole, and was made from this source. */
-export function readCached(file: string, source: Buffer | string): Buffer | null {
+/** Null unless the file is whole, and was made from the source with this checksum. */
+export function readCached(file: string, sourceSum: number): Buffer | null {
   return orNull(() => {
     if (!isOwn(file)) return null;
     const bytes = readFileSync(file);
     const made = bytes.subarray(sumBytes);
-    return bytes.readUInt32BE() === sumOf(source, made) ? made : null;
+    return bytes.readUInt32BE() === zlib.crc32(made, sourceSum) ? made : null;
   });
 }
 
 /** Never throws. */
-export function writeCached(file: string, source: Buffer | string, made: Buffer): void {
+export function writeCached(file: string, sourceSum: number, made: Buffer): void {
   const bytes = Buffer.concat([Buffer.alloc(sumBytes), made]);
-  bytes.writeUInt32BE(sumOf(source, made));
+  bytes.writeUInt32BE(zlib.crc32(made, sourceSum));
   orNull(() => {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
     // If two commands write at once, or one is killed, the checksum is wrong and the next command writes it again.

@@ -8,13 +8,16 @@ const isRoot = process.geteuid?.() === 0;
 let folder = '';
 const at = (...names: string[]) => join(folder, ...names);
 const kept = () => at('code', 'list');
+const workFor = (ms: number) => vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: ms * 1000, system: 0 });
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'quorate-code-'));
   vi.stubEnv('HOME', folder);
+  workFor(0);
 });
 afterEach(() => {
   vi.unstubAllEnvs();
+  vi.restoreAllMocks();
   rmSync(folder, { recursive: true });
 });
 
@@ -30,6 +33,14 @@ function run(word: string, file = kept()) {
 it('keeps the compiled code once, and then uses it', () => {
   expect(run('one')).toEqual({ said: 'one', isWritten: true });
   expect(run('one')).toEqual({ said: 'one', isWritten: false });
+});
+
+it('keeps the code again after a command that has worked much longer than those with kept code before it', () => {
+  const isWrittenAfter = (ms: number) => {
+    workFor(ms);
+    return run('one').isWritten;
+  };
+  expect([400, 200, 220, 400, 200, 420].map(isWrittenAfter)).toEqual([true, true, false, true, false, false]);
 });
 
 it('does not run the code of another source with the same length', () => {

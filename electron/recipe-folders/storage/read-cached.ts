@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
-import { cacheFile, readCached, writeCached } from '../../lib/cache-file.ts';
+import { cacheFile, checksum, readCached, writeCached } from '../../lib/cache-file.ts';
 import { readRecipeFile, type ReadRecipe } from '../format/read-recipe-file.ts';
 
 /** How many texts are kept at most. */
@@ -16,12 +16,12 @@ type Read = Omit<ReadRecipe, 'placeIn'>;
 export function readRecipeCached(text: string, build = thisBuild()): Read {
   const file = build === null ? null : cacheFile(`recipe-${text.length % slots}`);
   if (build === null || file === null) return readRecipeFile(text);
-  const bytes = readCached(file, build);
+  const bytes = readCached(file, checksum(build));
   const kept = bytes === null ? null : (deserialize(bytes) as Read & { readonly text: string });
   // The whole text is compared, since its scripts are what the user has approved.
   if (kept?.text === text) return kept;
   const { recipe, problems, warnings } = readRecipeFile(text);
-  writeCached(file, build, serialize({ text, recipe, problems, warnings }));
+  writeCached(file, checksum(build), serialize({ text, recipe, problems, warnings }));
   return { recipe, problems, warnings };
 }
 
