@@ -21,12 +21,16 @@ const microseconds: readonly (readonly [spellings: string, factor: number])[] = 
   ['d|days?', 86_400e6],
 ];
 
+const durationUnits = microseconds.map(
+  ([spellings, factor]) => [new RegExp(`^(?:${spellings})$`, 'i'), factor] as const,
+);
+
 const duration: Measure = {
   what: 'a duration',
   units: ['us', 'ms', 's', 'min', 'h', 'd'],
   pattern: microseconds.map(([spellings]) => spellings).join('|'),
   hasSums: true,
-  factorOf: (unit) => microseconds.find(([spellings]) => new RegExp(`^(?:${spellings})$`, 'i').test(unit))?.[1],
+  factorOf: (unit) => durationUnits.find(([spellings]) => spellings.test(unit))?.[1],
 };
 
 const powerOf = (prefix: string) => (prefix === '' ? 0 : 'kmgt'.indexOf(prefix.toLowerCase()) + 1);
