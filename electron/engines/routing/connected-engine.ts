@@ -19,6 +19,8 @@ export class ConnectedEngine {
    */
   readonly engine: Engine;
   #last: Found;
+  /** Until all of its labs are known, storing `last` would forget the others. */
+  #isWhole: boolean;
   /** Names of its labs that do not count, because an engine before this one has labs with the same names. */
   hidden: readonly string[] = [];
 
@@ -29,6 +31,7 @@ export class ConnectedEngine {
   ) {
     this.engine = this.#lastingEngine();
     this.#last = last;
+    this.#isWhole = last !== nothing;
   }
 
   /** Also while the engine does not respond; null if it was never found. */
@@ -45,12 +48,16 @@ export class ConnectedEngine {
     return this.#last;
   }
 
-  /** @param askedAt when the engine was asked, in milliseconds */
-  keep(found: Found, askedAt: number): void {
+  /**
+   * @param askedAt when the engine was asked, in milliseconds
+   * @param isListing whether it was asked for all of its labs. Otherwise `found` is a change of `last`
+   */
+  keep(found: Found, askedAt: number, isListing = false): void {
     this.#last = found;
+    this.#isWhole ||= isListing;
     // Snapshots of destroyed labs are also a reason to ask this engine next time.
     const hasSnapshots = async () => (await this.engine.snapshots.list()).length > 0;
-    if (this.target !== null) this.kept?.write(this.target.name, found, askedAt, hasSnapshots);
+    if (this.target !== null && this.#isWhole) this.kept?.write(this.target.name, found, askedAt, hasSnapshots);
   }
 
   /** The next process does not ask this engine. */

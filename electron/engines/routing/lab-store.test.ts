@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { addNode, found, runningEngine } from '../../../test/fakes/engines/several-engines.ts';
 import { EngineTargets } from './engine-targets.ts';
 import { EngineWatch } from './engine-watch.ts';
@@ -75,4 +75,23 @@ it('records an engine before its first lab, in case this process is killed', asy
   await targets.main.networks.create(network, new AbortController().signal);
   expect([...(await new LabStore(folder).read()).keys()]).toEqual(['far']);
   await targets.close();
+});
+
+it.each(['a', 'misspelt'])('keeps the other labs of an engine if a process only asks for the lab %s', async (lab) => {
+  const docker = runningEngine('d');
+  for (const name of ['a', 'b']) await addNode(docker, name);
+  for (const asked of [undefined, lab]) {
+    const targets = new EngineTargets({
+      main: new EngineWatch(() => found(docker, 'docker')),
+      kept: new LabStore(folder),
+    });
+    await targets.look();
+    // Otherwise the file counts as newer than the answer.
+    const later = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 1000);
+    await joinEngines(targets).list(asked);
+    later.mockRestore();
+    await targets.close();
+  }
+  const kept = await new LabStore(folder).read();
+  expect(kept.get('docker')?.nodes.map(({ name }) => name)).toEqual(['a-node-1', 'b-node-1']);
 });

@@ -44,7 +44,7 @@ export class LabTargets {
     connected.hidden = [...names].filter((lab) => !this.#claim(connected, lab));
     const isOurs = ({ lab }: { readonly lab: string }) => !connected.hidden.includes(lab);
     const ours = { nodes: all.nodes.filter(isOurs), networks: all.networks.filter(isOurs), missing: [] };
-    if (!isAway) this.#keep(connected, ours, askedAt);
+    if (!isAway) this.#keep(connected, ours, askedAt, true);
     const nodes = isAway ? ours.nodes.map((node) => ({ ...node, state: 'unreachable' as const })) : ours.nodes;
     return this.#named(connected, { ...ours, nodes });
   }
@@ -79,8 +79,8 @@ export class LabTargets {
     return owner === connected;
   }
 
-  #keep(connected: ConnectedEngine, found: Found, askedAt: number): void {
-    connected.keep(found, askedAt);
+  #keep(connected: ConnectedEngine, found: Found, askedAt: number, isListing = false): void {
+    connected.keep(found, askedAt, isListing);
     for (const { id } of found.nodes) this.#nodes.set(id, connected);
   }
 
