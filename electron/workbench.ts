@@ -14,6 +14,7 @@ import { LabStore } from './engines/routing/lab-store.ts';
 import { createHandlers } from './handlers.ts';
 import { Images } from './images/images.ts';
 import { makeImages, nodeImages } from './recipes/node-images.ts';
+import type { InventoryScope } from './labs/inventory.ts';
 import { Labs } from './labs/labs.ts';
 import { packageRoot } from './package-root.ts';
 import type { Catalogue } from './recipes/catalogue.ts';
@@ -57,6 +58,8 @@ export interface WorkbenchOptions {
   readonly makesImages?: boolean;
   /** Stores the incidents of the labs that are watched. */
   readonly keepsIncidents?: boolean;
+  /** `asked`: a command about one lab does not list the others. */
+  readonly scope?: InventoryScope;
 }
 
 /** The options of the app, with those that `npm start` passes in the environment. */
@@ -110,6 +113,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const labs = new Labs({
     engine,
     recipes,
+    scope: options.scope,
     openRun: async (lab) => (await trialWarning(engine, openTrials, lab)) ?? changeWarning(lab),
     beingTaken: async (lab) => beingTaken(await engine.of(lab), lab),
     watchHistory: (lab, onHistory) => history.watch(lab, onHistory),

@@ -92,3 +92,18 @@ it('lists a lab with faults of links again when one ends by itself, and when a n
   await vi.waitFor(() => expect(shown()).toEqual([]));
   inventory.close();
 });
+
+it('lists an asked lab again once it follows the events, since a change may have come in between', async () => {
+  const engine = new FakeEngine();
+  const accepted = deferred<void>();
+  engine.events = (...asked) => accepted.promise.then(() => FakeEngine.prototype.events.apply(engine, asked));
+  const none = () => undefined;
+  const inventory = new Inventory(engine, { event: none, found: none, listed: none }, 'asked');
+  await inventory.refresh('a');
+  const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: true, labels: {} };
+  await engine.networks.create(network, new AbortController().signal);
+  accepted.resolve();
+  await inventory.look();
+  expect([...inventory.labs.keys()]).toEqual(['a']);
+  inventory.close();
+});

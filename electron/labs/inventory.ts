@@ -6,14 +6,18 @@ import { NewestAnswers } from './newest-answers.ts';
 
 const resubscribe = { first: 250, most: 5000 };
 
+/** Which labs are listed. `asked`: only those that were included or refreshed, or had an event. */
+export type InventoryScope = 'all' | 'asked';
+
 /**
- * The containers and networks of each lab. Everything is listed once; after that, each engine event refreshes only the node it names. If the
+ * The containers and networks of each lab. Those in its scope are listed once; after that, each engine event refreshes only the node it names. If the
  * engine goes away, the subscription is renewed when it comes back.
  */
 export class Inventory {
   readonly #found = new Map<string, Found>();
   readonly #newest = new NewestAnswers();
   readonly #refreshing = new Map<string, Promise<void>>();
+  readonly #askedLabs = new Set<string>();
   readonly #refreshAgain = new Set<string>();
   /** Nodes that are being refreshed. True if another event arrived in the meantime. */
   readonly #refreshingNodes = new Map<string, boolean>();
@@ -27,6 +31,8 @@ export class Inventory {
   #listTimer: NodeJS.Timeout | undefined;
   #following: Promise<void> | null = null;
   #subscribed = false;
+  /** The first listing of all labs, if the events were followed before. */
+  #widening: Promise<void> | null = null;
 
   constructor(
     private readonly engine: LabListing,
@@ -37,11 +43,21 @@ export class Inventory {
       /** Everything was listed. */
       readonly listed: () => void;
     },
+    private scope: InventoryScope = 'all',
   ) {
     void this.look();
   }
 
-  /** Resolves when everything is listed or the engine cannot be reached. If it could not be reached before, this tries again immediately. */
+  /** Like {@link look}, and the scope is `all` from now on. */
+  async lookAtAll(): Promise<void> {
+    const wasNarrow = this.scope === 'asked';
+    this.scope = 'all';
+    if (wasNarrow && this.#subscribed) this.#widening = this.#listScope();
+    await this.#widening;
+    await this.look();
+  }
+
+  /** Resolves when its scope is listed or the engine cannot be reached. If it could not be reached before, this tries again immediately. */
   look(): Promise<void> {
     if (this.#subscribed) return this.#following ?? Promise.resolve();
     if (this.#timer !== null) clearTimeout(this.#timer);
@@ -65,8 +81,14 @@ export class Inventory {
     return this.#missing;
   }
 
+  /** Adds a lab to the scope. */
+  include(lab: string): void {
+    if (this.scope === 'asked' && !this.#askedLabs.has(lab)) void this.refresh(lab);
+  }
+
   /** Lists one lab. Calls during a refresh share the next one. */
   refresh(lab: string): Promise<void> {
+    if (this.scope === 'asked') this.#askedLabs.add(lab);
     const running = this.#refreshing.get(lab);
     if (running !== undefined) {
       this.#refreshAgain.add(lab);
@@ -88,13 +110,7 @@ export class Inventory {
     try {
       do {
         this.#refreshAgain.delete(lab);
-        await this.#newest.ask(async (asked) => {
-          const found = await this.engine.list(lab);
-          if (this.#abort.signal.aborted) return;
-          this.#missing = found.missing;
-          this.#keep(lab, found, asked);
-          if (found.missing.length > 0) this.#listLater();
-        });
+        await this.#newest.ask((asked) => this.#listOne(lab, asked));
       } while (this.#refreshAgain.has(lab));
     } finally {
       // No `await` since the last check of `#refreshAgain`, otherwise a call in between would be lost.
@@ -116,7 +132,7 @@ export class Inventory {
       await this.engine.events((event) => this.#event(event), onEnd, signal);
       this.#subscribed = !hasEnded;
       this.#wait = resubscribe.first;
-      await this.#newest.ask((asked) => this.#listAll(asked));
+      await this.#listScope();
       if (!this.#subscribed && repeats > 0 && !signal.aborted) await this.#follow(repeats - 1);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -175,6 +191,19 @@ export class Inventory {
     this.#put(lab, { nodes: byName(node === null ? others : [...others, node]), networks, missing: [] });
   }
 
+  async #listScope(): Promise<void> {
+    if (this.scope === 'all') return this.#newest.ask((asked) => this.#listAll(asked));
+    await Promise.all([...this.#askedLabs].map((lab) => this.#newest.ask((asked) => this.#listOne(lab, asked))));
+  }
+
+  async #listOne(lab: string, asked: number): Promise<void> {
+    const found = await this.engine.list(lab);
+    if (this.#abort.signal.aborted) return;
+    this.#missing = found.missing;
+    this.#keep(lab, found, asked);
+    if (found.missing.length > 0) this.#listLater();
+  }
+
   async #listAll(asked: number): Promise<void> {
     const all = await this.engine.list();
     if (this.#abort.signal.aborted) return;
@@ -193,7 +222,7 @@ export class Inventory {
   #listLater(): void {
     clearTimeout(this.#listTimer);
     this.#listTimer = setTimeout(() => {
-      if (this.#subscribed) void this.#newest.ask((asked) => this.#listAll(asked));
+      if (this.#subscribed) void this.#listScope();
     }, resubscribe.most).unref();
   }
 

@@ -5,6 +5,7 @@ import { cluster } from '../../test/fakes/shared/replicas.ts';
 import { ScriptedLab } from '../../test/fakes/runs/scripted-lab.ts';
 import { deferred } from '../lib/deferred.ts';
 import type { Found } from '../engines/found.ts';
+import { Labs } from './labs.ts';
 
 let lab: ScriptedLab;
 beforeEach(async () => {
@@ -87,3 +88,32 @@ test('records node events while the lab is not watched', async () => {
   await vi.waitFor(() => expect(lines).toEqual(expect.arrayContaining(['pause node-1', 'cut node-2'])));
   expect(lab.script.open).toBe(0);
 });
+
+test('with the scope `asked`, it lists other labs only when the list is needed', async ({ onTestFinished }) => {
+  const other = { name: 'b-mgmt', lab: 'b', role: 'mgmt', subnet: '10.99.0.0/24', internal: true, labels: {} };
+  await lab.engine.networks.create(other, never);
+  lab.labs.close();
+  const listing = vi.spyOn(lab.engine, 'list');
+  const labs = new Labs({ engine: lab.engine, recipes: new Map(), scope: 'asked' });
+  onTestFinished(() => labs.close());
+  expect((await labs.inspect('a', { timeout: 5000 })).name).toBe('a');
+  expect(new Set(listing.mock.calls.map(([name]) => name))).toEqual(new Set(['a']));
+  expect((await labs.summaries()).map(({ name }) => name)).toEqual(['a', 'b']);
+});
+
+test.for(['watchEvents', 'hold', 'setRun'] as const)(
+  'with the scope `asked`, %s makes a lab known, so that its first cut is recorded',
+  async (call, { onTestFinished }) => {
+    lab.labs.close();
+    const labs = new Labs({ engine: lab.engine, recipes: new Map(), scope: 'asked' });
+    onTestFinished(() => labs.close());
+    const listing = vi.spyOn(lab.engine, 'list');
+    if (call === 'setRun') labs.setRun('a', 'run-1');
+    else labs[call]('a', () => undefined);
+    await vi.waitFor(() => expect(listing).toHaveResolved());
+    await lab.engine.nodes.disconnect(lab.idOf('node-2'), 'a-mgmt');
+    const actions: string[] = [];
+    labs.watchEvents('a', (events) => actions.push(...events.map(({ action }) => action)));
+    await vi.waitFor(() => expect(actions).toContain('cut'));
+  },
+);

@@ -9,7 +9,7 @@ import type { LabListing } from '../engines/engine.ts';
 import type { Found } from '../engines/found.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
 import { linksOf, withTimeoutFactor } from './found-links.ts';
-import { Inventory } from './inventory.ts';
+import { Inventory, type InventoryScope } from './inventory.ts';
 import { labSummary } from './lab-list.ts';
 import { LabWatch, type LabRecords, type RunFacts, type Watcher } from './lab-watch.ts';
 import { Recorder } from './recorder.ts';
@@ -21,6 +21,14 @@ const listFrame = 33;
 
 /** Milliseconds that a failed run waits for the warnings that could explain it. */
 const causeTimeout = 5000;
+
+export interface LabsParts extends LabRecords {
+  readonly engine: LabListing & NodeAccess;
+  readonly recipes: Catalogue;
+  readonly now?: () => Millis;
+  /** Which labs are listed until somebody needs the list. Default: all. */
+  readonly scope?: InventoryScope | undefined;
+}
 
 /** The labs of one engine: their list, their views while they are watched, and their event history. */
 export class Labs {
@@ -35,25 +43,29 @@ export class Labs {
   readonly #listeners = new Set<(labs: readonly LabSummary[]) => void>();
   #listTimer: NodeJS.Timeout | null = null;
 
-  constructor(deps: LabRecords & { engine: LabListing & NodeAccess; recipes: Catalogue; now?: () => number }) {
+  constructor(deps: LabsParts) {
     this.#records = deps;
     this.#engine = deps.engine;
     this.#recipes = deps.recipes;
     this.#now = deps.now ?? Date.now;
     this.#recorder = new Recorder(this.#now);
-    this.#inventory = new Inventory(deps.engine, {
-      event: (event) => {
-        this.#endings.note(event);
-        this.#recorder.engineEvent(event);
+    this.#inventory = new Inventory(
+      deps.engine,
+      {
+        event: (event) => {
+          this.#endings.note(event);
+          this.#recorder.engineEvent(event);
+        },
+        found: (lab, found) => this.#found(lab, found),
+        listed: () => this.#listChanged(),
       },
-      found: (lab, found) => this.#found(lab, found),
-      listed: () => this.#listChanged(),
-    });
+      deps.scope,
+    );
   }
 
   /** All labs, sorted by name. */
   async summaries(): Promise<readonly LabSummary[]> {
-    await this.#inventory.look();
+    await this.#inventory.lookAtAll();
     return this.#summaries();
   }
 
@@ -64,7 +76,7 @@ export class Labs {
   watchList(onValue: (labs: readonly LabSummary[]) => void): () => void {
     let isWanted = true;
     // The listener is added after the listing. Otherwise an event of one engine would send it a list without the labs of a slower one.
-    void this.#inventory.look().then(() => {
+    void this.#inventory.lookAtAll().then(() => {
       if (!isWanted) return;
       this.#listeners.add(onValue);
       if (this.#inventory.missing.length === 0) onValue(this.#summaries());
@@ -114,6 +126,8 @@ export class Labs {
 
   /** Sends all events so far, then new ones in batches. Returns a function that unsubscribes. */
   watchEvents(lab: string, onEvents: (events: readonly LabEvent[]) => void): () => void {
+    // A cut is only recorded if the node was known before.
+    this.#inventory.include(lab);
     return this.#recorder.subscribe(lab, onEvents);
   }
 
@@ -163,6 +177,8 @@ export class Labs {
 
   /** Sets the run that is changing this lab, or null. Views show it, and the lab's state is `forming` meanwhile. */
   setRun(lab: string, runId: string | null, facts?: RunFacts): void {
+    // The nodes that a run adds or removes are only stored for the next process if all labs are known.
+    void this.#inventory.lookAtAll();
     this.#watch(lab).setRun(runId, facts);
     this.#listChanged();
     // Podman has no events for removed networks.
@@ -232,6 +248,7 @@ export class Labs {
 
   #add(lab: string, watcher: Watcher): () => void {
     const watch = this.#watch(lab);
+    this.#inventory.include(lab);
     const undo = watch.add(watcher);
     if (!this.#inventory.labs.has(lab)) void this.#endIfUnknown(lab, watch);
     return undo;

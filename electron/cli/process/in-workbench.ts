@@ -10,7 +10,7 @@ export async function inWorkbench<T>(
   given: Pick<Cli, 'json' | 'write' | 'signal'>,
   verb: (cli: Cli, all: typeof verbs) => Promise<T>,
 ): Promise<T> {
-  const workbench = createWorkbench();
+  const workbench = createWorkbench({ scope: 'asked' });
   const [near, far] = memoryTransports();
   serveClient(far, workbench.handlers);
   const client = new RpcClient(near);
