@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { EntityView, LabView } from '../../../shared/model/lab.ts';
 import { cluster, database, replica } from '../../../test/fakes/shared/replicas.ts';
 import { recipes } from '../../products/index.ts';
@@ -172,4 +172,13 @@ it('prints the write of a client, and the error of a warning with the command th
     'warning: It is behind. node-2 logged: "FATAL: no slot" (Create it.) [replica/not-in-sync]',
     '  log: quorate logs a node-2 --file postgresql --since 1970-01-01T00:00:01.500Z',
   ]);
+});
+
+it.each([false, true])('measures the usage of the nodes only if it is printed, which is as JSON (%s)', async (json) => {
+  const call = vi.fn(async (name: string) => {
+    if (name === 'engine.look') return { state: 'ready' };
+    throw new Error('asked');
+  });
+  await expect(inspect({ json, client: { call } } as unknown as Cli, 'a')).rejects.toThrow('asked');
+  expect(call).toHaveBeenLastCalledWith('lab.inspect', { lab: 'a', usage: json }, undefined);
 });
