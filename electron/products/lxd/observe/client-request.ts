@@ -7,6 +7,7 @@ import type { Attempt } from '../../../observe/client-probe.ts';
 import { askOver, type Question } from './ask-daemon.ts';
 import type { LxdSources } from './sources.ts';
 import { withoutPath } from '../../../nodes/byte-stream.ts';
+import { unverified } from '../../../lib/unverified.ts';
 
 /**
  * The daemon runs `DELETE FROM warnings` for this UUID in a transaction on the leader, which takes the write lock. No warning has it, so the
@@ -72,7 +73,11 @@ function loginOf(sockets: Way['sockets'], { cert, key, cluster }: Files): Login 
   const text = [cert, key, cluster].join('\0');
   const last = logins.get(sockets);
   if (last?.text === text) return last;
-  const login = { text, known: new X509Certificate(cluster).raw, secureContext: createSecureContext({ cert, key }) };
+  const login = {
+    text,
+    known: new X509Certificate(cluster).raw,
+    secureContext: createSecureContext({ cert, key, ...unverified }),
+  };
   logins.set(sockets, login);
   return login;
 }
@@ -92,7 +97,7 @@ function shakeHands({ sockets, address, timeout }: Way, files: Files): Promise<T
     carrier.on('error', fail);
     try {
       const { known, secureContext } = loginOf(sockets, files);
-      const socket = connect({ socket: carrier, secureContext, rejectUnauthorized: false }, () => {
+      const socket = connect({ socket: carrier, secureContext, ...unverified }, () => {
         stopTimer();
         if (socket.getPeerX509Certificate()?.raw.equals(known) === true) resolve(socket);
         else fail("The server's certificate is not that of the cluster", 'other-certificate');

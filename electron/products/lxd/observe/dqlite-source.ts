@@ -7,6 +7,7 @@ import { nodeTimers, untilBeat } from '../../../lib/node-timers.ts';
 import { DqliteReader, handshake, leaderQuestion, serversQuestion, type DqliteAnswer } from './dqlite-wire.ts';
 import type { RaftNode } from './raft-node.ts';
 import type { LxdSources } from './sources.ts';
+import { unverified } from '../../../lib/unverified.ts';
 
 /**
  * Milliseconds.
@@ -95,7 +96,7 @@ export class DqliteSource {
       if (attempt !== this.#attempt) return;
       // The node connects to itself, so there is nobody else to mistake it for. Its certificate contains no address.
       const carrier = sockets.stream(`tcp:${address}`);
-      const socket = connect({ socket: carrier, cert, key, rejectUnauthorized: false });
+      const socket = connect({ socket: carrier, cert, key, ...unverified });
       this.#socket = socket;
       socket.on('close', () => carrier.destroy());
       socket.on('error', () => this.#closed(socket));

@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream';
 import pg from 'pg';
 import { LabError } from '../../../../shared/errors.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
+import { unverified } from '../../../lib/unverified.ts';
 
 export interface PostgresLogin {
   readonly user: string;
@@ -46,7 +47,7 @@ export class PostgresClient {
       database,
       host: 'node',
       port: 5432,
-      ssl: tls === true && { rejectUnauthorized: false },
+      ssl: tls === true && { ...unverified },
       application_name: 'quorate',
       password: typeof password === 'string' ? () => password : password,
       stream: () => asSocket(stream),
