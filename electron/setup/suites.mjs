@@ -11,6 +11,10 @@ export const output = join(root, 'test', 'output');
  * @property {Record<string, string>} [environment]
  * @property {string} [report] path of the report that it writes
  *
+ * @typedef {object} Manner what Vitest gets for a whole suite
+ * @property {string[]} [flags]
+ * @property {Record<string, string>} [environment]
+ *
  * @typedef {object} Suite
  * @property {string} name by which it is chosen. A part that needs both test runners is two suites with one name
  * @property {(label: string, again?: string) => Run} run how to run all of it, or one file once more; `label` is the name of its output
@@ -23,6 +27,13 @@ export const output = join(root, 'test', 'output');
 const browser = ['chromium-headless-shell', 'fonts-dejavu-core'];
 const scriptCheckers = ['shellcheck', 'perl'];
 
+/**
+ * How the labs of `npm test` run. Loading the backend again for each file would take a tenth of the time. They are small and mostly wait, so three
+ * fit on two processors.
+ * @type {Manner}
+ */
+const quickly = { flags: ['--no-isolate'], environment: { VITEST_MAX_WORKERS: '3' } };
+
 /** The suites of `npm test`, in the order in which they start. @returns {Suite[]} */
 export const testSuites = () => [
   { name: 'unit', parallel: true, packages: ['qemu-utils', ...browser, ...scriptCheckers], run: vitest(['unit']) },
@@ -34,8 +45,7 @@ export const testSuites = () => [
   { ...ownCheck('scripts'), packages: scriptCheckers },
   check('screen types', 'svelte-check --tsconfig renderer/tsconfig.json --fail-on-warnings --output human'),
   { name: 'screens', retry: true, packages: browser, run: playwright(['screens']) },
-  // Loading the backend again for each file would take a tenth of the time.
-  ...suitesOf(everyCommit, 'engine', 'end to end', ['--no-isolate']),
+  ...suitesOf(everyCommit, 'engine', 'end to end', quickly),
 ];
 
 /** The suites of `npm run test:all`. @returns {Suite[]} */
@@ -47,10 +57,10 @@ export const partSuites = () => [
 /**
  * A suite for each test runner that has files in this part.
  * @param {import('./test-parts.mjs').Part} part
- * @param {string[]} [flags] of Vitest
+ * @param {Manner} [manner]
  * @returns {Suite[]}
  */
-function suitesOf(part, backendName, browserName, flags = []) {
+function suitesOf(part, backendName, browserName, manner = {}) {
   const files = filesOf(part, root);
   const specs = files.filter((file) => file.endsWith('.spec.ts'));
   const tests = files.filter((file) => !specs.includes(file));
@@ -59,7 +69,7 @@ function suitesOf(part, backendName, browserName, flags = []) {
     ...common,
     name: backendName,
     packages: wordsOf(part.packages),
-    run: vitest(['engine', 'endurance'], [...flags, ...tests]),
+    run: vitest(['engine', 'endurance'], tests, manner),
   };
   const pages = {
     ...common,
@@ -86,10 +96,13 @@ function ownCheck(name) {
   };
 }
 
-/** @param {string[]} words flags and files. Without files, all of these projects run @returns {Suite['run']} */
-function vitest(projects, words = []) {
+/** @param {string[]} files all of these projects if there are none @param {Manner} [manner] @returns {Suite['run']} */
+function vitest(projects, files = [], { flags = [], environment = {} } = {}) {
   const line = [...split('vitest run --config test/vitest.config.ts'), ...projects.map((name) => `--project=${name}`)];
-  return (label, again) => reported(label, [...line, ...(again === undefined ? words : [relative(root, again)])]);
+  return (label, again) =>
+    again === undefined
+      ? reported(label, [...line, ...flags, ...files], environment)
+      : reported(label, [...line, relative(root, again)]);
 }
 
 /** @param {string[]} files all of these projects if there are none @returns {Suite['run']} */
@@ -106,9 +119,9 @@ function playwright(projects, files = []) {
 }
 
 /** @returns {Run} */
-function reported(label, command) {
+function reported(label, command, environment = {}) {
   const report = join(output, `${label}.json`);
-  return { command, environment: { TEST_REPORT: report }, report };
+  return { command, environment: { ...environment, TEST_REPORT: report }, report };
 }
 
 function split(line) {
