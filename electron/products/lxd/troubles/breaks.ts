@@ -4,6 +4,8 @@ import type { Dialect } from '../dialect.ts';
 export function breaksOf({ client, admin, service, folder, localDatabase }: Dialect) {
   const global = `${folder}/database/global`;
   const start = `sv -w 30 start ${service}`;
+  // For a daemon that may end at once. `start` fails unless it happens to see it running.
+  const tryToStart = `sv up ${service}`;
   const crash = `sv kill ${service}`;
   // Without a majority, the daemon ignores SIGTERM.
   const stop = `{ sv -w 15 stop ${service} || sv -w 1 force-stop ${service} || sv -w 10 stop ${service}; }`;
@@ -24,9 +26,9 @@ export function breaksOf({ client, admin, service, folder, localDatabase }: Dial
     fillingDisk: `${moveTo('/dev/shm')} && ${start} && ${ready} && timeout 30 sh -c 'until [ -e ${global}/open-3 ]; do sleep 0.3; done' && ${fill}`,
     freeDisk: 'rm /dev/shm/fill',
     /** These four need a lab with `instances=true`. */
-    noInodes: `mount -t tmpfs -o nr_inodes=64 small /mnt && ${moveTo('/mnt')} && ! touch $(seq -f /mnt/fill-%g 64) && ${start}`,
+    noInodes: `mount -t tmpfs -o nr_inodes=64 small /mnt && ${moveTo('/mnt')} && ! touch $(seq -f /mnt/fill-%g 64) && ${tryToStart}`,
     freeInodes: 'rm /mnt/fill-*',
-    readOnly: `${stop} && mount -o bind,ro ${global}/ ${global}/ && ${start}`,
+    readOnly: `${stop} && mount -o bind,ro ${global}/ ${global}/ && ${tryToStart}`,
     writable: `umount ${global}/`,
     /** The command removes the certificate, and may then fail to tell the others. */
     untrusted: `{ timeout 20 ${client} config trust remove ${fingerprint} || :; }`,
@@ -40,6 +42,6 @@ export function breaksOf({ client, admin, service, folder, localDatabase }: Dial
     clientPortBlocked: `${client} config set core.https_address :9443 && iptables -A INPUT -p tcp --dport 9443 -j REJECT`,
     clusterPortBlocked: 'iptables -A INPUT -i eth0 -p tcp --dport 8443 -j DROP',
     openPorts: 'iptables -F INPUT',
-    damaged: `${stop} && for file in ${global}/0*; do truncate -s 100 $file; done && sv up ${service}`,
+    damaged: `${stop} && for file in ${global}/0*; do truncate -s 100 $file; done && ${tryToStart}`,
   } as const;
 }
