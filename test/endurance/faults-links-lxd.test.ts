@@ -30,7 +30,8 @@ linkFaultSuite({
       await lab.link(all, all, { delayMs: 200, loss: 0 });
       for (let round = 0; round < 3; round++)
         await lab.shows({ headline: /^Can lose any 1 node/, warnings: ['link/slow'] });
-      await lab.sh(lab.followers[0], 'lxc config set user.slow=yes');
+      // `lxc config set` on a follower would take 10 to 15 s, and LXD gives up on a transaction that has waited for 10 s.
+      await lab.writesOn(all);
     },
   },
 });
