@@ -22,9 +22,9 @@ export function linksOf({ nodes, networks }: Pick<Found, 'nodes' | 'networks'>, 
 const perFactor = 500;
 const largestFactor = 10;
 
-/** How many times as long as usual a response can take with these links. */
-export const timeoutFactorOf = ({ slowest }: KnownLinks): number =>
-  Math.min(largestFactor, 1 + Math.round(slowest / perFactor));
+/** How many times as long as usual a response can take with these links. @param weight see `ClientSpec.linkWeight` */
+export const timeoutFactorOf = ({ slowest }: KnownLinks, weight = 1): number =>
+  Math.min(largestFactor, 1 + Math.round((weight * slowest) / perFactor));
 
 /** Gives the nodes more time while links are slow, so that a late response is not taken for none. */
 export function withTimeoutFactor(nodes: readonly FoundNode[], links: KnownLinks): readonly FoundNode[] {

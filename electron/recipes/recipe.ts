@@ -153,6 +153,8 @@ export interface ClientSpec {
   readonly database: string;
   /** The test client on a node. */
   client(from: ClientNode): TestClient;
+  /** How many times as much a slow link delays its writes as those of other databases, which send a transaction in one request. Default 1. */
+  readonly linkWeight?: number;
   readonly workloads?: Workloads;
   /** How clients reach the servers, if labs of this recipe differ in that, e.g. `haproxy`. Only drills with the same value are compared. */
   way?(request: LabRequest): string;

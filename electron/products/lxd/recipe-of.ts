@@ -44,6 +44,8 @@ export function recipeOf(dialect: Dialect): Recipe {
     canary: {
       database: 'dqlite',
       client: (from) => apiClient(from, dialect.socket),
+      // A follower sends each statement of a transaction to the leader, and waits for its result.
+      linkWeight: 5,
       // Its supervisor starts it again.
       killServer: (node) => on(node, 'sv', 'kill', dialect.service),
     },

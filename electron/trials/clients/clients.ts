@@ -139,7 +139,7 @@ export function openClients(
   sockets = new LabSockets(engine, lab),
 ): Clients {
   const { request, subnets, canary, found } = lab;
-  const timeoutFactor = timeoutFactorOf(linksOf(found));
+  const timeoutFactor = timeoutFactorOf(linksOf(found), canary.linkWeight);
   const holders = [...new Set([...holdersIn(lab), ...nodes])].toSorted();
   const exec: ClientNode['exec'] = async (node, words, options) => {
     const there = foundNode(lab, node);

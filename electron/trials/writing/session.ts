@@ -148,10 +148,11 @@ export class Session {
       (view) => (seen.view = view),
       () => (seen.view = null),
     );
-    const writers = (this.#writers = new Writers(this.#ledger, async (view) => {
+    const clientsFor = async (view: LabView) => {
       const found = await deps.labs.find(name);
       return openClients(deps.engine, { ...lab, found, view }, { id: record.id, nodes: [] });
-    }));
+    };
+    const writers = (this.#writers = new Writers(this.#ledger, clientsFor, lab.canary.linkWeight));
     const isOwn = ({ id }: { readonly id: string }) => record.containers?.includes(id) === true;
     const checks = { next: 0, failures: [] as unknown[] };
     [this.#waitsFor, this.#isBesideRun] = [null, false];

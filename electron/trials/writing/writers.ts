@@ -31,6 +31,8 @@ export class Writers {
   constructor(
     private readonly ledger: Ledger,
     private readonly open: (view: LabView) => Promise<Clients>,
+    /** See `ClientSpec.linkWeight`. */
+    private readonly linkWeight?: number,
   ) {
     this.#checker = new Checker(ledger);
   }
@@ -89,7 +91,7 @@ export class Writers {
     const shape = JSON.stringify([
       view.nodes.map(({ id }) => id),
       holders,
-      timeoutFactorOf(new KnownLinks(view)),
+      timeoutFactorOf(new KnownLinks(view), this.linkWeight),
       avoided,
     ]);
     const isNew = shape !== this.#shape;
