@@ -153,7 +153,7 @@ export interface ClientSpec {
   readonly database: string;
   /** The test client on a node. */
   client(from: ClientNode): TestClient;
-  /** How many times as much a slow link delays its writes as those of other databases, which send a transaction in one request. Default 1. */
+  /** Multiplies the delay of slow links in the client's limits and pace. For a database whose writes need many round trips. Default 1. */
   readonly linkWeight?: number;
   readonly workloads?: Workloads;
   /** How clients reach the servers, if labs of this recipe differ in that, e.g. `haproxy`. Only drills with the same value are compared. */

@@ -28,7 +28,7 @@ const browser = ['chromium-headless-shell', 'fonts-dejavu-core'];
 const scriptCheckers = ['shellcheck', 'perl'];
 
 /**
- * How the labs of `npm test` run. Loading the backend again for each file would take a tenth of the time. They are small and mostly wait, so three
+ * How the labs of `npm test` run. Loading the backend again for each file would take a tenth of the time. The labs are small and mostly wait, so three
  * fit on two processors.
  * @type {Manner}
  */

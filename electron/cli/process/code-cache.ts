@@ -19,7 +19,7 @@ export function codeFile(words: readonly string[]): string | null {
 /** Bytes before the code: the processor time of the command that kept it, in ms. */
 const timeBytes = 4;
 
-/** A command that works this many times as long has probably compiled more, e.g. `list` once there are labs. Counting the code would take 8 ms. */
+/** The code is kept again if a command needs this many times that processor time, e.g. `list` once there are labs. Measuring the code would take 8 ms. */
 const moreWork = 1.25;
 
 /**
@@ -46,7 +46,7 @@ const keeper = (file: string, sum: number, script: Script, keptTime: number | nu
   const time = Math.round(process.cpuUsage().user / 1000);
   if (keptTime !== null && time <= keptTime * moreWork) return;
   const head = Buffer.alloc(timeBytes);
-  // Without kept code, much of the time went into compiling. The next command notes the true one.
+  // Without kept code, much of the time went into compiling. With 0, the next command stores its own time.
   head.writeUInt32BE(keptTime === null ? 0 : time);
   writeCached(file, sum, Buffer.concat([head, script.createCachedData()]));
 };
