@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { LabError } from '../../../../shared/errors.ts';
 import { ClusterQuery } from './cluster-query.ts';
 
 it('asks a calm cluster less often, until there is an event or another answer', async () => {
@@ -25,4 +26,39 @@ it('asks a calm cluster less often, until there is an event or another answer', 
   expect([await inTenSeconds(), await inTenSeconds(), await inTenSeconds()]).toEqual([10, 6, 2]);
   ask.mockResolvedValue('Offline');
   expect([await inTenSeconds(), await inTenSeconds()]).toEqual([6, 10]);
+});
+
+/** A query of the nodes a, b and c. Only those in `working` respond. */
+function threeNodes(working) {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const asked = [];
+  const query = new ClusterQuery({
+    source: '',
+    pace: { every: 1000, calm: 1000, answer: 1000, retry: 1000 },
+    now: () => Date.now(),
+    nodes: () => ['a', 'b', 'c'],
+    ask: async (node) => {
+      asked.push(node);
+      if (!working.includes(node)) throw new LabError('step/timeout', `${node} does not respond`);
+      return 'Online';
+    },
+    onChange: () => {},
+  });
+  query.now();
+  return { query, asked };
+}
+
+it('asks all nodes in turn while none responds', async () => {
+  const { query, asked } = threeNodes([]);
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(asked.join('')).toBe('abcabc');
+  expect(query.failure).toEqual({ node: 'c', text: 'c does not respond' });
+});
+
+it('goes straight to the node that responded last when the best one fails again', async () => {
+  const { query, asked } = threeNodes(['c']);
+  await vi.advanceTimersByTimeAsync(6000);
+  expect(asked.join('')).toBe('abcacac');
+  expect([query.observed.answers, query.failure]).toEqual([true, null]);
 });

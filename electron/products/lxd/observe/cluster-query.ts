@@ -33,10 +33,10 @@ export class ClusterQuery<N, T> {
   #hasTried = false;
   #isAsking = false;
   #askAgain = false;
-  #failed: N | null = null;
+  /** The nodes that have failed since the last response, in that order. */
+  #failed: readonly N[] = [];
+  #responded: N | null = null;
   #error: string | null = null;
-  /** The last question got no response. */
-  #hasMissed = false;
   #newsAt: Millis = 0;
   #stopTimer: () => void = () => {};
   #closed = false;
@@ -50,7 +50,8 @@ export class ClusterQuery<N, T> {
 
   /** The node whose question failed last, and its error; null after a response. */
   get failure(): { readonly node: N; readonly text: string } | null {
-    return this.#failed === null || this.#error === null ? null : { node: this.#failed, text: this.#error };
+    const node = this.#failed.at(-1);
+    return node === undefined || this.#error === null ? null : { node, text: this.#error };
   }
 
   get observed(): Observed {
@@ -77,40 +78,47 @@ export class ClusterQuery<N, T> {
   async #ask(): Promise<void> {
     if (this.#closed || this.#isAsking) return;
     this.#stopTimer();
-    const { pace, now, nodes, ask } = this.options;
-    const all = nodes();
-    const node = all.find((one) => one !== this.#failed) ?? all[0];
+    const { pace, now, ask } = this.options;
+    const node = this.#nextNode();
     if (node === undefined) {
       this.#end(false);
       return;
     }
     this.#isAsking = true;
     this.#askAgain = false;
+    const hasMissed = this.#failed.length > 0;
     let next = pace.every;
     try {
       const value = await ask(node, pace.answer);
       const hasChanged = JSON.stringify(value) !== JSON.stringify(this.#value);
-      if (hasChanged || this.#hasMissed) this.#newsAt = now();
+      if (hasChanged || hasMissed) this.#newsAt = now();
       if (now() - this.#newsAt >= calmAfter) next = pace.calm;
       this.#value = value;
       this.#observedAt = now();
-      this.#failed = null;
-      this.#hasMissed = false;
+      this.#failed = [];
+      this.#responded = node;
       this.#end(true, hasChanged);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      this.#failed = node;
+      this.#failed = [...this.#failed.filter((one) => one !== node), node];
       this.#error = error.message;
       next = pace.retry;
       // If a better node was found in the meantime, the first failure means nothing.
-      if (!this.#askAgain || this.#hasMissed) this.#end(false);
-      this.#hasMissed = true;
+      if (!this.#askAgain || hasMissed) this.#end(false);
     } finally {
       this.#isAsking = false;
     }
     if (this.#closed) return;
     if (this.#askAgain) void this.#ask();
     else this.#stopTimer = nodeTimers.after(next, () => void this.#ask());
+  }
+
+  /** The best node. After a failure the one that responded last, and then all in turn: two members can hang while a third works. */
+  #nextNode(): N | undefined {
+    const all = this.options.nodes();
+    if (this.#failed.length === 0) return all[0];
+    const others = all.filter((one) => !this.#failed.includes(one));
+    return others.find((one) => one === this.#responded) ?? others[0] ?? this.#failed.find((one) => all.includes(one));
   }
 
   #end(answers: boolean, hasChanged = false): void {
