@@ -1,4 +1,5 @@
 import { expect } from 'vitest';
+import type { LabView } from '../../shared/model/lab.ts';
 import { between } from './hunt/link-changes.ts';
 import { linkFaultSuite } from './link-fault-suite.ts';
 
@@ -21,6 +22,9 @@ linkFaultSuite({
     'the leader receives nothing': async (lab) => {
       await lab.link(lab.followers, [lab.leader]);
       expect(await lab.checks.canWrite(lab.followers, 120_000)).toBe(true);
+      // After the election, the API of both followers can hang for some seconds more, and Quorate rightly warns of that.
+      const unlisted = ({ members }: LabView) => (members[0]?.answers === true ? null : 'LXD lists no members');
+      await lab.open.labs.waitFor(lab.open.name, unlisted, { timeout: 120_000, signal: new AbortController().signal });
       for (let round = 0; round < 3; round++) await lab.shows({ headline: /^Cannot lose another node/ });
       await expect(lab.does('evacuate', lab.leader)).rejects.toThrow('keep it from a quorum');
     },

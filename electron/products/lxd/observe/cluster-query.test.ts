@@ -29,10 +29,10 @@ it('asks a calm cluster less often, until there is an event or another answer', 
 });
 
 /** A query of the nodes a, b and c. Only those in `working` respond. */
-function threeNodes(working) {
+function threeNodes(working: string[]) {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const asked = [];
+  const asked: string[] = [];
   const query = new ClusterQuery({
     source: '',
     pace: { every: 1000, calm: 1000, answer: 1000, retry: 1000 },

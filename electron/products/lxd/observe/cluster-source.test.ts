@@ -12,6 +12,13 @@ let folder = '';
 let server: Server;
 let asked: string[];
 let source: ClusterSource;
+let members: DaemonSource[];
+
+const member = (socket: string, leader: string | null) =>
+  ({
+    sockets: { stream: () => connect(join(folder, socket)), timeoutFactor: 1 },
+    dqlite: { leader },
+  }) as unknown as DaemonSource;
 
 /** A server in place of the daemon. It responds with an empty list. */
 beforeEach(async () => {
@@ -22,14 +29,12 @@ beforeEach(async () => {
     response.end(JSON.stringify({ type: 'sync', metadata: [] }));
   });
   await new Promise<void>((resolve) => server.listen(join(folder, 'sock'), resolve));
-  const member = {
-    sockets: { stream: () => connect(join(folder, 'sock')), timeoutFactor: 1 },
-  } as unknown as DaemonSource;
+  members = [member('sock', null)];
   // No dqlite server is steady, so there are no SQL queries.
   source = new ClusterSource({
     sources: lxdSources,
     now: Date.now,
-    members: () => [member],
+    members: () => members,
     steadyMembers: () => [],
     onChange: () => undefined,
   });
@@ -62,4 +67,11 @@ it('does not ask for the members because of other events', async () => {
   source.event(null);
   await expect.poll(() => source.members.value).not.toBeNull();
   expect(asked).toHaveLength(1);
+});
+
+it('does not ask a member that knows no leader while another knows one', async () => {
+  members = [member('missing', null), member('sock', '10.0.0.2:8443')];
+  source.members.now();
+  await expect.poll(() => source.members.settled).toBe(true);
+  expect([source.members.failure, source.members.value]).toEqual([null, []]);
 });

@@ -29,6 +29,12 @@ export interface Contents {
   readonly statuses: Readonly<Record<string, string>>;
 }
 
+/** The members that know a leader, or all if none does. The others would let the question hang, as if the whole API were silent. */
+function withLeader(members: readonly DaemonSource[]): readonly DaemonSource[] {
+  const led = members.filter(({ dqlite }) => dqlite !== null && dqlite.leader !== null);
+  return led.length > 0 ? led : members;
+}
+
 /** What one member reports for the whole cluster: the list of members, and the contents of the global database. */
 export class ClusterSource {
   readonly members: ClusterQuery<DaemonSource, readonly ClusterMember[]>;
@@ -41,7 +47,7 @@ export class ClusterSource {
     this.members = new ClusterQuery({
       now,
       onChange,
-      nodes: members,
+      nodes: () => withLeader(members()),
       source: `GET /1.0/cluster/members`,
       pace: { every: 1000, calm: 4000, answer: 2000, retry: 1000 },
       ask: async (node, timeout) =>
