@@ -10,7 +10,7 @@ import { EngineTargets } from './engines/routing/engine-targets.ts';
 import type { EngineWatch } from './engines/routing/engine-watch.ts';
 import { thisHost } from './lib/host.ts';
 import { joinEngines } from './engines/routing/joined-engine.ts';
-import { LabStore } from './engines/routing/lab-store.ts';
+import { userTargets } from './engines/routing/user-targets.ts';
 import { createHandlers } from './handlers.ts';
 import { Images } from './images/images.ts';
 import { makeImages, nodeImages } from './recipes/node-images.ts';
@@ -50,6 +50,8 @@ import { startJob, type JobName } from './start-job.ts';
 export interface WorkbenchOptions {
   /** Finds the engine. Tests pass their own. */
   readonly watch?: EngineWatch;
+  /** The caller's engines, so that they are not searched for again. The workbench closes them. */
+  readonly targets?: EngineTargets | undefined;
   /** By kind. Default: those of `products/`, and the shipped folders. */
   readonly recipes?: ReadonlyMap<string, Recipe>;
   /** Folder with `images/`, absolute. */
@@ -92,8 +94,8 @@ export interface Workbench {
 export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const recipes = allRecipes(options.recipes === undefined ? {} : { builtIn: options.recipes, shipped: null });
   // If the caller passes an engine, no others are used.
-  const kept = options.watch === undefined ? new LabStore(join(stateFolder(thisHost()), 'engines')) : undefined;
-  const targets = new EngineTargets({ main: options.watch, kept });
+  const targets =
+    options.targets ?? (options.watch === undefined ? userTargets() : new EngineTargets({ main: options.watch }));
   const engine = joinEngines(targets);
   const images = new Images({
     engine: targets.main,

@@ -33,7 +33,8 @@ export interface Cli {
 }
 
 /** What a command can use that only passes bytes to and from a node. */
-export interface EngineCli extends Pick<Cli, 'engine' | 'stdin' | 'stdout' | 'stderr' | 'signal'> {
+export interface EngineCli extends Pick<Cli, 'stdin' | 'stdout' | 'stderr' | 'signal'> {
+  readonly engine: Cli['engine'] & Pick<Engines, 'at' | 'networks'>;
   /** Searches for an engine. */
   readonly look: () => Promise<EngineHealth>;
   /** Starts the whole backend for one question. */

@@ -9,23 +9,27 @@ const eraseBelow = '\r\x1b[2K\x1b[C\x1b[J\r';
 /** Free rows below the lines. The saved cursor does not move when the screen scrolls, so Enter must not scroll it. */
 const spareRows = 3;
 
+/** The terminals that show a draft. Each has one saved cursor, and so one draft. */
+const withDraft = new WeakSet<NodeJS.WriteStream>();
+
+export const showsDrafts = (stdout: NodeJS.WriteStream): boolean => stdout.isTTY && process.env['TERM'] !== 'dumb';
+
 /**
  * Lines that a terminal shows until the result is complete.
  * @returns a function that replaces them, and with no lines removes them. It does nothing if the output is no terminal
  */
 export function draftLines(stdout: NodeJS.WriteStream): (lines: readonly string[]) => void {
-  let isShown = false;
   return (lines) => {
-    if (!stdout.isTTY || process.env['TERM'] === 'dumb') return;
+    if (!showsDrafts(stdout)) return;
     // A terminal without a size reports 0.
     const [height, width] = [stdout.rows || 24, stdout.columns || 80];
     const row = new RegExp(`.{1,${width}}`, 'gu');
     // Rows that scroll away could not be replaced.
     const rows = lines.flatMap((line) => printable(line).match(row) ?? ['']).slice(0, height - 1);
     const room = Math.min(rows.length + spareRows, height - 1);
-    const erase = isShown ? `${restoreCursor}${eraseBelow}` : '';
-    isShown = rows.length > 0;
-    const draw = isShown ? `${'\n'.repeat(room)}\x1b[${room}A${saveCursor}${rows.join('\n')}\n` : '';
+    const erase = withDraft.delete(stdout) ? `${restoreCursor}${eraseBelow}` : '';
+    if (rows.length > 0) withDraft.add(stdout);
+    const draw = rows.length > 0 ? `${'\n'.repeat(room)}\x1b[${room}A${saveCursor}${rows.join('\n')}\n` : '';
     stdout.write(Buffer.from(`${erase}${draw}`));
   };
 }

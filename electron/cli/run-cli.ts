@@ -29,11 +29,15 @@ export async function runCli(words: readonly string[], unread: AbortSignal): Pro
   };
   const program = createProgram(
     {
-      withWorkbench: async (json, verb) => {
+      withWorkbench: async (json, verb, before) => {
         isJson = json;
         // Loaded only now, so that `--help`, `--version` and mistakes in the command need not wait for it.
-        const { inWorkbench } = await import('./process/in-workbench.ts');
-        code = (await inWorkbench({ json, write, signal }, verb)) ?? 0;
+        const { withEngine } = await import('./process/with-engine.ts');
+        code = await withEngine(signal, async (cli, targets) => {
+          await before?.(cli);
+          const { inWorkbench } = await import('./process/in-workbench.ts');
+          return (await inWorkbench({ json, write, signal }, verb, targets)) ?? 0;
+        });
       },
       withEngine: async (verb, json = false) => {
         isJson = json;

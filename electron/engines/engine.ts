@@ -61,6 +61,8 @@ export interface EngineNetworks {
   remove(name: string): Promise<void>;
   /** Subnets of all the engine's networks, also those that Quorate did not create. */
   subnets(): Promise<readonly { readonly subnet: string; readonly name: string }[]>;
+  /** The networks of all labs. One request, whereas `Engine.list` also asks about each node. Their `links` can be missing. */
+  list(): Promise<readonly FoundNetwork[]>;
   /**
    * The frames from and to a node, before faults of links act, until the stream is destroyed. It has the format of `commands/demux.ts`: pcap as
    * stdout, and as stderr the running total of `N packets dropped by switch`. Only virtual machines have this.
@@ -156,7 +158,7 @@ export interface Alternatives {
 
 /** All engines in use. They are read together. What creates or changes a lab takes that lab's own engine. */
 export interface Engines extends LabListing, NodeAccess {
-  readonly networks: Pick<EngineNetworks, 'subnets'>;
+  readonly networks: Pick<EngineNetworks, 'subnets' | 'list'>;
   readonly snapshots: Pick<EngineSnapshots, 'list'>;
   /**
    * The engine of a target (`EngineTarget.name`), by default the one that was found first. Connects to it if necessary.

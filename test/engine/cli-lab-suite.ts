@@ -5,15 +5,17 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import xterm from '@xterm/headless';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Engine } from '../../electron/engines/engine.ts';
 import { recipes } from '../../electron/products/index.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
 import type { Receipt } from '../../shared/model/run.ts';
+import { shellLine } from '../../shared/text/shell-line.ts';
 import { labObjects, removeLabObjects } from './lab-objects.ts';
 import { openEngine } from './open-engine.ts';
-import { answer, buildCli, cli, inspected, quorate, startQuorate } from './quorate.ts';
+import { answer, buildCli, cli, inspected, ownState, quorate, startQuorate } from './quorate.ts';
 
 const readEvents = (stdout: string) =>
   stdout
@@ -70,6 +72,18 @@ export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
     expect(leads).toEqual(roles.map(() => [true]));
     const { stdout } = await quorate('inspect', lab);
     expect(stdout).toMatch(new RegExp(`node-1 +${roles[0]}`));
+  });
+
+  it('is listed once on a terminal, with nothing left of the drafts', async () => {
+    // `script` of util-linux gives the command a terminal.
+    const words = ['-qec', `stty cols 200 rows 50; ${shellLine([process.execPath, cli, 'list'])}`, '/dev/null'];
+    const env = { ...process.env, ...ownState, TERM: 'xterm' };
+    const { stdout } = await promisify(execFile)('script', words, { env, timeout: 120_000 });
+    const terminal = new xterm.Terminal({ cols: 200, rows: 50, allowProposedApi: true });
+    await new Promise<void>((resolve) => terminal.write(stdout, resolve));
+    const rows = Array.from({ length: 50 }, (_, row) => terminal.buffer.active.getLine(row)?.translateToString(true));
+    expect(rows.filter((row) => row?.startsWith('NAME'))).toEqual([expect.stringMatching(/HEADLINE$/)]);
+    expect(rows.filter((row) => row?.startsWith(lab))).toEqual([expect.stringMatching(/ 1 +1 +complete /)]);
   });
 
   it('blocks its name for other labs', async () => {

@@ -16,6 +16,7 @@ export function testNetworks(at: ContractLab): void {
         { ...made, labels: { 'io.quorate.test': 'yes', [label.lab]: lab, [label.role]: 'mgmt' } },
       ]);
       expect(await at.engine.networks.subnets()).toContainEqual({ subnet: `${net}.31.0/24`, name: mgmt });
+      expect(await at.engine.networks.list()).toContainEqual(expect.objectContaining({ name: mgmt, lab }));
       await at.engine.networks.remove(mgmt);
       await at.engine.networks.remove(mgmt);
       expect((await at.engine.list(lab)).networks).toEqual([]);

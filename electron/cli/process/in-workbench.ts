@@ -1,4 +1,5 @@
 import { RpcClient } from '../../../shared/rpc/rpc-client.ts';
+import type { EngineTargets } from '../../engines/routing/engine-targets.ts';
 import { memoryTransports } from '../../rpc/memory-transport.ts';
 import { serveClient } from '../../rpc/rpc-server.ts';
 import { createWorkbench } from '../../workbench.ts';
@@ -9,8 +10,9 @@ import * as verbs from '../verbs.ts';
 export async function inWorkbench<T>(
   given: Pick<Cli, 'json' | 'write' | 'signal'>,
   verb: (cli: Cli, all: typeof verbs) => Promise<T>,
+  targets?: EngineTargets,
 ): Promise<T> {
-  const workbench = createWorkbench({ scope: 'asked' });
+  const workbench = createWorkbench({ scope: 'asked', targets });
   const [near, far] = memoryTransports();
   serveClient(far, workbench.handlers);
   const client = new RpcClient(near);

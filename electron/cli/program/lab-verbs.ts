@@ -47,7 +47,15 @@ export function addLabVerbs(program: Command, runner: Runner): void {
     .command('list')
     .description('list the labs, with the headline of each')
     .addOption(json())
-    .action((options: Options<object>) => runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.list(cli)));
+    .action((options: Options<object>) =>
+      runner.withWorkbench(
+        wantsJson(options),
+        (cli, verbs) => verbs.list(cli),
+        async (cli) => {
+          if (!wantsJson(options)) await (await import('../labs/lab-names.ts')).draftNames(cli);
+        },
+      ),
+    );
   program
     .command('inspect')
     .description('show the state of a lab: what it can lose, repairs, nodes, databases, warnings')

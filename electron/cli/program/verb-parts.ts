@@ -7,7 +7,8 @@ export type WorkbenchVerb = (cli: Cli, all: typeof verbs) => Promise<number | vo
 
 /** How the program runs its commands: with a workbench, with only the engines, or (`completion`, `serve`) with neither. */
 export interface Runner {
-  withWorkbench(json: boolean, verb: WorkbenchVerb): Promise<void>;
+  /** @param before runs while only the engines are loaded */
+  withWorkbench(json: boolean, verb: WorkbenchVerb, before?: (cli: EngineCli) => Promise<void>): Promise<void>;
   /** `verb` returns the exit code. */
   withEngine(verb: (cli: EngineCli) => Promise<number>, json?: boolean): Promise<void>;
   print(text: string): void;

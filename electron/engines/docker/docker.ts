@@ -14,7 +14,7 @@ import { readEngine, type EngineFacts } from './health.ts';
 import { buildImage, hasImage, importImage, listImages, pullImage, removeImage } from './images.ts';
 import { dockerLines } from './lines.ts';
 import { inspectNode, list } from './list.ts';
-import { connect, createNetwork, disconnect, removeNetwork, subnets } from './networks.ts';
+import { connect, createNetwork, disconnect, listNetworks, removeNetwork, subnets } from './networks.ts';
 import { createNode, kill, pause, removeNode, start, stop, unpause } from './nodes.ts';
 import { Pauses } from './pauses.ts';
 import { dockerSessions } from './sessions.ts';
@@ -95,6 +95,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
       },
       remove: (name) => removeNetwork(api, name),
       subnets: () => subnets(api),
+      list: () => listNetworks(api),
     },
     nodes: {
       create: async (spec, signal) => {

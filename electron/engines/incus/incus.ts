@@ -99,6 +99,7 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
       create: (spec, signal) => createNetwork(api, spec, signal),
       remove: (name) => removeNetwork(api, name, attachedNodes),
       subnets: async () => listNetworks(await listRecords(api)).map(({ subnet, name }) => ({ subnet, name })),
+      list: async () => listNetworks(await listRecords(api)),
     },
     links,
     sidecars: tools,

@@ -125,7 +125,10 @@ export function joinEngines(targets: EngineTargets): Engines {
     },
     events,
     ...accessThrough(async (id) => (await findNode(id)).engine),
-    networks: { subnets: () => everywhere(({ networks }) => networks.subnets()) },
+    networks: {
+      subnets: () => everywhere(({ networks }) => networks.subnets()),
+      list: () => everywhere(({ networks }) => networks.list()),
+    },
     snapshots: {
       list: async (lab, options) =>
         lab === undefined

@@ -12,6 +12,7 @@ export type FakeCall =
   | 'sidecars'
   | 'changeLinks'
   | 'listImages'
+  | 'listNetworks'
   | 'subnets'
   | 'volumes'
   | 'removeVolume'

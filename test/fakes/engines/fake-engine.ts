@@ -145,6 +145,7 @@ export class FakeEngine implements Engine, Engines {
       this.recorded.run('removeNetwork', [name], () => this.storedNetworks.remove(name, this.storedNodes.all)),
     subnets: () =>
       this.recorded.run('subnets', [], () => this.storedNetworks.all.map(({ subnet, name }) => ({ subnet, name }))),
+    list: () => this.recorded.run('listNetworks', [], () => this.storedNetworks.all),
   };
 
   readonly nodes: EngineNodes = {
