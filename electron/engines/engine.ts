@@ -61,7 +61,7 @@ export interface EngineNetworks {
   remove(name: string): Promise<void>;
   /** Subnets of all the engine's networks, also those that Quorate did not create. */
   subnets(): Promise<readonly { readonly subnet: string; readonly name: string }[]>;
-  /** The networks of all labs. One request, whereas `Engine.list` also asks about each node. Their `links` can be missing. */
+  /** The networks of all labs, in one request. Only `Engine.list` has all their `links`. */
   list(): Promise<readonly FoundNetwork[]>;
   /**
    * The frames from and to a node, before faults of links act, until the stream is destroyed. It has the format of `commands/demux.ts`: pcap as

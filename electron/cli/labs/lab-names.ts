@@ -4,7 +4,7 @@ import { compareNames } from '../../../shared/text/name-order.ts';
 import type { EngineCli } from '../cli.ts';
 import { draftLines, showsDrafts } from '../draft-lines.ts';
 
-/** Milliseconds. The rest of `list` waits no longer for the names. */
+/** Milliseconds after which `list` goes on without showing the names first. */
 const limit = 500;
 
 /** Shows the first column of `list` on a terminal, before the backend is loaded. */
@@ -14,10 +14,10 @@ export async function draftNames({ engine, stdout }: Pick<EngineCli, 'engine' | 
   if (names.length > 0) draftLines(stdout)(['NAME', ...names]);
 }
 
-/** Every lab has networks, and these take only one request. */
+/** Reads the names from the labs' networks, which an engine lists in one request. */
 async function labNames(engines: EngineCli['engine']): Promise<readonly string[]> {
   try {
-    // Only the usual search: an engine on another machine could take seconds.
+    // `engines.health()` would also wait for the engines of earlier labs, which can be on other machines.
     await (await engines.at()).health();
     const networks = await engines.networks.list();
     return [...new Set(networks.map(({ lab }) => lab))].toSorted(compareNames);

@@ -5,7 +5,7 @@ import type { EngineCli } from '../cli.ts';
 
 /**
  * Runs a command with the engines, but without the rest of the backend, which would load all recipes and list all labs.
- * @param verb also gets the engines that were found, for a backend that goes on with them
+ * @param verb also gets the engines, so that it can pass them on to a backend
  */
 export async function withEngine<T>(
   signal: AbortSignal,

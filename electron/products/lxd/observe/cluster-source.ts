@@ -29,7 +29,7 @@ export interface Contents {
   readonly statuses: Readonly<Record<string, string>>;
 }
 
-/** The members that know a leader, or all if none does. The others would let the question hang, as if the whole API were silent. */
+/** The members that know a leader, or all if none does. A request to a member without a leader hangs, even if the others work. */
 function withLeader(members: readonly DaemonSource[]): readonly DaemonSource[] {
   const led = members.filter(({ dqlite }) => dqlite !== null && dqlite.leader !== null);
   return led.length > 0 ? led : members;
