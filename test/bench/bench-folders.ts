@@ -83,24 +83,46 @@ async function deploying(subject: Subject, recipe: string): Promise<Result> {
 
 /** What an idle lab costs with a watcher beyond its cost without one, and that the open backend of `subject` leaves it alone. */
 async function watching(subject: Subject, nodes: readonly string[], recipe: string, bar: number): Promise<Result[]> {
-  const usage = () => Promise.all(nodes.map((id) => nodeUsage(docker, id)));
-  await delay(times.start);
-  const [since, before] = [Date.now(), await usage()];
-  await delay(times.sample);
-  const alone = processor(before, await usage()).reduce((sum, one) => sum + one, 0);
-  const programs = await programsSince(since, nodes);
-  const watched = await costOf(subject, join(import.meta.dirname, 'cli.js'), lab, times);
+  const rounds: (Unwatched & { readonly watched: number })[] = [];
+  for (let round = 0; round < roundsOr(3); round++) {
+    const without = await unwatched(nodes);
+    rounds.push({ ...without, watched: await costOf(subject, join(import.meta.dirname, 'cli.js'), lab, times) });
+  }
   return [
     limit({
       name: `watching ${recipe}`,
       unit: '% of a core',
       judged: 'median',
       bar,
-      samples: [watched - alone],
-      where: [`nodes and backend use ${watched.toFixed(1)} % of a core, the nodes alone ${alone.toFixed(1)} %`],
+      samples: rounds.map(({ watched, alone }) => watched - alone),
+      where: rounds.map(
+        ({ watched, alone }) =>
+          `nodes and backend use ${watched.toFixed(1)} % of a core, the nodes alone ${alone.toFixed(1)} %`,
+      ),
     }),
-    limit({ name: `${recipe} while nobody looks`, unit: 'programs', judged: 'worst', bar: 0, samples: [programs] }),
+    limit({
+      name: `${recipe} while nobody looks`,
+      unit: 'programs',
+      judged: 'worst',
+      bar: 0,
+      samples: rounds.map(({ programs }) => programs),
+    }),
   ];
+}
+
+interface Unwatched {
+  /** Percent of a core, for all nodes. */
+  readonly alone: number;
+  readonly programs: number;
+}
+
+async function unwatched(nodes: readonly string[]): Promise<Unwatched> {
+  const usage = () => Promise.all(nodes.map((id) => nodeUsage(docker, id)));
+  await delay(times.start);
+  const [since, before] = [Date.now(), await usage()];
+  await delay(times.sample);
+  const alone = processor(before, await usage()).reduce((sum, one) => sum + one, 0);
+  return { alone, programs: await programsSince(since, nodes) };
 }
 
 /** The programs that the engine has started in these nodes since then, and those that still run. */
