@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import { killedCode, type Attached, type NodeAccess } from '../../engines/node-access.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
@@ -16,21 +17,42 @@ export const endOfRun = '\0quorate-status\0';
 
 const endFormat = endOfRun.replaceAll('\0', '\\000');
 
-/** Runs the script for each line of input, which has its time limit. It is one line, so that errors have the script's own line numbers. */
-const loop = [
-  `set +p; export -n ${scriptVariable}; exec <&3 3>&1 4>&2 2>/dev/null;`,
-  'while read -r _limit; do',
-  `_mark=unmarked; [ ! -e ${markFile} ] || _mark=marked;`,
-  '{ read -r _pid; read -r -t "$_limit" _code ||',
-  `{ _code=late; kill -- "-$_pid"; kill -CONT -- "-$_pid"; read -r -t ${grace} || kill -KILL -- "-$_pid"; }; }`,
-  // With -m, the script and its children are a process group.
-  '< <(set -m; (set +m; SECONDS=0; [ ! -r "$BASH_ENV" ] || . "$BASH_ENV"; set -eu -o pipefail;',
-  `eval "$${scriptVariable}") </dev/null >&3 2>&4 3>&- 4>&- & set +m; echo $!; wait $!; echo $?);`,
-  // The agent then says whether it was killed for memory.
-  `[ "$_code" != ${killedCode} ] || exit ${killedCode};`,
-  `printf '${endFormat}' >&4; printf '${endFormat}%s\\n' "$_code $_mark";`,
-  'done',
+/** Reads the next line about the script into `_code`, and ends the script if that is late. */
+const hear = [
+  'read -r -t "$_limit" -u 5 _code ||',
+  `{ _code=late; kill -- "-$_pid"; kill -CONT -- "-$_pid"; read -r -t ${grace} -u 5 || kill -KILL -- "-$_pid"; };`,
 ].join(' ');
+
+/** The program of a script that does nothing but start it. Only such a script need not run again while its program stays. */
+const onlyProgram = (script: string): string | undefined =>
+  /^exec +([\w./-]+)(?: +[\w./=:-]+)*$/.exec(script.trim())?.[1];
+
+/**
+ * Runs the script for each line of input, which has its time limit. It is one line, so that errors have the script's own line numbers.
+ *
+ * The process whose id and name are in `QUORATE_MAY_STAY` can write `stays` to descriptor 5 instead of ending with 0. For the next run, it gets a line on
+ * descriptor 6, and either writes `runs` or ends. `serve_status` in `resources/images/node/root/usr/local/lib/status.pl` does that.
+ */
+const loop = (program: string | undefined): string =>
+  [
+    // Only this shell can write to the pipe, so a program that stays ends with it.
+    `set +p; export -n ${scriptVariable}; exec <&3 3>&1 4>&2 2>/dev/null 7<> <(:) 6</dev/fd/7;`,
+    'while read -r _limit; do',
+    `_mark=unmarked; [ ! -e ${markFile} ] || _mark=marked;`,
+    `if [ "$_code" = stays ]; then echo >&7; ${hear} fi;`,
+    // A program that was killed has not taken its line.
+    'if [ "$_code" != runs ]; then ! read -t 0 -u 6 || read -r -t 1 -u 6;',
+    // With -m, the script and its children are a process group.
+    'exec 5< <(exec 7>&-; set -m; (set +m; SECONDS=0; echo $BASHPID >&5;',
+    program === undefined ? 'exec 5>&- 6<&-;' : `export QUORATE_MAY_STAY="$BASHPID ${posix.basename(program)}";`,
+    '[ ! -r "$BASH_ENV" ] || . "$BASH_ENV"; set -eu -o pipefail;',
+    `eval "$${scriptVariable}") </dev/null 5>&1 >&3 2>&4 3>&- 4>&- & set +m; wait $!; echo $?);`,
+    `read -r -u 5 _pid; fi; ${hear}`,
+    // The agent then says whether it was killed for memory.
+    `[ "$_code" != ${killedCode} ] || exit ${killedCode};`,
+    `printf '${endFormat}' >&4; printf '${endFormat}%s\\n' "\${_code/stays/0} $_mark";`,
+    'done',
+  ].join(' ');
 
 /** In the nodes of older labs, `as-user` does not pass its input on. */
 const keepInput = ['sh', '-c', 'exec "$@" 3<&0', 'sh'];
@@ -82,7 +104,14 @@ export class StatusShell {
   async #start(): Promise<Attached> {
     const { status, user } = this.database;
     // With -p, only the runs read BASH_ENV, whose result can change.
-    const words = [...keepInput, ...(user === null ? [] : ['as-user', user]), 'bash', '-p', '-c', loop];
+    const words = [
+      ...keepInput,
+      ...(user === null ? [] : ['as-user', user]),
+      'bash',
+      '-p',
+      '-c',
+      loop(onlyProgram(status)),
+    ];
     const environment = { [scriptVariable]: status };
     const shell = (this.#shell = await this.engine.attach(this.nodeId, words, { tty: false, environment }));
     const reader =

@@ -63,12 +63,35 @@ sub contents {
   return scalar <$file>;
 }
 
-# Prints the fields that the function returns, or its error, and exits.
-sub print_status {
+sub print_fields {
   my ($fields) = @_;
-  exit if eval { print object($fields->()), "\n" };
+  local $| = 1;
+  return if eval { print object($fields->()), "\n" };
   print STDERR $@;
   exit 1;
+}
+
+# Prints the fields that the function returns, or its error, and exits.
+sub print_status { print_fields(@_); exit }
+
+# Like print_status, but if the whole status script is `exec PROGRAM…`, the program stays and calls the function for each question.
+# It is started again after an error, and when it, BASH_ENV or one of the given files has changed.
+sub serve_status {
+  my ($fields, @files) = @_;
+  print_status($fields) if $ENV{QUORATE_MAY_STAY} ne "$$ " . $0 =~ s{.*/}{}r;
+  open my $shell, '>&=', 5 or die "descriptor 5: $!\n";
+  open my $questions, '<&=', 6 or die "descriptor 6: $!\n";
+  push @files, $0, values %INC, $ENV{BASH_ENV} // ();
+  my $sources = sub { join "\0", map { -r $_ ? contents($_) : '' } @files };
+  my $at_start = $sources->();
+  # A name such as etcd-status would make `pgrep etcd` find a server that is stopped.
+  $0 = 'quorate-status';
+  while (1) {
+    print_fields($fields);
+    syswrite $shell, "stays\n";
+    exit unless sysread($questions, my $line, 1) && $sources->() eq $at_start;
+    syswrite $shell, "runs\n";
+  }
 }
 
 1;
