@@ -45,7 +45,7 @@ export default defineConfig<Options>({
     trace: process.env['CI'] === undefined ? { mode: 'retain-on-failure', screenshots: false } : 'off',
   },
   projects: [
-    { name: 'screens', testMatch: ofPage, grepInvert: slow, use: inOneTab },
+    { name: 'screens', testMatch: ofPage, grepInvert: slow, fullyParallel: true, use: inOneTab },
     { name: 'slow-screens', testMatch: ofPage, grep: slow, use: inOneTab },
     { name: 'browser', testIgnore: [ofElectron, ofPage] },
     electronBinary() === null

@@ -1,25 +1,20 @@
 import { expect, type Page } from '@playwright/test';
-import { test as base } from './layout/test.ts';
+import { test as base } from './shell/test.ts';
 import { LabError } from '../../shared/errors.ts';
 import { courseCards, realRecipes } from './shell/real-cards.ts';
 import { windows } from './layout/layout.ts';
 import { ownCard } from './shell/recipe-folders.ts';
 import { chooseFile, labs } from './shell/screen.ts';
-import { lab, setScene, type Scene } from './shell/stage.ts';
+import { lab, type Scene } from './shell/stage.ts';
 
 /** Home with the shipped recipes and walkthroughs. */
-const test = base.extend<{ show: (scene: Scene) => Promise<void> }>({
-  show: async ({ page }, use) => {
-    const doors: { close(): Promise<void> }[] = [];
-    await use(async (scene) => {
+const test = base.extend({
+  show: ({ page, show }, use) =>
+    use(async (scene) => {
       const calls = { 'recipe.list': () => Promise.resolve(realRecipes), ...scene.calls };
-      const door = await setScene({ walkthroughs: courseCards, ...scene, calls });
-      doors.push(door);
-      await page.goto(door.url);
+      await show({ walkthroughs: courseCards, ...scene, calls });
       await expect(page.getByRole('article').first()).toHaveAccessibleName('MicroOVN');
-    });
-    for (const door of doors) await door.close();
-  },
+    }),
 });
 
 const firstTitle = 'Your first lab in three minutes';

@@ -1,5 +1,5 @@
 import { expect, type Page } from '@playwright/test';
-import { test as base } from './layout/test.ts';
+import { test as base } from './shell/test.ts';
 import { labView } from './lab/views.ts';
 import { realRecipes } from './shell/real-cards.ts';
 import { lab, setScene } from './shell/stage.ts';
@@ -9,7 +9,7 @@ const running = ['running', 'running', 'running'] as const;
 /** The screen of `this-lab`, beside a lab that is listed first and has a shorter name. `changes` are the calls that would change a lab. */
 const test = base.extend<{ changes: unknown[] }>({
   changes: [
-    async ({ page }, use) => {
+    async ({ page, doors }, use) => {
       const changes: unknown[] = [];
       const view = labView({ name: 'this-lab', nodes: 3, leaders: { cluster: 2, nb: 1, sb: 3 } });
       const door = await setScene({
@@ -20,10 +20,10 @@ const test = base.extend<{ changes: unknown[] }>({
           'lab.act': (input) => Promise.resolve(void changes.push(input)),
         },
       });
+      doors.push(door);
       await page.goto(`${door.url}&/lab/this-lab`);
       await expect(page.locator('[data-node]').first()).toBeVisible();
       await use(changes);
-      await door.close();
     },
     { auto: true },
   ],

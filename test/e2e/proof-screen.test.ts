@@ -1,24 +1,12 @@
 import { expect } from '@playwright/test';
 import { LabError } from '../../shared/errors.ts';
 import type { RunView } from '../../shared/model/run.ts';
-import { test as base } from './layout/test.ts';
+import { test as base } from './shell/test.ts';
 import { proofRun, proofScene, refuted, trial } from './shell/proofs.ts';
-import { setScene, type Scene } from './shell/stage.ts';
 import { LabPage } from './lab-page.ts';
 
 /** Tests proofs with the real web server, but without an engine. */
-const test = base.extend<{ show: (scene: Scene) => Promise<void> }>({
-  show: async ({ page }, use) => {
-    const doors: { close(): Promise<void> }[] = [];
-    await use(async (scene) => {
-      const door = await setScene(scene);
-      doors.push(door);
-      await page.goto(door.url);
-      await page.evaluate(() => (location.hash = '#/lab/a'));
-    });
-    for (const door of doors) await door.close();
-  },
-});
+const test = base.extend({ show: ({ show }, use) => use((scene) => show(scene, '#/lab/a')) });
 
 test('a proof says what it changes, begins only after it is confirmed, and ends with its table', async ({
   page,

@@ -1,23 +1,9 @@
 import { expect } from '@playwright/test';
-import { test as base } from './layout/test.ts';
+import { test } from './shell/test.ts';
 import { LabError } from '../../shared/errors.ts';
 import { labView } from './lab/views.ts';
 import { chooseFile } from './shell/screen.ts';
-import { lab, missing, ready, run, setScene, type Scene } from './shell/stage.ts';
-
-/** Tests Home, the dialogs, the command palette and the run screen with the real web server, but without an engine. */
-const test = base.extend<{ show: (scene: Scene, hash?: string) => Promise<void> }>({
-  show: async ({ page }, use) => {
-    const doors: { close(): Promise<void> }[] = [];
-    await use(async (scene, hash) => {
-      const door = await setScene(scene);
-      doors.push(door);
-      await page.goto(door.url);
-      if (hash !== undefined) await page.evaluate((to) => (location.hash = to), hash);
-    });
-    for (const door of doors) await door.close();
-  },
-});
+import { lab, missing, ready, run } from './shell/stage.ts';
 
 const labs = [lab('a', ['running', 'running', 'running']), lab('b', ['running', 'running', 'stopped'])];
 

@@ -1,24 +1,10 @@
 import { expect, type Page } from '@playwright/test';
-import { test as base } from './layout/test.ts';
+import { test } from './shell/test.ts';
 import { LabError } from '../../shared/errors.ts';
 import { restoreTitle, takeTitle } from '../../shared/model/snapshot.ts';
 import { labView } from './lab/views.ts';
 import { snapshot, snapshots } from './shell/snapshots.ts';
-import { lab, run, setScene, type Scene } from './shell/stage.ts';
-
-/** Tests all screens that show snapshots, with the real web server, but without an engine. */
-const test = base.extend<{ show: (scene: Scene, hash?: string) => Promise<void> }>({
-  show: async ({ page }, use) => {
-    const doors: { close(): Promise<void> }[] = [];
-    await use(async (scene, hash) => {
-      const door = await setScene(scene);
-      doors.push(door);
-      await page.goto(door.url);
-      if (hash !== undefined) await page.evaluate((to) => (location.hash = to), hash);
-    });
-    for (const door of doors) await door.close();
-  },
-});
+import { lab, run } from './shell/stage.ts';
 
 const labs = [lab('a', ['running', 'running', 'running'])];
 const view = labView({ name: 'a', nodes: 3 });

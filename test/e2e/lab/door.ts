@@ -18,7 +18,7 @@ import { lxdRecipe } from './lxd-parts.ts';
 import { recipe } from './views.ts';
 import { servePage } from './page-files.ts';
 
-/** Replaces the backend for a page. Sends the views of a test, echoes terminal input, and records all calls. */
+/** Replaces the backend for a page. Sends the views of a test, echoes terminal input, and records the calls. */
 export class Door {
   readonly calls: { readonly name: string; readonly input: unknown }[] = [];
   readonly terminals = new Map<string, { readonly node: string; readonly key: string; screen: string }>();
@@ -238,7 +238,8 @@ export class Door {
   }
 
   #call(id: number, name: string, input: Record<string, string>): void {
-    this.calls.push({ name, input });
+    // A terminal reports its size at any moment, so this would get between the calls that a test expects.
+    if (name !== 'terminal.resize') this.calls.push({ name, input });
     const ok = (value: unknown): void => this.#send({ t: 'ok', id, value });
     const own = this.answers[name];
     if (own !== undefined) {

@@ -140,8 +140,19 @@ export function run(state: RunView['state'], states: readonly StepState[], facts
   };
 }
 
+/** A tab only keeps the compiled script while its address stays the same. */
+let usualPort = 0;
+
 /** Starts the real web server with this data. */
-export function setScene(scene: Scene): Promise<BrowserDoor> {
+export async function setScene(scene: Scene): Promise<BrowserDoor> {
+  const door = await serve(scene, usualPort).catch((error: NodeJS.ErrnoException) =>
+    error.code === 'EADDRINUSE' ? serve(scene, 0) : Promise.reject(error),
+  );
+  usualPort ||= door.port;
+  return door;
+}
+
+function serve(scene: Scene, port: number): Promise<BrowserDoor> {
   const never = () => new Promise<never>(() => undefined);
   const always =
     <N extends TopicName>(value: TopicValue<N> | undefined): Topic<N> =>
@@ -179,7 +190,7 @@ export function setScene(scene: Scene): Promise<BrowserDoor> {
     getOwnPropertyDescriptor: () => ({ configurable: true, enumerable: true }),
   }) as Handlers['calls'];
   return openBrowserDoor({
-    port: 0,
+    port,
     log: pino({ level: 'silent' }),
     folder: process.env['QUORATE_PAGE'] ?? fileURLToPath(new URL('../../../dist/renderer', import.meta.url)),
     handlers: {
