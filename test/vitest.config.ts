@@ -35,8 +35,8 @@ export default defineConfig({
           isolate: false,
           // With Node's usual 16 MiB for new objects, more time goes into collecting garbage.
           execArgv: ['--max-semi-space-size=128'],
-          // Vitest would leave one of two processors free, although many of the tests wait.
-          maxWorkers: Math.max(2, availableParallelism() - 1),
+          // Many of the tests wait, so it takes three to keep two processors busy.
+          maxWorkers: Math.max(3, availableParallelism() - 1),
           // Some start npm or a browser, which a busy machine takes long for.
           testTimeout: 60_000,
         },

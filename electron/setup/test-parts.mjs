@@ -159,17 +159,25 @@ export const wordsOf = (text = '') => text.split(/\s+/).filter((word) => word !=
  * @param {string} root top folder of the project
  */
 export function containerTests(root) {
-  return readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
-    .map((path) => `test/${path.replaceAll(sep, '/')}`)
+  const filesIn = (folder) =>
+    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map(
+      (path) => `${folder}/${path.replaceAll(sep, '/')}`,
+    );
+  return ['test/engine', 'test/endurance', 'test/e2e']
+    .flatMap(filesIn)
     .filter((path) => /^test\/((engine|endurance)\/.*\.test|e2e\/.*\.spec)\.ts$/.test(path))
     .toSorted();
 }
 
+const patterns = [everyCommit, ...parts].map((part) => ({
+  part,
+  pattern: new RegExp(`^(${wordsOf(part.files).join('|').replaceAll('*', '.*')})$`),
+}));
+
 /** The part that runs a file of {@link containerTests}. @param {string} path @returns {Part} */
 export function partOf(path) {
   const name = path.replace(/^test\/|\.(test|spec)\.ts$/g, '');
-  const matches = (pattern) => new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(name);
-  return [everyCommit, ...parts].find(({ files }) => wordsOf(files).some(matches));
+  return patterns.find(({ pattern }) => pattern.test(name)).part;
 }
 
 /** @param {Part} part @param {string} root */

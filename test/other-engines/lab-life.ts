@@ -54,7 +54,8 @@ export function labLife(
     const view = await healthy();
     await inNode(lab, 'node-1', write(row));
     await inNode(lab, victim, `${read} | grep ${row}`);
-    await expectTunnels(view, (node, ...command) => quorate('exec', lab, node, '--', ...command));
+    const idOf = (node: string) => view.nodes.find(({ name }) => name === node)?.id ?? '';
+    await expectTunnels(view, (node, ...command) => other().engine.exec(idOf(node), command, { timeout: 120_000 }));
     broughtBack.delete(lab);
   }
 

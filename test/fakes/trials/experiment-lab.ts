@@ -276,7 +276,7 @@ export class ExperimentLab {
       if (writes && this.server(node).source !== null) throw new LabError('source/unreadable', 'read-only');
       await this.#replicate();
       const result = work(this.server(node).rows);
-      await this.#replicate();
+      if (writes) await this.#replicate();
       return result;
     };
     const records = (rows: Set<string>) => [...rows].filter((row) => row.includes('/')).map((row) => row.split('/'));
