@@ -1,4 +1,4 @@
-/* eslint-disable words/own -- the messages are those of the package yaml */
+/* oxlint-disable quorate/own-words -- the messages are those of the package yaml */
 import type { YAMLError } from 'yaml';
 
 /** A mistake in the syntax of YAML. */

@@ -28,7 +28,7 @@ export async function readFile(sockets: NodeSockets, path: string, timeout: numb
     return Buffer.concat(chunks);
   } catch (error) {
     // A file in /proc fails with the second reason if its process ends meanwhile.
-    // eslint-disable-next-line words/own -- the words of the C library
+    // oxlint-disable-next-line quorate/own-words -- the words of the C library
     if (error instanceof LabError && /No such (?:file|process)/.test(error.message)) return null;
     throw error;
   } finally {

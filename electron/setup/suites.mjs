@@ -40,10 +40,14 @@ export const testSuites = () => [
   // TypeScript 7 is seven times as fast. Version 6, which also has a `tsc`, is needed by ESLint and svelte-check.
   check('types', '../@typescript/native/bin/tsc -b'),
   check('format', 'oxfmt --check'),
-  check('lint', 'eslint . --config test/eslint.config.js --max-warnings 0'),
+  check('lint', 'oxlint --deny-warnings'),
+  check('screen lint', 'eslint renderer/**/*.svelte{,.ts} --config test/eslint.config.js --max-warnings 0'),
   ownCheck('promises'),
   { ...ownCheck('scripts'), packages: scriptCheckers },
-  check('screen types', 'svelte-check --tsconfig renderer/tsconfig.json --fail-on-warnings --output human'),
+  check(
+    'screen types',
+    'svelte-check --tsconfig renderer/tsconfig.json --tsgo-experimental-api --fail-on-warnings --output human',
+  ),
   { name: 'screens', retry: true, packages: browser, run: playwright(['screens']) },
   ...suitesOf(everyCommit, 'engine', 'end to end', quickly),
 ];

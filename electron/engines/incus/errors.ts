@@ -1,4 +1,4 @@
-/* eslint-disable words/own -- the messages are those of Incus */
+/* oxlint-disable quorate/own-words -- the messages are those of Incus */
 import { LabError, type ErrorCode } from '../../../shared/errors.ts';
 
 /** Codes by the words of Incus, since most of its errors have the HTTP status 400 or 500. The first match counts. */

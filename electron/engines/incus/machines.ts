@@ -78,7 +78,7 @@ export async function whenBooted<T>(
     try {
       return await ask();
     } catch (error) {
-      // eslint-disable-next-line words/own -- the words of Incus
+      // oxlint-disable-next-line quorate/own-words -- the words of Incus
       if (!(error instanceof LabError) || !/agent isn't currently running/.test(error.message)) throw error;
       if (Date.now() > end)
         throw new LabError('engine/refused', `The virtual machine did not boot within ${timeout / 1000} s.`, {

@@ -74,7 +74,7 @@ function readFold({ summary, children, at }: Fold, reading: Reading): Block {
   for (const { line } of checksOf(blocks))
     reading.problems.add({ line, column: 1 }, 'A check cannot be folded away in `<details>`.', fix);
   if (questionsOf(blocks).length > 0) reading.problems.add(at, 'A question cannot be folded away in `<details>`.', fix);
-  // eslint-disable-next-line words/own -- the words of the author
+  // oxlint-disable-next-line quorate/own-words -- the words of the author
   const type = !/^hint/i.test(title) && /solution|answer/i.test(title) ? 'solution' : 'hint';
   return title.toLowerCase() === type ? { type, blocks } : { type, title: title === '' ? 'Details' : title, blocks };
 }

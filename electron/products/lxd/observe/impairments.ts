@@ -148,7 +148,7 @@ const adviceAbout = ({ lab, evidence }: ImpairmentFacts, node: string, leader: s
 
 /** Seconds in LXD's message, e.g. `No heartbeat for 1m11.198987574s (2026-11-20 12:03:04 +0000 UTC)`; null for any other message. */
 export function secondsSinceHeartbeat(message: string): number | null {
-  // eslint-disable-next-line words/own -- the words of LXD
+  // oxlint-disable-next-line quorate/own-words -- the words of LXD
   const [, hours = 0, minutes = 0, seconds] = /^No heartbeat for (?:(\d+)h)?(?:(\d+)m)?([\d.]+)s/.exec(message) ?? [];
   return seconds === undefined ? null : Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds);
 }

@@ -146,7 +146,7 @@ export class MemberFiles extends PolledSource {
       return null;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      // eslint-disable-next-line words/own -- the words of the C library
+      // oxlint-disable-next-line quorate/own-words -- the words of the C library
       return /Cannot assign requested address/.exec(error.message)?.[0] ?? null;
     }
   }

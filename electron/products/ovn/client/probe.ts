@@ -137,7 +137,7 @@ export function ovsdbProbe(
             run,
           );
       } catch (error) {
-        // eslint-disable-next-line words/own -- the words of the C library and of ovsdb-server
+        // oxlint-disable-next-line quorate/own-words -- the words of the C library and of ovsdb-server
         if (!(error instanceof LabError) || !/Connection refused|read only mode/.test(error.message)) throw error;
         const server = lab.nodes.named(node);
         const listeners = server === undefined ? null : await readListeners(lab.sockets(server.id), database);

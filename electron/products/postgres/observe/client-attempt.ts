@@ -104,7 +104,7 @@ async function session(clients: Clients, attempt: Attempt, tls: boolean): Promis
 async function passwordOf(clients: Clients, { sockets, node, from, address, timeout }: Attempt): Promise<string> {
   const path = `${clients.needsPrivateFile ? 'private' : 'file'}:${clients.passwordFile}`;
   const file = await readFile(sockets, path, timeout).catch((error: unknown) => {
-    // eslint-disable-next-line words/own -- the words of the C library
+    // oxlint-disable-next-line quorate/own-words -- the words of the C library
     if (!(error instanceof LabError) || !/Operation not permitted/.test(error.message)) throw error;
     throw new LabError('source/unreadable', `${clients.passwordFile} on ${from} has group or world access`, {
       reason: 'open-password-file',

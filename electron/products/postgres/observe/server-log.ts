@@ -1,4 +1,4 @@
-/* eslint-disable words/own -- the messages are those of PostgreSQL */
+/* oxlint-disable quorate/own-words -- the messages are those of PostgreSQL */
 import type { LogLine } from '../../../../shared/model/logs.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
 import { quoteOf } from '../../../recipes/causes.ts';

@@ -9,7 +9,7 @@ export const databaseAt = ({ owners }: Reached): Database => owners[0] as unknow
 
 /** `OVN NB`, `PostgreSQL`, or `the database` for one whose short name only makes sense on a card. */
 export function databaseName({ title, short }: Database): string {
-  // eslint-disable-next-line words/own -- only chooses an article, also for the titles in recipes of users
+  // oxlint-disable-next-line quorate/own-words -- only chooses an article, also for the titles in recipes of users
   return title.endsWith(' database') ? 'the database' : title.endsWith(' cluster') ? `the ${title}` : short;
 }
 

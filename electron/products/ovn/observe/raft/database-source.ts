@@ -219,7 +219,7 @@ export class DatabaseSource {
       this.options.onChange(moved ? 'status' : wasCurrent && isSameStatus(before, this.#status) ? 'same' : 'facts');
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      // eslint-disable-next-line words/own -- the words of ovsdb-server
+      // oxlint-disable-next-line quorate/own-words -- the words of ovsdb-server
       if (error.code !== 'source/unreadable' || !error.message.includes('unknown cluster')) return;
       this.#left = true;
       this.#status = null;
