@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { localNode } from '../../../test/fakes/engines/local-node.ts';
@@ -155,4 +155,25 @@ it.each(['closed', 'killed'])('leaves no program behind when the shell is %s', a
   if (how === 'closed') shell.close();
   else killProgram();
   await expectEnded(pid);
+});
+
+it('leaves no stopped program behind', async () => {
+  const { shell, pid } = await served();
+  process.kill(pid, 'SIGSTOP');
+  shell.close();
+  await expectEnded(pid);
+});
+
+it('fails as a new shell would if the program can no longer be started', async () => {
+  const { run, folder } = await served();
+  chmodSync(join(folder, 'program'), 0o644);
+  expect(await run()).toMatchObject({ stdout: '', stderr: expect.stringContaining('Permission denied') });
+});
+
+it("keeps the name of the program out of the shell's arguments, where `pgrep -f` would find it", async () => {
+  const { ask, setState } = await served();
+  setState('text(contents("/proc/" . getppid . "/cmdline"))');
+  const { state } = await ask();
+  expect(state).toMatch(/^bash/);
+  expect(state).not.toContain('program');
 });

@@ -33,7 +33,7 @@ const onlyProgram = (script: string): string | undefined =>
  * The process whose id and name are in `QUORATE_MAY_STAY` can write `stays` to descriptor 5 instead of ending with 0. For the next run, it gets a line on
  * descriptor 6, and either writes `runs` or ends. `serve_status` in `resources/images/node/root/usr/local/lib/status.pl` does that.
  */
-const loop = (program: string | undefined): string =>
+const loop = (mayStay: boolean): string =>
   [
     // Only this shell can write to the pipe, so a program that stays ends with it.
     `set +p; export -n ${scriptVariable}; exec <&3 3>&1 4>&2 2>/dev/null 7<> <(:) 6</dev/fd/7;`,
@@ -44,14 +44,15 @@ const loop = (program: string | undefined): string =>
     'if [ "$_code" != runs ]; then ! read -t 0 -u 6 || read -r -t 1 -u 6;',
     // With -m, the script and its children are a process group.
     'exec 5< <(exec 7>&-; set -m; (set +m; SECONDS=0; echo $BASHPID >&5;',
-    program === undefined ? 'exec 5>&- 6<&-;' : `export QUORATE_MAY_STAY="$BASHPID ${posix.basename(program)}";`,
+    mayStay ? 'QUORATE_MAY_STAY="$BASHPID $QUORATE_MAY_STAY";' : 'exec 5>&- 6<&-;',
     '[ ! -r "$BASH_ENV" ] || . "$BASH_ENV"; set -eu -o pipefail;',
     `eval "$${scriptVariable}") </dev/null 5>&1 >&3 2>&4 3>&- 4>&- & set +m; wait $!; echo $?);`,
     `read -r -u 5 _pid; fi; ${hear}`,
     // The agent then says whether it was killed for memory.
     `[ "$_code" != ${killedCode} ] || exit ${killedCode};`,
     `printf '${endFormat}' >&4; printf '${endFormat}%s\\n' "\${_code/stays/0} $_mark";`,
-    'done',
+    // A stopped program would never see the end of the pipe.
+    'done; [ "$_code" != stays ] || kill -CONT "$_pid"',
   ].join(' ');
 
 /** In the nodes of older labs, `as-user` does not pass its input on. */
@@ -103,6 +104,7 @@ export class StatusShell {
 
   async #start(): Promise<Attached> {
     const { status, user } = this.database;
+    const program = onlyProgram(status);
     // With -p, only the runs read BASH_ENV, whose result can change.
     const words = [
       ...keepInput,
@@ -110,9 +112,9 @@ export class StatusShell {
       'bash',
       '-p',
       '-c',
-      loop(onlyProgram(status)),
+      loop(program !== undefined),
     ];
-    const environment = { [scriptVariable]: status };
+    const environment = { [scriptVariable]: status, ...(program && { QUORATE_MAY_STAY: posix.basename(program) }) };
     const shell = (this.#shell = await this.engine.attach(this.nodeId, words, { tty: false, environment }));
     const reader =
       (stream: 'stdout' | 'stderr', decoder = new TextDecoder()) =>

@@ -82,7 +82,7 @@ sub serve_status {
   open my $shell, '>&=', 5 or die "descriptor 5: $!\n";
   open my $questions, '<&=', 6 or die "descriptor 6: $!\n";
   push @files, $0, values %INC, $ENV{BASH_ENV} // ();
-  my $sources = sub { join "\0", map { -r $_ ? contents($_) : '' } @files };
+  my $sources = sub { join "\0", map { -r $_ ? (-x _, contents($_)) : '' } @files };
   my $at_start = $sources->();
   # A name such as etcd-status would make `pgrep etcd` find a server that is stopped.
   $0 = 'quorate-status';
