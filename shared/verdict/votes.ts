@@ -35,9 +35,13 @@ export function votesOf(database: DatabaseView): Tally {
   const present = isLeaderless ? responding.filter(({ kind }) => kind !== 'candidate') : responding;
   const together = largestGroup(present, leader, database.traits).filter(({ impaired }) => impaired === undefined);
   const majority = together.length >= needed;
+  // Without a leader, a server can work on and still report that it reaches too few others.
+  const reachTooFew =
+    isLeaderless &&
+    awake.every(({ peers, serverId }) => peers !== undefined && new Set([serverId, ...peers]).size < needed);
   const known =
     awake.length > 0
-      ? isListed && !tooEarly(responding, voting, leader, majority)
+      ? isListed && (reachTooFew || !tooEarly(responding, voting, leader, majority))
       : areAllDown(voting, voters, database);
   const state = stateOf(known, majority, leader !== null || isLeaderless);
   const dissent = dissenters(responding, leader);

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { DrillAsked } from '../../../shared/model/drill.ts';
 import { instability } from '../../trials/checks/stable.ts';
 import { chooseTarget } from '../../trials/drill/targets.ts';
+import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import { addressOf, copyLine, fileWith, raftLine, StatusLab } from '../../../test/fakes/recipe-folders/status-lab.ts';
 
@@ -240,3 +241,16 @@ describe('a primary whose manager only needs a quorum to replace it', () => {
     expect((await verdict(new StatusLab(file), withWatchers(copyLine, [2])))[1]).toBe('123');
   });
 });
+
+it.each([
+  [[2, 3], 'lost'],
+  [[2], 'unknown'],
+])(
+  'with one watcher dead and one silent from the start, and the third missing %j, their quorum is %s',
+  async (away, state) => {
+    const lab = new StatusLab(watched);
+    lab.says = (id, n) => (id === 'copies' ? copyLine(n, 1) : n === 3 ? { exitCode: 1 } : watcherLine(n, away));
+    const { view } = await (await lab.start(2)).now();
+    expect(view.databases.map(tallyOf)[1]).toMatchObject({ state });
+  },
+);
