@@ -359,6 +359,8 @@ causes:
     sentence: With the policy noeviction, a primary refuses writes above its memory limit. Raise maxmemory, delete keys, or choose a maxmemory-policy that evicts.
   - pattern: [Unable to AUTH to, PRIMARY aborted replication with an error*NOAUTH, Unexpected reply to PSYNC*NOAUTH]
     sentence: The primary does not accept the password of this replica. Set its primaryauth to the requirepass of the primary.
+  - pattern: primaryauth differs from its requirepass
+    sentence: After a failover, a primary with the same requirepass would refuse this replica. Set primaryauth to that password on all servers.
   - pattern: [NOAUTH, WRONGPASS]
     sentence: The server asks for a password, and Quorate only knows the requirepass in /etc/valkey/valkey.conf. CONFIG REWRITE saves it there.
   - pattern: [its ACL denies, NOPERM]
@@ -402,6 +404,16 @@ troubles:
       - { on: all, run: "printf '%s\\n' 'CONFIG SET requirepass example' 'AUTH example' 'CONFIG REWRITE' | valkey-cli" }
     harmless: true
     expect: 1
+  primaryauth-forgotten:
+    title: All servers get a password, but no primaryauth
+    stage:
+      - { do: min-replicas, with: { count: 1 } }
+      - { on: all, run: valkey-cli -e -p 26379 SENTINEL SET lab auth-pass example }
+      - { on: all, run: "printf '%s\\n' 'CONFIG SET requirepass example' 'AUTH example' 'CONFIG REWRITE' | valkey-cli" }
+    about: followers
+    says: primaryauth
+    expect: followers
+    mend: [{ on: all, run: valkey-cli -e CONFIG SET primaryauth example && valkey-cli -e CONFIG REWRITE }]
   password-unknown:
     title: A replica gets a password that is not saved
     stage: [{ on: follower, run: valkey-cli -e CONFIG SET requirepass example }]
