@@ -17,6 +17,12 @@ async function openList(page: Page): Promise<void> {
   await expect(list(page)).toBeVisible();
 }
 
+/** The recipe says whose leader is meant, and can arrive after the nodes. The switch needs it too. */
+async function openForLeader(page: Page): Promise<void> {
+  await expect(page.getByRole('switch', { name: 'Keep writing' })).toBeEnabled();
+  await page.keyboard.press('b');
+}
+
 const commands = [
   ...['kubectl get pods', 'microovn cluster list', 'ovn-nbctl show', 'lxc cluster add node-4'],
   'grep -b cut lab \t ',
@@ -126,7 +132,7 @@ test('without a selection the menu begins with the leader, and the arrow keys ch
   page,
 }) => {
   await openScreen(page);
-  await page.keyboard.press('b');
+  await openForLeader(page);
   await expect(list(page).getByRole('menuitemradio', { name: 'node-1, leads OVN NB' })).toBeChecked();
   await expect(list(page).getByRole('menuitem').first()).toBeFocused();
   await page.keyboard.press('ArrowLeft');
@@ -136,7 +142,7 @@ test('without a selection the menu begins with the leader, and the arrow keys ch
 
 test('one of 50 nodes is chosen from a list', async ({ page }) => {
   await openScreen(page, { ...healthy, nodes: 50 });
-  await page.keyboard.press('b');
+  await openForLeader(page);
   await page.getByRole('menuitem', { name: /^Node to break/ }).click();
   await page.getByRole('menuitemradio', { name: 'node-47' }).click();
   await page.getByRole('menuitem', { name: 'Pause…' }).click();
