@@ -5,7 +5,7 @@ import quorate from './lint/own-rules.js';
 
 const oxlint = createRequire(import.meta.url)('../.oxlintrc.json');
 
-/** Only for Svelte's files, since Oxlint knows neither markup nor runes. It checks all others in a fraction of ESLint's time. */
+/** ESLint only checks Svelte's files. Oxlint is much faster, but knows neither markup nor runes. */
 export default tseslint.config(...tseslint.configs.recommended, ...svelte.configs.recommended, {
   files: ['**/*.svelte', '**/*.svelte.ts'],
   languageOptions: { parserOptions: { parser: tseslint.parser, extraFileExtensions: ['.svelte'] } },

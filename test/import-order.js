@@ -47,7 +47,7 @@ export function wrongWay(file, imported) {
   return isOneProduct ? 'Generic code only imports products/index.ts.' : null;
 }
 
-/** An ESLint rule for {@link wrongWay}. */
+/** A lint rule for {@link wrongWay}. */
 export const importOrder = {
   create(context) {
     const check = ({ source }) => {

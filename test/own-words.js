@@ -18,7 +18,7 @@ function hasWords(node) {
 /** A single word in small letters is an id, e.g. `note === 'take'`. */
 const isWording = (node) => hasWords(node) && !/^[a-z][a-z/-]*$/.test(node.value ?? ' ');
 
-/** An ESLint rule: code does not decide by the wording of a message, a title or a label, which can then change freely. */
+/** A lint rule: code does not decide by the wording of a message, a title or a label, which can then change freely. */
 export const ownWords = {
   meta: { type: 'problem', schema: [] },
   create(context) {

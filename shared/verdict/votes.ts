@@ -35,7 +35,7 @@ export function votesOf(database: DatabaseView): Tally {
   const present = isLeaderless ? responding.filter(({ kind }) => kind !== 'candidate') : responding;
   const together = largestGroup(present, leader, database.traits).filter(({ impaired }) => impaired === undefined);
   const majority = together.length >= needed;
-  // Without a leader, a server can work on and still report that it reaches too few others.
+  // A server of a leaderless database can count as connected without a majority, so its list of peers decides.
   const reachTooFew =
     isLeaderless &&
     awake.every(({ peers, serverId }) => peers !== undefined && new Set([serverId, ...peers]).size < needed);

@@ -17,13 +17,13 @@ export const endOfRun = '\0quorate-status\0';
 
 const endFormat = endOfRun.replaceAll('\0', '\\000');
 
-/** Reads the next line about the script into `_code`, and ends the script if that is late. */
+/** Reads the script's exit code, `stays` or `runs` into `_code`. Ends the script at its time limit. */
 const hear = [
   'read -r -t "$_limit" -u 5 _code ||',
   `{ _code=late; kill -- "-$_pid"; kill -CONT -- "-$_pid"; read -r -t ${grace} -u 5 || kill -KILL -- "-$_pid"; };`,
 ].join(' ');
 
-/** The program of a script that does nothing but start it. Only such a script need not run again while its program stays. */
+/** The program of a script that is only `exec PROGRAM…`. Any other script has to run again for each status. */
 const onlyProgram = (script: string): string | undefined =>
   /^exec +([\w./-]+)(?: +[\w./=:-]+)*$/.exec(script.trim())?.[1];
 
@@ -40,7 +40,7 @@ const loop = (mayStay: boolean): string =>
     'while read -r _limit; do',
     `_mark=unmarked; [ ! -e ${markFile} ] || _mark=marked;`,
     `if [ "$_code" = stays ]; then echo >&7; ${hear} fi;`,
-    // A program that was killed has not taken its line.
+    // A killed program leaves its line in the pipe, where the next one would take it for a question.
     'if [ "$_code" != runs ]; then ! read -t 0 -u 6 || read -r -t 1 -u 6;',
     // With -m, the script and its children are a process group.
     'exec 5< <(exec 7>&-; set -m; (set +m; SECONDS=0; echo $BASHPID >&5;',
