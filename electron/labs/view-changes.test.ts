@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
+import type { Replica } from '../../shared/model/database.ts';
 import type { LabView, MemberView } from '../../shared/model/lab.ts';
 import { apart, linkedLab } from '../../test/fakes/shared/linked.ts';
 import { ViewChanges } from './view-changes.ts';
@@ -226,4 +227,20 @@ test('reports the quorum of a database without a leader', () => {
 test('counts the sides of a partition', () => {
   const events = new ViewChanges().next(linkedLab([cluster(['up', 'up', 'up'])], apart([1], [2, 3])));
   expect(events.find(({ type }) => type === 'link')?.attributes['sides']).toBe('2');
+});
+
+test('reports a server that stops, hangs or returns while its node runs', () => {
+  const changes = new ViewChanges();
+  const whole = cluster(['up', 'up', 'up']);
+  const third = (facts: Partial<Replica>) => {
+    const replicas = whole.replicas.map((one) => (one.node === 'node-3' ? { ...one, ...facts } : one));
+    return changesIn(changes, { databases: [{ ...whole, replicas }] });
+  };
+  const event = (was: string, is: string) => [{ action: 'server', node: 'node-3', was, is }];
+  third({});
+  expect(third({ answers: false, kind: 'stopped' })).toMatchObject(event('responding', 'stopped'));
+  expect(third({})).toMatchObject(event('stopped', 'responding'));
+  expect(third({ answers: false, kind: 'gone' })).toEqual([]);
+  expect(third({ answers: false, kind: 'unknown', asking: true })).toEqual([]);
+  expect(third({ answers: false, kind: 'unknown' })).toMatchObject(event('responding', 'silent'));
 });

@@ -1,4 +1,5 @@
 import { endsOf, overviewOf, summaryOf } from '../../shared/links/overview.ts';
+import type { Replica } from '../../shared/model/database.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import { holdersOf } from '../../shared/model/holders.ts';
 import type { EntityView, LabView } from '../../shared/model/lab.ts';
@@ -75,6 +76,12 @@ export class ViewChanges {
         const own = replica.term === null ? {} : { term: String(replica.term) };
         if (was !== undefined && was !== replica.role)
           drafts.push(draft('role', { node: replica.node, was, is: replica.role, ...own }));
+      }
+      for (const replica of replicas) {
+        const is = serverState(replica);
+        if (is === null) continue;
+        const was = this.#swap(`server ${id} ${replica.node}`, is) ?? is;
+        if (was !== is) drafts.push(draft('server', { node: replica.node, was, is }));
       }
       if (quorum.state !== 'unknown') drafts.push(...this.#servers(id, new Set(quorum.members), draft));
       return drafts;
@@ -184,6 +191,14 @@ export class ViewChanges {
     this.#known.set(key, value);
     return before;
   }
+}
+
+/** Null before its first response, and while its node does not run, which the engine reports. */
+function serverState({ answers, asking, kind, observedAt }: Replica): string | null {
+  if (kind === 'none' || observedAt === null || asking === true) return null;
+  if (answers) return 'responding';
+  if (kind === 'stopped') return 'stopped';
+  return kind === 'unknown' ? 'silent' : null;
 }
 
 function entityDraft(action: string, key: string, attributes: Record<string, string>): Draft {

@@ -182,3 +182,15 @@ it.each([false, true])('measures the usage of the nodes only if it is printed, w
   await expect(inspect({ json, client: { call } } as unknown as Cli, 'a')).rejects.toThrow('asked');
   expect(call).toHaveBeenLastCalledWith('lab.inspect', { lab: 'a', usage: json }, undefined);
 });
+
+it.each([
+  [{ answers: false, kind: 'stopped', status: 'keeps crashing' }, /node-3 +server is stopped .* keeps crashing\n/],
+  [
+    { status: null, impaired: { cause: 'behind', message: 'node-3 is behind' } },
+    /node-3 +follower .* node-3 is behind\n/,
+  ],
+] as const)('gives the problem of a server in its row: %j', async (facts, row) => {
+  const whole = cluster(['up', 'up', 'up']);
+  const replicas = whole.replicas.map((one) => (one.node === 'node-3' ? { ...one, ...facts } : one));
+  expect(await printed([], { databases: [{ ...whole, replicas }] })).toMatch(row);
+});
