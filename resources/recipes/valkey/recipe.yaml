@@ -361,6 +361,8 @@ causes:
     sentence: The primary does not accept the password of this replica. Set its primaryauth to the requirepass of the primary.
   - pattern: primaryauth differs from its requirepass
     sentence: After a failover, a primary with the same requirepass would refuse this replica. Set primaryauth to that password on all servers.
+  - pattern: auth-pass differs
+    sentence: Give it the password of the servers with SENTINEL SET lab auth-pass on port 26379.
   - pattern: [NOAUTH, WRONGPASS]
     sentence: The server asks for a password, and Quorate only knows the requirepass in /etc/valkey/valkey.conf. CONFIG REWRITE saves it there.
   - pattern: [its ACL denies, NOPERM]
@@ -414,6 +416,18 @@ troubles:
     says: primaryauth
     expect: followers
     mend: [{ on: all, run: valkey-cli -e CONFIG SET primaryauth example && valkey-cli -e CONFIG REWRITE }]
+  auth-pass-stale:
+    title: One Sentinel has an old password
+    stage:
+      - {
+          on: all,
+          run: valkey-cli -e -p 26379 SENTINEL SET lab auth-pass grün && valkey-cli -e CONFIG SET primaryauth grün,
+        }
+      - { on: all, run: "printf '%s\\n' 'CONFIG SET requirepass grün' 'AUTH grün' 'CONFIG REWRITE' | valkey-cli" }
+      - { on: follower, run: env -u REDISCLI_AUTH valkey-cli -e -p 26379 SENTINEL SET lab auth-pass old }
+    about: follower
+    says: auth-pass
+    mend: [{ on: follower, run: env -u REDISCLI_AUTH valkey-cli -e -p 26379 SENTINEL SET lab auth-pass grün }]
   password-unknown:
     title: A replica gets a password that is not saved
     stage: [{ on: follower, run: valkey-cli -e CONFIG SET requirepass example }]
