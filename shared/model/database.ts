@@ -197,6 +197,8 @@ export interface Replica extends Observed {
   readonly impaired?: Impairment;
   /** The server responds, but refuses to report its state, e.g. without a password. */
   readonly refusesStatus?: true;
+  /** Its status script keeps failing, which says nothing about its vote. */
+  readonly mayVote?: true;
   /** Why clients cannot use this server, without a full stop. It still votes or replicates, but writes fail while it leads. */
   readonly refusesClients?: string;
   /** Why this copy would not be promoted or elected although nothing is wrong with it, without a full stop, e.g. `node-3 is not a synchronous standby`. */

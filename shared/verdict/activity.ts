@@ -42,6 +42,10 @@ export function followingOf(replica: Replica, { replicas }: Pick<DatabaseView, '
   if (source !== undefined) {
     if (source.asking === true) return { state: 'unknown', why: `waiting for ${source.node}` };
     if (source.kind === 'stopped') return outOfSync(`the server on ${source.node} is stopped`);
+    if (source.refusesStatus === true && source.cut !== true)
+      return sync.connected === false
+        ? outOfSync(`no connection to ${source.node}`)
+        : { state: 'unknown', why: `${source.node} refuses to report its state` };
     if (!source.answers || source.leads === null) return outOfSync(`${source.node} does not respond`);
     if (!source.leads && sync.cascades !== true) return outOfSync(`${source.node} is not active`);
     if (!source.leads) {

@@ -72,7 +72,7 @@ function areAllDown(voting: readonly Replica[], voters: number, { replicas }: Da
 }
 
 /**
- * Whether it is too early to report a lost quorum or leader: some voters were never asked, and the others
+ * Whether it is too early to report a lost quorum or leader: some voters were never asked or cannot be, and the others
  * report that they are connected to a majority or have a leader.
  */
 function tooEarly(
@@ -81,7 +81,9 @@ function tooEarly(
   leader: Replica | null,
   majority: boolean,
 ): boolean {
-  const unasked = voting.filter(({ kind, observedAt }) => kind === 'unknown' && observedAt === null);
+  const unasked = voting.filter(
+    ({ kind, observedAt, mayVote }) => kind === 'unknown' && (observedAt === null || mayVote),
+  );
   if (unasked.length === 0 || (majority && leader !== null)) return false;
   // A server that does not report whether it is connected must be if it names a leader.
   if (!majority) return responding.some(({ connected, leader: follows }) => connected ?? follows !== null);

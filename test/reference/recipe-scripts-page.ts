@@ -40,7 +40,8 @@ const variables: Readonly<Record<(typeof variablesOf)[ScriptKind][number], strin
 const statusFields: Readonly<Record<keyof Status, string>> = {
   role: 'Required: `none` (not set up), `stopped`, `joining`, `learner` (has no vote yet), `candidate` (has no leader, or no group), `follower` or `leader`.',
   word: "The product's word for the role.",
-  version: 'The version that the running server reports, e.g. `3.5.16`. `upgrade` needs it.',
+  version:
+    'The version that the running server reports, e.g. `3.5.16`. `upgrade` needs it. Without `upgrade`, only that of the main database is shown.',
   id: 'The id of the server, as a string, because JSON numbers lose digits.',
   cluster: 'The id of its cluster, as a string. A voter of another cluster is not counted.',
   term: 'A number. Of two leaders of a `majority`, the higher term counts.',

@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { followingOf } from '../../../shared/verdict/activity.ts';
 import { repairsOf } from '../../../shared/verdict/repairs.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import { copyLine, fileWith, raftLine, StatusLab, type Said } from '../../../test/fakes/recipe-folders/status-lab.ts';
@@ -88,6 +89,54 @@ it('calls no server down whose script has never worked, while another one leads'
     text: 'Unknown',
     detail: 'Some servers of raft do not report their state',
   });
+});
+
+it.each<[string, Said[], string]>([
+  ['the leader, whom the others still follow', [{ exitCode: 5 }, raftLine(2, 1), raftLine(3, 1)], 'Unknown'],
+  ['both followers, while the leader still leads', [raftLine(1, 1), { exitCode: 5 }, { exitCode: 5 }], 'Unknown'],
+  [
+    'both followers, and the leader has given up',
+    [{ ...raftLine(1, 1), role: 'candidate', leader: undefined }, 'hangs', 'hangs'],
+    'raft has no quorum',
+  ],
+  [
+    'both followers, and the leader does not reach them',
+    [
+      { ...raftLine(1, 1), members: raftLine(1, 1).members.map((one, at) => ({ ...one, reachable: at === 0 })) },
+      'hangs',
+      'hangs',
+    ],
+    'raft has no quorum',
+  ],
+])('believes the other servers when the script begins to fail on %s', async (_, said, text) => {
+  const lab = await healthy();
+  lab.says = (_id, n) => said[n - 1] ?? 'hangs';
+  await lab.now(5500);
+  expect(verdictOf((await lab.now(2500)).view, 0)).toMatchObject({ text, healthy: false });
+});
+
+it('does not call replication broken because the primary refuses to report its state', async () => {
+  const lab = new StatusLab(
+    fileWith(`databases: { copies: { kind: primary, status: copies, promotedBy: { title: Manager } } }
+causes: [{ pattern: NOAUTH, sentence: It asks for a password. }]`),
+  );
+  lab.says = (_, n) => (n === 1 ? { exitCode: 1, stderr: 'NOAUTH' } : { ...copyLine(n, 1), connected: n === 2 });
+  const { replicas = [] } = (await (await lab.start()).now(4000)).view.databases[0] ?? {};
+  expect(replicas.map((one) => followingOf(one, { replicas }))).toEqual([
+    null,
+    { state: 'unknown', why: 'node-1 refuses to report its state' },
+    { state: 'outOfSync', why: 'no connection to node-1' },
+  ]);
+});
+
+it('shows the version of the main database, not that of its store', async () => {
+  const lab = new StatusLab(
+    fileWith(`databases:
+  copies: { kind: primary, status: copies, promotedBy: { title: Manager, needs: raft } }
+  raft: { kind: majority, status: raft }`),
+  );
+  lab.says = (id, n) => (id === 'raft' ? { ...raftLine(n, 1), version: '3.5' } : { ...copyLine(n, 1), version: '4.0' });
+  expect((await (await lab.start()).now()).view.nodes[0]?.versions).toEqual({ copies: '4.0' });
 });
 
 it('quotes the log of a stopped server, and offers to start it', async () => {

@@ -17,6 +17,7 @@ import { askStatus, type StatusFailure } from './ask-status.ts';
 import { databaseView, type NodeReport } from './database-view.ts';
 import { bestLine, Diagnosis, type Symptom } from './diagnose.ts';
 import { withManagers } from './managers.ts';
+import { markMayVote } from './may-vote.ts';
 import { ServiceLooks } from '../../recipes/service-looks.ts';
 import { Lag } from './lag.ts';
 import { StatusSource } from './status-source.ts';
@@ -84,7 +85,8 @@ class StatusWatch implements Watch {
     const { file, lab } = this;
     const reported = this.#databases.map(({ database, sources, leaderless, lag }) => {
       const reports = sources.nodes.map((node) => this.#report(database, node, sources));
-      const view = markUnheard(lag.mark(databaseView(file, database, reports)), lasts);
+      const told = markMayVote(databaseView(file, database, reports), reports, lasts);
+      const view = markUnheard(lag.mark(told), lasts);
       for (const node of lag.open) sources.of(node)?.askOnceMore();
       return { database, leaderless, reports, view };
     });
@@ -109,6 +111,8 @@ class StatusWatch implements Watch {
           ? [database.service ?? database.id]
           : [],
       );
+    // An upgrade brings all databases to one version. Without one, they may be different products.
+    const versioned = seen.filter(({ database }) => file.upgrade !== null || database === mainDatabase(file));
     return {
       databases: seen.map(({ view }) => view),
       services: new Map(names.map((node) => [node, [...new Set(servicesOn(node))]])),
@@ -116,7 +120,7 @@ class StatusWatch implements Watch {
         names.map((node) => [
           node,
           Object.fromEntries(
-            seen.map(({ database, reports }) => [
+            versioned.map(({ database, reports }) => [
               database.service ?? database.id,
               reports.find(({ name, answers }) => name === node && answers)?.report?.version,
             ]),

@@ -317,7 +317,7 @@ actions:
           grep "nofailover: $enabled" /etc/patroni/config.yml
           systemctl reload patroni
   rejoin:
-    title: Follow the new primary
+    title: Demote the old primary
     help: Restarts a Patroni that hangs. It then demotes the old primary, and rewinds it.
     whichNode: The primary without the leader lock.
     loses: The commits that only this node has.
