@@ -9,7 +9,9 @@ export function markMayVote(database: DatabaseView, reports: readonly NodeReport
     servers.filter(({ id }) => peers?.includes(id) === false).map(({ node }) => node),
   );
   const replicas = database.replicas.map((replica): Replica => {
-    const { node, kind, votes, cut } = replica;
+    const { node, kind, votes, cut, refusesStatus } = replica;
+    // A leader shows that its voters take part. Without one, a server that is reachable may have left the group.
+    if (refusesStatus === true && database.traits.leaderless === true) return replica;
     const fails = kind === 'unknown' && reports.some(({ name, failure }) => name === node && failure !== null);
     const mayVote = fails && votes === true && cut !== true && !unreached.includes(node);
     // Right after a crash, the others still name the server as their leader.

@@ -115,6 +115,20 @@ it.each<[string, Said[], string]>([
   expect(verdictOf((await lab.now(2500)).view, 0)).toMatchObject({ text, healthy: false });
 });
 
+it('does not count on a member of a leaderless group that refuses its status, although it is reachable', async () => {
+  const lab = new StatusLab(
+    fileWith(`databases: { group: { kind: majority, status: group, leaderless: true } }
+causes: [{ pattern: No such group, sentence: It has left. }]`),
+  );
+  const members = [1, 2, 3].map((n) => ({ id: `w${n}`, address: `node-${n}`, reachable: true }));
+  const line = (n: number) => ({ role: 'follower', id: `w${n}`, members });
+  lab.says = (_, n) => line(n);
+  await lab.start();
+  lab.says = (_, n) => (n === 1 ? line(n) : { exitCode: 1, stderr: 'No such group' });
+  await lab.now(5500);
+  expect(verdictOf((await lab.now(2500)).view, 0).text).toBe('group has no quorum');
+});
+
 it('does not call replication broken because the primary refuses to report its state', async () => {
   const lab = new StatusLab(
     fileWith(`databases: { copies: { kind: primary, status: copies, promotedBy: { title: Manager } } }
