@@ -7,7 +7,7 @@ import { packageRoot } from '../../electron/package-root.ts';
 import { readRecipeFile } from '../../electron/recipe-folders/format/read-recipe-file.ts';
 import { costOf } from './bench-watching.ts';
 import { compare, limit, roundsOr, type Result } from './measure.ts';
-import { nodeUsage, processor } from './node-usage.ts';
+import { usageOver } from './node-usage.ts';
 import { removeLab } from './reference-container.ts';
 import { deployRaw, type RawLab } from './reference-folder.ts';
 import { openSubject, stepTimes, type Subject, type Timed } from './subject.ts';
@@ -117,11 +117,9 @@ interface Unwatched {
 }
 
 async function unwatched(nodes: readonly string[]): Promise<Unwatched> {
-  const usage = () => Promise.all(nodes.map((id) => nodeUsage(docker, id)));
   await delay(times.start);
-  const [since, before] = [Date.now(), await usage()];
-  await delay(times.sample);
-  const alone = processor(before, await usage()).reduce((sum, one) => sum + one, 0);
+  const since = Date.now();
+  const { allNodes: alone } = await usageOver(docker, nodes, times.sample);
   return { alone, programs: await programsSince(since, nodes) };
 }
 

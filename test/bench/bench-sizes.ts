@@ -2,7 +2,7 @@ import Docker from 'dockerode';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Setting } from '../../shared/model/request.ts';
 import { limit, spread, type Limit, type Result } from './measure.ts';
-import { nodeUsage, processor, type NodeUsage } from './node-usage.ts';
+import { usageOver } from './node-usage.ts';
 import { openSubject, type Subject } from './subject.ts';
 
 const docker = new Docker();
@@ -73,13 +73,12 @@ async function sizesOf(subject: Subject, of: Sized, parts: ReadonlySet<string>):
   const measured = nodes.filter(({ node }) =>
     of.auxiliary === undefined ? node.startsWith('node-') : node === of.auxiliary,
   );
-  const read = () => Promise.all(measured.map(({ id }) => nodeUsage(docker, id)));
+  const ids = measured.map(({ id }) => id);
   const name = of.auxiliary ?? of.recipe;
   const of1 = (what: string, unit: string, bar: number, samples: readonly number[]) =>
     limit({ name: what, unit, judged: 'worst', bar, samples });
   await delay(rest);
-  const [before, after] = await twice(read);
-  const unwatched = processor(before, after);
+  const { eachNode: unwatched, allNodes, memory } = await usageOver(docker, ids, watched);
   const results: Limit[] = [];
   if (parts.has('sizes')) {
     if (of.image !== undefined) {
@@ -87,32 +86,22 @@ async function sizesOf(subject: Subject, of: Sized, parts: ReadonlySet<string>):
       const { Size } = await docker.getImage(Image).inspect();
       results.push(of1(`image of ${name}`, 'MB', of.image, [Size / 1e6]));
     }
-    const memory = after.map((one) => one.memory);
     results.push(of1(`node of ${name}`, 'MiB', of.memory, memory));
     const all = `idle ${name}${of.auxiliary === undefined ? ' of three' : ''}`;
-    results.push(of1(all, '% of a core', of.idle, [unwatched.reduce((sum, one) => sum + one, 0)]));
+    results.push(of1(all, '% of a core', of.idle, [allNodes]));
   }
   if (parts.has('observing') && of.watched !== undefined) {
     const stop = subject.client.subscribe('lab', { lab }, () => undefined);
     // Skip the first requests, which are more expensive than watching.
     await delay(rest / 2);
-    const own = { ...process.cpuUsage(), at: performance.now() };
-    const looked = processor(...(await twice(read)));
-    const { user, system } = process.cpuUsage(own);
-    const percent = (user + system) / 10 / (performance.now() - own.at);
+    const { eachNode: looked, thisProcess } = await usageOver(docker, ids, watched);
     stop();
     const [idle, looks] = [unwatched, looked].map((each) => spread(each).median);
     const samples = looked.map((one, index) => one - (unwatched[index] ?? 0));
     const where = [`a node uses ${idle?.toFixed(1)} % of a core unwatched, ${looks?.toFixed(1)} % watched`];
     results.push({ ...of1(`watching ${name}, a node`, '% of a core', of.watched, samples), where });
     if (of.watching !== undefined)
-      results.push(of1(`watching ${name} of three, the backend`, '% of a core', of.watching, [percent]));
+      results.push(of1(`watching ${name} of three, the backend`, '% of a core', of.watching, [thisProcess]));
   }
   return results;
-}
-
-async function twice(read: () => Promise<readonly NodeUsage[]>): Promise<[readonly NodeUsage[], readonly NodeUsage[]]> {
-  const before = await read();
-  await delay(watched);
-  return [before, await read()];
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { WalkthroughView } from '../../shared/walkthrough/view.ts';
 import { limit, roundsOr, spread, type Result } from './measure.ts';
-import { nodeUsage, processor } from './node-usage.ts';
+import { usageOver } from './node-usage.ts';
 import { openSubject, type Subject } from './subject.ts';
 
 /** Milliseconds after a change until the lab is idle, and of each measurement. */
@@ -106,14 +106,10 @@ async function pane(subject: Subject, lab: string): Promise<Result> {
 async function usageOf({ workbench }: Subject, lab: string): Promise<number> {
   const docker = new Docker();
   const { nodes } = await workbench.engine.list(lab);
-  const read = () => Promise.all(nodes.map(({ id }) => nodeUsage(docker, id)));
+  const ids = nodes.map(({ id }) => id);
   await delay(rest);
-  const own = { ...process.cpuUsage(), at: performance.now() };
-  const before = await read();
-  await delay(watched);
-  const ofNodes = processor(before, await read()).reduce((sum, one) => sum + one, 0);
-  const { user, system } = process.cpuUsage(own);
-  return ofNodes + (user + system) / 10 / (performance.now() - own.at);
+  const { allNodes, thisProcess } = await usageOver(docker, ids, watched);
+  return allNodes + thisProcess;
 }
 
 /** Waits for a view of the walkthrough, as its pane gets it. */

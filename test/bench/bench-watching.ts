@@ -6,7 +6,7 @@ import Docker from 'dockerode';
 import { usage } from './bench-backend.ts';
 import { untilIdle } from './idle-machine.ts';
 import { limit, type Result } from './measure.ts';
-import { nodeUsage, processor } from './node-usage.ts';
+import { usageOver } from './node-usage.ts';
 import { plainEnvironment } from './plain-environment.ts';
 import { openSubject, type Subject } from './subject.ts';
 
@@ -54,17 +54,12 @@ export async function costOf(
   const { nodes } = await workbench.engine.list(lab);
   const child = spawn(process.execPath, [cli, 'events', lab], { stdio: 'ignore', env: plainEnvironment });
   const ended = once(child, 'exit');
-  const read = async () => ({
-    own: usage(child.pid ?? 0).cpu,
-    nodes: await Promise.all(nodes.map(({ id }) => nodeUsage(docker, id))),
-  });
+  const ids = nodes.map(({ id }) => id);
   try {
     await delay(start);
-    const before = await read();
-    await delay(sample);
-    const after = await read();
-    const own = (100 * (after.own - before.own)) / sample;
-    return processor(before.nodes, after.nodes).reduce((sum, one) => sum + one, own);
+    const before = usage(child.pid ?? 0).cpu;
+    const { allNodes } = await usageOver(docker, ids, sample);
+    return allNodes + (100 * (usage(child.pid ?? 0).cpu - before)) / sample;
   } finally {
     child.kill();
     await ended;
