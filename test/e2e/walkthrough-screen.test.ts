@@ -1,11 +1,10 @@
 import { expect, type Page } from '@playwright/test';
-import { test } from './layout/test.ts';
+import { test } from './shell/test.ts';
 import type { Block, WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
 import { expectAccessible, ofColours } from './axe.ts';
 import type { Door } from './lab/door.ts';
 import { nodeOn, openScreen, typed } from './lab/screen.ts';
 import { firstLab, walkthroughAt } from './lab/walkthrough.ts';
-import { setScene } from './shell/stage.ts';
 
 const pane = (page: Page) => page.getByRole('region', { name: 'Walkthrough' });
 const lab = 'microovn-1';
@@ -115,11 +114,11 @@ test('a lab is recorded until the menu or the top bar ends it, and the draft is 
   expect((await saving).suggestedFilename()).toBe(`${lab}.md`);
 });
 
-test('a walkthrough of somebody else shows all its commands before it starts', async ({ page }) => {
+test('a walkthrough of somebody else shows all its commands before it starts', async ({ page, show }) => {
   const on = 'node-1';
   const walkthrough = firstLab();
   if (walkthrough === null) throw new Error('The first walkthrough has mistakes.');
-  const door = await setScene({
+  await show({
     walkthroughs: [
       {
         name: '/home/me/own.md',
@@ -143,12 +142,10 @@ test('a walkthrough of somebody else shows all its commands before it starts', a
       ],
     },
   });
-  await page.goto(door.url);
   await page.getByRole('region', { name: 'Learn' }).getByRole('button', { name: 'Start: My own' }).click();
   const question = page.getByRole('dialog', { name: 'Start "My own"?' });
   await expect(question).toContainText('ovn-nbctl show');
   await expect(question).toContainText('ovn-nbctl ls-add own');
-  await door.close();
 });
 
 test('the learner can go back, skip, have a step done, and restart it after a question', async ({ page }) => {
@@ -244,14 +241,14 @@ test('the learner can start a walkthrough that fits the open lab from its menu a
   await expect.poll(() => inputsOf(door, 'walkthrough.start')).toEqual([start, start]);
 });
 
-test('rights over the host need a confirmation of their own', async ({ page }) => {
+test('rights over the host need a confirmation of their own', async ({ page, show }) => {
   const needs = { recipe: 'lxd', nodes: 1, settings: { instances: true } };
   const own = { title: 'My own', summary: '', minutes: 1, needs };
   const privileges = [
     { text: 'NET_ADMIN: bridges' },
     { text: 'SYS_ADMIN', with: 'instances', overHost: true } as const,
   ];
-  const door = await setScene({
+  await show({
     walkthroughs: [{ ...own, name: '/own.md', recipeTitle: 'LXD', steps: ['One'], shipped: false, progress: null }],
     walkthroughFile: {
       walkthrough: { ...own, steps: [] },
@@ -261,7 +258,6 @@ test('rights over the host need a confirmation of their own', async ({ page }) =
       commands: [{ on: 'node-1', text: 'lxc list', byItself: false }],
     },
   });
-  await page.goto(door.url);
   await page.getByRole('button', { name: 'Start: My own' }).last().click();
   const question = page.getByRole('dialog', { name: 'Start "My own"?' });
   const start = question.getByRole('button', { name: 'Start the walkthrough' });
@@ -270,5 +266,4 @@ test('rights over the host need a confirmation of their own', async ({ page }) =
   await expect(start).toBeDisabled();
   await question.getByRole('checkbox').check();
   await expect(start).toBeEnabled();
-  await door.close();
 });
