@@ -17,9 +17,12 @@ const launchWith = (...flags: readonly string[]) => ({
 
 /**
  * Compiling the page takes a quarter of a test. So one tab, which Playwright clears, serves all tests of a worker. V8 only uses the code that it
- * has kept if it does not parse the script while that arrives.
+ * has kept if it does not parse the script while that arrives. A page is gone before optimising its code would pay off.
  */
-const inOneTab = { reuseContext: true, launchOptions: launchWith('--no-script-streaming') };
+const inOneTab = {
+  reuseContext: true,
+  launchOptions: launchWith('--no-script-streaming', '--no-maglev', '--no-turbofan'),
+};
 
 /**
  * Screens, then end to end: real containers behind the browser door in Debian's Chromium, then the same behind the desktop app, two files at
