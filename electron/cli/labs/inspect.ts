@@ -151,7 +151,7 @@ function roleWords(replica: Replica): string {
   return unanswered[replica.kind] ?? (replica.refusesStatus === true ? 'unknown' : 'no response');
 }
 
-/** If a replica does not respond, its term and index are old, so the time of its last response is shown. For a stopped one, its node responds. */
+/** If a replica does not respond, its term and index are old, so the time of its last response is shown. A stopped server has no such time. */
 function statusWords({ answers, kind, status, impaired, observedAt }: Replica): string {
   if (answers || kind === 'stopped' || observedAt === null) return status ?? impaired?.message ?? '';
   return `last response ${new Date(observedAt).toLocaleTimeString('en-GB')}`;

@@ -10,7 +10,7 @@ export function markMayVote(database: DatabaseView, reports: readonly NodeReport
   );
   const replicas = database.replicas.map((replica): Replica => {
     const { node, kind, votes, cut, refusesStatus } = replica;
-    // A leader shows that its voters take part. Without one, a server that is reachable may have left the group.
+    // In a leaderless group, a server that refuses may have left it, although the others still reach it.
     if (refusesStatus === true && database.traits.leaderless === true) return replica;
     const fails = kind === 'unknown' && reports.some(({ name, failure }) => name === node && failure !== null);
     const mayVote = fails && votes === true && cut !== true && !unreached.includes(node);
