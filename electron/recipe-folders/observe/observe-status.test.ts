@@ -1,29 +1,24 @@
 import { describe, expect, it, vi } from 'vitest';
-import { followingOf } from '../../../shared/verdict/activity.ts';
 import { repairsOf } from '../../../shared/verdict/repairs.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
-import { copyLine, fileWith, raftLine, StatusLab, type Said } from '../../../test/fakes/recipe-folders/status-lab.ts';
-
-const raft = fileWith(`services: { raft: { run: exec server } }
-databases: { raft: { kind: majority, status: raft } }
-join: [{ title: Join, run: join }]
-actions: { clean: { title: Clean up, on: lab, steps: [{ title: Clean, run: clean }] } }`);
-
-async function healthy(): Promise<StatusLab> {
-  const lab = new StatusLab(raft);
-  lab.says = (_, n) => raftLine(n, 1);
-  return lab.start();
-}
+import {
+  copyLine,
+  fileWith,
+  healthyRaft,
+  raftFile,
+  raftLine,
+  StatusLab,
+} from '../../../test/fakes/recipe-folders/status-lab.ts';
 
 it('asks no node after the close', async () => {
-  const lab = await healthy();
+  const lab = await healthyRaft();
   lab.close();
   await vi.advanceTimersByTimeAsync(10_000);
   expect(lab.asked).toHaveLength(3);
 });
 
 it('asks the nodes of a calm lab every 2 s, and in turns', async () => {
-  const lab = await healthy();
+  const lab = await healthyRaft();
   await vi.advanceTimersByTimeAsync(4000);
   lab.asked = [];
   for (let third = 0; third < 30; third++) {
@@ -34,7 +29,7 @@ it('asks the nodes of a calm lab every 2 s, and in turns', async () => {
 });
 
 it.each([0, 400, 800, 1200, 1600])('shows a new leader of a calm lab within a third of a round: %d', async (later) => {
-  const lab = await healthy();
+  const lab = await healthyRaft();
   await vi.advanceTimersByTimeAsync(20_000 + later);
   lab.says = (_, n) => raftLine(n, 2);
   const { view } = await lab.now(700);
@@ -42,7 +37,7 @@ it.each([0, 400, 800, 1200, 1600])('shows a new leader of a calm lab within a th
 });
 
 it('asks the others at once when the engine reports a change, and slows down again', async () => {
-  const lab = await healthy();
+  const lab = await healthyRaft();
   await lab.engine.nodes.kill(await lab.idOf(1));
   lab.asked = [];
   await lab.follow();
@@ -57,92 +52,6 @@ it('asks the others at once when the engine reports a change, and slows down aga
   expect(lab.asked).toHaveLength(6);
 });
 
-it.each<[Said, string]>([
-  [{ exitCode: 5, stderr: 'a\njq: error: Cannot index null\n' }, 'jq: error: Cannot index null'],
-  [{ exitCode: 5 }, 'its status script ended with exit code 5'],
-  ['hangs', 'its status script did not end within 3 s'],
-  [{ stdout: '{"role":"boss"}' }, 'its status script printed an invalid line: "role" must be one of'],
-  [{ stdout: 'y\n'.repeat(200_000) }, 'its status script printed more than 64 KiB'],
-])('forgets the role of a leader whose script fails, and tells the author why: %#', async (said, problem) => {
-  const lab = await healthy();
-  lab.says = (_, n) => (n === 1 ? said : raftLine(n, 1));
-  await lab.now(5500);
-  const { view } = await lab.now(2000);
-  expect(view.databases[0]?.replicas[0]).toMatchObject({ kind: 'unknown', answers: false, role: null, leads: null });
-  expect(verdictOf(view, 0)).toMatchObject({ margin: 0, expendable: [], healthy: false });
-  expect(view.warnings).toMatchObject([
-    {
-      code: 'status/failed',
-      node: 'node-1',
-      message: expect.stringContaining(`is unknown: ${problem}`) as string,
-      fix: expect.stringContaining('`quorate exec a node-1 -- node-status raft`') as string,
-      ...(problem.startsWith('jq') ? { quote: { text: 'jq: error: Cannot index null' } } : {}),
-    },
-  ]);
-});
-
-it('calls no server down whose script has never worked, while another one leads', async () => {
-  const lab = new StatusLab(raft);
-  lab.says = (_, n) => (n === 1 ? raftLine(n, 1) : { exitCode: 127, stderr: 'jq: command not found' });
-  const { view } = await (await lab.start()).now(4000);
-  expect(verdictOf(view, 0)).toMatchObject({
-    text: 'Unknown',
-    detail: 'Some servers of raft do not report their state',
-  });
-});
-
-it.each<[string, Said[], string]>([
-  ['the leader, whom the others still follow', [{ exitCode: 5 }, raftLine(2, 1), raftLine(3, 1)], 'Unknown'],
-  ['both followers, while the leader still leads', [raftLine(1, 1), { exitCode: 5 }, { exitCode: 5 }], 'Unknown'],
-  [
-    'both followers, and the leader has given up',
-    [{ ...raftLine(1, 1), role: 'candidate', leader: undefined }, 'hangs', 'hangs'],
-    'raft has no quorum',
-  ],
-  [
-    'both followers, and the leader does not reach them',
-    [
-      { ...raftLine(1, 1), members: raftLine(1, 1).members.map((one, at) => ({ ...one, reachable: at === 0 })) },
-      'hangs',
-      'hangs',
-    ],
-    'raft has no quorum',
-  ],
-])('believes the other servers when the script begins to fail on %s', async (_, said, text) => {
-  const lab = await healthy();
-  lab.says = (_id, n) => said[n - 1] ?? 'hangs';
-  await lab.now(5500);
-  expect(verdictOf((await lab.now(2500)).view, 0)).toMatchObject({ text, healthy: false });
-});
-
-it('does not count on a member of a leaderless group that refuses its status, although it is reachable', async () => {
-  const lab = new StatusLab(
-    fileWith(`databases: { group: { kind: majority, status: group, leaderless: true } }
-causes: [{ pattern: No such group, sentence: It has left. }]`),
-  );
-  const members = [1, 2, 3].map((n) => ({ id: `w${n}`, address: `node-${n}`, reachable: true }));
-  const line = (n: number) => ({ role: 'follower', id: `w${n}`, members });
-  lab.says = (_, n) => line(n);
-  await lab.start();
-  lab.says = (_, n) => (n === 1 ? line(n) : { exitCode: 1, stderr: 'No such group' });
-  await lab.now(5500);
-  expect(verdictOf((await lab.now(2500)).view, 0).text).toBe('group has no quorum');
-});
-
-it('does not call replication broken because the primary refuses to report its state', async () => {
-  const lab = new StatusLab(
-    fileWith(`databases: { copies: { kind: primary, status: copies, promotedBy: { title: Manager } } }
-causes: [{ pattern: NOAUTH, sentence: It asks for a password. }]`),
-  );
-  lab.says = (_, n) => (n === 1 ? { exitCode: 1, stderr: 'NOAUTH' } : { ...copyLine(n, 1), connected: n === 2 });
-  const { replicas = [] } = (await (await lab.start()).now(4000)).view.databases[0] ?? {};
-  expect(replicas.map((one) => followingOf(one, { replicas }))).toEqual([
-    null,
-    { state: 'unknown', why: 'node-1 refuses to report its state' },
-    { state: 'outOfSync', why: 'no connection to node-1' },
-  ]);
-});
-
 it('shows the version of the main database, not that of its store', async () => {
   const lab = new StatusLab(
     fileWith(`databases:
@@ -154,7 +63,7 @@ it('shows the version of the main database, not that of its store', async () => 
 });
 
 it('quotes the log of a stopped server, and offers to start it', async () => {
-  const lab = await healthy();
+  const lab = await healthyRaft();
   lab.says = (_, n) => (n === 2 ? { role: 'stopped' } : raftLine(n, 1));
   lab.services = 'down: /etc/service/raft: 9s, normally up';
   lab.log = '2026-12-26T16:20:08.12345 {"level":"fatal","msg":"no room"}\n2026-12-26T16:20:08.22345 bye\n';
@@ -168,7 +77,7 @@ it('quotes the log of a stopped server, and offers to start it', async () => {
 });
 
 it('shows an outage of all nodes once, with the action that the script names', async () => {
-  const lab = await healthy();
+  const lab = await healthyRaft();
   lab.says = (_, n) => ({ ...raftLine(n, 1), outage: 'It is full.', repair: 'clean' });
   const { view } = await lab.now(2000);
   expect(view.warnings).toMatchObject([
@@ -181,7 +90,7 @@ it('shows an outage of all nodes once, with the action that the script names', a
 });
 
 it('advises replacing a node that the cluster has removed, and one that it counts without a container', async () => {
-  const lab = await healthy();
+  const lab = await healthyRaft();
   lab.says = (_, n) => (n === 3 ? { role: 'stopped' } : raftLine(n, 1, [1, 2, 4]));
   await lab.now(2000);
   await lab.now(2000);
@@ -199,7 +108,7 @@ it('advises replacing a node that the cluster has removed, and one that it count
 });
 
 it('shows a lab as incomplete while a node lacks its mark', async () => {
-  const lab = await healthy();
+  const lab = await healthyRaft();
   lab.unmarked = [3];
   const { view } = await lab.now(2000);
   expect([view.state, view.nodes.map(({ unfinished }) => unfinished)]).toEqual([
@@ -315,7 +224,7 @@ describe('a follower that its leader does not hear', () => {
   };
 
   it('loses its vote after a while, until it is heard again', async () => {
-    const lab = await healthy();
+    const lab = await healthyRaft();
     await lab.now(100);
     lab.says = unheardBy(1);
     expect(verdictOf((await lab.now(3000)).view, 0)).toMatchObject({ margin: 1, healthy: true });
@@ -336,7 +245,7 @@ describe('a follower that its leader does not hear', () => {
     [1, 0],
     [2, 1],
   ])('is judged by the leader alone, and `inspect` waits for that: node-%d says so', async (witness, margin) => {
-    const lab = new StatusLab(raft);
+    const lab = new StatusLab(raftFile);
     lab.says = unheardBy(witness);
     await (await lab.start()).now(500);
     expect(lab.observer.awaitsWarnings?.()).toBe(margin === 0);

@@ -167,3 +167,14 @@ export function raftLine(number: number, leader: number | null, voters: readonly
 /** The status of a copy in a database with a primary. */
 export const copyLine = (number: number, primary = 1) =>
   number === primary ? { role: 'leader' } : { role: 'follower', leader: addressOf(primary), connected: true };
+
+export const raftFile = fileWith(`services: { raft: { run: exec server } }
+databases: { raft: { kind: majority, status: raft } }
+join: [{ title: Join, run: join }]
+actions: { clean: { title: Clean up, on: lab, steps: [{ title: Clean, run: clean }] } }`);
+
+export async function healthyRaft(): Promise<StatusLab> {
+  const lab = new StatusLab(raftFile);
+  lab.says = (_, n) => raftLine(n, 1);
+  return lab.start();
+}
