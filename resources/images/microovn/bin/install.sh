@@ -32,3 +32,13 @@ $node --snapshot-blob $loaded --build-snapshot /tmp/microovnd.js
 rm /tmp/microovnd.js
 
 ovsdb-tool create $lib/conf.db /usr/share/openvswitch/vswitch.ovsschema
+
+# first_contents nb|sb DATABASE ROOT_TABLE PORT: a database as after `set-connection`, from which the daemon creates a new Raft cluster.
+first_contents() {
+	ovsdb-tool create "$lib/ovn-$1.db" "/usr/share/ovn/ovn-$1.ovsschema"
+	ovsdb-tool transact "$lib/ovn-$1.db" '["'"$2"'",
+		{"op": "insert", "table": "Connection", "row": {"target": "pssl:'"$4"':[::]"}, "uuid-name": "clients"},
+		{"op": "insert", "table": "'"$3"'", "row": {"connections": ["named-uuid", "clients"]}}]' | grep -v '"error"'
+}
+first_contents nb OVN_Northbound NB_Global 6641
+first_contents sb OVN_Southbound SB_Global 6642

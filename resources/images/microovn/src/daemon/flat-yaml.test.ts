@@ -1,8 +1,8 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { readFlatYaml, writeFlatYaml } from './flat-yaml.ts';
+import { readFlatYaml, writeFlatYaml, writeWhole } from './flat-yaml.ts';
 import { loadTruststore, saveTruststore } from './identity.ts';
 import { pathsUnder } from './paths.ts';
 
@@ -18,6 +18,15 @@ test('reads back values with several lines and quotes, from a file that only roo
   expect(readFileSync(path, 'utf8').split('\n')[0]).toBe('name: "node-1"');
   expect(statSync(path).mode & 0o777).toBe(0o600);
   expect(readFlatYaml(join(folder, 'none'))).toBeNull();
+});
+
+test('replaces a file only if it has another text', () => {
+  const path = join(folder, 'a');
+  expect(writeWhole(path, 'one')).toBe(true);
+  const { ino } = statSync(path);
+  expect([writeWhole(path, 'one'), statSync(path).ino]).toEqual([false, ino]);
+  writeFileSync(path, 'damaged');
+  expect([writeWhole(path, 'one'), readFileSync(path, 'utf8')]).toEqual([true, 'one']);
 });
 
 test('the truststore has one file for each current member', () => {

@@ -4,9 +4,12 @@ import { dirname } from 'node:path';
 /**
  * Writes a file atomically, by renaming a temporary one. Creates its directory.
  * @param mode permissions, 0600 for files with secrets
+ * @returns false if the file had this text already, and was left alone
  */
-export function writeWhole(path: string, text: string, mode = 0o600): void {
+export function writeWhole(path: string, text: string, mode = 0o600): boolean {
+  if (existsSync(path) && readFileSync(path, 'utf8') === text) return false;
   replaceInOrder([[path, text]], mode);
+  return true;
 }
 
 /** Like {@link writeWhole}, for files that belong together. Replaces them in this order, as quickly as possible. */

@@ -81,20 +81,20 @@ export function loadIdentity(paths: Paths): Identity | null {
 /** Updates `truststore/` to match `members`. Only writes files that have changed. */
 export function saveTruststore(paths: Paths, members: readonly Trusted[]): void {
   mkdirSync(paths.truststore, { recursive: true, mode: 0o700 });
-  const known = new Map(loadTruststore(paths).map((entry) => [entry.name, entry]));
+  const former = new Set(trustFiles(paths));
   for (const { name, address, role, certificate } of members) {
-    const old = known.get(name);
-    known.delete(name);
-    if (old?.address === address && old.role === role && old.certificate === certificate) continue;
-    writeFlatYaml(join(paths.truststore, `${name}.yaml`), { name, address, role, certificate });
+    former.delete(`${name}.yaml`);
+    writeFlatYaml(`${paths.truststore}/${name}.yaml`, { name, address, role, certificate });
   }
-  for (const name of known.keys()) rmSync(join(paths.truststore, `${name}.yaml`));
+  for (const file of former) rmSync(join(paths.truststore, file));
 }
+
+const trustFiles = (paths: Paths): readonly string[] =>
+  readdirSync(paths.truststore).filter((file) => file.endsWith('.yaml'));
 
 export function loadTruststore(paths: Paths): readonly Trusted[] {
   if (!existsSync(paths.truststore)) return [];
-  const files = readdirSync(paths.truststore).filter((file) => file.endsWith('.yaml'));
-  return files.flatMap((file) => {
+  return trustFiles(paths).flatMap((file) => {
     const { name, address, role, certificate } = readFlatYaml(join(paths.truststore, file)) ?? {};
     if (name === undefined || address === undefined || role === undefined || certificate === undefined) return [];
     return [{ name, address, role, certificate }];

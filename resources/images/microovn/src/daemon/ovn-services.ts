@@ -8,15 +8,16 @@ import type { Paths } from './paths.ts';
 import { certificatesFor, type Pki } from './pki.ts';
 import { wordsOf } from './refusal.ts';
 import { leaveRaft, untilServer } from './server-state.ts';
-import { unixctl } from './streams.ts';
+import { callSocket, unixctl } from './streams.ts';
 import * as supervisor from './supervisor.ts';
+import { checkResults } from './transaction.ts';
 import { until } from './until.ts';
 import type { KeyPair } from './x509.ts';
 import { log } from './log.ts';
 
 const databases = {
-  nb: { name: 'OVN_Northbound', unit: 'ovn-ovsdb-server-nb', raftPort: 6643, client: NB_PORT, tool: 'ovn-nbctl' },
-  sb: { name: 'OVN_Southbound', unit: 'ovn-ovsdb-server-sb', raftPort: 6644, client: SB_PORT, tool: 'ovn-sbctl' },
+  nb: { name: 'OVN_Northbound', unit: 'ovn-ovsdb-server-nb', raftPort: 6643, client: NB_PORT },
+  sb: { name: 'OVN_Southbound', unit: 'ovn-ovsdb-server-sb', raftPort: 6644, client: SB_PORT },
 } as const;
 const both: readonly OvnDatabase[] = ['nb', 'sb'];
 
@@ -63,12 +64,10 @@ export class OvnServices {
     this.pki.issue(certificatesFor(services), authority);
     const remotes = () => [...new Set([...(this.announced() ?? centrals), ...(central ? [this.#local] : [])])];
     this.writeEnvironment(remotes());
-    let written: string | null = null;
     const setUpSwitch = async () => {
       if (!hasSwitch && !hasChassis) return;
       await until('the database of Open vSwitch', 10_000, async () => existsSync(this.paths.switchSocket) || null);
-      written = remotes().join();
-      await this.#settings(remotes(), hasChassis);
+      await this.#settings(hasChassis);
     };
     const results = await Promise.allSettled([central ? this.#startDatabases(centrals) : null, setUpSwitch()]);
     for (const result of results) if (result.status === 'rejected') throw result.reason;
@@ -76,7 +75,7 @@ export class OvnServices {
     const all = remotes();
     this.writeEnvironment(all);
     if (central) await supervisor.start('ovn-northd');
-    if (all.join() !== written) await this.setRemote(all);
+    await this.setRemote(all);
     if (hasChassis) await supervisor.start('chassis');
     log('services: all are started');
   }
@@ -100,11 +99,7 @@ export class OvnServices {
 
   /** Writes `ovn.env`. Returns whether it has changed. */
   writeEnvironment(centrals: readonly string[]): boolean {
-    const text = ovnEnvironmentFile({ centrals, local: this.#local });
-    const { environment } = this.paths;
-    if (existsSync(environment) && readFileSync(environment, 'utf8') === text) return false;
-    writeWhole(environment, text, 0o644);
-    return true;
+    return writeWhole(this.paths.environment, ovnEnvironmentFile({ centrals, local: this.#local }), 0o644);
   }
 
   /**
@@ -133,7 +128,14 @@ export class OvnServices {
   /** Sets the address of the Southbound database in OVS. */
   async setRemote(centrals: readonly string[]): Promise<void> {
     if (!supervisor.isEnabled('switch-database')) return;
-    await this.#vsctl(remoteChange(centrals));
+    const remote = connectString(centrals, SB_PORT);
+    const mutations = [
+      ['external_ids', 'delete', 'ovn-remote'],
+      ['external_ids', 'insert', ['map', remote === '' ? [] : [['ovn-remote', remote]]]],
+    ];
+    const change = { op: 'mutate', table: 'Open_vSwitch', where: [], mutations };
+    const send = () => callSocket(this.paths.switchSocket, 'transact', ['Open_vSwitch', change]);
+    checkResults(await until('the database of Open vSwitch', 10_000, send));
   }
 
   /**
@@ -156,10 +158,9 @@ export class OvnServices {
   }
 
   /**
-   * @param centrals see {@link setRemote}
    * @param withBridge also creates br-int. If ovn-controller has to create it, its first connection fails and costs a second
    */
-  async #settings(centrals: readonly string[], withBridge: boolean): Promise<void> {
+  async #settings(withBridge: boolean): Promise<void> {
     const datapath = process.env['QUORATE_DATAPATH'] ?? 'netdev';
     const ids = {
       'system-id': this.member.name,
@@ -170,18 +171,7 @@ export class OvnServices {
     };
     const settings = Object.entries(ids).map(([key, value]) => `external_ids:${key}="${value}"`);
     const bridge = `-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure other_config:disable-in-band=true`;
-    await this.#vsctl([
-      'set',
-      'Open_vSwitch',
-      '.',
-      ...settings,
-      '--',
-      ...remoteChange(centrals),
-      ...(withBridge ? bridge.split(' ') : []),
-    ]);
-  }
-
-  async #vsctl(args: readonly string[]): Promise<void> {
+    const args = ['set', 'Open_vSwitch', '.', ...settings, ...(withBridge ? bridge.split(' ') : [])];
     // The server may have created the socket without listening on it yet.
     const options = ['--timeout=10', '--retry', '--no-wait', `--db=unix:${this.paths.switchSocket}`];
     await run('ovs-vsctl', [...options, '--', ...args]);
@@ -194,13 +184,9 @@ export class OvnServices {
     await supervisor.start(...both.map((database) => databases[database].unit));
     await Promise.all(
       both.map(async (database) => {
-        const { name, client, tool } = databases[database];
-        const socket = this.#socket(database);
-        await untilServer(socket, name, 'connected', CONNECT_LIMIT);
+        const { name } = databases[database];
+        await untilServer(this.#socket(database), name, 'connected', CONNECT_LIMIT);
         log(`services: ${name} is connected`);
-        if (others.length > 0) return;
-        const listen = ['set-connection', `pssl:${client}:[::]`];
-        await run(tool, ['--no-leader-only', '--timeout=10', `--db=unix:${socket}`, ...listen]);
       }),
     );
   }
@@ -214,9 +200,10 @@ export class OvnServices {
       await run('ovsdb-tool', ['join-cluster', file, name, raft(this.#local), ...others.map(raft)]);
       return;
     }
-    const schema = `/usr/share/ovn/ovn-${database}.ovsschema`;
+    // From bin/install.sh. It says where the servers listen for clients.
+    const contents = `/usr/local/lib/microovn/ovn-${database}.db`;
     const timer = `--election-timer=${this.member.electionTimer}`;
-    await run('ovsdb-tool', [timer, 'create-cluster', file, schema, raft(this.#local)]);
+    await run('ovsdb-tool', [timer, 'create-cluster', file, contents, raft(this.#local)]);
   }
 
   async #stopCentral(others: boolean): Promise<void> {
@@ -267,14 +254,6 @@ export class OvnServices {
   #socket(database: OvnDatabase): string {
     return join(this.paths.ovnRun, `ovn${database}_db.sock`);
   }
-}
-
-/** The arguments with which `ovs-vsctl` sets the address of the Southbound database. */
-function remoteChange(centrals: readonly string[]): readonly string[] {
-  const remote = connectString(centrals, SB_PORT);
-  return remote === ''
-    ? ['remove', 'Open_vSwitch', '.', 'external_ids', 'ovn-remote']
-    : ['set', 'Open_vSwitch', '.', `external_ids:ovn-remote="${remote}"`];
 }
 
 /** Schema version in the packages of this member. */

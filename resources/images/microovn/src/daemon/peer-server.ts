@@ -19,7 +19,7 @@ export function peerRoutes(member: LocalMember): Readonly<Record<string, RestHan
   const trusted =
     (handler: RestHandler): RestHandler =>
     (input) => {
-      const shown = fingerprint(certificateOf(input).toString());
+      const shown = fingerprint(certificateOf(input));
       if (!member.trusted.some((other) => fingerprint(other.certificate) === shown))
         throw new Refusal(403, 'not authorized');
       return handler(input);
@@ -30,7 +30,7 @@ export function peerRoutes(member: LocalMember): Readonly<Record<string, RestHan
     'POST /core/internal/cluster': (input) => acceptJoin(member, joinRequestOf(input.body), certificateOf(input)),
     // Used by a node whose join has failed. Its certificate proves that it is this member.
     'DELETE /core/internal/cluster/:name': async (input) => {
-      const shown = fingerprint(certificateOf(input).toString());
+      const shown = fingerprint(certificateOf(input));
       await member.database.change((snapshot) => {
         const record = snapshot.members.find(({ name }) => name === input.params['name']);
         if (record === undefined) return [];

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { CERTIFICATE_NAMES, type CertificateName, type Certificates, type Service } from '../api.ts';
-import { replaceInOrder, writeWhole } from './flat-yaml.ts';
+import { replaceInOrder } from './flat-yaml.ts';
 import { Refusal } from './refusal.ts';
 import { expiry, hasKey, isIssuedBy, issueCertificate, type KeyPair } from './x509.ts';
 
@@ -85,7 +85,7 @@ export class Pki {
         [this.keyPath(name), pair.key],
       ]);
     }
-    writeWhole(this.caPath, authority.certificate);
+    replaceInOrder([[this.caPath, authority.certificate]]);
   }
 
   /**

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { JsonRpcSession, type Json } from '../../../../../shared/ovsdb/session.ts';
 import { connectUnix, nodeTimers, textStreamOf, unixctl } from './streams.ts';
 import { until } from './until.ts';
@@ -38,7 +39,10 @@ const PATIENCE = 250;
 
 /** Waits until a server has this state. `limit` in milliseconds. */
 export async function untilServer(socketPath: string, database: string, state: ServerState, limit: number) {
+  const missing = new Error(`there is no socket ${socketPath}`);
   await until(`${database} to be ${state}`, limit, async () => {
+    // A failed connection costs far more than this look, and the starting server needs the processor.
+    if (!existsSync(socketPath)) throw missing;
     const now = await serverState(socketPath, database, state === 'connected' ? PATIENCE : 0);
     if (now === state) return true;
     throw new Error(`it is ${now}`);

@@ -57,7 +57,7 @@ export async function connectPinned(host: string, port: number, pinned: Pinned, 
   socket.setNoDelay(true);
   await connected(socket, 'secureConnect', timeout);
   const peer = socket.getPeerX509Certificate();
-  if (peer === undefined || fingerprint(peer.toString()) !== pinned.fingerprint) {
+  if (peer === undefined || fingerprint(peer) !== pinned.fingerprint) {
     socket.destroy();
     throw new Error(`${host}:${port} does not show the certificate of the cluster`);
   }
@@ -85,10 +85,15 @@ function connected(socket: Socket, event: 'connect' | 'secureConnect', timeout: 
  * @throws LabError if the daemon refuses or does not respond
  */
 export async function unixctl(path: string, method: string, args: readonly string[], timeout = 5000): Promise<string> {
+  const answer = await callSocket(path, method, args, timeout);
+  return typeof answer === 'string' ? answer : JSON.stringify(answer);
+}
+
+/** One JSON-RPC call on a connection of its own. `timeout` in milliseconds. */
+export async function callSocket(path: string, method: string, params: readonly Json[], timeout = 5000): Promise<Json> {
   const session = new JsonRpcSession(path, textStreamOf(await connectUnix(path, timeout)), nodeTimers);
   try {
-    const answer: Json = await session.call(method, args, timeout);
-    return typeof answer === 'string' ? answer : JSON.stringify(answer);
+    return await session.call(method, params, timeout);
   } finally {
     session.close();
   }

@@ -140,9 +140,15 @@ function pem(bytes: Uint8Array): string {
   return ['-----BEGIN CERTIFICATE-----', ...lines, '-----END CERTIFICATE-----', ''].join('\n');
 }
 
+/** Each request is checked against the certificates of all members, and reading one is slow. */
+const fingerprints = new Map<string, string>();
+
 /** SHA-256 over the certificate, 64 lower-case hex digits. */
-export function fingerprint(certificate: string): string {
-  return new X509Certificate(certificate).fingerprint256.replaceAll(':', '').toLowerCase();
+export function fingerprint(certificate: string | X509Certificate): string {
+  if (typeof certificate !== 'string') return certificate.fingerprint256.replaceAll(':', '').toLowerCase();
+  const digest = fingerprints.get(certificate) ?? fingerprint(new X509Certificate(certificate));
+  fingerprints.set(certificate, digest);
+  return digest;
 }
 
 /**
