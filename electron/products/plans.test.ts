@@ -33,6 +33,22 @@ describe('the plan of a deploy', () => {
     ]);
   });
 
+  it('creates the logical ports of MicroOVN before the joins, unless an existing cluster may need them for its quorum', () => {
+    const whole = viewOf(names);
+    const incomplete = { found: running, view: { ...whole, members: whole.members.slice(0, 2) } };
+    const orders = [labOf('microovn', emptyLab), labOf('microovn', incomplete)].map((lab) =>
+      recipes
+        .get('microovn')
+        ?.deploy(lab)
+        .map(({ id }) => id)
+        .filter((id) => /^(switch|join)/.test(id)),
+    );
+    expect(orders).toEqual([
+      ['switch', 'join:node-2', 'join:node-3'],
+      ['join:node-3', 'switch'],
+    ]);
+  });
+
   it('does not set up a complete lab again', () => {
     for (const [kind, recipe] of recipes) {
       const steps = recipe.deploy(labOf(kind, { found: running, view: viewOf(names) }));

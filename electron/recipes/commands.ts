@@ -1,4 +1,4 @@
-import type { NodeCommand, StepOf, Word } from '../steps/step.ts';
+import type { NodeCommand, Step, StepOf, Word } from '../steps/step.ts';
 
 /** A command in a node, e.g. `on('node-1', 'ovn-nbctl', 'show')`. */
 export const on = (node: string, ...words: readonly Word[]): NodeCommand => ({ node, words });
@@ -35,3 +35,7 @@ export const untilEnded =
       ...['timeout', String(seconds), 'sh', '-c'],
       `while ps -C ${program} -o tty= -o args= | grep '^?'; do sleep 0.25; done`,
     );
+
+/** Lets each step with commands run beside the step before it. If several fail, the run has the error of the first one in this list. */
+export const together = (steps: readonly Step[]): readonly Step[] =>
+  steps.map((step, index) => (index > 0 && step.kind === 'commands' ? { ...step, beside: true } : step));

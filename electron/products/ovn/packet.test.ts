@@ -28,6 +28,10 @@ describe.each(['ovn-raft', 'microovn', 'ovn-pacemaker'])('a deploy of %s', (kind
   });
 });
 
+test.each(['ovn-raft', 'microovn'])('%s pings while it waits for its health, whose error comes first', (kind) => {
+  expect(deploy(labOf(kind, fresh)).slice(-2)).toMatchObject([{ id: 'health' }, { id: 'packet', beside: true }]);
+});
+
 test('a lab that has been in use is finished without a ping, which its ACLs could drop', () => {
   const steps = deploy(labOf('ovn-raft', { found: running, view: viewOf(names) }));
   expect(steps.at(-1)).toMatchObject({ id: 'packet', kind: 'wait' });

@@ -1,6 +1,8 @@
 import type { NodeCommand } from '../../../steps/step.ts';
 import type { DatapathType } from '../datapath.ts';
 import type { OvnPlace } from '../info.ts';
+import { logicalPorts, workloadPort } from '../raft/commands.ts';
+import { mtuCommand } from '../workloads/mtu.ts';
 import { on } from '../../../recipes/commands.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
@@ -39,43 +41,18 @@ export function revokeToken(peer: string, node: string): NodeCommand {
   return on(peer, 'ovsdb-client', 'transact', `unix:${common}/run/cluster/db.sock`, JSON.stringify(transaction));
 }
 
-/** The integration bridge, which nodes with older images may not have yet. */
-const bridge = (datapath: DatapathType) =>
-  words(`--may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`);
-
-/** Only the integration bridge. */
-export const integrationBridge = (node: string, datapath: DatapathType): NodeCommand =>
-  on(node, 'microovn.ovs-vsctl', ...bridge(datapath));
-
-/** The port `vmK` of node-K on its integration bridge. */
-export function workloadPort({ node, number }: OvnPlace, datapath: DatapathType): NodeCommand {
-  const port = `vm${number}`;
-  return on(
-    node,
-    'microovn.ovs-vsctl',
-    ...bridge(datapath),
-    ...words(`-- --may-exist add-port br-int ${port} -- set interface ${port} type=internal`),
-    `mac="${workloadMac(number)}"`,
-    `external-ids:iface-id=${port}`,
-    `external-ids:quorate-address=10.0.0.${number}/24`,
-  );
+/**
+ * Sets up the integration bridge, which nodes with older images may not have yet.
+ * @param demo also adds the port `vmK` of node-K
+ */
+export function integrationBridge(place: OvnPlace, datapath: DatapathType, demo: boolean): NodeCommand {
+  const bridge = words(`-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`);
+  return mtuCommand(place.node, 'microovn.ovs-vsctl', [...bridge, ...(demo ? workloadPort(place) : [])]);
 }
 
 /** Creates the logical switch ls0 with the ports of these nodes, if they do not exist. */
-export function logicalPorts(peer: string, places: readonly OvnPlace[]): NodeCommand {
-  return on(
-    peer,
-    'microovn.ovn-nbctl',
-    '--timeout=20',
-    ...words('--may-exist ls-add ls0'),
-    ...places.flatMap(({ number }) => [
-      ...words(`-- --may-exist lsp-add ls0 vm${number} -- lsp-set-addresses vm${number}`),
-      `${workloadMac(number)} 10.0.0.${number}`,
-    ]),
-  );
-}
-
-const workloadMac = (number: number) => `02:00:00:00:00:0${number}`;
+export const logicalSwitch = (peer: string, places: readonly OvnPlace[]): NodeCommand =>
+  on(peer, 'microovn.ovn-nbctl', '--timeout=20', ...logicalPorts(places));
 
 const words = (line: string) => line.split(' ');
 

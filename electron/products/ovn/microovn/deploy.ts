@@ -13,19 +13,9 @@ import { hasNoLeader } from '../health.ts';
 import { ovnNode, type OvnPlace, type OvnLab } from '../info.ts';
 import { exampleSteps } from '../workloads/example.ts';
 import { packetSteps } from '../packet.ts';
-import { mtuCommand } from '../workloads/mtu.ts';
 import type { LabNow } from '../../../recipes/lab.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
-import {
-  addMember,
-  integrationBridge,
-  joinMember,
-  logicalPorts,
-  revokeToken,
-  workloadPort,
-  common,
-  kick,
-} from './commands.ts';
+import { commandsStep, on, together } from '../../../recipes/commands.ts';
+import { addMember, integrationBridge, joinMember, logicalSwitch, revokeToken, common, kick } from './commands.ts';
 import { explain } from './explain.ts';
 import { healthStep } from './health.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
@@ -64,16 +54,19 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
   // The first three members get `central` and the votes, so the others wait for them.
   const free = Math.max(0, 3 - Math.max(1, members.size));
   const waves = [joining.slice(0, free), joining.slice(free)];
+  const tokens = joining.map(({ node }) => tokenStep(first.node, node, members.size > 0));
+  // ovn-northd translates the ports while the others join. But an incomplete cluster may need these joins for its quorum.
+  const ports = switchSteps(request, first.node, places);
+  const [early, late] = members.size === 0 ? [ports, []] : [[], ports];
   const health = healthStep(places, demo);
   return [
     ...ground,
     ...(members.has(first.node) ? [] : [bootstrapStep(first.node)]),
     ...(members.size === 0 ? [] : joining.flatMap(({ node }) => resetSteps(lab.view, node))),
-    ...joining.map(({ node }) => tokenStep(first.node, node, members.size > 0)).map(besideOthers),
-    ...waves.flatMap((wave) => wave.map(({ node }) => joinStep(node)).map(besideOthers)),
-    workloadStep(request, first.node, places),
-    health,
-    ...packetSteps(lab, places, demo, health),
+    ...together([...tokens, ...early]),
+    ...waves.flatMap((wave) => together(wave.map(({ node }) => joinStep(node)))),
+    ...together([...late, workloadStep(request, places)]),
+    ...together([health, ...packetSteps(lab, places, demo, health)]),
     ...exampleSteps(lab, 'microovn.', places),
   ];
 }
@@ -109,9 +102,6 @@ function bootstrapStep(node: string): Step {
 
 const waitReady = (node: string): NodeCommand => on(node, 'microovn', 'waitready', '--timeout', '60');
 
-/** Lets several steps of a kind run at the same time. */
-const besideOthers = (step: CommandsStep, index: number): Step => (index === 0 ? step : { ...step, beside: true });
-
 /** @param retry an earlier token for this name may still exist */
 export function tokenStep(peer: string, node: string, retry: boolean): CommandsStep {
   const chain = [...(retry ? [revokeToken(peer, node)] : []), addMember(peer, node)];
@@ -126,24 +116,23 @@ export function joinStep(node: string, undo?: readonly NodeCommand[]): CommandsS
   });
 }
 
-/** Prepares these nodes for workloads. With the setting `demo`, also gives each one a workload on the switch ls0. */
-export function workloadStep(request: LabRequest, peer: string, places: readonly OvnPlace[]): Step {
+/** With the setting `demo`, creates the logical switch ls0 with a port for each of these nodes. */
+export function switchSteps(request: LabRequest, peer: string, places: readonly OvnPlace[]): readonly CommandsStep[] {
+  if (!readSettings(request).demo) return [];
+  const options = { timeout: 90_000, busy: hasNoLeader, explain };
+  return [commandsStep('switch', 'Create the logical ports', [[logicalSwitch(peer, places)]], options)];
+}
+
+/** Prepares these nodes for workloads. With the setting `demo`, also gives each one a workload for its port on ls0. */
+export function workloadStep(request: LabRequest, places: readonly OvnPlace[]): CommandsStep {
   const suffix = places.length === 1 ? `:${places[0]?.node}` : '';
-  const datapath = datapathOf(request);
-  const mtu = (node: string) => mtuCommand(node, 'microovn.ovs-vsctl');
-  if (!readSettings(request).demo) {
-    const chains = places.map(({ node }) => [integrationBridge(node, datapath), mtu(node)]);
-    return commandsStep(`mtu${suffix}`, 'Set the MTU for workloads', chains, { timeout: 90_000, explain });
-  }
-  return commandsStep(
-    `demo${suffix}`,
-    'Connect the workload ports with a logical switch',
-    [
-      [logicalPorts(peer, places)],
-      ...places.map((place) => [workloadPort(place, datapath), mtu(place.node), on(place.node, 'workload-ports')]),
-    ],
-    { timeout: 90_000, busy: hasNoLeader, explain },
-  );
+  const { demo } = readSettings(request);
+  const chains = places.map((place) => [
+    integrationBridge(place, datapathOf(request), demo),
+    ...(demo ? [on(place.node, 'workload-ports')] : []),
+  ]);
+  const [id, title] = demo ? ['demo', 'Connect the workload ports'] : ['mtu', 'Set the MTU for workloads'];
+  return commandsStep(`${id}${suffix}`, title, chains, { timeout: 90_000, explain });
 }
 
 /** MicroOVN's daemon reads the election timer for new databases from its environment. */

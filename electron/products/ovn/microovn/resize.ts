@@ -11,7 +11,16 @@ import type { OvnLab } from '../info.ts';
 import { joinedPacketStep } from '../packet.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { kick } from './commands.ts';
-import { workloadStep, joinStep, membersOf, nodeKind, readSettings, readyStep, tokenStep } from './deploy.ts';
+import {
+  workloadStep,
+  joinStep,
+  membersOf,
+  nodeKind,
+  readSettings,
+  readyStep,
+  switchSteps,
+  tokenStep,
+} from './deploy.ts';
 import { explain } from './explain.ts';
 import { joinedStep } from './health.ts';
 import { quorumBeyondCut } from '../../../recipes/across-cuts.ts';
@@ -30,7 +39,8 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
     nodesStep(request, [place], nodeKind(request, image)),
     readyStep([place]),
     ...(member ? [] : [tokenStep(peer, node, true), joinStep(node, undo)]),
-    workloadStep(request, peer, [place]),
+    ...switchSteps(request, peer, [place]),
+    workloadStep(request, [place]),
     joinedStep(node, demo),
     joinedPacketStep(place, placeOf(peer, subnets)),
   ];

@@ -11,7 +11,7 @@ import { missingChassis, missingPorts, missingReplicas } from '../health.ts';
 import { exampleSteps } from '../workloads/example.ts';
 import { packetSteps } from '../packet.ts';
 import { mtuCommand } from '../workloads/mtu.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import { commandsStep, on, together } from '../../../recipes/commands.ts';
 import {
   chassisSettings,
   clientSocket,
@@ -75,8 +75,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
             { timeout: 180_000 },
           ),
         ]),
-    health,
-    ...packetSteps(lab, places, demo, health),
+    ...together([health, ...packetSteps(lab, places, demo, health)]),
     ...exampleSteps(lab, '', places),
   ];
 }

@@ -8,9 +8,12 @@ const overhead = 58;
  * Leaves room for the tunnel in the packets of all workloads of a node. Otherwise pings work, but TCP hangs at its first full segment.
  * Open vSwitch gives the smallest MTU of a bridge to each internal port without its own `mtu_request` (ovs-vswitchd.conf.db(5)), so this also
  * covers ports that exist already or are made by hand. Only the node knows the MTU of its networks: on an Incus cluster, an administrator chose it.
+ * @param before other commands of ovs-vsctl for the same transaction
  */
-export function mtuCommand(node: string, vsctl = 'ovs-vsctl'): NodeCommand {
+export function mtuCommand(node: string, vsctl = 'ovs-vsctl', before: readonly string[] = []): NodeCommand {
   const smallest = 'mtu=$(sort -n /sys/class/net/eth[0-9]*/mtu | head -n 1)';
-  const set = `${vsctl} --timeout=20 set interface br-int mtu_request=$((mtu - ${overhead}))`;
-  return on(node, 'sh', '-c', `${smallest}; ${set}`);
+  const set = `set interface br-int mtu_request=$((mtu - ${overhead}))`;
+  const start = `${smallest}; ${vsctl} --timeout=20`;
+  if (before.length === 0) return on(node, 'sh', '-c', `${start} ${set}`);
+  return on(node, 'sh', '-c', `${start} "$@" -- ${set}`, 'sh', ...before);
 }
