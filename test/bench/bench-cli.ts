@@ -3,7 +3,7 @@ import { cli, quorate, timed } from './commands.ts';
 import { compare, comparison, format, roundsOr, spread, type Result } from './measure.ts';
 import { plainEnvironment } from './plain-environment.ts';
 import { openSubject, type Subject } from './subject.ts';
-import { checksOf, lookByHand, ownChecks } from './reference-look.ts';
+import { checksOf, execInAll, inspectChecks, lookByHand, ownChecks } from './reference-look.ts';
 
 const lab = 'bench-cli';
 /** The `dist/cli.js` of another version, which then runs in the same rounds. */
@@ -28,10 +28,22 @@ export async function benchCli(): Promise<Result[]> {
       subject: () => timed(() => quorate('inspect', lab)),
       reference: () => timed(() => lookByHand([[lab, checksOf(ownChecks['ovn-raft'])]])),
     });
-    return [...commands.map(({ words, bar }) => measure(words, bar)), withChecks];
+    return [...commands.map(({ words, bar }) => measure(words, bar)), withChecks, ...(await againstAllChecks())];
   } finally {
     await inQuorate((subject) => subject.destroy(lab));
   }
+}
+
+/** Shows how much of the limit of `inspect` its checks take without Quorate: a bare Node, and then OVN's commands. */
+async function againstAllChecks(): Promise<Result[]> {
+  const bare = () => Promise.resolve(runTime(['-e', '0']));
+  const checks = async () => (await bare()) + (await timed(() => execInAll(lab, checksOf(inspectChecks))));
+  const inspect = () => timed(() => quorate('inspect', lab));
+  const each = { unit: 'ms', rounds: roundsOr(10) };
+  return [
+    await compare({ ...each, name: 'the checks of inspect without Quorate', bar: 7, subject: checks, reference: bare }),
+    await compare({ ...each, name: 'quorate inspect, against these', bar: 1.5, subject: inspect, reference: checks }),
+  ];
 }
 
 /** Closes the backend afterwards, so that it does not observe the lab while commands are measured. */

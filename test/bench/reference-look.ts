@@ -21,10 +21,34 @@ export const ownChecks = {
   valkey: 'valkey-cli INFO replication; valkey-cli -p 26379 SENTINEL SENTINELS lab',
 };
 
+const triedWrite = (port: number, schema: string, table: string) =>
+  `ovsdb-client transact tcp:$peer:${port} '["${schema}",{"op":"insert","table":"${table}","row":{}},{"op":"abort"}]'`;
+
+/**
+ * The questions of `inspect` about `ovn-raft` for which OVN has a command. Unlike {@link ownChecks}, they include a client's write to each server,
+ * a packet into the tunnels and the connections of ovn-northd, and they read the logical network only once.
+ */
+export const inspectChecks = `
+read node </etc/hostname; peer=\${QUORATE_MGMT%.*}.$((11 + \${node#node-} % 3))
+ovs-appctl -t /var/run/ovn/ovnnb_db.ctl cluster/status OVN_Northbound
+ovs-appctl -t /var/run/ovn/ovnsb_db.ctl cluster/status OVN_Southbound
+for question in status nb-connection-status sb-connection-status; do ovn-appctl -t ovn-northd $question; done
+ovn-appctl -t ovn-controller connection-status
+ovs-vsctl list open_vswitch -- list interface
+${triedWrite(6641, 'OVN_Northbound', 'DNS')}
+${triedWrite(6642, 'OVN_Southbound', 'MAC_Binding')}
+ovs-ofctl --no-names packet-out br-int controller all ffffffffffff02000000000088b5
+ovs-ofctl --no-names dump-ports br-int
+if [ $node = node-1 ]; then ovn-nbctl show; ovn-sbctl show; fi`;
+
 /** Quorate's start, and then one engine exec in each of the three nodes of these labs at once. @param labs each with its command */
 export async function lookByHand(labs: readonly (readonly [lab: string, command: readonly string[]])[]): Promise<void> {
   await quorate('--version');
-  await Promise.all(labs.flatMap(([lab, command]) => [1, 2, 3].map((k) => execIn(`${lab}-node-${k}`, command))));
+  await Promise.all(labs.map(([lab, command]) => execInAll(lab, command)));
+}
+
+export async function execInAll(lab: string, command: readonly string[]): Promise<void> {
+  await Promise.all([1, 2, 3].map((k) => execIn(`${lab}-node-${k}`, command)));
 }
 
 export const checksOf = (script: string): readonly string[] => ['sh', '-ec', `exec >/dev/null; ${script}`];
