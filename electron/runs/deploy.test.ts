@@ -71,7 +71,7 @@ describe('deploying ovn-raft', () => {
       'node-1 done wait-for /var/run/openvswitch/db.sock',
       'node-1 done ovs-vsctl --timeout=20 set',
       'node-1 done sv up ovn-northd',
-      "node-1 done sh -c 'mtu=$(sort",
+      "node-1 done sh -c 'ovs-vsctl",
       'node-1 done workload-ports',
       'node-1 done wait-for /var/run/ovn/ovnnb_db.sock',
       'node-1 done ovn-nbctl --no-leader-only --db=unix:/var/run/ovn/ovnnb_db.sock',
@@ -82,7 +82,7 @@ describe('deploying ovn-raft', () => {
       'node-2 done wait-for /var/run/openvswitch/db.sock',
       'node-2 done ovs-vsctl --timeout=20 set',
       'node-2 done sv up ovn-northd',
-      "node-2 done sh -c 'mtu=$(sort",
+      "node-2 done sh -c 'ovs-vsctl",
       'node-2 done workload-ports',
     ]);
     expect(fake.events.map(({ action, attributes }) => attributes['step'] ?? action)).toEqual([

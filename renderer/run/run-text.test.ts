@@ -97,6 +97,12 @@ test('a row shows the failed command, or else the running one, or else the first
   expect(stepText(step('todo'))).toMatchObject({ command: null, title: 'Join node-2' });
 });
 
+test('a row does not repeat a command of the row above, unless it has no other', () => {
+  const wait = step('done', [command('waitready', 'done')]);
+  expect(stepText(step('done', [...wait.commands, command('bootstrap', 'done')]), wait).command).toBe('bootstrap');
+  expect(stepText(wait, wait).command).toBe('waitready');
+});
+
 test('the progress within a step is the share of its commands that have ended', () => {
   expect(progressWithin(step('running', [command('a', 'done'), command('b', 'running')]))).toBe(0.5);
   expect([progressWithin(step('running')), progressWithin(step('done'))]).toEqual([0, 1]);

@@ -117,11 +117,15 @@ export interface StepText {
   readonly note: string;
 }
 
-/** A row shows the failed command, or the running one, or the first one, and how many more there are. */
-export function stepText(step: StepView): StepText {
+/**
+ * A row shows the failed command, or the running one, or the first one, and how many more there are.
+ * @param above the step before it. A step that runs beside it may begin with the same wait, which says nothing about this one
+ */
+export function stepText(step: StepView, above?: StepView): StepText {
   const current =
     step.commands.find((command) => command.state === 'failed') ??
     step.commands.find((command) => command.state === 'running') ??
+    step.commands.find(({ on, line }) => !above?.commands.some((other) => other.on === on && other.line === line)) ??
     step.commands[0];
   const more = step.commands.length - 1;
   // For example, the command already contains the name of the image.

@@ -26,7 +26,7 @@
   let { run, step, lab, help }: Props = $props();
   const id = $props.id();
 
-  const text = $derived(stepText(step));
+  const text = $derived(stepText(step, run.steps[run.steps.indexOf(step) - 1]));
   /** The reason of a refusal stands above the steps, which then stay folded. */
   const isRefused = $derived(refusalOf(run) !== null);
   /** If the run continues, the step is being repeated, e.g. with another subnet, and its failure does not matter. */

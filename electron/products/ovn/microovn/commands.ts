@@ -46,8 +46,8 @@ export function revokeToken(peer: string, node: string): NodeCommand {
  * @param demo also adds the port `vmK` of node-K
  */
 export function integrationBridge(place: OvnPlace, datapath: DatapathType, demo: boolean): NodeCommand {
-  const bridge = words(`-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`);
-  return mtuCommand(place.node, 'microovn.ovs-vsctl', [...bridge, ...(demo ? workloadPort(place) : [])]);
+  const bridge = words(`--may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`);
+  return mtuCommand(place.node, 'microovn.ovs-vsctl', [...bridge, ...(demo ? workloadPort(place) : []), '--']);
 }
 
 /** Creates the logical switch ls0 with the ports of these nodes, if they do not exist. */

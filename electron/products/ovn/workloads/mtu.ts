@@ -1,3 +1,4 @@
+import { shellLine } from '../../../../shared/text/shell-line.ts';
 import type { NodeCommand } from '../../../steps/step.ts';
 import { on } from '../../../recipes/commands.ts';
 
@@ -8,12 +9,10 @@ const overhead = 58;
  * Leaves room for the tunnel in the packets of all workloads of a node. Otherwise pings work, but TCP hangs at its first full segment.
  * Open vSwitch gives the smallest MTU of a bridge to each internal port without its own `mtu_request` (ovs-vswitchd.conf.db(5)), so this also
  * covers ports that exist already or are made by hand. Only the node knows the MTU of its networks: on an Incus cluster, an administrator chose it.
- * @param before other commands of ovs-vsctl for the same transaction
+ * @param before other commands of ovs-vsctl for the same transaction, ending with `--`
  */
 export function mtuCommand(node: string, vsctl = 'ovs-vsctl', before: readonly string[] = []): NodeCommand {
-  const smallest = 'mtu=$(sort -n /sys/class/net/eth[0-9]*/mtu | head -n 1)';
-  const set = `set interface br-int mtu_request=$((mtu - ${overhead}))`;
-  const start = `${smallest}; ${vsctl} --timeout=20`;
-  if (before.length === 0) return on(node, 'sh', '-c', `${start} ${set}`);
-  return on(node, 'sh', '-c', `${start} "$@" -- ${set}`, 'sh', ...before);
+  const smallest = '$(sort -n /sys/class/net/eth[0-9]*/mtu | head -n 1)';
+  const set = shellLine([vsctl, '--timeout=20', ...before, 'set', 'interface', 'br-int']);
+  return on(node, 'sh', '-c', `${set} mtu_request=$((${smallest} - ${overhead}))`);
 }
