@@ -119,7 +119,7 @@ export interface StepText {
 
 /**
  * A row shows the failed command, or the running one, or the first one, and how many more there are.
- * @param above the step before it. A step that runs beside it may begin with the same wait, which says nothing about this one
+ * @param above the previous step. Its commands are not repeated, since parallel steps can begin with the same wait
  */
 export function stepText(step: StepView, above?: StepView): StepText {
   const current =

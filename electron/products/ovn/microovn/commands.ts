@@ -42,7 +42,7 @@ export function revokeToken(peer: string, node: string): NodeCommand {
 }
 
 /**
- * Sets up the integration bridge, which nodes with older images may not have yet.
+ * Sets the MTU of the integration bridge. Creates the bridge first, since nodes with older images may not have it yet.
  * @param demo also adds the port `vmK` of node-K
  */
 export function integrationBridge(place: OvnPlace, datapath: DatapathType, demo: boolean): NodeCommand {

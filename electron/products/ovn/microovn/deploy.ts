@@ -55,7 +55,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
   const free = Math.max(0, 3 - Math.max(1, members.size));
   const waves = [joining.slice(0, free), joining.slice(free)];
   const tokens = joining.map(({ node }) => tokenStep(first.node, node, members.size > 0));
-  // ovn-northd translates the ports while the others join. But an incomplete cluster may need these joins for its quorum.
+  // A new cluster gets its ports first, so that ovn-northd works during the joins. An existing one may have no quorum until they end.
   const ports = switchSteps(request, first.node, places);
   const [early, late] = members.size === 0 ? [ports, []] : [[], ports];
   const health = healthStep(places, demo);
