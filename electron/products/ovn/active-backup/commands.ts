@@ -1,6 +1,7 @@
 import type { NodeCommand } from '../../../steps/step.ts';
 import type { NodeAddresses } from '../../../recipes/lab-objects.ts';
 import { on } from '../../../recipes/commands.ts';
+import { logicalPorts } from '../workloads/demo-ports.ts';
 
 /** Clients, servers and replication use the same network. */
 export const networks = [{ role: 'mgmt', title: 'Management', internal: false }] as const;
@@ -93,18 +94,5 @@ export const awaitStart = (node: string) =>
   on(node, 'sh', '-c', 'until pgrep -fx "sleep infinity" >/dev/null; do sleep 0.1; done');
 
 /** Creates the logical switch ls0 with a port for each of these nodes, unless they exist. Returns when northd has processed them. */
-export function logicalPorts(node: string, places: readonly Server[]): NodeCommand {
-  return on(
-    node,
-    'ovn-nbctl',
-    '--timeout=20',
-    '--wait=sb',
-    ...words('--may-exist ls-add ls0'),
-    ...places.flatMap(({ number }) => [
-      ...words(`-- --may-exist lsp-add ls0 vm${number} -- lsp-set-addresses vm${number}`),
-      `02:00:00:00:00:0${number} 10.0.0.${number}`,
-    ]),
-  );
-}
-
-const words = (line: string) => line.split(' ');
+export const logicalSwitch = (node: string, places: readonly Server[]): NodeCommand =>
+  on(node, 'ovn-nbctl', '--timeout=20', '--wait=sb', ...logicalPorts(places));

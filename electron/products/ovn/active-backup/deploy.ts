@@ -9,7 +9,7 @@ import {
   databases,
   keepFile,
   saveOptions,
-  logicalPorts,
+  logicalSwitch,
   networks,
   northdOptions,
   serverOptions,
@@ -96,7 +96,7 @@ export function keep(place: Server, active: Active): NodeCommand {
 
 function northdChain(active: Active, places: readonly Server[], demo: boolean): readonly NodeCommand[] {
   const { node } = active.nb;
-  return [startNorthd(node, active.nb, active.sb), ...(demo ? [logicalPorts(node, places)] : [])];
+  return [startNorthd(node, active.nb, active.sb), ...(demo ? [logicalSwitch(node, places)] : [])];
 }
 
 /**

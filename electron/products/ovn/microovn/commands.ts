@@ -1,7 +1,7 @@
 import type { NodeCommand } from '../../../steps/step.ts';
 import type { DatapathType } from '../datapath.ts';
 import type { OvnPlace } from '../info.ts';
-import { logicalPorts, workloadPort } from '../raft/commands.ts';
+import { logicalPorts, workloadPort } from '../workloads/demo-ports.ts';
 import { mtuCommand } from '../workloads/mtu.ts';
 import { on } from '../../../recipes/commands.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';

@@ -1,6 +1,6 @@
 import type { NodeCommand, Word } from '../../../steps/step.ts';
 import type { OvnPlace, OvnSubnets } from '../info.ts';
-import { workloadPort } from '../raft/commands.ts';
+import { workloadPort } from '../workloads/demo-ports.ts';
 import { on } from '../../../recipes/commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 

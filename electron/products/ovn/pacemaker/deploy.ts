@@ -4,7 +4,7 @@ import { imageAndNetworkSteps, nodeSpec, requestedNodes, placeOf } from '../../.
 import type { OvnLab, OvnPlace } from '../info.ts';
 import { packetSteps } from '../packet.ts';
 import { mtuCommand } from '../workloads/mtu.ts';
-import { logicalPorts } from '../raft/commands.ts';
+import { logicalPorts } from '../workloads/demo-ports.ts';
 import type { LabNow } from '../../../recipes/lab.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import {

@@ -10,6 +10,7 @@ import { ovnNode, type OvnPlace, type OvnLab } from '../info.ts';
 import { missingChassis, missingPorts, missingReplicas } from '../health.ts';
 import { exampleSteps } from '../workloads/example.ts';
 import { packetSteps } from '../packet.ts';
+import { logicalPorts } from '../workloads/demo-ports.ts';
 import { mtuCommand } from '../workloads/mtu.ts';
 import { commandsStep, on, together } from '../../../recipes/commands.ts';
 import {
@@ -19,7 +20,6 @@ import {
   databaseFile,
   databases,
   joinCluster,
-  logicalPorts,
   services,
   supervised,
   type OvnDatabase,

@@ -14,13 +14,13 @@ import {
   clientSocket,
   controlSocket,
   databases,
-  logicalPorts,
   raftAddress,
   remoteSettings,
   services,
   type OvnDatabase,
   type Transport,
 } from './commands.ts';
+import { logicalPorts } from '../workloads/demo-ports.ts';
 import { formChain, healthStep, readSettings } from './deploy.ts';
 import { hasServers, serversAmong } from './servers.ts';
 import { authority, certificateSteps } from './tls.ts';
