@@ -3,6 +3,7 @@ import { build } from 'esbuild';
 import { asciiOnly } from './ascii-only.mjs';
 import { lazyModules, lazyPackages, packageEntry } from './lazy-modules.mjs';
 import { leanDockerode } from './lean-dockerode.mjs';
+import { sameModuleKeys } from './same-module-keys.mjs';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -38,7 +39,7 @@ const lean = {
   minifyWhitespace: true,
   minifySyntax: true,
   lineLimit: 160,
-  plugins: [leanDockerode, lazyModules, asciiOnly],
+  plugins: [leanDockerode, lazyModules, sameModuleKeys, asciiOnly],
 };
 
 /** Bundles each entry of the backend with its dependencies, so that the package only needs `dist/`. */
