@@ -1,4 +1,4 @@
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 import type { EngineHealth } from '../shared/model/engine.ts';
 import { RpcClient } from '../shared/rpc/rpc-client.ts';
 import type { LabSummary } from '../shared/model/lab.ts';
@@ -6,6 +6,7 @@ import { FakeEngine } from '../test/fakes/engines/fake-engine.ts';
 import { deferred } from './lib/deferred.ts';
 import type { Detected } from './engines/target.ts';
 import { EngineWatch } from './engines/routing/engine-watch.ts';
+import { EngineTargets } from './engines/routing/engine-targets.ts';
 import { memoryTransports } from './rpc/memory-transport.ts';
 import { serveClient } from './rpc/rpc-server.ts';
 import { createWorkbench, type Workbench } from './workbench.ts';
@@ -127,4 +128,20 @@ it.each(['run', 'terminal'] as const)('ends the topic %s if its subject does not
   if (name === 'run') client.subscribe(name, { runId: input.runId }, () => undefined, ended.resolve);
   else client.subscribe(name, { terminalId: input.terminalId }, () => undefined, ended.resolve);
   expect(await ended.promise).toMatchObject({ code: 'input/unknown' });
+});
+
+it('does not ask the engines of its caller again if they have responded', async () => {
+  const engine = new FakeEngine();
+  const health = await engine.health();
+  const main = new EngineWatch(async () => ({ health, engine, close: () => Promise.resolve() }));
+  const targets = new EngineTargets({ main });
+  await targets.look();
+  const asked = vi.spyOn(engine, 'health');
+  workbench = createWorkbench({ targets });
+  const [near, far] = memoryTransports();
+  serveClient(far, workbench.handlers);
+  client = new RpcClient(near);
+  expect(await client.call('engine.look', {})).toMatchObject({ state: 'ready' });
+  expect(await new Promise((resolve) => client.subscribe('labs', {}, resolve))).toEqual([]);
+  expect(asked).not.toHaveBeenCalled();
 });

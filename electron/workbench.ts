@@ -62,6 +62,8 @@ export interface WorkbenchOptions {
   readonly keepsIncidents?: boolean;
   /** `asked`: a command about one lab does not list the others. */
   readonly scope?: InventoryScope;
+  /** See `LabsParts.keepsPast`. */
+  readonly keepsPast?: boolean;
 }
 
 /** The options of the app, with those that `npm start` passes in the environment. */
@@ -116,6 +118,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     engine,
     recipes,
     scope: options.scope,
+    keepsPast: options.keepsPast,
     openRun: async (lab) => (await trialWarning(engine, openTrials, lab)) ?? changeWarning(lab),
     beingTaken: async (lab) => beingTaken(await engine.of(lab), lab),
     watchHistory: (lab, onHistory) => history.watch(lab, onHistory),
@@ -161,7 +164,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   });
   const writings = new Writings(runs, turns, results);
   const health = {
-    look: () => targets.look(),
+    look: () => (options.targets === undefined ? targets.look() : targets.find()),
     watch: (onHealth: Parameters<EngineTargets['onChange']>[0]) => {
       onHealth(targets.current());
       return targets.onChange(onHealth);
@@ -173,7 +176,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     terminals.engineReady();
   });
   // Failures are reported in the engine's health.
-  targets.look().catch(() => undefined);
+  health.look().catch(() => undefined);
   const closing = new AbortController();
   const makeAll = async () => {
     await targets.whenReady(closing.signal);

@@ -28,6 +28,8 @@ export interface LabsParts extends LabRecords {
   readonly now?: () => Millis;
   /** Which labs are listed until somebody needs the list. Default: all. */
   readonly scope?: InventoryScope | undefined;
+  /** Whether earlier views and networks are kept, for a page that goes back in time. Default: true. */
+  readonly keepsPast?: boolean | undefined;
 }
 
 /** The labs of one engine: their list, their views while they are watched, and their event history. */
@@ -48,7 +50,7 @@ export class Labs {
     this.#engine = deps.engine;
     this.#recipes = deps.recipes;
     this.#now = deps.now ?? Date.now;
-    this.#recorder = new Recorder(this.#now);
+    this.#recorder = new Recorder(this.#now, deps.keepsPast);
     this.#inventory = new Inventory(
       deps.engine,
       {
@@ -148,7 +150,7 @@ export class Labs {
     const timeoutFactor = Math.max(1, nodes.length / 10, ...nodes.map((node) => node.timeoutFactor ?? 1));
     const look = (watch: LabWatch) => settledView(lab, watch, { ...options, timeout: options.timeout * timeoutFactor });
     if (options.afresh !== true) return look(this.#watch(lab));
-    const own = this.#newWatch(lab, new Endings(), new Recorder(this.#now));
+    const own = this.#newWatch(lab, new Endings(), new Recorder(this.#now, false));
     own.setFound(found);
     return look(own).finally(() => own.close());
   }

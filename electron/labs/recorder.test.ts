@@ -189,3 +189,17 @@ test('drops the oldest networks at its limit, and counts an unchanged one once',
   past.keep(network('c'), 30);
   expect(namesAt(past, 10, 20, 30)).toEqual([null, 'b', 'c']);
 });
+
+test.each([true, false])('records the changes of views, whether it keeps the views (%s) or not', (keepsPast) => {
+  const recorder = new Recorder(() => 0, keepsPast);
+  const [before, after] = [1, 2].map((nb) => labView({ nodes: 3, leaders: { cluster: 1, nb, sb: 1 } })) as [
+    LabView,
+    LabView,
+  ];
+  recorder.observing(before.name, true);
+  for (const view of [before, after]) recorder.view(view);
+  let record: readonly LabEvent[] = [];
+  recorder.subscribe(before.name, (events) => (record = events));
+  expect(actions(record)).toContain('leader');
+  expect(recorder.past(before.name, after.at).view !== null).toBe(keepsPast);
+});

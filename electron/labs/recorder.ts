@@ -57,7 +57,11 @@ interface LabRecord {
 export class Recorder {
   readonly #records = new Map<string, LabRecord>();
 
-  constructor(private readonly now: () => Millis) {}
+  /** @param keepsPast false: only events are kept */
+  constructor(
+    private readonly now: () => Millis,
+    private readonly keepsPast = true,
+  ) {}
 
   /** Sends all events so far, then new ones in batches. */
   subscribe(lab: string, onEvents: (events: readonly LabEvent[]) => void): () => void {
@@ -96,8 +100,10 @@ export class Recorder {
     const since = sinceOf(view, record.running);
     const running = view.nodes.filter(({ state }) => state === 'running');
     record.running = new Map(running.map(({ name }) => [name, record.running.get(name) ?? null]));
-    record.past.keep(withBoundPorts(view), since);
-    record.networks.keep(network, since);
+    if (this.keepsPast) {
+      record.past.keep(withBoundPorts(view), since);
+      record.networks.keep(network, since);
+    }
     for (const draft of record.changes.next(view)) this.add(view.name, draft);
   }
 

@@ -12,7 +12,7 @@ export async function inWorkbench<T>(
   verb: (cli: Cli, all: typeof verbs) => Promise<T>,
   targets?: EngineTargets,
 ): Promise<T> {
-  const workbench = createWorkbench({ scope: 'asked', targets });
+  const workbench = createWorkbench({ scope: 'asked', keepsPast: false, targets });
   const [near, far] = memoryTransports();
   serveClient(far, workbench.handlers);
   const client = new RpcClient(near);

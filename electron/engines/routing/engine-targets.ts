@@ -110,8 +110,17 @@ export class EngineTargets {
   }
 
   /** Checks all engines, or searches for one. Returns the health of the preferred one. */
-  async look(): Promise<EngineHealth> {
-    await Promise.all(this.inUse.map(({ watch }) => watch.look()));
+  look(): Promise<EngineHealth> {
+    return this.#lookAt(this.inUse);
+  }
+
+  /** Like {@link look}, without those that have responded and whose events have not ended since. */
+  find(): Promise<EngineHealth> {
+    return this.#lookAt(this.inUse.filter(({ isReady }) => !isReady));
+  }
+
+  async #lookAt(engines: readonly ConnectedEngine[]): Promise<EngineHealth> {
+    await Promise.all(engines.map(({ watch }) => watch.look()));
     await (this.#opening ??= this.#openKept());
     return this.current();
   }
