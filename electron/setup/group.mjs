@@ -1,4 +1,6 @@
 import { spawn } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { constants, setPriority } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 
 /** Milliseconds that a program has to clean up after it was asked to end. Playwright closes browsers and removes labs. */
@@ -12,13 +14,15 @@ let isStopping = false;
 /**
  * Runs a program in its own process group, so that {@link stopAll} can end it with all its children.
  * @param {readonly string[]} words program and arguments
- * @param {{ cwd?: string; env?: NodeJS.ProcessEnv; keep?: boolean }} options `keep`: return its output instead of showing it
+ * @param {{ cwd?: string; env?: NodeJS.ProcessEnv; keep?: boolean; yields?: boolean }} options `keep`: return its output instead of showing it.
+ *   `yields`: give it the lowest priority
  * @returns {Promise<{ failure: string | null; output: string }>} `failure`: how it ended, e.g. `exit code 2`, `SIGKILL`, `stopped`; null if
  *   it succeeded. Rejects if it cannot be started
  */
-export async function runGroup([program, ...args], { keep = false, ...options }) {
+export async function runGroup([program, ...args], { keep = false, yields = false, ...options }) {
   const stdio = keep ? ['ignore', 'pipe', 'pipe'] : ['ignore', 'inherit', 'inherit'];
   const child = spawn(program, args, { ...options, stdio, detached: hasGroups });
+  if (yields && child.pid !== undefined) lowerPriority(child.pid);
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream?.setEncoding('utf8').on('data', (data) => (output += data));
   running.add(child);
@@ -32,6 +36,19 @@ export async function runGroup([program, ...args], { keep = false, ...options })
     });
   } finally {
     running.delete(child);
+  }
+}
+
+/** @param {number} pid of the first process of a group */
+function lowerPriority(pid) {
+  const lowest = constants.priority.PRIORITY_LOW;
+  try {
+    setPriority(pid, lowest);
+    // Linux can share the processors between sessions first, and each group here is one (sched(7), "The autogroup feature").
+    writeFileSync(`/proc/${pid}/autogroup`, String(lowest));
+  } catch (error) {
+    // Other systems have no such file, and Linux lets a user write one only every 100 ms. The program then just ends sooner.
+    if (!['ENOENT', 'EAGAIN', 'EACCES', 'EPERM', 'EROFS'].includes(error.code)) throw error;
   }
 }
 

@@ -23,6 +23,13 @@ it('returns how a program ended, and its output', async () => {
   expect(await run('kill -9 $$')).toEqual({ failure: 'SIGKILL', output: '' });
 });
 
+it('gives a program that yields the lowest priority, also against other sessions', async () => {
+  // It can start before its priority is lowered.
+  const isLow = '[ "$(nice)" = 19 ] && { [ ! -e /proc/self/autogroup ] || grep -q "nice 19" /proc/self/autogroup; }';
+  const script = `for try in $(seq 100); do ${isLow} && exit; sleep 0.05; done; exit 1`;
+  expect(await runGroup(['sh', '-c', script], { keep: true, yields: true })).toEqual({ failure: null, output: '' });
+});
+
 it('ends a program and its children, including those that ignore signals', async () => {
   const pidFile = join(folder, 'pid');
   const changed = once(watch(folder), 'change');

@@ -18,7 +18,7 @@ export const output = join(root, 'test', 'output');
  * @typedef {object} Suite
  * @property {string} name by which it is chosen. A part that needs both test runners is two suites with one name
  * @property {(label: string, again?: string) => Run} run how to run all of it, or one file once more; `label` is the name of its output
- * @property {boolean} [parallel] uses one processor, so other such suites can run at the same time
+ * @property {boolean} [beside] has no time limits, so it runs beside the other suites with the processor time that they leave
  * @property {boolean} [retry] files that failed run once more, since they test real containers or a real browser
  * @property {string[]} [packages] of Debian
  * @property {string[] | 'all'} [images] folders of node images. Only set if it needs a container engine
@@ -36,7 +36,7 @@ const quickly = { flags: ['--no-isolate'], environment: { VITEST_MAX_WORKERS: '3
 
 /** The suites of `npm test`, in the order in which they start. @returns {Suite[]} */
 export const testSuites = () => [
-  { name: 'unit', parallel: true, packages: ['qemu-utils', ...browser, ...scriptCheckers], run: vitest(['unit']) },
+  { name: 'unit', packages: ['qemu-utils', ...browser, ...scriptCheckers], run: vitest(['unit']) },
   // TypeScript 7 is seven times as fast. Version 6, which also has a `tsc`, is needed by ESLint and svelte-check.
   check('types', '../@typescript/native/bin/tsc -b'),
   check('format', 'oxfmt --check'),
@@ -88,14 +88,14 @@ function suitesOf(part, backendName, browserName, manner = {}) {
 const moreMemory = { NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --max-semi-space-size=128` };
 
 function check(name, line) {
-  return { name, parallel: true, run: () => ({ command: split(line), environment: moreMemory }) };
+  return { name, beside: true, run: () => ({ command: split(line), environment: moreMemory }) };
 }
 
 /** A check that is a program in `test/lint/`. @param {string} name @returns {Suite} */
 function ownCheck(name) {
   return {
     name,
-    parallel: true,
+    beside: true,
     run: () => ({ command: [process.execPath, join(root, 'test', 'lint', `${name}.mjs`)] }),
   };
 }

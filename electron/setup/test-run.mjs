@@ -16,9 +16,8 @@ const ofCheck = (failure, output) =>
   failure === null ? { files: [], outside: [], checks: 1 } : { files: [], outside: [{ name: failure, text: output }] };
 
 /**
- * Sets up what the chosen suites need, runs all of them even if one fails, prints the summary and sets the exit code. Those that use one
- * processor run in parallel while the node images are built. The others follow one at a time, and their failed files run once more at the
- * end.
+ * Sets up what the chosen suites need, runs all of them even if one fails, prints the summary and sets the exit code. The suites of
+ * tests run one at a time, the first ones while the node images are built, and their failed files run once more at the end. The checks run beside them.
  * @param {readonly import('./suites.mjs').Suite[]} all
  * @param {readonly string[]} words the arguments of the user
  * @param {'suite' | 'part'} noun what they name
@@ -50,16 +49,17 @@ export async function runTests(all, words, noun) {
     if (result) ran.set(suite, result);
   };
 
-  const checks = chosen.filter(({ parallel }) => parallel);
-  await Promise.all(
+  const checks = chosen.filter(({ beside }) => beside);
+  const checked = Promise.all(
     Array.from({ length: availableParallelism() }, async () => {
       while (!stopped && checks.length > 0) await run(checks.shift());
     }),
   );
   for (const suite of chosen) {
-    if (suite.parallel || (suite.images !== undefined && (await imagesFailed)) || stopped) continue;
+    if (suite.beside || (suite.images !== undefined && (await imagesFailed)) || stopped) continue;
     await run(suite);
   }
+  await checked;
 
   for (const [suite, result] of ran) {
     for (const { file, failed } of result.report.files) {
@@ -108,15 +108,16 @@ async function runSuite(suite, label, again) {
   const { command, environment, report } = suite.run(label.replaceAll(' ', '-'), again);
   const title = `\n— ${label} —`;
   const startedAt = Date.now();
-  if (!suite.parallel) say(title);
+  if (!suite.beside) say(title);
   const { failure, output } = await runGroup(command, {
     cwd: root,
     env: { ...process.env, ...environment },
-    keep: suite.parallel,
+    keep: suite.beside,
+    yields: suite.beside,
   });
   if (failure === 'stopped') return null;
-  // Suites that run at the same time print their output at the end, so that it is not mixed.
-  if (suite.parallel) say(`${title}${output && '\n'}${output.trimEnd()}`);
+  // A check prints its output in one piece, so that it is not mixed with that of the tests.
+  if (suite.beside) say(`${title}${output && '\n'}${output.trimEnd()}`);
   const result = { suite: suite.name, report: report ? readReport(report, failure) : ofCheck(failure, output) };
   say(`${label}: ${describeCounts(countsOf([result]))} (${((Date.now() - startedAt) / 1000).toFixed(1)} s)`);
   return result;
