@@ -86,6 +86,7 @@ test('every action that a remedy names exists', () => {
 
 test('no text names an action by its id in brackets, which the app does not show', () => {
   const known = [...recipes.values()].flatMap(({ info }) => info.actions.map(({ id }) => id));
-  const named = lines.filter(({ text }) => known.some((id) => text.replaceAll('\\', '').includes(`(\`${id}\`)`)));
+  const inBrackets = new RegExp(`\\(\`(?:${known.join('|')})\`\\)`);
+  const named = lines.filter(({ text }) => inBrackets.test(text.replaceAll('\\', '')));
   expect(named.map(({ place }) => place)).toEqual([]);
 });

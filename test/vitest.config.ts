@@ -9,8 +9,15 @@ const kills = 'kill-{ovn-raft,microovn,lxd,active-backup,pacemaker,postgres,open
 /** Node's pipes are sockets. Without `SHLVL`, bash takes such an input for a remote login and runs the user's `~/.bashrc`. */
 const env = { SHLVL: '1' };
 
+/** Most code of a test runs too briefly to be worth optimising, which took a fifth of the processor time. Later versions of V8 have no such flag. */
+const optimiseLater = process.versions.v8.startsWith('11.3.') ? ['--interrupt-budget=3000000'] : [];
+
+/** Without `development`, packages load the code that Quorate ships. The Markdown parser is much slower with its own assertions. */
+const ssr = { resolve: { conditions: ['node'] } };
+
 const onContainers = {
   env,
+  execArgv: optimiseLater,
   setupFiles: ['test/engine/tunnels-after-each.ts'],
   // Longer than any limit within, which tells what was waited for.
   testTimeout: 300_000,
@@ -26,6 +33,7 @@ export default defineConfig({
     reporters: process.env['TEST_REPORT'] === undefined ? ['default'] : ['default', new FileReport()],
     projects: [
       {
+        ssr,
         test: {
           name: 'unit',
           env,
@@ -34,7 +42,7 @@ export default defineConfig({
           // Most files take milliseconds: a process of its own for each would take four times as long as the tests.
           isolate: false,
           // With Node's usual 16 MiB for new objects, more time goes into collecting garbage.
-          execArgv: ['--max-semi-space-size=128'],
+          execArgv: ['--max-semi-space-size=128', ...optimiseLater],
           // Many of the tests wait, so it takes three to keep two processors busy.
           maxWorkers: Math.max(3, availableParallelism() - 1),
           // Some start npm or a browser, which a busy machine takes long for.
