@@ -98,6 +98,24 @@ test('a deploy fails if no packet comes back', { timeout: 180_000 }, async () =>
   }
 });
 
+test.each([
+  ['ovn-raft', 'ovn'],
+  ['microovn', 'microovn'],
+])('a deploy of %s succeeds if a port comes up later than the first ping waits', async (recipe, image) => {
+  const name = `tunnels-late-${process.pid}`;
+  const real = recipes.get(recipe) ?? expect.fail('no recipe');
+  const bind = '(sleep 40; ovs-vsctl set interface vm3 external_ids:iface-id=vm3) >/dev/null 2>&1 &';
+  const unbind = 'ovs-vsctl remove interface vm3 external_ids iface-id; sleep 2';
+  const fault = commandsStep('fault', 'Bind a port late', [[on('node-3', 'sh', '-ec', `${unbind}; ${bind}`)]]);
+  const slow: Recipe = { ...real, deploy: (lab) => real.deploy(lab).toSpliced(-2, 0, fault) };
+  const lab = await openLab(name, image, new Map([[recipe, slow]]));
+  onTestFinished(() => lab.close());
+  const run = await lab.runs.done((await lab.runs.deploy({ recipe, name })).runId);
+  expect(run.error).toBeUndefined();
+  const pings = run.steps.at(-1)?.commands.filter(({ line }) => line.endsWith('10.0.0.3'));
+  expect(pings?.map(({ state }) => state)).toEqual(['failed', 'done']);
+});
+
 test('finish fits the MTU of all workloads to a smaller network, as that of an Incus cluster', async () => {
   const name = `tunnels-small-${process.pid}`;
   const nodes = ['node-1', 'node-2'];

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { LabView, TunnelView } from '../../../shared/model/lab.ts';
-import type { Step } from '../../steps/step.ts';
+import type { NodeCommand, Step, StepOf } from '../../steps/step.ts';
 import { recipes } from '../index.ts';
 import { joinedPacketStep } from './packet.ts';
 import { placeOf } from '../../recipes/lab-objects.ts';
@@ -30,6 +30,17 @@ describe.each(['ovn-raft', 'microovn', 'ovn-pacemaker'])('a deploy of %s', (kind
 
 test.each(['ovn-raft', 'microovn'])('%s pings while it waits for its health, whose error comes first', (kind) => {
   expect(deploy(labOf(kind, fresh)).slice(-2)).toMatchObject([{ id: 'health' }, { id: 'packet', beside: true }]);
+});
+
+test.each(['ovn-raft', 'microovn'])('%s waits for its lab and pings again, but only after a time limit', (kind) => {
+  const [health, packet] = deploy(labOf(kind, fresh)).slice(-2) as [StepOf<'wait'>, StepOf<'commands'>];
+  const [[flows, ping]] = packet.chains as [[NodeCommand, NodeCommand]];
+  const after = (command: NodeCommand, output: string) => packet.again?.(command, output, false);
+  expect(after(ping, '1500 packets transmitted, 0 received, 100% packet loss, time 29994ms')).toBe(health.script);
+  expect(after(flows, '00001|fatal_signal|WARN|terminating with signal 14 (Alarm clock)')).toBe(health.script);
+  expect(after(ping, 'ping: SO_BINDTODEVICE vm1: No such device')).toBeNull();
+  expect(health.script.map((command) => packet.explain?.('', command, false))).toEqual(health.script.map(() => null));
+  expect(packet.explain?.('', flows, false)?.message).toContain('did not install the flows of vm1');
 });
 
 test('a lab that has been in use is finished without a ping, which its ACLs could drop', () => {

@@ -1,6 +1,6 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeCommand, Step, StepOf } from '../../steps/step.ts';
-import { commandsStep, on } from '../../recipes/commands.ts';
+import { commandsStep, on, together } from '../../recipes/commands.ts';
 import type { OvnLab, OvnPlace } from './info.ts';
 
 /** Seconds for a packet to arrive. It takes milliseconds, but a busy machine installs its flows late. */
@@ -26,6 +26,21 @@ export function packetSteps(
   const script = others.flatMap((other) => probeCommands(first, other));
   const step = probeStep('Send a packet through the tunnels', places, script);
   return [{ ...step, unmet: (view) => health.unmet(view) ?? step.unmet(view) }];
+}
+
+/** What `ping` and `ovs-vsctl` print at their time limits. */
+const timedOut = /100% packet loss|Alarm clock/;
+
+/** The step `health`, and {@link packetSteps} beside it. On a slow machine the lab can take longer to form than a ping waits, so that gets a second try. */
+export function healthAndPacketSteps(
+  lab: OvnLab,
+  places: readonly OvnPlace[],
+  demo: boolean,
+  health: StepOf<'wait'>,
+): readonly Step[] {
+  const again = (_command: NodeCommand, output: string) => (timedOut.test(output) ? health.script : null);
+  const packets = packetSteps(lab, places, demo, health);
+  return together([health, ...packets.map((step) => (step.kind === 'commands' ? { ...step, again } : step))]);
 }
 
 /** The last step when a node is added: a packet between it and `peer`, or any other chassis. */
@@ -55,12 +70,15 @@ function pingStep(lab: string, from: OvnPlace, others: readonly OvnPlace[]): Ste
     );
   // Before its flows are installed nobody answers the port's ARP request, and the kernel only repeats it after a second.
   const installed = ['wait-until', 'interface', port, 'external-ids:ovn-installed=true'];
-  const chain = [on(from.node, 'ovs-vsctl', `--timeout=${seconds}`, ...installed), ...others.map(ping)];
+  const flows = on(from.node, 'ovs-vsctl', `--timeout=${seconds}`, ...installed);
+  const chain = [flows, ...others.map(ping)];
   return commandsStep('packet', 'Ping through the tunnels', [chain], {
     timeout: (2 * seconds + 10) * 1000,
     explain: (_output, { words }) => {
+      if (words.at(-1) === flows.words.at(-1))
+        return { message: `ovn-controller on ${from.node} did not install the flows of ${port}.` };
       const to = others.find(({ number }) => words.at(-1) === `10.0.0.${number}`);
-      if (to === undefined) return { message: `ovn-controller on ${from.node} did not install the flows of ${port}.` };
+      if (to === undefined) return null;
       return {
         message: `No packet came back through the tunnel between ${from.node} and ${to.node}: ${port} cannot ping vm${to.number} with packets of full size.`,
         fix: `The network ${lab}-underlay must pass ARP, and UDP port 6081 up to its MTU. Home and \`quorate doctor\` show whether the firewall of this machine blocks it.`,

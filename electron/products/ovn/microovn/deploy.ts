@@ -12,7 +12,7 @@ import { datapathOf } from '../datapath.ts';
 import { hasNoLeader } from '../health.ts';
 import { ovnNode, type OvnPlace, type OvnLab } from '../info.ts';
 import { exampleSteps } from '../workloads/example.ts';
-import { packetSteps } from '../packet.ts';
+import { healthAndPacketSteps } from '../packet.ts';
 import type { LabNow } from '../../../recipes/lab.ts';
 import { commandsStep, on, together } from '../../../recipes/commands.ts';
 import { addMember, integrationBridge, joinMember, logicalSwitch, revokeToken, common, kick } from './commands.ts';
@@ -66,7 +66,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
     ...together([...tokens, ...early]),
     ...waves.flatMap((wave) => together(wave.map(({ node }) => joinStep(node)))),
     ...together([...late, workloadStep(request, places)]),
-    ...together([health, ...packetSteps(lab, places, demo, health)]),
+    ...healthAndPacketSteps(lab, places, demo, health),
     ...exampleSteps(lab, 'microovn.', places),
   ];
 }

@@ -9,10 +9,10 @@ import { datapathOf } from '../datapath.ts';
 import { ovnNode, type OvnPlace, type OvnLab } from '../info.ts';
 import { missingChassis, missingPorts, missingReplicas } from '../health.ts';
 import { exampleSteps } from '../workloads/example.ts';
-import { packetSteps } from '../packet.ts';
+import { healthAndPacketSteps } from '../packet.ts';
 import { logicalPorts } from '../workloads/demo-ports.ts';
 import { mtuCommand } from '../workloads/mtu.ts';
-import { commandsStep, on, together } from '../../../recipes/commands.ts';
+import { commandsStep, on } from '../../../recipes/commands.ts';
 import {
   chassisSettings,
   clientSocket,
@@ -75,7 +75,7 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
             { timeout: 180_000 },
           ),
         ]),
-    ...together([health, ...packetSteps(lab, places, demo, health)]),
+    ...healthAndPacketSteps(lab, places, demo, health),
     ...exampleSteps(lab, '', places),
   ];
 }
