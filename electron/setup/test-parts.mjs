@@ -148,7 +148,13 @@ export const parts = [
   // These need no containers, but would add five minutes to every commit.
   { name: 'layout', files: 'e2e/layout-* e2e/shell-look', images: '' },
   { name: 'browser', files: 'e2e/*' },
-  { name: 'backend', files: '*', packages: podman },
+  {
+    name: 'backend',
+    files: '*',
+    // An exported script cannot build its image.
+    images: 'ovn microovn ovn-active-backup pacemaker haproxy lxd incus postgres openattic etcd patroni valkey',
+    packages: podman,
+  },
 ];
 
 /** The words of a list in a {@link Part}. @param {string} text */

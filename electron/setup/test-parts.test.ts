@@ -46,6 +46,14 @@ it.each([...recipes])('`npm test` has a lab of %s, and builds its image', (kind,
   expect(wordsOf(everyCommit.images)).toContain(image);
 });
 
+it('builds the images of all recipes for their exported scripts, also those of folders', () => {
+  const images = [
+    ...[...recipes.values()].map(({ image }) => image),
+    ...readdirSync(join(root, 'resources', 'recipes')),
+  ];
+  expect(wordsOf(partOf('test/engine/script.test.ts').images)).toEqual(expect.arrayContaining(images));
+});
+
 it('has a file for each name in `npm test`, so that none leaves it by being renamed', () => {
   const found = filesOf(everyCommit, root).map((path) => path.replace(/^test\/|\.(test|spec)\.ts$/g, ''));
   expect(found.toSorted()).toEqual(wordsOf(everyCommit.files).toSorted());
