@@ -9,7 +9,7 @@ const kills = 'kill-{ovn-raft,microovn,lxd,active-backup,pacemaker,postgres,open
 /** Node's pipes are sockets. Without `SHLVL`, bash takes such an input for a remote login and runs the user's `~/.bashrc`. */
 const env = { SHLVL: '1' };
 
-/** Most code of a test runs too briefly to be worth optimising, which took a fifth of the processor time. Later versions of V8 have no such flag. */
+/** By default, V8 spends a fifth of the time on optimising code that then hardly runs. Later versions of V8 have no such flag. */
 const optimiseLater = process.versions.v8.startsWith('11.3.') ? ['--interrupt-budget=3000000'] : [];
 
 /** Without `development`, packages load the code that Quorate ships. The Markdown parser is much slower with its own assertions. */

@@ -31,7 +31,7 @@ export function packetSteps(
 /** What `ping` and `ovs-vsctl` print at their time limits. */
 const timedOut = /100% packet loss|Alarm clock/;
 
-/** The step `health`, and {@link packetSteps} beside it. On a slow machine the lab can take longer to form than a ping waits, so that gets a second try. */
+/** The step `health`, and {@link packetSteps} beside it. On a slow machine the lab can form later than the ping waits, so the ping gets a second try. */
 export function healthAndPacketSteps(
   lab: OvnLab,
   places: readonly OvnPlace[],
