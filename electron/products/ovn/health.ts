@@ -1,5 +1,6 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import { missingLeader, missingVoteRemoval } from '../../recipes/database-health.ts';
+import { portOf } from './workloads/demo-ports.ts';
 
 /** Null if all these nodes have a connected server of the database, and one leads. Otherwise what is missing, e.g. `OVN NB on node-2: joining cluster`. */
 export function missingReplicas(view: LabView, id: string, nodes: readonly string[]): string | null {
@@ -23,7 +24,7 @@ export function missingChassis(view: LabView, nodes: readonly string[]): string 
 /** Null if the workload port of each node is bound to it. */
 export function missingPorts(view: LabView, nodes: readonly string[]): string | null {
   const missing = nodes
-    .map((node) => ({ node, port: node.replace('node-', 'vm') }))
+    .map((node) => ({ node, port: portOf(node) }))
     .filter(({ node, port }) => !view.logical.ports.some((one) => one.name === port && one.node === node));
   return missing.length === 0 ? null : `workload ports not bound yet: ${missing.map(({ port }) => port).join(', ')}`;
 }

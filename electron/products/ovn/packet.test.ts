@@ -23,6 +23,12 @@ describe.each(['ovn-raft', 'microovn', 'ovn-pacemaker'])('a deploy of %s', (kind
     expect(lines.map((line) => line.split(':')[0])).toEqual(names);
   });
 
+  test.each([true, false])('has a script that waits for the ports, as its health step does, with demo=%s', (demo) => {
+    const health = deploy(labOf(kind, fresh, { demo })).find(({ id }) => id === 'health') as StepOf<'wait'>;
+    const waits = health.script.filter(({ words }) => words.includes('external-ids:ovn-installed=true'));
+    expect(waits.map(({ node }) => node)).toEqual(demo ? names : []);
+  });
+
   test('tests the tunnels without a ping if there are no workloads', () => {
     expect(deploy(labOf(kind, fresh, { demo: false })).at(-1)).toMatchObject({ id: 'packet', kind: 'wait' });
   });
@@ -39,7 +45,9 @@ test.each(['ovn-raft', 'microovn'])('%s waits for its lab and pings again, but o
   expect(after(ping, '1500 packets transmitted, 0 received, 100% packet loss, time 29994ms')).toBe(health.script);
   expect(after(flows, '00001|fatal_signal|WARN|terminating with signal 14 (Alarm clock)')).toBe(health.script);
   expect(after(ping, 'ping: SO_BINDTODEVICE vm1: No such device')).toBeNull();
-  expect(health.script.map((command) => packet.explain?.('', command, false))).toEqual(health.script.map(() => null));
+  expect(health.script.flatMap((command) => packet.explain?.('', command, false)?.message ?? [])).toEqual(
+    [1, 2, 3].map((k) => `ovn-controller on node-${k} did not install the flows of vm${k}.`),
+  );
   expect(packet.explain?.('', flows, false)?.message).toContain('did not install the flows of vm1');
 });
 

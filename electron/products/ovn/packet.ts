@@ -1,6 +1,7 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeCommand, Step, StepOf } from '../../steps/step.ts';
 import { commandsStep, on, together } from '../../recipes/commands.ts';
+import { installed, portOf, waitForPort } from './workloads/demo-ports.ts';
 import type { OvnLab, OvnPlace } from './info.ts';
 
 /** Seconds for a packet to arrive. It takes milliseconds, but a busy machine installs its flows late. */
@@ -49,7 +50,7 @@ export function joinedPacketStep(place: OvnPlace, peer: OvnPlace): StepOf<'wait'
 }
 
 function pingStep(lab: string, from: OvnPlace, others: readonly OvnPlace[]): Step {
-  const port = `vm${from.number}`;
+  const port = portOf(from.node);
   const seconds = Math.max(limit, others.length * 3);
   // Open vSwitch drops the first packet in each direction while it looks up the other end, so ping repeats quickly.
   const ping = ({ number }: OvnPlace) =>
@@ -69,14 +70,12 @@ function pingStep(lab: string, from: OvnPlace, others: readonly OvnPlace[]): Ste
       `10.0.0.${number}`,
     );
   // Before its flows are installed nobody answers the port's ARP request, and the kernel only repeats it after a second.
-  const installed = ['wait-until', 'interface', port, 'external-ids:ovn-installed=true'];
-  const flows = on(from.node, 'ovs-vsctl', `--timeout=${seconds}`, ...installed);
-  const chain = [flows, ...others.map(ping)];
+  const chain = [waitForPort(from.node, seconds), ...others.map(ping)];
   return commandsStep('packet', 'Ping through the tunnels', [chain], {
     timeout: (2 * seconds + 10) * 1000,
-    explain: (_output, { words }) => {
-      if (words.at(-1) === flows.words.at(-1))
-        return { message: `ovn-controller on ${from.node} did not install the flows of ${port}.` };
+    explain: (_output, { node, words }) => {
+      if (words.at(-1) === installed)
+        return { message: `ovn-controller on ${node} did not install the flows of ${portOf(node)}.` };
       const to = others.find(({ number }) => words.at(-1) === `10.0.0.${number}`);
       if (to === undefined) return null;
       return {

@@ -1,9 +1,10 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Step, StepOf } from '../../../steps/step.ts';
+import type { NodeCommand, Step, StepOf } from '../../../steps/step.ts';
 import type { OvnPlace } from '../info.ts';
 import { missingJoin, missingMembership, missingStatus } from '../../../recipes/database-health.ts';
 import { missingChassis, missingPorts, missingReplicas } from '../health.ts';
 import { on } from '../../../recipes/commands.ts';
+import { waitForPort } from '../workloads/demo-ports.ts';
 
 /** Waits until all nodes are members with their final role, every database has its replicas and a leader, and all chassis exist. */
 export function healthStep(places: readonly OvnPlace[], demo: boolean): StepOf<'wait'> {
@@ -19,7 +20,7 @@ export function healthStep(places: readonly OvnPlace[], demo: boolean): StepOf<'
       unmetCentral(view, nodes) ??
       missingChassis(view, nodes) ??
       (demo ? missingPorts(view, nodes) : null),
-    script: nodes.flatMap(waitFor),
+    script: nodes.flatMap((node) => waitFor(node, demo)),
   };
 }
 
@@ -38,13 +39,14 @@ export function joinedStep(node: string, demo: boolean): Step {
       unmetServers(view, node) ??
       missingChassis(view, [node]) ??
       (demo ? missingPorts(view, [node]) : null),
-    script: waitFor(node),
+    script: waitFor(node, demo),
   };
 }
 
-const waitFor = (node: string) => [
+const waitFor = (node: string, demo: boolean): readonly NodeCommand[] => [
   on(node, 'microovn', 'waitready', '--timeout', '60'),
   on(node, 'microovn.ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
+  ...(demo ? [waitForPort(node)] : []),
 ];
 
 /** Null if the databases on this member are connected: the cluster database if it is a voter, and OVN's databases if it has the service `central`. */

@@ -7,6 +7,7 @@ import { fileCopies } from '../recovery/file-copies.ts';
 import { newCluster, stopServers } from '../recovery/new-cluster.ts';
 import { common, ovnDatabases } from './commands.ts';
 import { readSettings } from './deploy.ts';
+import { portOf } from '../workloads/demo-ports.ts';
 
 const fileOf = (id: string) =>
   id === 'cluster' ? `${common}/state/database/microovn.db` : `${common}/data/central/db/ovn${id}_db.db`;
@@ -66,7 +67,7 @@ export const recover = recoverQuorum({
         [
           lost.flatMap((one) => [
             client('sbctl', 'chassis-del', one),
-            ...(readSettings(request).demo ? [client('nbctl', 'lsp-del', one.replace('node-', 'vm'))] : []),
+            ...(readSettings(request).demo ? [client('nbctl', 'lsp-del', portOf(one))] : []),
           ]),
         ],
         { timeout: 90_000, busy: hasNoLeader },

@@ -26,6 +26,7 @@ import { joinedStep } from './health.ts';
 import { quorumBeyondCut } from '../../../recipes/across-cuts.ts';
 import type { Leaving } from '../../../recipes/lab.ts';
 import { isPutOut } from '../../../recipes/removal.ts';
+import { portOf } from '../workloads/demo-ports.ts';
 
 /** Lets a new node join with MicroOVN's own commands. */
 export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
@@ -68,9 +69,7 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
   const leave = [...kick(view, node, leaves), ...(member === undefined ? [] : [remove])];
   const forget = [
     ...(forced ? [on(peer, 'microovn.ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node)] : []),
-    ...(demo
-      ? [on(peer, 'microovn.ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', node.replace('node-', 'vm'))]
-      : []),
+    ...(demo ? [on(peer, 'microovn.ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', portOf(node))] : []),
   ];
   const step = (id: string, title: string, chain: readonly NodeCommand[]) =>
     chain.length === 0

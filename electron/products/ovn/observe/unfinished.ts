@@ -5,6 +5,7 @@ import type { FoundNode } from '../../../engines/found.ts';
 import { detachedAddresses } from '../../../nodes/addresses.ts';
 import type { ObservedLab } from '../../../observe/observed-lab.ts';
 import type { Observations } from '../../../observe/observer.ts';
+import { portOf } from '../workloads/demo-ports.ts';
 
 /** Milliseconds after its start in which a node may still be connecting its port. */
 const starting = 10_000;
@@ -50,8 +51,6 @@ function withoutPort(
     .map(({ node }) => node)
     .filter((node) => hosts.has(node) && !bound.has(portOf(node)));
 }
-
-const portOf = (node: string) => node.replace('node-', 'vm');
 
 const warning = (lab: string, node: string): Warning => ({
   code: 'port/unbound',

@@ -9,6 +9,7 @@ import { remotes, resource, virtualIp } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 import { tlsOptions } from './tls.ts';
 import { unmetResponse } from './unresponsive.ts';
+import { waitForPort } from '../workloads/demo-ports.ts';
 
 /** Waits until Pacemaker has promoted one server and the others can connect to it. It listens a moment after Pacemaker reports it as started. */
 export function promotedStep(
@@ -46,7 +47,10 @@ export function healthStep(nodes: readonly string[], demo: boolean): StepOf<'wai
     timeout: 90_000,
     unmet: (view) =>
       missingHealth(view, nodes) ?? missingChassis(view, nodes) ?? (demo ? missingPorts(view, nodes) : null),
-    script: nodes.map((node) => on(node, 'ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node)),
+    script: nodes.flatMap((node) => [
+      on(node, 'ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
+      ...(demo ? [waitForPort(node)] : []),
+    ]),
   };
 }
 

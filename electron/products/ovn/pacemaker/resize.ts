@@ -24,6 +24,7 @@ import { refuseAuthority, tlsSteps } from './tls.ts';
 import { bestLinked } from '../../../recipes/across-cuts.ts';
 import type { Leaving } from '../../../recipes/lab.ts';
 import { isPutOut } from '../../../recipes/removal.ts';
+import { portOf } from '../workloads/demo-ports.ts';
 
 /** Adds a node to a running cluster: `pcs cluster node add` changes Corosync's configuration on all nodes and starts the new one. */
 export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
@@ -123,7 +124,7 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
     commandsStep(`forget:${node}`, `Remove ${node} from OVN`, [
       [
         on(peer, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node),
-        ...(demo ? [on(peer, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', node.replace('node-', 'vm'))] : []),
+        ...(demo ? [on(peer, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', portOf(node))] : []),
       ],
     ]),
     {

@@ -10,7 +10,7 @@ import { ovnNode, type OvnPlace, type OvnLab } from '../info.ts';
 import { missingChassis, missingPorts, missingReplicas } from '../health.ts';
 import { exampleSteps } from '../workloads/example.ts';
 import { healthAndPacketSteps } from '../packet.ts';
-import { logicalPorts } from '../workloads/demo-ports.ts';
+import { logicalPorts, waitForPort } from '../workloads/demo-ports.ts';
 import { mtuCommand } from '../workloads/mtu.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import {
@@ -221,6 +221,7 @@ export function healthStep(request: LabRequest, places: readonly OvnPlace[]): St
         on(node, 'ovsdb-client', '--timeout=60', 'wait', clientSocket(database), database.name, 'connected'),
       ),
       on(node, 'ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
+      ...(demo ? [waitForPort(node)] : []),
     ]),
   };
 }

@@ -20,7 +20,7 @@ import {
   type OvnDatabase,
   type Transport,
 } from './commands.ts';
-import { logicalPorts } from '../workloads/demo-ports.ts';
+import { logicalPorts, portOf } from '../workloads/demo-ports.ts';
 import { formChain, healthStep, readSettings } from './deploy.ts';
 import { hasServers, serversAmong } from './servers.ts';
 import { authority, certificateSteps } from './tls.ts';
@@ -187,7 +187,7 @@ export function setRemotes(place: OvnPlace, all: readonly OvnPlace[], transport:
 export function forget(peer: string, node: string, demo: boolean): readonly NodeCommand[] {
   return [
     on(peer, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node),
-    ...(demo ? [on(peer, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', node.replace('node-', 'vm'))] : []),
+    ...(demo ? [on(peer, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', portOf(node))] : []),
   ];
 }
 

@@ -9,6 +9,7 @@ import type { ActionRequest } from '../../../recipes/lab.ts';
 import type { RecipeAction } from '../../../recipes/recipe.ts';
 import { chooseWorkload } from './choose-workload.ts';
 import { installedCommand, interfaceOf, logicalPort, plugCommands, type Prefix, type Workload } from './workload.ts';
+import { portOf } from './demo-ports.ts';
 
 const text = { type: 'text', default: '', max: 200 } as const;
 
@@ -132,7 +133,7 @@ function leftoverSteps(
   { node, address }: Workload,
   prefix: Prefix,
 ): readonly Step[] {
-  const [demo, own] = [node.replace('node-', 'vm'), node.replace('node-', '10.0.0.')];
+  const [demo, own] = [portOf(node), node.replace('node-', '10.0.0.')];
   if (ports.some(({ name }) => name === demo) || !contains(address, own)) return [];
   const vsctl = (...words: readonly string[]) => on(node, `${prefix}ovs-vsctl`, '--timeout=20', ...words);
   const asDeployed = [`name=${demo}`, `external-ids:iface-id=${demo}`, `external-ids:quorate-address=${own}/24`];

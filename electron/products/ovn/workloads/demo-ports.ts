@@ -1,6 +1,19 @@
+import type { NodeCommand } from '../../../steps/step.ts';
+import { on } from '../../../recipes/commands.ts';
 import type { OvnPlace } from '../info.ts';
 
 type Numbered = Pick<OvnPlace, 'number'>;
+
+/** Name of the workload port of a node. */
+export const portOf = (node: string): string => node.replace('node-', 'vm');
+
+/** Waits until ovn-controller on this node has bound its workload port and installed the flows. */
+export function waitForPort(node: string, seconds = 60): NodeCommand {
+  return on(node, 'ovs-vsctl', `--timeout=${seconds}`, 'wait-until', 'interface', portOf(node), installed);
+}
+
+/** The last word of {@link waitForPort}. */
+export const installed = 'external-ids:ovn-installed=true';
 
 /** The internal port `vmK` of node-K. The node sets its address at each start. */
 export function workloadPort(place: Numbered): readonly string[] {

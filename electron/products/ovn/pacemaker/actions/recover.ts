@@ -6,6 +6,7 @@ import { configureStep } from '../balancer.ts';
 import { forgetMember, pcs } from '../commands.ts';
 import { missingPromotion } from '../health.ts';
 import { settingsOf } from '../settings.ts';
+import { portOf } from '../../workloads/demo-ports.ts';
 
 /** Corosync is told to expect one vote (corosync-quorumtool(8)), and pcs takes the lost nodes out of its configuration. */
 export const recover = recoverQuorum({
@@ -42,9 +43,7 @@ export const recover = recoverQuorum({
       commandsStep('forget', 'Remove the lost chassis', [
         lost.flatMap((one) => [
           on(node, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', one),
-          ...(settings.demo
-            ? [on(node, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', one.replace('node-', 'vm'))]
-            : []),
+          ...(settings.demo ? [on(node, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', portOf(one))] : []),
         ]),
       ]),
     ];
