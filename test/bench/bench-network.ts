@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { chromium, type Browser, type Page } from '@playwright/test';
+import { allEnded } from '../../electron/lib/all-ended.ts';
 import { chromiumPath } from '../chromium.ts';
 import { startDoor } from './bench-backend.ts';
 import { frames, mean } from './frames.ts';
@@ -10,6 +11,8 @@ import { openPage } from './open-page.ts';
 import { openSubject, type Subject } from './subject.ts';
 
 const lab = 'bench-network';
+/** Keeps 40 ports while the other lab grows, so that their starts can take turns. */
+const smallLab = 'bench-network-small';
 const viewport = { width: 1440, height: 900 };
 /** Milliseconds for a command, and for a layout. */
 const timeout = 120_000;
@@ -41,42 +44,43 @@ export async function benchNetwork(): Promise<Result[]> {
   const browser = await chromium.launch({ executablePath: chromiumPath });
   const door = await startDoor();
   try {
-    await subject.deploy({ recipe: 'ovn-raft', name: lab });
-    const shells = await shellsOf(subject);
-    const [sh] = shells;
-    if (sh === undefined) throw new Error('The lab has no nodes.');
-    const scene = {
-      browser,
-      url: `${door.url}&/lab/${lab}`,
-      sh,
-      settle: () => sh('ovn-nbctl --wait=hv sync').then(untilIdle),
+    const deployed = async (name: string): Promise<Scene> => {
+      await subject.deploy({ recipe: 'ovn-raft', name });
+      const [sh] = await shellsOf(subject, name);
+      if (sh === undefined) throw new Error('The lab has no nodes.');
+      const settle = () => sh('ovn-nbctl --wait=hv sync').then(untilIdle);
+      await settle();
+      return { browser, url: `${door.url}&/lab/${name}`, sh, settle };
     };
-    await scene.settle();
+    const small = await deployed(smallLab);
+    await addProjects(small, 1);
+    const scene = await deployed(lab);
     const start = other === undefined ? [] : [await startAgainst(scene, dirname(other))];
     const least = await measured(scene, 1, async () => []);
     const large = await measured(scene, 10, timesOf);
     // On two cores, OVN itself needs minutes and more than the nodes' memory to compile 4000 ports. A paused northd would keep a core busy.
-    for (const shell of shells) await shell('sv -w 20 stop ovn-northd');
+    for (const shell of await shellsOf(subject, lab)) await shell('sv -w 20 stop ovn-northd');
     const huge = await measured({ ...scene, settle: untilIdle }, 100, timesOf);
     const perPort = ({ heapKiB, ports }: typeof least) => [(heapKiB - least.heapKiB) / (ports - least.ports)];
     const memory = { name: 'heap of the page for each port, 4000 ports against 400', unit: 'KiB', bar: 1.3 };
-    const starts = { name: 'start of the Cluster view, 4000 ports against 40', unit: 'ms', bar: 1.3 };
-    return [
-      ...start,
-      ...large.results,
-      ...huge.results,
-      comparison(memory, perPort(huge), perPort(large)),
-      comparison(starts, huge.starts, least.starts),
-    ];
+    const starts = await compare({
+      name: 'start of the Cluster view, 4000 ports against 40',
+      unit: 'ms',
+      rounds: roundsOr(7),
+      bar: 1.3,
+      subject: () => untilIdle().then(() => startOf(browser, scene.url)),
+      reference: () => untilIdle().then(() => startOf(browser, small.url)),
+    });
+    return [...start, ...large.results, ...huge.results, comparison(memory, perPort(huge), perPort(large)), starts];
   } finally {
     await browser.close();
     door.child.kill();
-    await subject.destroy(lab).finally(() => subject.close());
+    await allEnded([lab, smallLab].map((name) => subject.destroy(name))).finally(() => subject.close());
   }
 }
 
-async function shellsOf({ workbench: { engine } }: Subject): Promise<Scene['sh'][]> {
-  return (await engine.list(lab)).nodes.map(({ id }) => async (script, ...words) => {
+async function shellsOf({ workbench: { engine } }: Subject, name: string): Promise<Scene['sh'][]> {
+  return (await engine.list(name)).nodes.map(({ id }) => async (script, ...words) => {
     const { exitCode, stdout, stderr } = await engine.exec(id, ['sh', '-ec', script, 'sh', ...words], { timeout });
     if (exitCode !== 0) throw new Error(`\`${script.split('\n')[0]}\` ended with exit code ${exitCode}: ${stderr}`);
     return stdout;
@@ -107,26 +111,29 @@ async function startAgainst({ browser, url }: Scene, dist: string): Promise<Resu
   }).finally(() => door.child.kill());
 }
 
-async function measured(scene: Scene, routers: number, measure: typeof timesOf) {
-  const { browser, url, sh } = scene;
+/** Each project has a router and 40 ports. */
+async function addProjects({ sh, settle }: Scene, routers: number): Promise<void> {
   const script = await readFile(join(import.meta.dirname, '..', 'test', 'fixtures', 'networks', 'projects.sh'), 'utf8');
   await sh(script, String(routers));
-  await scene.settle();
+  await settle();
+}
+
+async function measured(scene: Scene, routers: number, measure: typeof timesOf) {
+  const { browser, url } = scene;
+  await addProjects(scene, routers);
   const ports = 40 * routers;
   const page = await browser.newPage({ viewport });
   try {
     await page.addInitScript(timeLayouts);
     await openPage(page, url);
     await page.locator('[data-node]').first().waitFor();
-    const starts: number[] = [];
     await untilIdle();
-    while (starts.length < roundsOr(7)) starts.push(await startOf(browser, url));
     await page.getByRole('button', { name: 'Network', exact: true }).click();
     await page.locator('g.switch').first().waitFor({ timeout });
     const session = await page.context().newCDPSession(page);
     await session.send('HeapProfiler.collectGarbage');
     const heapKiB = (await session.send('Runtime.getHeapUsage')).usedSize / 1024;
-    return { heapKiB, ports, starts, results: await measure(scene, page, `${ports} ports`) };
+    return { heapKiB, ports, results: await measure(scene, page, `${ports} ports`) };
   } finally {
     await page.close();
   }
