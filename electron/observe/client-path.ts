@@ -34,6 +34,8 @@ export interface PathOptions {
   readonly attempt: (from: string) => Promise<void>;
   readonly now: () => Millis;
   readonly onChange: () => void;
+  /** Called when it begins to fail, before that is reported. */
+  readonly onDoubt?: () => void;
 }
 
 /** The way from clients to one server in one role, checked again and again. */
@@ -41,6 +43,7 @@ export class ClientPath {
   /** Null until it has worked, or has failed for long enough. */
   result: PathResult | null = null;
   #failingSince: Millis | null = null;
+  #isChecking = false;
   #closed = false;
   #stopTimer: () => void;
 
@@ -53,17 +56,27 @@ export class ClientPath {
     return this.result === null || (this.#failingSince !== null && this.result.error === null);
   }
 
+  /** Checks a path that works before its turn. */
+  checkNow(): void {
+    if (this.#closed || this.#isChecking || this.#failingSince !== null) return;
+    this.#stopTimer();
+    void this.#check();
+  }
+
   close(): void {
     this.#closed = true;
     this.#stopTimer();
   }
 
   async #check(): Promise<void> {
-    const { now, pace, onChange } = this.options;
+    const { now, pace, onChange, onDoubt } = this.options;
     const startedAt = now();
+    this.#isChecking = true;
     const seen = await this.#tryClients();
+    this.#isChecking = false;
     if (this.#closed) return;
     const before = this.#summary();
+    const hasWorked = this.#failingSince === null;
     this.#failingSince = seen === null || seen.error === null ? null : (this.#failingSince ?? startedAt);
     if (this.#failingSince === null || now() - this.#failingSince >= pathTimes.confirm) this.result = seen;
     const pause = this.isOpen
@@ -72,6 +85,7 @@ export class ClientPath {
         ? pathTimes.failing
         : pathTimes[pace];
     this.#stopTimer = nodeTimers.after(pause, () => void this.#check());
+    if (hasWorked && this.#failingSince !== null) onDoubt?.();
     if (this.#summary() !== before) onChange();
   }
 

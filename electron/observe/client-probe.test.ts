@@ -175,3 +175,11 @@ test('a wrong address stays wrong for the other clients when one is repaired', a
   wrong = names.slice(1);
   expect((await after(0)).warnings).toHaveLength(1);
 });
+
+test('when one server begins to fail, the others are asked at once, so an outage of all does not wait for their turn', async () => {
+  let isBroken = false;
+  const { after } = probing(() => isBroken && Promise.reject(refused), { forwardsWrites: true });
+  expect((await after(1)).database.outage).toBeUndefined();
+  isBroken = true;
+  expect((await after(8500)).database.outage?.why).toBe('node-1 refuses clients: the database is read-only');
+});

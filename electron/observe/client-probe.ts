@@ -223,6 +223,8 @@ class ClientPaths implements Part {
       },
       now: lab.now,
       onChange: lab.changed,
+      // The same fault may keep clients from the other servers, whose turn can be 20 s away.
+      onDoubt: () => this.#paths.forEach((path) => path.checkNow()),
     });
   }
 
