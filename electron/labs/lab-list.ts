@@ -30,7 +30,7 @@ export function labSummary(
       state: node.state,
       cut: isCut(node),
       ...auxiliaryOf(node, recipe?.info.entryRole),
-      ...(lastSeen?.outside?.includes(node.node) === true ? { outside: true as const } : {}),
+      ...(lastSeen?.outside.includes(node.node) === true ? { outside: true as const } : {}),
       ...(node.host === undefined ? {} : { host: node.host }),
     })),
     databases: lastSeen?.databases ?? [],

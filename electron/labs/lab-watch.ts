@@ -1,6 +1,5 @@
 import type { WireError } from '../../shared/errors.ts';
-import type { DatabaseView } from '../../shared/model/database.ts';
-import type { LabState, LabView, Millis, Saving, Warning } from '../../shared/model/lab.ts';
+import type { LabView, Millis, Warning } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
 import { isChangedElsewhere } from '../../shared/verdict/elsewhere.ts';
 import { noLinks } from '../../shared/verdict/known-links.ts';
@@ -11,6 +10,7 @@ import { FirstWrites } from './first-writes.ts';
 import { linksOf, withTimeoutFactor } from './found-links.ts';
 import { HealedLinks } from './healed-links.ts';
 import { labelledRequest, labView } from './lab-view.ts';
+import { lastSeenOf, stillKnown, type LastSeen } from './last-seen.ts';
 import { withLostContainers } from './lost-containers.ts';
 import type { Observations, Observer } from '../observe/observer.ts';
 import type { Recipe } from '../recipes/recipe.ts';
@@ -68,16 +68,6 @@ export interface LabWatchParts {
   readonly onSummary: () => void;
 }
 
-/** The part of a lab's last observation that lists show. */
-export interface LastSeen {
-  readonly state: LabState;
-  readonly databases: readonly DatabaseView[];
-  readonly warnings: readonly Warning[];
-  /** See `NodeView.outside`. */
-  readonly outside?: readonly string[];
-  readonly saving?: Saving | undefined;
-}
-
 /** Milliseconds that observers stay open without a watcher, so that switching between two pages of a lab does not restart them. */
 const linger = 5000;
 
@@ -118,7 +108,9 @@ export class LabWatch {
   }
 
   get lastSeen(): LastSeen | null {
-    return this.#lastSeen;
+    return this.#lastSeen === null || this.#observer !== null
+      ? this.#lastSeen
+      : stillKnown(this.#lastSeen, this.#found);
   }
 
   /** Null if the lab has none, or is not observed. */
@@ -330,9 +322,7 @@ export class LabWatch {
     if (view === null) return;
     if (view.observed) {
       this.parts.recorder.view(view, observations?.network ?? null);
-      const outside = view.nodes.filter((node) => node.outside).map(({ name }) => name);
-      const { state, databases, warnings, saving } = view;
-      this.#lastSeen = { state, databases, warnings, outside, saving };
+      this.#lastSeen = lastSeenOf(view, this.#found);
       this.parts.onSummary();
     }
     for (const watcher of [...this.#watchers]) watcher.onView(view);

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
-import type { LabView } from '../../shared/model/lab.ts';
+import type { LabSummary, LabView } from '../../shared/model/lab.ts';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
 import { ScriptedLab } from '../../test/fakes/runs/scripted-lab.ts';
 import { deferred } from '../lib/deferred.ts';
@@ -117,3 +117,19 @@ test.for(['watchEvents', 'hold', 'setRun'] as const)(
     await vi.waitFor(() => expect(actions).toContain('cut'));
   },
 );
+
+test('the list forgets what was observed when a node changes while nobody watches', async () => {
+  const lists: (readonly LabSummary[])[] = [];
+  lab.labs.watchList((labs) => lists.push(labs));
+  lab.script.update({ databases: [cluster(['up', 'up'])] });
+  const { undo } = lab.look();
+  await vi.waitFor(() => expect(lists.at(-1)?.[0]?.databases).toHaveLength(1));
+  vi.useFakeTimers();
+  undo();
+  vi.runOnlyPendingTimers();
+  vi.useRealTimers();
+  expect(lab.script.open).toBe(0);
+  await lab.engine.nodes.pause(lab.idOf('node-1'));
+  await vi.waitFor(() => expect(lists.at(-1)?.[0]?.nodes[0]?.state).toBe('paused'));
+  expect(lists.at(-1)?.[0]?.databases).toEqual([]);
+});
