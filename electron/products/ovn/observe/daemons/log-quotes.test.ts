@@ -15,3 +15,10 @@ test('quotes the cause instead of a later line about its effect, unless it is ol
   expect(best([1, foreign], [5, failed])).toBe(failed);
   expect(best([5, memory])).toBeUndefined();
 });
+
+test('does not quote a failed attempt if a later one has worked', () => {
+  const connected = (host: number) => `00006|reconnect|INFO|ssl:172.28.6.${host}:6642: connected`;
+  expect(best([1, failed], [1, connected(11)])).toBeUndefined();
+  expect(best([1, failed], [1, connected(12)])).toBe(failed);
+  expect(best([1, connected(11)], [1, failed])).toBe(failed);
+});

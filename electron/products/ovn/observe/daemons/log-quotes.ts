@@ -78,7 +78,13 @@ export class LogQuotes implements Part {
 export function bestLine(lines: readonly LogLine[], patterns: readonly RegExp[]): Quote | null {
   // These are logged by themselves, long after an error.
   const end = lines.findLast(({ text }) => !text.includes('|memory|'))?.at ?? 0;
-  const recent = lines.filter(({ at }) => end - at <= episode);
+  const recent = lines.filter(({ at, text }, index) => end - at <= episode && !isOver(text, lines.slice(index)));
   const [line] = patterns.flatMap((pattern) => recent.findLast(({ text }) => pattern.test(text)) ?? []);
   return line === undefined ? null : quoteOf(line);
+}
+
+/** Whether a line is about a failed attempt to connect, and a later attempt has worked. */
+function isOver(line: string, later: readonly LogLine[]): boolean {
+  const remote = /\|reconnect\|\w+\|(\S+): connection attempt /.exec(line)?.[1];
+  return remote !== undefined && later.some(({ text }) => text.endsWith(`|${remote}: connected`));
 }
