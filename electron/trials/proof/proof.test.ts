@@ -40,6 +40,18 @@ describe('a proof', () => {
     expect(lab.stores.proofs).toMatchObject([{ judgement: 'right' }]);
   });
 
+  it('ends only when a new process would find the lab as it was', async () => {
+    let backAt = 0;
+    lab.observe = (view) => {
+      if (view.nodes.some(({ state }) => state !== 'running')) backAt = Date.now() + 20_000;
+      return view;
+    };
+    lab.observeAfresh = (view) => (Date.now() < backAt ? withOutage(view, 'sb') : view);
+    const { endedAt, proof } = await prove('node-2');
+    expect(endedAt).toBeGreaterThan(backAt);
+    expect(proof?.changes).toEqual([]);
+  });
+
   it('finds a node that the lab cannot lose, with the seconds without writes and the error', async () => {
     lab.answer = (down) => (down.includes('node-3') ? 'refused' : 'works');
     const run = await prove('node-3', 'node-2');

@@ -15,11 +15,13 @@ import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import type { SnapshotId } from '../../engines/found.ts';
 import { thisProcess } from '../../lib/is-alive.ts';
 import type { RunsDeps } from '../../runs/deps.ts';
+import { inspectTimeout } from '../../runs/read-lab.ts';
 import type { RunPlan } from '../../runs/run-plan.ts';
 import { refuseDuringProof } from '../../runs/snapshots/of-proofs.ts';
 import { removeStep, stepsToRestore } from '../../runs/snapshots/restore.ts';
 import { saveStep } from '../../runs/snapshots/take.ts';
 import type { Task } from '../../steps/step.ts';
+import { Changes } from '../changes.ts';
 import { headlineOf, steadyView } from '../checks/prediction.ts';
 import { faultGuard } from '../faults/guard.ts';
 import { newRecord, type OpenTrials } from '../open-trials.ts';
@@ -33,8 +35,8 @@ import { heldDaemons } from './held-daemons.ts';
 import { Kill } from './kill.ts';
 import { consentTo, previewProof, readWarned } from './preview.ts';
 
-/** In ms: for a steady headline, and for the lab to work as before after a start and after a restore. */
-const times = { steady: 2000, started: 90_000, restored: 180_000 } as const;
+/** In ms: for a steady headline, for the lab to work as before after a start and after a restore, and for its daemons to reconnect. */
+const times = { steady: 2000, started: 90_000, restored: 180_000, reconnected: 30_000, nextLook: 500 } as const;
 
 interface Stores {
   readonly open: OpenTrials;
@@ -61,7 +63,7 @@ export async function planProof(
 class Proof implements Conducting {
   view: ProofView;
   readonly #snapshot: SnapshotId;
-  #began: Seen | null = null;
+  #began: (Seen & { readonly afresh: LabView }) | null = null;
   /** The lab is as it began, or will be when the snapshot is removed. */
   #isBack = true;
 
@@ -84,7 +86,8 @@ class Proof implements Conducting {
   async conduct(stage: Stage): Promise<void> {
     const { deps } = stage;
     await stage.work('headline', 'Read the headline', async (task) => {
-      this.#began = await look(stage, task);
+      const [seen, afresh] = await Promise.all([look(stage, task), lookAfresh(stage)]);
+      this.#began = { ...seen, afresh };
       this.#show({ headline: headlineOf(this.#began.view).text });
       task.note(this.view.headline);
       // Another process can have begun a proof meanwhile.
@@ -216,6 +219,7 @@ class Proof implements Conducting {
     await stage.work('compare', 'Compare the lab with how it began', async (task) => {
       const isTouched = restarted.length + restores.length > 0;
       const began = this.#began;
+      if (isTouched && began !== null) await untilReconnected(stage, task, began.afresh);
       this.#show({ changes: isTouched && began !== null ? differences(began, await look(stage, task)) : [] });
       await this.stores.results.keepProof(this.view, about).catch((error: unknown) => {
         task.note(`The result was not stored: ${toWireError(error).message}`);
@@ -235,6 +239,21 @@ class Proof implements Conducting {
 async function look({ deps, lab }: Stage, { signal }: Task): Promise<Seen> {
   const view = await steadyView(deps, lab, { signal, steady: times.steady });
   return { view, held: await heldDaemons(deps.engine, await deps.labs.find(lab)) };
+}
+
+const lookAfresh = ({ deps, lab }: Stage): Promise<LabView> =>
+  deps.labs.inspect(lab, { timeout: inspectTimeout, warnings: true, afresh: true });
+
+/**
+ * Observers that have seen a kill give daemons time to reconnect before they warn. Those of the next command do not, so this looks as they would.
+ * Reaching the limit is no failure: the comparison that follows lists what has changed.
+ */
+async function untilReconnected(stage: Stage, task: Task, began: LabView): Promise<void> {
+  await new Changes(times.nextLook).within(task, stage.limit(times.reconnected), async () => {
+    const missing = notBackYet(began, await lookAfresh(stage));
+    task.note(missing ?? '');
+    return missing === null;
+  });
 }
 
 /** Two active copies do not pass the removal of rows on to each other. */

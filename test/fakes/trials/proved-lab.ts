@@ -2,6 +2,7 @@ import { vi } from 'vitest';
 import { recipes } from '../../../electron/products/index.ts';
 import { recipeOf } from '../../../electron/recipes/catalogue.ts';
 import type { ClientNode, Connection, TestClient } from '../../../electron/recipes/test-client.ts';
+import type { RunsDeps } from '../../../electron/runs/deps.ts';
 import type { Runs } from '../../../electron/runs/runs.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
@@ -21,6 +22,8 @@ export class ProvedLab {
     down.length > 1 ? 'silent' : 'works';
   /** Changes what is observed. */
   observe: (view: LabView) => LabView = (view) => view;
+  /** Changes that further, for a look with observers of its own. */
+  observeAfresh: (view: LabView) => LabView = (view) => view;
   readonly stores = new StoresInMemory();
   runs!: Runs;
   trials!: Trials;
@@ -56,7 +59,10 @@ export class ProvedLab {
   /** Replaces the backend, as if it had been killed. */
   newBackend(): void {
     this.stores.records.orphan();
-    const labs = polledLabs(this.engine, () => this.#view());
+    const labs: RunsDeps['labs'] = {
+      ...polledLabs(this.engine, () => this.#view()),
+      inspect: (_lab, { afresh }) => (afresh === true ? this.#view().then(this.observeAfresh) : this.#view()),
+    };
     const tag = async (name: string) => `quorate/${name}:1`;
     const canary = {
       database: 'nb',
