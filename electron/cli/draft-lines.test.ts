@@ -37,3 +37,17 @@ it.each([
   write('result\n');
   await expect.poll(screen).toEqual(['$ list', 'result']);
 });
+
+it('erases nothing after Ctrl+Z, since the shell has written below the draft', async () => {
+  const kill = vi.spyOn(process, 'kill').mockReturnValue(true);
+  onTestFinished(() => kill.mockRestore());
+  const { screen, write, draft } = openTerminal();
+  draft(['a …']);
+  process.emit('SIGTSTP');
+  write('$ fg\n');
+  draft(['a well']);
+  draft([]);
+  write('result\n');
+  await expect.poll(screen).toEqual(['a …', '$ fg', 'result']);
+  expect(kill).toHaveBeenCalledWith(process.pid, 'SIGTSTP');
+});

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { printable } from '../../shared/text/printable.ts';
 
 /** DECSC and DECRC of xterm's control sequences. Counting rows would miss those that the user adds with Enter. */
@@ -10,13 +11,36 @@ const eraseBelow = '\r\x1b[2K\x1b[C\x1b[J\r';
 const spareRows = 3;
 
 /** The terminals that show a draft. Each has one saved cursor, and so one draft. */
-const withDraft = new WeakSet<NodeJS.WriteStream>();
+const withDraft = new Set<NodeJS.WriteStream>();
 
-export const showsDrafts = (stdout: NodeJS.WriteStream): boolean => stdout.isTTY && process.env['TERM'] !== 'dumb';
+/** The terminals on which the shell has written below a draft. Replacing the draft would erase that. */
+const givenBack = new WeakSet<NodeJS.WriteStream>();
+
+export const showsDrafts = (stdout: NodeJS.WriteStream): boolean =>
+  stdout.isTTY &&
+  process.env['TERM'] !== 'dumb' &&
+  !givenBack.has(stdout) &&
+  !(stdout === process.stdout && isInBackground());
+
+/** Whether the terminal belongs to another group of processes, as after `quorate list &` (`pgrp` and `tpgid` in proc_pid_stat(5)). */
+function isInBackground(): boolean {
+  if (process.platform !== 'linux') return false;
+  const [, , own, , , foreground] = readFileSync('/proc/self/stat', 'utf8')
+    .replace(/^.*\) /s, '')
+    .split(' ');
+  return foreground !== '-1' && foreground !== own;
+}
+
+/** Ctrl+Z. Without a listener, the second signal suspends the process. */
+function onSuspend(): void {
+  for (const stdout of withDraft) givenBack.add(stdout);
+  withDraft.clear();
+  process.off('SIGTSTP', onSuspend).kill(process.pid, 'SIGTSTP');
+}
 
 /**
  * Lines that a terminal shows until the result is complete.
- * @returns a function that replaces them, and with no lines removes them. It does nothing if the output is no terminal
+ * @returns a function that replaces them, and with no lines removes them. It does nothing if the output is no terminal, or the shell has it
  */
 export function draftLines(stdout: NodeJS.WriteStream): (lines: readonly string[]) => void {
   return (lines) => {
@@ -29,6 +53,7 @@ export function draftLines(stdout: NodeJS.WriteStream): (lines: readonly string[
     const room = Math.min(rows.length + spareRows, height - 1);
     const erase = withDraft.delete(stdout) ? `${restoreCursor}${eraseBelow}` : '';
     if (rows.length > 0) withDraft.add(stdout);
+    if (!process.listeners('SIGTSTP').includes(onSuspend)) process.on('SIGTSTP', onSuspend);
     const draw = rows.length > 0 ? `${'\n'.repeat(room)}\x1b[${room}A${saveCursor}${rows.join('\n')}\n` : '';
     stdout.write(Buffer.from(`${erase}${draw}`));
   };
