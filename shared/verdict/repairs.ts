@@ -100,7 +100,8 @@ function lastResort({ databases }: Judged, actions: Actions): readonly Remedy[] 
   const leads = (node: string) =>
     Number(databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind === 'active')));
   const [best] = left.toSorted((a, b) => leads(b.node) - leads(a.node) || (b.index ?? -1) - (a.index ?? -1));
-  if (best === undefined || left.length >= quorumOf(database).needed || left.some(({ answers }) => !answers)) return [];
+  const { needed, voters: all } = quorumOf(database);
+  if (best === undefined || left.length >= Math.min(needed, all) || left.some(({ answers }) => !answers)) return [];
   const caution = `Only if the other voters are lost for good. They are removed, and ${best.node} goes on with its own copy.`;
   return [{ do: 'action', action: recoverQuorumId, node: best.node, caution }];
 }

@@ -63,7 +63,8 @@ export function troubleOf(
 const failing: readonly Cause[] = ['outage', 'unconfirmed', 'predicted', 'bad-successor', 'no-successor'];
 
 const shorts = (some: readonly { readonly short: string }[]) => listed(some.map(({ short }) => short));
-const reasons = (obstacles: readonly Obstacle[]) => [...new Set(obstacles.map(({ why }) => why))].join('; ');
+const reasons = (obstacles: readonly Obstacle[]) =>
+  [...new Set(obstacles.map(({ why }) => why))].join('; ').replaceAll('.; ', '; ');
 const withReasons = (text: string, obstacles: readonly Obstacle[]): Lines | null =>
   obstacles.length === 0 ? null : { text, detail: reasons(obstacles) };
 const databasesOf = (lab: Judged, cells: readonly StripCell[]) =>

@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { DrillAsked } from '../../../shared/model/drill.ts';
 import { instability } from '../../trials/checks/stable.ts';
 import { chooseTarget } from '../../trials/drill/targets.ts';
-import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import { quorumOf, tallyOf } from '../../../shared/verdict/quorum.ts';
+import { repairsOf } from '../../../shared/verdict/repairs.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import { addressOf, copyLine, fileWith, raftLine, StatusLab } from '../../../test/fakes/recipe-folders/status-lab.ts';
 
@@ -197,6 +198,21 @@ describe('a primary whose manager only needs a quorum to replace it', () => {
 
   it('cannot lose the primary if all votes are needed', async () => {
     expect((await verdict(new StatusLab(watched), withWatchers(copyLine, [], 3)))[1]).toBe('23');
+  });
+
+  it.each([
+    [[2], '123'],
+    [[2, 3], '23'],
+  ])('the watchers %j, which need more votes than there are, still vote for the others', async (strict, canLose) => {
+    const says: StatusLab['says'] = (id, n) => withWatchers(copyLine, [], strict.includes(n) ? 5 : 2)(id, n);
+    expect((await verdict(new StatusLab(watched), says))[1]).toBe(canLose);
+  });
+
+  it('has no quorum if all need more votes than there are, but no voter to give up', async () => {
+    const lab = Object.assign(new StatusLab(watched), { says: withWatchers(copyLine, [], 5) });
+    const { view } = await (await lab.start()).now();
+    expect(view.databases.map((one) => quorumOf(one).state)).toContain('lost');
+    expect(repairsOf(view, [{ id: 'recover-quorum' }] as never)).toEqual([]);
   });
 
   it('cannot lose the last replica that writes need', async () => {

@@ -50,8 +50,10 @@ export function databaseView(
   const current = reports.flatMap(({ name, answers, report }) =>
     answers && report !== null ? [{ ...report, name }] : [],
   );
-  // Where the servers differ, the strictest one counts: it may be the next to decide.
-  const needed = Math.max(0, ...current.map((one) => one.needed ?? 0));
+  const needed = votesNeeded(
+    current.flatMap((one) => one.needed ?? []),
+    view,
+  );
   const counted = needed === 0 || database.kind !== 'majority' ? view : { ...view, needed };
   const { leader, voting } = tallyOf(counted);
   const writers = current.filter(({ name }) => (database.leaderless ? voting.includes(name) : name === leader));
@@ -66,6 +68,15 @@ export function databaseView(
     ...(count === 0 ? {} : { needsFollowers: { count } }),
   };
   return database.kind === 'primary' ? withStricterFollowers(whole, reports) : whole;
+}
+
+/**
+ * Where the servers differ, the strictest one counts: it may be the next to decide. One that needs more votes than there are never decides, but
+ * still votes, so one of the others has to be left. 0 if no server names a number.
+ */
+function votesNeeded(named: readonly number[], view: DatabaseView): number {
+  const possible = named.filter((votes) => votes <= tallyOf(view).voters);
+  return possible.length === 0 ? Math.max(0, ...named) : Math.max(...possible, named.length - possible.length + 1);
 }
 
 /** A follower that asks for more followers than its primary does, and than it would have, could take no writes after a promotion. */

@@ -357,6 +357,8 @@ tests:
 causes:
   - pattern: [OOM command not allowed, more data than its maxmemory]
     sentence: With the policy noeviction, a primary refuses writes above its memory limit. Raise maxmemory, delete keys, or choose a maxmemory-policy that evicts.
+  - pattern: NOREPLICAS
+    sentence: The primary has fewer replicas in sync than its min-replicas-to-write. Bring them back, or lower that setting.
   - pattern: [Unable to AUTH to, PRIMARY aborted replication with an error*NOAUTH, Unexpected reply to PSYNC*NOAUTH]
     sentence: The primary does not accept the password of this replica. Set its primaryauth to the requirepass of the primary.
   - pattern: primaryauth differs from its requirepass
@@ -506,6 +508,14 @@ troubles:
     says: maxmemory
     expect: followers
     mend: [{ on: follower, run: valkey-cli -e CONFIG SET maxmemory 0 }]
+  min-replicas-raised:
+    title: The primary needs more replicas than there are
+    stage: [{ on: leader, run: valkey-cli -e CONFIG SET min-replicas-to-write 3 }]
+    about: leader
+    says: min-replicas-to-write
+    quotes: NOREPLICAS
+    expect: no-writes
+    mend: [{ do: min-replicas, with: { count: 0 } }]
   successor-min-replicas:
     title: A replica would need more replicas than are left
     stage: [{ on: follower, run: valkey-cli -e CONFIG SET min-replicas-to-write 2 }]
@@ -538,6 +548,13 @@ troubles:
     says: needs all 3 votes
     expect: followers
     mend: [{ on: followers, run: valkey-cli -e -p 26379 SENTINEL SET lab quorum 2 }]
+  quorum-out-of-reach:
+    title: The Sentinel of the primary needs more votes than there are
+    stage: [{ on: leader, run: valkey-cli -e -p 26379 SENTINEL SET lab quorum 5 }]
+    about: leader
+    says: SENTINEL SET
+    expect: 1
+    mend: [{ on: all, run: valkey-cli -e -p 26379 SENTINEL SET lab quorum 2 }]
   save-fails:
     title: The primary cannot save its snapshot
     stage:
