@@ -56,8 +56,8 @@ it('gets the state and the headline of each lab from its nodes, if any runs', as
     'complete Can lose any 1 node (not healthy)',
     'incomplete OVN NB has no quorum',
     'complete Checking…',
-    'unknown No response',
-    'unknown Unknown',
+    'unknown No response (all nodes are paused)',
+    'unknown Unknown (all nodes are stopped)',
     'unreachable Unknown',
   ]);
   expect(asked).toEqual(['well', 'hurt', 'broken', 'slow', 'destroyed', 'frozen']);

@@ -69,14 +69,19 @@ function labLines(labs: readonly Listed[]): readonly string[] {
       lab.createdAt === null ? '' : new Date(lab.createdAt).toISOString().slice(0, 19) + 'Z',
       ...(hasOthers ? [foreignOwner(lab) ?? ''] : []),
       ...(hasPlaces ? [lab.place ?? ''] : []),
-      lab.verdict === undefined ? 'Checking…' : headlineCell(lab.verdict),
+      headlineCell(lab),
     ]),
   ]);
 }
 
-/** A lab with a fault can still have nodes to spare, and the table has no colours to show that. */
-const headlineCell = ({ text, margin, healthy }: VerdictSummary): string =>
-  margin > 0 && !healthy ? `${text} (not healthy)` : text;
+/** The table has neither the second line of a headline nor its colour, so this adds what they would say. */
+function headlineCell({ nodes, verdict }: Listed): string {
+  if (verdict === undefined) return 'Checking…';
+  const { text, margin, healthy } = verdict;
+  const atRest = ['stopped', 'paused'].find((rest) => nodes.length > 0 && nodes.every(({ state }) => state === rest));
+  if (atRest !== undefined) return `${text} (all nodes are ${atRest})`;
+  return margin > 0 && !healthy ? `${text} (not healthy)` : text;
+}
 
 /** The number of running nodes, and the state. Nobody knows them while the engine does not respond. */
 function stateCells({ nodes, state, verdict }: Listed): readonly string[] {
