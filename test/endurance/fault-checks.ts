@@ -23,12 +23,15 @@ export class FaultChecks {
   }
 
   /**
-   * Whether many new clients in a row can write. A load balancer takes its servers in turn, but backups and Quorate's own checks use up turns
-   * too, so a few clients can all reach the same one.
+   * Whether several new clients can all write. They connect at once: a load balancer takes its servers in turn, and with other connections
+   * in between, clients in a row can all reach the same one.
    */
   async canAllWrite(node: string, limit: number): Promise<boolean> {
-    for (let client = 0; client < 15; client++) if (!(await this.canWrite([node], limit))) return false;
-    return true;
+    return withClients(this.open, await writable(this.open), async (writing) => {
+      const writers = Array.from({ length: 4 }, () => openWriter(writing, node));
+      const failures = await Promise.all(writers.map((writer) => firstWrite(writing, writer, progress, limit)));
+      return failures.every((why) => why === null);
+    });
   }
 
   /**
