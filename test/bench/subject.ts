@@ -24,7 +24,7 @@ export interface Timed {
 
 /** Starts Quorate. Resolves when an engine responds. */
 export async function openSubject(): Promise<Subject> {
-  const workbench = createWorkbench();
+  const workbench = createWorkbench({ keepsPast: false });
   const [near, far] = memoryTransports();
   serveClient(far, workbench.handlers);
   const client = new RpcClient(near);
