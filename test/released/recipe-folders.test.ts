@@ -1,6 +1,8 @@
-import { readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { label } from '../../electron/engines/labels.ts';
 import type { ApprovalStore } from '../../electron/recipe-folders/storage/approval-store.ts';
 import { Versions } from '../../electron/recipe-folders/storage/versions.ts';
@@ -9,12 +11,52 @@ import { lab, labOf, useBackend, type StoredSnapshot } from './stored-lab.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
-it('gives a Valkey lab of 19e4a0b2 the scripts that keep its writes, under its own version', () => {
-  const hash = 'e431e8278900df2e5876c4d91f84f6dc7333c6cb16af346fbedf3ed5980f82db';
-  const carried = readFileSync(join(root, 'test', 'fixtures', 'released', '19e4a0b2', 'valkey-label.json'), 'utf8');
+/** The recipe that a recorded lab runs now, and today's version of it. */
+function filesOf(recipe: string) {
+  const { networks } = labOf(recipe, '19e4a0b2');
+  const { recipeVersion } = JSON.parse(networks[0]?.labels[label.spec] ?? '') as { recipeVersion: string };
   const versions = new Versions([], join(root, 'resources', 'recipes'), {} as ApprovalStore, { of: () => undefined });
-  const version = versions.ofLab('valkey', hash, [{ labels: { [label.recipeFile]: carried } }]);
-  expect([version.hash, version.file]).toEqual([hash, versions.shipped('valkey')?.file]);
+  const { hash, file } = versions.ofLab(recipe, recipeVersion, networks);
+  expect(hash).toBe(recipeVersion);
+  return { file, today: versions.shipped(recipe)?.file ?? expect.fail('not shipped') };
+}
+
+describe.each(['valkey', 'patroni'])('a lab of %s from 19e4a0b2', (recipe) => {
+  it('gets the scripts that keep its writes, under its own version', () => {
+    const { file, today } = filesOf(recipe);
+    expect({ ...file, services: [], databases: [] }).toEqual({ ...today, services: [], databases: [], data: null });
+  });
+
+  it('needs none of the programs that its image lacks, apart from those that its status scripts bring along', () => {
+    const { file } = filesOf(recipe);
+    const had = ['ask-valkey', 'primary-address'];
+    const added = readdirSync(join(root, 'resources', 'recipes', recipe), { recursive: true, withFileTypes: true })
+      .filter((one) => one.isFile() && !/^Dockerfile$|\.(md|yaml)$/.test(one.name) && !had.includes(one.name))
+      .map(({ name }) => name);
+    const scripts = JSON.stringify({ ...file, databases: file.databases.map((one) => ({ ...one, status: '' })) });
+    expect(added.filter((name) => scripts.includes(name))).toEqual([]);
+  });
+
+  it('has each status program with its libraries when it starts it, also in later runs', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'quorate-old-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const env = { PATH: process.env['PATH'], TMPDIR: folder, SHLVL: '1' };
+    // The program itself would ask the servers of this machine.
+    const load = `perl -c "$(command -v $1)"; perl -e "$(grep ^require "$(command -v $1)") print defined &serve_status"`;
+    const scripts = filesOf(recipe).file.databases.map(({ status }) => status.replace(/^exec (\S+).*$(?!\n)/m, load));
+    for (const script of [...scripts, ...scripts]) {
+      const { stdout, stderr } = spawnSync('bash', ['-eu', '-o', 'pipefail', '-c', script], { env, encoding: 'utf8' });
+      expect(stdout, stderr).toBe('1');
+    }
+    expect(readdirSync(folder).filter((name) => !name.startsWith('quorate-programs-'))).toEqual([]);
+  });
+});
+
+it('asks a Valkey lab of 19e4a0b2 for no file that only the service of today writes', () => {
+  expect(filesOf('valkey').file.databases[0]?.onDisk?.map(([path]) => path)).toEqual([
+    '/etc/valkey/valkey.conf',
+    '/var/lib/valkey/appendonlydir/appendonly.aof.manifest',
+  ]);
 });
 
 const backend = useBackend('recipe-folders');

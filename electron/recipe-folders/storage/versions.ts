@@ -11,17 +11,12 @@ import { readRecipeCached } from './read-cached.ts';
 import { compile, compileFolder, type Compiled, type ReadText, type Version } from './compile.ts';
 import { readFolder, readUpload, recipeFolder, stampOf, type FolderFiles } from './folder-files.ts';
 import type { ApprovalStore } from './approval-store.ts';
+import { mendedHashes, onOldImage, programsOf } from './mended.ts';
 import { carriedOf, hashOf, readCarried, type Carried } from './version.ts';
 import type { TestResults } from './test-results.ts';
 
 /** Uploads that wait in memory for their approval. */
 const mostUploads = 8;
-
-/** Released versions of `valkey` and `patroni` whose scripts can lose writes. */
-const mended: readonly string[] = [
-  'e431e8278900df2e5876c4d91f84f6dc7333c6cb16af346fbedf3ed5980f82db',
-  'd194320ff274c0f51890b85e0c5aa0a56202c099e5d5be46196bc0b58bf42fb2',
-];
 
 /** Finds the versions of recipes that are folders, wherever they are. Nothing is read before it is asked for, and nothing runs. */
 export class Versions {
@@ -85,7 +80,8 @@ export class Versions {
     if (known !== undefined) return known;
     const approval = this.kept.records().approvals.find((one) => one.hash === hash);
     const carried = approval === undefined ? null : this.kept.carried(approval);
-    return carried === null ? undefined : (this.#remember(compile(carried)).version ?? undefined);
+    if (approval === undefined || carried === null) return undefined;
+    return this.#remember(compile(carried, this.#readerFor(approval.name, carried))).version ?? undefined;
   }
 
   /** @throws LabError 'source/unreadable' */
@@ -184,10 +180,16 @@ export class Versions {
     return { hash, origin, ...(folder === undefined ? {} : { folder }), ...tested };
   }
 
-  /** A lab of a mended version runs today's scripts, which therefore must not need a program that its image lacks. */
+  /** A lab of a mended version runs today's scripts. */
   #readerFor(name: string, carried: Carried): ReadText {
-    const today = mended.includes(hashOf(carried)) ? this.shipped(name)?.carried : undefined;
-    return (text) => readRecipeCached(today?.text ?? text);
+    const { resources } = this;
+    const today = mendedHashes.includes(hashOf(carried)) ? this.shipped(name) : undefined;
+    if (today === undefined || resources === null) return readRecipeCached;
+    return (text) => {
+      const old = readRecipeCached(text);
+      const programs = programsOf(name, resources);
+      return { ...old, recipe: old.recipe && onOldImage(today.file, { ...old.recipe, text }, programs) };
+    };
   }
 
   #take(files: FolderFiles): Compiled {

@@ -1,0 +1,79 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import type { RecipeFile, Script } from '../format/recipe-file.ts';
+import { readFolder, recipeFolder, textOf } from './folder-files.ts';
+import { isBuildFile } from './version.ts';
+
+/** Released versions of `valkey` and `patroni` whose scripts can lose writes. Their labs run today's scripts. */
+export const mendedHashes: readonly string[] = [
+  'e431e8278900df2e5876c4d91f84f6dc7333c6cb16af346fbedf3ed5980f82db',
+  'd194320ff274c0f51890b85e0c5aa0a56202c099e5d5be46196bc0b58bf42fb2',
+];
+
+/** Texts by their file names. */
+export type Programs = ReadonlyMap<string, string>;
+
+/** Where today's images have their Perl libraries. */
+const libraries = '/usr/local/lib/';
+
+/** What today's image of a shipped recipe may add to an old one. @param resources the folder with the shipped recipes */
+export function programsOf(recipe: string, resources: string): Programs {
+  const { files } = readFolder(recipeFolder(join(resources, recipe)));
+  const own = files
+    .filter(isBuildFile)
+    .map(({ path, content }) => [posix.basename(path), textOf(content) ?? ''] as const);
+  const status = join(resources, '..', 'images', 'node', 'root', libraries, 'status.pl');
+  return new Map([...own, ['status.pl', readFileSync(status, 'utf8')]]);
+}
+
+/**
+ * Today's recipe for a lab whose nodes have the image of an earlier version. The status scripts bring their programs along. The lab keeps its
+ * services, and so lacks the files that only today's write. It cannot save or load data.
+ * @param old the lab's own version, with the text of its recipe.yaml
+ */
+export function onOldImage(
+  today: RecipeFile,
+  old: Pick<RecipeFile, 'services'> & { readonly text: string },
+  programs: Programs,
+): RecipeFile {
+  const started = [...namedIn(today.services.map(({ run }) => run).join('\n'), programs).values()];
+  const isNew = (path: string) => !old.text.includes(path) && started.some((text) => text.includes(path));
+  const databases = today.databases.map((database) => ({
+    ...database,
+    status: withPrograms(database.status, namedIn(database.status, programs)),
+    onDisk: database.onDisk?.filter(([path]) => !isNew(path)) ?? null,
+  }));
+  return { ...today, services: old.services, databases, data: null };
+}
+
+/** The programs that a script names, and those that they name. */
+function namedIn(script: Script, programs: Programs): Programs {
+  const found = new Map<string, string>();
+  const texts = [script];
+  for (const text of texts)
+    for (const word of text.split(/[^\w.-]+/)) {
+      const program = found.has(word) ? undefined : programs.get(word);
+      if (program === undefined) continue;
+      found.set(word, program);
+      texts.push(program);
+    }
+  return found;
+}
+
+/** The same script, which first unpacks these programs unless an earlier run has. Scripts of several users can run at once. */
+function withPrograms(script: Script, programs: Programs): Script {
+  const writes = [...programs].map(
+    ([name, text]) =>
+      `cat >"$new/${name}" <<'END_OF_PROGRAM'\n${text.replaceAll(`'${libraries}`, "'").trimEnd()}\nEND_OF_PROGRAM`,
+  );
+  const hash = createHash('sha256').update(writes.join()).digest('hex').slice(0, 12);
+  return [
+    `programs=\${TMPDIR:-/tmp}/quorate-programs-$UID-${hash}`,
+    'if [ ! -O "$programs" ]; then new=$(mktemp -d); trap \'rm -rf "$new"\' EXIT',
+    ...writes,
+    'chmod -R u+x "$new"; mv -T "$new" "$programs" 2>/dev/null || { rm -r "$new"; [ -O "$programs" ]; }; fi',
+    'export PATH=$programs:$PATH PERL5LIB=$programs',
+    script,
+  ].join('\n');
+}
