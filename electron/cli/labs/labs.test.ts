@@ -78,7 +78,7 @@ it('shows names and quick headlines on a terminal while another lab is slow, and
     return input.lab === 'quick' ? Promise.resolve(well) : new Promise((resolve) => (respond = () => resolve(well)));
   };
   const subscribe = (_topic: string, _input: unknown, onValue: (value: unknown) => void) => {
-    queueMicrotask(() => onValue([lab('quick', 'running'), lab('slow', 'running')]));
+    queueMicrotask(() => onValue([lab('quick', 'running'), { ...lab('slow-and-old', 'running'), createdAt: 0 }]));
     return () => undefined;
   };
   const write = (text: string) => terminal.write(text);
@@ -89,10 +89,12 @@ it('shows names and quick headlines on a terminal while another lab is slow, and
     stdout,
     write,
   } as unknown as Cli);
-  await expect.poll(screen).toEqual(['NAME: HEADLINE', 'quick: Can lose any 1 node', 'slow: Checking…']);
+  await expect.poll(screen).toEqual(['NAME: HEADLINE', 'quick: Can lose any 1 node', 'slow-and-old: Checking…']);
   respond();
   await ended;
-  await expect.poll(screen).toEqual(['NAME: HEADLINE', 'quick: Can lose any 1 node', 'slow: Can lose any 1 node']);
+  await expect
+    .poll(screen)
+    .toEqual(['NAME: HEADLINE', 'quick: Can lose any 1 node', 'slow-and-old: Can lose any 1 node']);
 });
 
 it('ends at Ctrl-C or at its time limit if the engine never lists its labs', async () => {

@@ -35,30 +35,34 @@ async function observed(cli: Cli, lab: LabSummary): Promise<WithVerdict | null> 
 /** Prints the labs, one per line. A terminal shows their names at once, and each headline when its nodes have responded. */
 export async function list(cli: Cli): Promise<void> {
   const found = await labSummaries(cli);
+  const linesOf = (labs: readonly Listed[]) => labLines(labs, !isNarrow(cli.stdout));
   const sofar: (Listed | null)[] = [...found];
   const draft = cli.json ? () => undefined : draftLines(cli.stdout);
   const fillIn = async (lab: LabSummary, at: number) => {
     const one = (sofar[at] = await observed(cli, lab));
-    draft(labLines(sofar.filter((other) => other !== null)));
+    draft(linesOf(sofar.filter((other) => other !== null)));
     return one;
   };
-  draft(labLines(found));
+  draft(linesOf(found));
   const asked = found.map(fillIn);
   // After Ctrl+C or an error, the draft stays.
   await allEnded(asked);
   const labs = (await Promise.all(asked)).filter((lab) => lab !== null);
   draft([]);
-  print(cli, 'list', labs, () => labLines(labs));
+  print(cli, 'list', labs, () => linesOf(labs));
 }
 
 type WithVerdict = LabSummary & { readonly verdict: VerdictSummary };
 type Listed = LabSummary & { readonly verdict?: VerdictSummary };
 
-function labLines(labs: readonly Listed[]): readonly string[] {
+/** There, the time of creation would push the headline into a second row. A terminal without a size reports 0. */
+const isNarrow = ({ isTTY, columns }: Cli['stdout']): boolean => isTTY && columns > 0 && columns < 100;
+
+function labLines(labs: readonly Listed[], showsCreated: boolean): readonly string[] {
   if (labs.length === 0) return ['There are no labs. `quorate recipes` lists what you can deploy.'];
   const hasOthers = labs.some((lab) => foreignOwner(lab) !== null);
   const hasPlaces = labs.some(({ place }) => place !== undefined);
-  const heading = ['NAME', 'RECIPE', 'NODES', 'RUNNING', 'STATE', 'CREATED'];
+  const heading = ['NAME', 'RECIPE', 'NODES', 'RUNNING', 'STATE', ...(showsCreated ? ['CREATED'] : [])];
   return table([
     [...heading, ...(hasOthers ? ['OWNER'] : []), ...(hasPlaces ? ['ON'] : []), 'HEADLINE'],
     ...labs.map((lab) => [
@@ -66,7 +70,7 @@ function labLines(labs: readonly Listed[]): readonly string[] {
       lab.recipe,
       String(lab.nodes.length),
       ...stateCells(lab),
-      lab.createdAt === null ? '' : new Date(lab.createdAt).toISOString().slice(0, 19) + 'Z',
+      ...(showsCreated ? [lab.createdAt === null ? '' : new Date(lab.createdAt).toISOString().slice(0, 19) + 'Z'] : []),
       ...(hasOthers ? [foreignOwner(lab) ?? ''] : []),
       ...(hasPlaces ? [lab.place ?? ''] : []),
       headlineCell(lab),

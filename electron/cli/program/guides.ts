@@ -55,7 +55,7 @@ export const guides: Readonly<Record<string, Guide>> = {
   },
   list: {
     notes: [
-      'The state is `complete` if every node has joined, and `incomplete` if a deploy or another change was interrupted or has failed. It is `unknown` if no node runs, or none responds. `unreachable` means that the engine or the hosts do not respond. The headline is that of `quorate inspect`, so a lab with a fault can take 10 seconds.',
+      'The state is `complete` if every node has joined, and `incomplete` if a deploy or another change was interrupted, has failed, or still runs in another process. It is `unknown` if no node runs, or none responds. `unreachable` means that the engine or the hosts do not respond. The headline is that of `quorate inspect`, so a lab with a fault can take 10 seconds.',
       'With `--json`, it prints a list. Each lab has `name`, `recipe`, `recipeTitle`, `state`, `verdict`, `createdAt` (milliseconds since 1970), and `nodes` with `name`, `state` and `cut`. `owner` and `place` can be missing. For databases and warnings, use `quorate inspect`.',
     ],
   },
