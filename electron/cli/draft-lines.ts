@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { printable } from '../../shared/text/printable.ts';
 
 /** DECSC and DECRC of xterm's control sequences. Counting rows would miss those that the user adds with Enter. */
@@ -24,7 +24,8 @@ export const showsDrafts = (stdout: NodeJS.WriteStream): boolean =>
 
 /** Whether the terminal belongs to another group of processes, as after `quorate list &` (`pgrp` and `tpgid` in proc_pid_stat(5)). */
 function isInBackground(): boolean {
-  if (process.platform !== 'linux') return false;
+  // Only Linux has this file, and not in every chroot.
+  if (!existsSync('/proc/self/stat')) return false;
   const [, , own, , , foreground] = readFileSync('/proc/self/stat', 'utf8')
     .replace(/^.*\) /s, '')
     .split(' ');
