@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { label } from '../../electron/engines/labels.ts';
+import type { RecipeFile } from '../../electron/recipe-folders/format/recipe-file.ts';
 import type { ApprovalStore } from '../../electron/recipe-folders/storage/approval-store.ts';
 import { Versions } from '../../electron/recipe-folders/storage/versions.ts';
 import { recorded, recordingPath } from './recordings.ts';
@@ -21,19 +22,25 @@ function filesOf(recipe: string) {
   return { file, today: versions.shipped(recipe)?.file ?? expect.fail('not shipped') };
 }
 
+const withoutPrograms = (one: RecipeFile) => ({
+  ...one,
+  services: one.services.map((service) => ({ ...service, run: '' })),
+  databases: one.databases.map((database) => ({ ...database, status: '' })),
+});
+
 describe.each(['valkey', 'patroni'])('a lab of %s from 19e4a0b2', (recipe) => {
   it('gets the scripts that keep its writes, under its own version', () => {
     const { file, today } = filesOf(recipe);
-    expect({ ...file, services: [], databases: [] }).toEqual({ ...today, services: [], databases: [], data: null });
+    expect(withoutPrograms(file)).toEqual(withoutPrograms({ ...today, data: null }));
   });
 
-  it('needs none of the programs that its image lacks, apart from those that its status scripts bring along', () => {
+  it('needs none of the programs that its image lacks, apart from those that its services and status scripts bring along', () => {
     const { file } = filesOf(recipe);
     const had = ['ask-valkey', 'primary-address'];
     const added = readdirSync(join(root, 'resources', 'recipes', recipe), { recursive: true, withFileTypes: true })
       .filter((one) => one.isFile() && !/^Dockerfile$|\.(md|yaml)$/.test(one.name) && !had.includes(one.name))
       .map(({ name }) => name);
-    const scripts = JSON.stringify({ ...file, databases: file.databases.map((one) => ({ ...one, status: '' })) });
+    const scripts = JSON.stringify(withoutPrograms(file));
     expect(added.filter((name) => scripts.includes(name))).toEqual([]);
   });
 
@@ -50,13 +57,6 @@ describe.each(['valkey', 'patroni'])('a lab of %s from 19e4a0b2', (recipe) => {
     }
     expect(readdirSync(folder).filter((name) => !name.startsWith('quorate-programs-'))).toEqual([]);
   });
-});
-
-it('asks a Valkey lab of 19e4a0b2 for no file that only the service of today writes', () => {
-  expect(filesOf('valkey').file.databases[0]?.onDisk?.map(([path]) => path)).toEqual([
-    '/etc/valkey/valkey.conf',
-    '/var/lib/valkey/appendonlydir/appendonly.aof.manifest',
-  ]);
 });
 
 const backend = useBackend('recipe-folders');

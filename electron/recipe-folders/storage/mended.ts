@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { shellLine } from '../../../shared/text/shell-line.ts';
 import type { RecipeFile, Script } from '../format/recipe-file.ts';
 import { readFolder, recipeFolder, textOf } from './folder-files.ts';
 import { isBuildFile } from './version.ts';
@@ -28,23 +29,29 @@ export function programsOf(recipe: string, resources: string): Programs {
 }
 
 /**
- * Today's recipe for a lab whose nodes have the image of an earlier version. The status scripts bring their programs along. The lab keeps its
- * services, and so lacks the files that only today's write. It cannot save or load data.
- * @param old the lab's own version, with the text of its recipe.yaml
+ * Today's recipe for a lab whose nodes have the image of an earlier version. Its services and status scripts bring their programs along. It cannot
+ * save or load data.
+ * @param old the lab's own version
  */
-export function onOldImage(
-  today: RecipeFile,
-  old: Pick<RecipeFile, 'services'> & { readonly text: string },
-  programs: Programs,
-): RecipeFile {
-  const started = [...namedIn(today.services.map(({ run }) => run).join('\n'), programs).values()];
-  const isNew = (path: string) => !old.text.includes(path) && started.some((text) => text.includes(path));
-  const databases = today.databases.map((database) => ({
-    ...database,
-    status: withPrograms(database.status, namedIn(database.status, programs)),
-    onDisk: database.onDisk?.filter(([path]) => !isNew(path)) ?? null,
-  }));
-  return { ...today, services: old.services, databases, data: null };
+export function onOldImage(today: RecipeFile, old: Pick<RecipeFile, 'services'>, programs: Programs): RecipeFile {
+  const services = today.services.map((service) => ({ ...service, run: withPrograms(service.run, programs) }));
+  const databases = today.databases.map((database) => {
+    const [before, now] = [old.services, services].map((all) => all.find(({ name }) => name === database.service));
+    const update = before && now && before.run !== now.run ? [serviceUpdate(now.name, before.run, now.run)] : [];
+    return { ...database, status: [...update, withPrograms(database.status, programs)].join('\n') };
+  });
+  return { ...today, services, databases, data: null };
+}
+
+/** Gives a node today's script for the next start of a service, unless its user has changed the old one. */
+function serviceUpdate(name: string, before: Script, now: Script): Script {
+  const path = `/etc/service/${name}/script`;
+  return [
+    `if [[ -w ${path} && $(<${path}) == ${shellLine([before.trimEnd()])} ]]; then cat >${path}.$$ <<'END_OF_SERVICE'`,
+    now.trimEnd(),
+    'END_OF_SERVICE',
+    `mv ${path}.$$ ${path}; fi`,
+  ].join('\n');
 }
 
 /** The programs that a script names, and those that they name. */
@@ -61,12 +68,13 @@ function namedIn(script: Script, programs: Programs): Programs {
   return found;
 }
 
-/** The same script, which first unpacks these programs unless an earlier run has. Scripts of several users can run at once. */
+/** The same script, which first unpacks those of the programs that it needs, unless an earlier run has. Scripts of several users can run at once. */
 function withPrograms(script: Script, programs: Programs): Script {
-  const writes = [...programs].map(
+  const writes = [...namedIn(script, programs)].map(
     ([name, text]) =>
       `cat >"$new/${name}" <<'END_OF_PROGRAM'\n${text.replaceAll(`'${libraries}`, "'").trimEnd()}\nEND_OF_PROGRAM`,
   );
+  if (writes.length === 0) return script;
   const hash = createHash('sha256').update(writes.join()).digest('hex').slice(0, 12);
   return [
     `programs=\${TMPDIR:-/tmp}/quorate-programs-$UID-${hash}`,

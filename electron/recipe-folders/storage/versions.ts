@@ -188,7 +188,7 @@ export class Versions {
     return (text) => {
       const old = readRecipeCached(text);
       const programs = programsOf(name, resources);
-      return { ...old, recipe: old.recipe && onOldImage(today.file, { ...old.recipe, text }, programs) };
+      return { ...old, recipe: old.recipe && onOldImage(today.file, old.recipe, programs) };
     };
   }
 

@@ -38,7 +38,10 @@ settings:
     default: true
 
 services:
-  valkey: { run: exec run-valkey }
+  valkey:
+    run: |
+      note-log $$
+      exec valkey-server /etc/valkey/valkey.conf
   sentinel: { run: exec valkey-sentinel /etc/valkey/sentinel.conf }
 
 databases:
