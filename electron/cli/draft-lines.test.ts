@@ -10,8 +10,9 @@ function openTerminal() {
   const screen = () =>
     Array.from({ length: active.length }, (_, row) => active.getLine(row)?.translateToString(true)).filter(Boolean);
   const write = (bytes: Uint8Array | string) => terminal.write(bytes);
-  const draft = draftLines({ isTTY: true, rows: 6, columns: 10, write } as unknown as NodeJS.WriteStream);
-  return { screen, write, draft };
+  const stdout = { isTTY: true, rows: 6, columns: 10, write };
+  const narrow = (columns: number) => terminal.resize((stdout.columns = columns), stdout.rows);
+  return { screen, write, narrow, draft: draftLines(stdout as unknown as NodeJS.WriteStream) };
 }
 
 it('wraps long lines, and replaces all of their rows', async () => {
@@ -50,4 +51,17 @@ it('erases nothing after Ctrl+Z, since the shell has written below the draft', a
   write('result\n');
   await expect.poll(screen).toEqual(['a …', '$ fg', 'result']);
   expect(kill).toHaveBeenCalledWith(process.pid, 'SIGTSTP');
+});
+
+it.each([
+  [9, ['done']],
+  [4, ['aaaa', 'aaaa', 'bbbb', 'bbbb', 'done']],
+])('erases all of a draft or nothing if the window narrows to %i columns', async (columns, left) => {
+  const { screen, write, narrow, draft } = openTerminal();
+  draft(['aaaaaaaa', 'bbbbbbbb']);
+  await expect.poll(screen).toHaveLength(2);
+  narrow(columns);
+  draft([]);
+  write('done\n');
+  await expect.poll(screen).toEqual(left);
 });

@@ -1,5 +1,5 @@
-import { existsSync, readFileSync } from 'node:fs';
 import { printable } from '../../shared/text/printable.ts';
+import { statOf } from '../lib/process-stat.ts';
 
 /** DECSC and DECRC of xterm's control sequences. Counting rows would miss those that the user adds with Enter. */
 const [saveCursor, restoreCursor] = ['\x1b7', '\x1b8'];
@@ -10,10 +10,10 @@ const eraseBelow = '\r\x1b[2K\x1b[C\x1b[J\r';
 /** Free rows below the lines. The saved cursor does not move when the screen scrolls, so Enter must not scroll it. */
 const spareRows = 3;
 
-/** The terminals that show a draft. Each has one saved cursor, and so one draft. */
-const withDraft = new Set<NodeJS.WriteStream>();
+/** The terminals that show a draft, with its width. Each has one saved cursor, and so one draft. */
+const withDraft = new Map<NodeJS.WriteStream, number>();
 
-/** The terminals on which the shell has written below a draft. Replacing the draft would erase that. */
+/** The terminals whose draft has to stay: the shell has written below it, or its rows have moved away from the saved cursor. */
 const givenBack = new WeakSet<NodeJS.WriteStream>();
 
 export const showsDrafts = (stdout: NodeJS.WriteStream): boolean =>
@@ -22,19 +22,15 @@ export const showsDrafts = (stdout: NodeJS.WriteStream): boolean =>
   !givenBack.has(stdout) &&
   !(stdout === process.stdout && isInBackground());
 
-/** Whether the terminal belongs to another group of processes, as after `quorate list &` (`pgrp` and `tpgid` in proc_pid_stat(5)). */
+/** Whether the terminal belongs to another group of processes, as after `quorate list &`. */
 function isInBackground(): boolean {
-  // Only Linux has this file, and not in every chroot.
-  if (!existsSync('/proc/self/stat')) return false;
-  const [, , own, , , foreground] = readFileSync('/proc/self/stat', 'utf8')
-    .replace(/^.*\) /s, '')
-    .split(' ');
-  return foreground !== '-1' && foreground !== own;
+  const stat = statOf('self');
+  return stat !== null && stat.foregroundGroup !== -1 && stat.foregroundGroup !== stat.group;
 }
 
 /** Ctrl+Z. Without a listener, the second signal suspends the process. */
 function onSuspend(): void {
-  for (const stdout of withDraft) givenBack.add(stdout);
+  for (const stdout of withDraft.keys()) givenBack.add(stdout);
   withDraft.clear();
   process.off('SIGTSTP', onSuspend).kill(process.pid, 'SIGTSTP');
 }
@@ -45,15 +41,17 @@ function onSuspend(): void {
  */
 export function draftLines(stdout: NodeJS.WriteStream): (lines: readonly string[]) => void {
   return (lines) => {
-    if (!showsDrafts(stdout)) return;
     // A terminal without a size reports 0.
     const [height, width] = [stdout.rows || 24, stdout.columns || 80];
+    // A window that gets narrower wraps the rows again.
+    if (width < (withDraft.get(stdout) ?? 0)) givenBack.add(stdout);
+    if (!showsDrafts(stdout)) return;
     const row = new RegExp(`.{1,${width}}`, 'gu');
     // Rows that scroll away could not be replaced.
     const rows = lines.flatMap((line) => printable(line).match(row) ?? ['']).slice(0, height - 1);
     const room = Math.min(rows.length + spareRows, height - 1);
     const erase = withDraft.delete(stdout) ? `${restoreCursor}${eraseBelow}` : '';
-    if (rows.length > 0) withDraft.add(stdout);
+    if (rows.length > 0) withDraft.set(stdout, Math.max(...rows.map(({ length }) => length)));
     if (!process.listeners('SIGTSTP').includes(onSuspend)) process.on('SIGTSTP', onSuspend);
     const draw = rows.length > 0 ? `${'\n'.repeat(room)}\x1b[${room}A${saveCursor}${rows.join('\n')}\n` : '';
     stdout.write(Buffer.from(`${erase}${draw}`));

@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { hostname, uptime } from 'node:os';
+import { statOf } from './process-stat.ts';
 
 /** Whether a process of this machine runs. One that has ended does not, even if its parent has not collected it yet. */
 export function isAlive(pid: number): boolean {
@@ -8,13 +8,7 @@ export function isAlive(pid: number): boolean {
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'EPERM';
   }
-  try {
-    // The state follows the name in parentheses (proc_pid_stat(5)).
-    return !/\) Z [^)]*$/.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
-  } catch {
-    // Only Linux has this file.
-    return true;
-  }
+  return statOf(pid)?.state !== 'Z';
 }
 
 /** The process that has begun a piece of work, for a record that outlives it. */

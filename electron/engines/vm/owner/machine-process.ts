@@ -1,5 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { setTimeout } from 'node:timers/promises';
+import { statOf } from '../../../lib/process-stat.ts';
 
 /**
  * A machine is recognised by its command line, which has the id of its node: process ids are used again, and other programs start QEMU, too.
@@ -32,17 +33,7 @@ export async function killMachine(id: string): Promise<void> {
 }
 
 /** What a process has used so far: nanoseconds of processor time, and bytes of memory now. Null if it has ended. */
-export async function usageOf(pid: number): Promise<{ readonly nanos: number; readonly bytes: number } | null> {
-  try {
-    const text = await readFile(`/proc/${pid}/stat`, 'utf8');
-    // After the name, which can contain spaces: user and system time are fields 14 and 15, pages in memory field 24 (proc(5)).
-    const fields = text
-      .slice(text.lastIndexOf(')') + 2)
-      .split(' ')
-      .map(Number);
-    const [user = 0, system = 0, pages = 0] = [fields[11], fields[12], fields[21]];
-    return { nanos: (user + system) * 1e7, bytes: pages * 4096 };
-  } catch {
-    return null;
-  }
+export function usageOf(pid: number): { readonly nanos: number; readonly bytes: number } | null {
+  const stat = statOf(pid);
+  return stat && { nanos: stat.ticks * 1e7, bytes: stat.pages * 4096 };
 }

@@ -23,11 +23,11 @@ export async function refuseTooLarge(
   { memoryMiB: own }: Accelerator,
 ): Promise<void> {
   const whole = ({ memoryMiB }: StoredNode) => memoryMiB + kernelMemoryMiB + own;
-  const promised = others.map(async ({ stored, machine }) => {
-    const usage = machine === null ? null : await usageOf(machine.pid);
+  const promised = others.map(({ stored, machine }) => {
+    const usage = machine === null ? null : usageOf(machine.pid);
     return usage === null ? 0 : Math.max(0, whole(stored) - usage.bytes / (1024 * 1024));
   });
-  const free = Math.floor((await availableMiB()) - sum(await Promise.all(promised)) - reserve);
+  const free = Math.floor((await availableMiB()) - sum(promised) - reserve);
   const needed = sum(coming.map(whole));
   if (needed <= free) return;
   const machines =

@@ -142,7 +142,7 @@ function matches(labels: Readonly<Record<string, string>>, query: URLSearchParam
 }
 
 async function statsOf(machine: Machine | null): Promise<object> {
-  const usage = machine === null ? null : await usageOf(machine.pid);
+  const usage = machine === null ? null : usageOf(machine.pid);
   if (machine === null || usage === null) throw new Refusal(409, 'The container is not running');
   return {
     read: new Date().toISOString(),

@@ -1,6 +1,7 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
+import { parseStat } from '../../../../lib/process-stat.ts';
 import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
 import { readFile } from '../../../../nodes/read-file.ts';
 
@@ -119,13 +120,12 @@ export class DaemonLink {
     return session;
   }
 
-  /** Another process may have the pid by now, so the name is compared too (proc(5): `PID (NAME) STATE`, with 15 bytes of the name). */
+  /** Another process may have the pid by now, so the name is compared too. */
   async #find(): Promise<number | Silence> {
     const { program, run, service } = this.daemon;
     const pid = /^\d+$/m.exec(await this.#read(`${run}/${program}.pid`))?.[0];
-    const start = `${pid} (${program.slice(0, 15)}) `;
-    const stat = pid === undefined ? '' : await this.#read(`/proc/${pid}/stat`);
-    const state = stat.startsWith(start) ? stat.charAt(start.length) : 'X';
+    const stat = pid === undefined ? null : parseStat(await this.#read(`/proc/${pid}/stat`));
+    const state = stat?.name === program.slice(0, 15) ? stat.state : 'X';
     if (state === 'T') return 'frozen';
     if (state !== 'X' && state !== 'Z') return Number(pid);
     if (service === undefined) {
