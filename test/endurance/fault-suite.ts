@@ -96,6 +96,8 @@ export function faultSuite(suite: FaultSuite): void {
           const lab = await whenHealthy(open, database);
           const { leader } = lab;
           const healthy = summaryOf(latest ?? expect.fail('nothing was seen'), database);
+          if (fault.canLose === 'broken')
+            expect(await checks.canAllWrite(leader, 45_000), 'clients can write before the fault').toBe(true);
           let changedAt: number | null = null;
           const warned = new Set<string>();
           onView = (view) => {
