@@ -87,7 +87,9 @@ test('refuses impossible drills before it starts', () => {
   );
   const alone = viewOf([cluster(['up', 'up', 'up'])], { 'node-2': { cut: true }, 'node-3': { state: 'paused' } });
   expect(() => plan({ target: 'follower' }, alone)).toThrow('OVN Northbound has no follower at the moment.');
-  expect(() => plan({}, alone)).toThrow('No node other than node-1 is running');
+  expect(() => plan({}, alone)).toThrow(
+    'No node other than node-1 is connected and runs with a copy of OVN Northbound',
+  );
   expect(plan({ fault: 'process' }, alone).view().canary.from).toBe('node-1');
 });
 

@@ -40,7 +40,7 @@ export function chooseWriter(asked: DrillAsked, view: LabView, database: Databas
   if (from !== undefined) return from.node;
   throw new LabError(
     'input/invalid',
-    `No node other than ${target} is running, so the test client has no node to write from.`,
+    `No node other than ${target} is connected and runs with a copy of ${database.title}, so the test client has no node to write from.`,
     {
       field: 'target',
     },
