@@ -26,6 +26,8 @@ const pages = new Map(
     .filter(
       (path) => path.endsWith('.md') && !/^resources\/walkthroughs\/|^test\/fixtures\/.*(?<!README\.md)$/.test(path),
     )
+    // The hash of a released recipe includes its README, whose links cannot be adapted.
+    .filter((path) => !/^test\/fixtures\/released\/\w+\//.test(path))
     .map((path) => [path, tagsIn(JSON.parse(buildPage(read(path)).json) as Piece[])]),
 );
 const links = [...pages].flatMap(([from, tags]) =>
