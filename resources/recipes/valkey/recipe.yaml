@@ -40,7 +40,7 @@ settings:
 services:
   valkey:
     run: |
-      note-log $$
+      note-log $$ complete || echo 'Valkey starts without a note about its log.'
       exec valkey-server /etc/valkey/valkey.conf
   sentinel: { run: exec valkey-sentinel /etc/valkey/sentinel.conf }
 
