@@ -11,10 +11,12 @@ const fresh = { found: found(), view: null };
 const deploy = (lab: Lab): readonly Step[] => recipes.get(lab.request.recipe)?.deploy(lab) ?? [];
 
 describe.each(['ovn-raft', 'microovn', 'ovn-pacemaker'])('a deploy of %s', (kind) => {
-  test('ends with a ping of full size to every other node', () => {
-    expect(typed(deploy(labOf(kind, fresh))).slice(-2)).toEqual([
+  test('ends with a ping of full size to every other node, for which a lost ARP request is repeated quickly', () => {
+    expect(typed(deploy(labOf(kind, fresh))).slice(-4)).toEqual([
+      'node-1: ip ntable change name arp_cache dev vm1 retrans 20 mcast_probes 1500',
       'node-1: ping -q -s 1472 -c 1 -i 0.02 -w 30 -I vm1 10.0.0.2',
       'node-1: ping -q -s 1472 -c 1 -i 0.02 -w 30 -I vm1 10.0.0.3',
+      'node-1: ip ntable change name arp_cache dev vm1 retrans 1000 mcast_probes 3',
     ]);
   });
 
@@ -40,7 +42,7 @@ test.each(['ovn-raft', 'microovn'])('%s pings while it waits for its health, who
 
 test.each(['ovn-raft', 'microovn'])('%s waits for its lab and pings again, but only after a time limit', (kind) => {
   const [health, packet] = deploy(labOf(kind, fresh)).slice(-2) as [StepOf<'wait'>, StepOf<'commands'>];
-  const [[flows, ping]] = packet.chains as [[NodeCommand, NodeCommand]];
+  const [[flows, , ping]] = packet.chains as [[NodeCommand, NodeCommand, NodeCommand]];
   const after = (command: NodeCommand, output: string) => packet.again?.(command, output, false);
   expect(after(ping, '1500 packets transmitted, 0 received, 100% packet loss, time 29994ms')).toBe(health.script);
   expect(after(flows, '00001|fatal_signal|WARN|terminating with signal 14 (Alarm clock)')).toBe(health.script);

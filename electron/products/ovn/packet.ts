@@ -2,6 +2,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeCommand, Step, StepOf } from '../../steps/step.ts';
 import { commandsStep, on, together } from '../../recipes/commands.ts';
 import { installed, portOf, waitForPort } from './workloads/demo-ports.ts';
+import { withQuickArp } from './workloads/quick-arp.ts';
 import type { OvnLab, OvnPlace } from './info.ts';
 
 /** Seconds for a packet to arrive. It takes milliseconds, but a busy machine installs its flows late. */
@@ -69,8 +70,7 @@ function pingStep(lab: string, from: OvnPlace, others: readonly OvnPlace[]): Ste
       port,
       `10.0.0.${number}`,
     );
-  // Before its flows are installed nobody answers the port's ARP request, and the kernel only repeats it after a second.
-  const chain = [waitForPort(from.node, seconds), ...others.map(ping)];
+  const chain = [waitForPort(from.node, seconds), ...withQuickArp(from.node, port, seconds, others.map(ping))];
   return commandsStep('packet', 'Ping through the tunnels', [chain], {
     timeout: (2 * seconds + 10) * 1000,
     explain: (_output, { node, words }) => {

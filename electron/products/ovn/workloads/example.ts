@@ -5,6 +5,7 @@ import type { Step } from '../../../steps/step.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import { hasNoLeader } from '../health.ts';
 import type { OvnLab, OvnPlace } from '../info.ts';
+import { withQuickArp } from './quick-arp.ts';
 import { installedCommand, logicalPort, plugCommands, type Prefix, type Workload } from './workload.ts';
 
 /** Whether a lab is deployed with the network of {@link exampleSteps}. */
@@ -81,7 +82,11 @@ export function exampleSteps({ request, view }: OvnLab, prefix: Prefix, places: 
     commandsStep('example-workloads', 'Connect its workloads', plugs, { timeout: 90_000 }),
     // In a lab that has been in use, its user may have added ACLs, and a failure undoes the run.
     ...(view === null
-      ? [commandsStep('example-packet', 'Ping through its router', [pings], { timeout: 100_000 })]
+      ? [
+          commandsStep('example-packet', 'Ping through its router', [withQuickArp(nodeAt(0), 'web-1', 30, pings)], {
+            timeout: 100_000,
+          }),
+        ]
       : []),
   ];
 }
