@@ -1,4 +1,7 @@
 import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { cli, quorate, timed } from './commands.ts';
 import { compare, comparison, format, roundsOr, spread, type Result } from './measure.ts';
 import { plainEnvironment } from './plain-environment.ts';
@@ -53,10 +56,20 @@ async function inQuorate(work: (subject: Subject) => Promise<unknown>): Promise<
 }
 
 function measure(words: readonly string[], bar: number): Result {
-  const lines = [['-e', '0'], [cli, ...words], ...(other === undefined ? [] : [[other, ...words]])];
-  const turns = lines.map((line) => ({ line, samples: [] as number[] }));
-  for (let round = 0; round <= roundsOr(10); round++)
-    for (const { line, samples } of round % 2 === 0 ? turns : turns.toReversed()) samples.push(runTime(line));
+  // In one cache folder, each version would replace the compiled code of the other.
+  const otherCache = mkdtempSync(join(tmpdir(), 'quorate-bench-'));
+  const runs = [
+    () => runTime(['-e', '0']),
+    () => runTime([cli, ...words]),
+    ...(other === undefined ? [] : [() => runTime([other, ...words], { XDG_CACHE_HOME: otherCache })]),
+  ];
+  const turns = runs.map((run) => ({ run, samples: [] as number[] }));
+  try {
+    for (let round = 0; round <= roundsOr(10); round++)
+      for (const { run, samples } of round % 2 === 0 ? turns : turns.toReversed()) samples.push(run());
+  } finally {
+    rmSync(otherCache, { recursive: true });
+  }
   // The first round fills the caches.
   const [bare = [], ours = [], theirs] = turns.map(({ samples }) => samples.slice(1));
   const result = comparison({ name: `quorate ${words[0]}`, unit: 'ms', bar }, ours, bare);
@@ -67,9 +80,10 @@ function measure(words: readonly string[], bar: number): Result {
 }
 
 /** Milliseconds that Node runs with these arguments. @throws if it fails */
-function runTime(line: readonly string[]): number {
+function runTime(line: readonly string[], variables: NodeJS.ProcessEnv = {}): number {
+  const env = { ...plainEnvironment, ...variables };
   const begun = performance.now();
-  const { status, stderr } = spawnSync(process.execPath, line, { env: plainEnvironment, timeout: 60_000 });
+  const { status, stderr } = spawnSync(process.execPath, line, { env, timeout: 60_000 });
   if (status !== 0) throw new Error(`node ${line.join(' ')} ended with ${status}: ${String(stderr)}`);
   return performance.now() - begun;
 }
