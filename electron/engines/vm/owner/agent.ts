@@ -9,6 +9,8 @@ import { Refusal } from './refusal.ts';
 
 /** Milliseconds for one attempt. The agent answers when the node has started. */
 const attemptTimeout = 30_000;
+/** The same for the first attempt after a resume. It gets no answer if the saved session has read its first line. */
+const resumedTimeout = 5000;
 /** Longest command line that the agent accepts (Dropbear, `MAX_CMD_LEN`), without what is added here. */
 const longestLine = 8_900;
 
@@ -23,12 +25,22 @@ export interface AgentCommand {
 export class Agent {
   #client: Promise<Client> | null = null;
   #isClosed = false;
+  #resuming: Promise<unknown> | null = null;
 
   /** @param socketPath the serial port @param key private key in OpenSSH format */
   constructor(
     private readonly socketPath: string,
     private readonly key: string,
   ) {}
+
+  /**
+   * Connects only after the machine has continued from its saved memory. That memory holds a session, which ends when the machine finds nobody at its
+   * serial port.
+   */
+  async whileResuming(resuming: Promise<void>): Promise<void> {
+    this.#resuming = Promise.allSettled([resuming]);
+    await resuming;
+  }
 
   /** Resolves when the agent responds. Tries until the machine ends. */
   async ready(): Promise<void> {
@@ -111,10 +123,13 @@ export class Agent {
 
   async #connect(): Promise<Client> {
     let last = 'no response';
-    for (;;) {
+    const resuming = this.#resuming;
+    this.#resuming = null;
+    await resuming;
+    for (let limit = resuming === null ? attemptTimeout : resumedTimeout; ; limit = attemptTimeout) {
       if (this.#isClosed) throw new Refusal(409, `The node is not running (${last}).`);
       try {
-        return await this.#attempt();
+        return await this.#attempt(limit);
       } catch (error) {
         last = (error as Error).message;
         await setTimeout(50);
@@ -122,7 +137,7 @@ export class Agent {
     }
   }
 
-  #attempt(): Promise<Client> {
+  #attempt(readyTimeout: number): Promise<Client> {
     return new Promise((resolve, reject) => {
       const client = new Client();
       const fail = (error: Error) => {
@@ -137,7 +152,7 @@ export class Agent {
       });
       const sock = connect(this.socketPath);
       sock.on('error', fail);
-      client.connect({ sock, username: 'root', privateKey: this.key, readyTimeout: attemptTimeout });
+      client.connect({ sock, username: 'root', privateKey: this.key, readyTimeout });
     });
   }
 }

@@ -99,8 +99,8 @@ export class Node {
         throw error;
       });
       this.#follow(machine);
-      if (resumes) await this.#resume(machine);
-      await this.#plugAll(machine);
+      const plug = () => this.#plugAll(machine);
+      await (resumes ? machine.agent.whileResuming(this.#resume(machine).then(plug)) : plug());
       // A first program can end before the agent responds. The node was started nevertheless.
       await machine.agent.ready().catch(() => this.#end);
       if (resumes && this.#machine !== null) await machine.agent.wake();
