@@ -26,3 +26,15 @@ test.for([
   await open.labs.waitFor(name, unmet, { timeout: 90_000, signal: new AbortController().signal });
   expect([...warned]).toEqual([]);
 });
+
+test('the ports that a deploy pings from have the usual settings of ARP afterwards', async () => {
+  const name = `arp-${process.pid}`;
+  const open = await openLab(name, 'ovn');
+  onTestFinished(() => open.close());
+  await open.done(open.runs.deploy({ recipe: 'ovn-raft', name, settings: { example: true } }));
+  const settingsOf = async (device: string) => {
+    const files = ['retrans_time_ms', 'mcast_solicit'].map((key) => `/proc/sys/net/ipv4/neigh/${device}/${key}`);
+    return (await open.exec('node-1', 'cat', ...files)).stdout;
+  };
+  expect(await Promise.all(['vm1', 'web-1'].map(settingsOf))).toEqual(['1000\n3\n', '1000\n3\n']);
+}, 120_000);
