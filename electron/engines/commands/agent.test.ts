@@ -52,6 +52,14 @@ test('does not block a command that writes a lot while it still reads', async ()
   expect([stdout.length, stdout === text, code]).toEqual([text.length, true, 0]);
 });
 
+test('ends a command at once, without an exit code, if the program has ended before', async () => {
+  await agent.works;
+  const closed = once(local.stream, 'close');
+  agent.close();
+  await closed;
+  expect(await shell('echo late').ended).toEqual({ stdout: '', stderr: '', code: null });
+});
+
 test('closes the input of a command that does not need it', async () => {
   expect(await shell('cat; echo done').ended).toMatchObject({ stdout: 'done\n', code: 0 });
 });

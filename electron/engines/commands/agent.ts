@@ -73,11 +73,13 @@ export class NodeAgent {
     return this.#running.size === 0;
   }
 
+  /** If the program has ended, so does the command, without an exit code. */
   start({ words, environment, reads }: AgentCommand): Omit<NodeProcess, 'mark'> {
     const id = this.#nextId++;
     const stream = new AgentStream((type, bytes) => this.#send(type, id, bytes));
     const running: Running = { stream, code: null };
-    this.#running.set(id, running);
+    if (this.#ended) stream.finish();
+    else this.#running.set(id, running);
     const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
     const fields = [reads ? '1' : '0', String(variables.length), ...variables, ...words];
     this.#send('R', id, Buffer.from(fields.map((field) => `${field}\0`).join('')));
