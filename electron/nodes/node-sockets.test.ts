@@ -181,3 +181,26 @@ test('if the engine cannot start the program, all sockets end with the reason th
   const reason = new Promise<string>((resolve) => sockets.open('/run/x.sock').onClose(resolve));
   expect(await reason).toBe('OCI runtime exec failed: no such process');
 });
+
+test('gives up a program that never responds, and starts another one for the next socket', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { onAttach } = node.engine;
+  node.engine.onAttach = () => undefined;
+  sockets.timeoutFactor = 2;
+  const first = record(sockets.open(path('echo')));
+  await vi.advanceTimersByTimeAsync(29_000);
+  expect(first.closed).toBeNull();
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(first.closed).toBe('the relay has not responded within 30 s');
+
+  node.engine.onAttach = onAttach;
+  await listen('echo', (socket) => socket.pipe(socket));
+  const next = sockets.open(path('echo'));
+  next.write('back');
+  expect(await new Promise((resolve) => next.onText(resolve))).toBe('back');
+  const fromNext = record(next);
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(fromNext.closed).toBeNull();
+  vi.useRealTimers();
+});

@@ -5,6 +5,7 @@ import type { TextStream } from '../../shared/ovsdb/session.ts';
 import type { Attached, NodeAccess } from '../engines/node-access.ts';
 import { FrameReader, frameOf } from '../engines/commands/frames.ts';
 import { nodeProgram } from '../engines/commands/program.ts';
+import { nodeTimers } from '../lib/node-timers.ts';
 import { byteStream, type SocketInput, type SocketListener } from './byte-stream.ts';
 
 /** A unix socket in a node. */
@@ -28,6 +29,9 @@ export interface LastRequest {
 
 const newline = 10;
 
+/** Milliseconds until the relay must have sent its first frame. It waits as long for the answer. */
+const helloTimeout = 15_000;
+
 /**
  * All sockets of one node. They share one program in it, `resources/node-programs/relay.pl`, which describes the possible paths. It starts with the
  * first socket, and ends with `close`.
@@ -39,6 +43,7 @@ export class NodeSockets {
   #attaching = false;
   #closed = false;
   #lastRequest = '';
+  #stopWaitingForHello: () => void = () => {};
   /**
    * Milliseconds to add to the node's uptime to get the time of this process. Every message is delayed on its way, which makes this value larger, so
    * the smallest one is the best.
@@ -118,6 +123,7 @@ export class NodeSockets {
   /** Ends the program in the node by ending its input. If the node is paused, it ends later. */
   close(): void {
     this.#closed = true;
+    this.#stopWaitingForHello();
     if (this.#lastRequest !== '') this.leave(null);
     this.#attached?.endInput();
     for (const open of [...this.#open.values()]) open.close('closed');
@@ -174,6 +180,9 @@ export class NodeSockets {
         return;
       }
       this.#attached = attached;
+      const limit = helloTimeout * this.timeoutFactor;
+      const late = `the relay has not responded within ${limit / 1000} s`;
+      this.#stopWaitingForHello = nodeTimers.after(limit, () => this.#notStarted(late));
       const reader = new FrameReader((type, id, bytes) => this.#frame(type, id, bytes));
       if (this.#lastRequest !== '') this.#send('W', 0, new TextEncoder().encode(this.#lastRequest));
       let errors = '';
@@ -196,6 +205,7 @@ export class NodeSockets {
   #ended(attached: Attached, reason: string): void {
     if (this.#attached !== attached) return;
     this.#attached = null;
+    this.#stopWaitingForHello();
     for (const open of [...this.#open.values()]) open.close(reason);
   }
 
@@ -210,7 +220,7 @@ export class NodeSockets {
     open.data(bytes.subarray(end + 1), uptime + this.#offset);
   }
 
-  /** The output is not a frame: an engine that cannot start the program prints the reason there, e.g. `OCI runtime exec failed`. */
+  /** No frame has arrived. An engine that cannot start the program prints the reason in its place, e.g. `OCI runtime exec failed`. */
   #notStarted(reason: string): void {
     const attached = this.#attached;
     if (attached === null) return;
@@ -219,6 +229,7 @@ export class NodeSockets {
   }
 
   #frame(type: string, id: number, bytes: Uint8Array): void {
+    this.#stopWaitingForHello();
     // This answer shows the program that its input works.
     if (type === 'H') return this.#send('H', 0, new Uint8Array(0));
     const open = this.#open.get(id);
