@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import { LabError } from '../../shared/errors.ts';
 import { FakeEngine } from '../../test/fakes/engines/fake-engine.ts';
 import { deferred } from '../lib/deferred.ts';
 import type { Found } from '../engines/found.ts';
@@ -62,6 +63,24 @@ it('lists again if a listing failed while the events continue', async ({ onTestF
   await vi.advanceTimersByTimeAsync(5000);
   expect(inventory.complete).toBe(true);
   inventory.close();
+});
+
+it('lists again if a node could not be read after its event', async ({ onTestFinished }) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const engine = new FakeEngine();
+  engine.imageTags.add('i');
+  const node = { name: 'a-node-1', lab: 'a', node: 'node-1', image: 'i', networks: [], needs: [], labels: {} };
+  const spec = { ...node, memoryMiB: 1, pids: 1, environment: {} };
+  const id = await engine.nodes.create(spec, new AbortController().signal);
+  const none = () => undefined;
+  const inventory = new Inventory(engine, { event: none, found: none, listed: none });
+  onTestFinished(() => inventory.close());
+  await inventory.look();
+  vi.spyOn(engine, 'look').mockRejectedValue(new LabError('engine/unreachable', 'No response within 30 s.'));
+  await engine.nodes.start(id);
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(inventory.labs.get('a')?.nodes.map(({ state }) => state)).toEqual(['running']);
 });
 
 it('lists a lab with faults of links again when one ends by itself, and when a node starts', async () => {

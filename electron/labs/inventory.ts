@@ -176,8 +176,8 @@ export class Inventory {
           if (this.#abort.signal.aborted || !this.#newest.take(id, asked)) return;
           this.#replace(lab, id, node);
         } catch (error) {
-          // If the engine went away, the end of the event stream reports it.
           if (!(error instanceof LabError)) throw error;
+          this.#listLater();
         }
       });
     } while (this.#refreshingNodes.get(id) === true);
@@ -218,7 +218,7 @@ export class Inventory {
     this.on.listed();
   }
 
-  /** An engine can fail to list while its events continue. Nothing else would ask it again. */
+  /** An engine can fail to answer while its events continue. Nothing else would ask it again. */
   #listLater(): void {
     clearTimeout(this.#listTimer);
     this.#listTimer = setTimeout(() => {

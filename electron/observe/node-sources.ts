@@ -25,7 +25,7 @@ export function watchedNodes(nodes: readonly FoundNode[]): readonly WatchedNode[
 
 /** One source on each node that is running or paused. Opens a new one after each start of a node. */
 export class NodeSources<S extends { readonly asking: boolean; close(): void }> {
-  readonly #open = new Map<string, { readonly node: WatchedNode; readonly source: S }>();
+  readonly #open = new Map<string, { readonly node: WatchedNode; readonly source: S; isClosed: boolean }>();
   /** Nodes that were already running at first. Only for these, a missing answer means that they were not asked for long enough. */
   #runningAtFirst: Set<string> | null = null;
   #nodes: readonly WatchedNode[] = [];
@@ -64,9 +64,12 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
         open !== undefined && (open.node.id !== node.id || (node.since !== null && open.node.since !== node.since));
       if (open !== undefined && (!runs || restarted)) {
         open.source.close();
+        open.isClosed = true;
         this.#runningAtFirst.delete(node.name);
       }
-      if (runs && (open === undefined || restarted)) this.#open.set(node.name, { node, source: this.make(node) });
+      // A late answer of the engine can list a running node as stopped, so it can come back without another start.
+      if (runs && open?.isClosed !== false)
+        this.#open.set(node.name, { node, source: this.make(node), isClosed: false });
     }
   }
 

@@ -111,6 +111,13 @@ describe('a product that polls its nodes', () => {
     expect([last(), observer.settled()]).toEqual([[false, 'unknown'], false]);
   });
 
+  it('asks a node again that was listed as stopped by a late answer of its engine', async () => {
+    const { observer, last } = open({ n1: 'leader' });
+    for (const state of ['running', 'stopped', 'running'] as const) observer.nodes([found('n1', { state })]);
+    await vi.advanceTimersByTimeAsync(10);
+    expect(last()).toEqual([true, 'leader']);
+  });
+
   it('reports a warning when its problem has lasted, without another answer', async () => {
     const { observer, views } = open({ n1: 'lost' });
     observer.nodes([found('n1')]);
