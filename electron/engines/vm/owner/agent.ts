@@ -87,7 +87,7 @@ export class Agent {
   async wake(): Promise<void> {
     const words = [String(Math.round(Date.now() / 1000)), randomBytes(32).toString('hex')];
     const { code, stderr } = await this.run(['/lib/modules/quorate/wake', ...words]);
-    if (code !== 0) throw new Error(`The clock could not be set: ${stderr}`);
+    if (code !== 0) throw new Error(`The clock could not be set (exit code ${code}). ${stderr}`.trim());
   }
 
   /** Breaks the connection: the machine ends, or continues from its saved memory. */
