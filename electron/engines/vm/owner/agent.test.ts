@@ -1,29 +1,48 @@
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { expect, onTestFinished, test } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Agent } from './agent.ts';
 import { openKeys } from './keys.ts';
 
-test.skipIf(process.platform === 'win32')('leaves the serial port alone until the machine has resumed', async () => {
+/** An agent whose serial port is a server that says nothing. */
+async function openAgent() {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-agent-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const order: string[] = [];
-  const port = createServer((socket) => {
-    order.push('connected');
-    socket.destroy();
-  });
+  const port = createServer();
   await once(port.listen(join(folder, 'port')), 'listening');
   onTestFinished(() => void port.close());
   const agent = new Agent(join(folder, 'port'), (await openKeys(join(folder, 'keys.json'))).private);
+  const connection = async () => ((await once(port, 'connection')) as [Socket])[0];
+  return { agent, connection };
+}
 
-  void agent.whileResuming(setTimeout(200).then(() => void order.push('resumed')));
-  const ready = agent.ready();
-  await once(port, 'connection');
-  agent.close();
-  await expect(ready).rejects.toThrow('The node is not running');
-  expect(order).toEqual(['resumed', 'connected']);
+describe.skipIf(process.platform === 'win32')('the agent of a machine that resumes', () => {
+  it('leaves the serial port alone until then', async () => {
+    const { agent, connection } = await openAgent();
+    let hasResumed = false;
+    void agent.whileResuming(setTimeout(200).then(() => void (hasResumed = true)));
+    const ready = agent.ready();
+    const socket = await connection();
+    expect(hasResumed).toBe(true);
+    agent.close();
+    socket.destroy();
+    await expect(ready).rejects.toThrow('The node is not running');
+  });
+
+  it('gives up a silent attempt after 5 s, also if an earlier one has failed at once', async () => {
+    const { agent, connection } = await openAgent();
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
+    onTestFinished(() => void vi.useRealTimers());
+    await agent.whileResuming(Promise.resolve());
+    const ready = agent.ready();
+    (await connection()).destroy();
+    await once(await connection(), 'data');
+    agent.close();
+    vi.advanceTimersByTime(5000);
+    await expect(ready).rejects.toThrow('Timed out while waiting for handshake');
+  });
 });

@@ -9,7 +9,7 @@ import { Refusal } from './refusal.ts';
 
 /** Milliseconds for one attempt. The agent answers when the node has started. */
 const attemptTimeout = 30_000;
-/** The same for the first attempt after a resume. It gets no answer if the saved session has read its first line. */
+/** The same right after a resume, when the saved session can swallow an attempt. It grows with the time since, for slow machines. */
 const resumedTimeout = 5000;
 /** Longest command line that the agent accepts (Dropbear, `MAX_CMD_LEN`), without what is added here. */
 const longestLine = 8_900;
@@ -126,10 +126,12 @@ export class Agent {
     const resuming = this.#resuming;
     this.#resuming = null;
     await resuming;
-    for (let limit = resuming === null ? attemptTimeout : resumedTimeout; ; limit = attemptTimeout) {
+    const begun = Date.now();
+    const shortest = resuming === null ? attemptTimeout : resumedTimeout;
+    for (;;) {
       if (this.#isClosed) throw new Refusal(409, `The node is not running (${last}).`);
       try {
-        return await this.#attempt(limit);
+        return await this.#attempt(Math.min(Math.max(shortest, Date.now() - begun), attemptTimeout));
       } catch (error) {
         last = (error as Error).message;
         await setTimeout(50);
