@@ -177,7 +177,7 @@ export class Inventory {
           this.#replace(lab, id, node);
         } catch (error) {
           if (!(error instanceof LabError)) throw error;
-          this.#listLater();
+          if (!this.#abort.signal.aborted) this.#listLater();
         }
       });
     } while (this.#refreshingNodes.get(id) === true);
