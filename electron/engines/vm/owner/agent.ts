@@ -9,7 +9,7 @@ import { Refusal } from './refusal.ts';
 
 /** Milliseconds for one attempt. The agent answers when the node has started. */
 const attemptTimeout = 30_000;
-/** The same right after a resume, when the saved session can swallow an attempt. It grows with the time since, for slow machines. */
+/** The same right after a resume, when the saved session can leave an attempt unanswered. Later attempts get longer, for slow machines. */
 const resumedTimeout = 5000;
 /** Longest command line that the agent accepts (Dropbear, `MAX_CMD_LEN`), without what is added here. */
 const longestLine = 8_900;
