@@ -22,6 +22,18 @@ test('finds why a server cannot write', () => {
   expect(errorIn(full)).toMatchObject({ of: 'write', reason: 'No space left on device' });
 });
 
+const syncFailed = (reason: string) =>
+  `2027-01-02T03:07:23.040Z|00001|ovsdb_log(log_fsync3)|WARN|fsync failed (${reason})\n`;
+
+test.each(['Input/output error', 'No space left on device'])('finds a sync that failed with "%s"', (reason) => {
+  expect(errorIn(opened + syncFailed(reason))).toMatchObject({ of: 'sync', reason });
+});
+
+test.each(['Invalid argument', 'Bad file descriptor'])('a sync that failed with "%s" is no disk fault', (reason) => {
+  expect(errorIn(opened + syncFailed(reason))).toBeNull();
+  expect(errorIn(opened + full + syncFailed(reason))?.of).toBe('write');
+});
+
 test('finds why a server does not start', () => {
   expect(errorIn(opened + damaged)).toMatchObject({
     of: 'open',

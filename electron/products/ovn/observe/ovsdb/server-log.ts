@@ -15,7 +15,9 @@ export const noSpace = 'No space left on device';
 
 const errors = [
   { of: 'write', line: /write failed \((.+?)\)/ },
-  { of: 'sync', line: /fsync failed \((.+?)\)/ },
+  // When a server joins or compacts, it closes its old file before the thread that syncs it has ended (ovsdb/log.c). That thread may then log
+  // one of these two errors, although the disk works.
+  { of: 'sync', line: /fsync failed \((?!Invalid argument|Bad file descriptor)(.+?)\)/ },
   { of: 'open', line: /failed to open database '[^']*': (?:ovsdb error: )?(.+)/ },
 ] as const;
 
