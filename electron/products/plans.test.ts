@@ -171,6 +171,22 @@ describe('removing a member', () => {
     expect(plan('ONLINE', true)).toThrow('would lose its quorum');
   });
 
+  it.each(['node-2', 'node-3'])('of microovn first kicks a replaced server of node-2, if %s leaves', (leaving) => {
+    const whole = viewOf(names);
+    const old = { id: 'dead', address: 'ssl:172.28.2.12:6645', node: 'node-2' };
+    const databases = whole.databases.map((one) =>
+      one.id === 'cluster'
+        ? { ...one, replicas: one.replicas.map((replica) => ({ ...replica, servers: [...replica.servers, old] })) }
+        : one,
+    );
+    const lab = labOf('microovn', { found: running, view: { ...whole, databases } });
+    const lines = typed(recipes.get('microovn')?.removeMember({ ...lab, node: leaving, force: false }) ?? []);
+    expect(lines.filter((line) => /cluster\/kick|cluster remove/.test(line))).toEqual([
+      'node-1: microovn.ovn-appctl -t /var/snap/microovn/common/run/cluster/db.ctl cluster/kick MicroOVN dead',
+      `node-1: microovn cluster remove ${leaving}`,
+    ]);
+  });
+
   const voting = [...recipes].filter(([, { info }]) => info.databases.some(hasVotes));
 
   it.each(voting.map(([kind]) => kind))('of %s is refused if a database would lose its quorum', (kind) => {

@@ -5,6 +5,7 @@ import { logicalPorts, workloadPort } from '../workloads/demo-ports.ts';
 import { mtuCommand } from '../workloads/mtu.ts';
 import { on } from '../../../recipes/commands.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
+import { leftoversOf } from '../../../../shared/verdict/leftovers.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { serversOn } from '../../../recipes/database-health.ts';
 
@@ -71,4 +72,20 @@ export function kick(view: LabView, node: string, leaves: boolean): readonly Nod
       on(by, 'microovn.ovn-appctl', '-t', ctl, 'cluster/kick', name, server),
     );
   });
+}
+
+/**
+ * Removes replaced servers from the cluster database, on whichever node they were. A removal can take the vote of another member too, and such a
+ * server would then leave the database without a majority.
+ */
+export function kickReplaced(view: LabView): readonly NodeCommand[] {
+  const database = view.databases.find(({ id }) => id === 'cluster');
+  if (database === undefined) return [];
+  const { leader } = quorumOf(database);
+  if (leader === null) return [];
+  return leftoversOf(database)
+    .filter(({ node }) => node !== null)
+    .map(({ id }) =>
+      on(leader, 'microovn.ovn-appctl', '-t', `${common}/run/cluster/db.ctl`, 'cluster/kick', 'MicroOVN', id),
+    );
 }

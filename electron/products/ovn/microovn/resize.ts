@@ -10,7 +10,7 @@ import type { LabNow } from '../../../recipes/lab.ts';
 import type { OvnLab } from '../info.ts';
 import { joinedPacketStep } from '../packet.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
-import { kick } from './commands.ts';
+import { kick, kickReplaced } from './commands.ts';
 import {
   workloadStep,
   joinStep,
@@ -66,7 +66,7 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
   const remove = on(peer, 'microovn', 'cluster', 'remove', node, ...(forced ? ['--force'] : []));
   // A daemon that responds removes its own servers from the databases, even with `--force`.
   const leaves = !forced || (runs && member?.status === 'ONLINE');
-  const leave = [...kick(view, node, leaves), ...(member === undefined ? [] : [remove])];
+  const leave = [...kickReplaced(view), ...kick(view, node, leaves), ...(member === undefined ? [] : [remove])];
   const forget = [
     ...(forced ? [on(peer, 'microovn.ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node)] : []),
     ...(demo ? [on(peer, 'microovn.ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', portOf(node))] : []),
