@@ -43,6 +43,25 @@ test('every killed daemon is restarted', async () => {
   expect(await nodes.ok(2, 'ping', '-c', '4', '-W', '1', '10.235.2.11')).toMatch(/[1234] received/);
 });
 
+test('a voter that has lost its copy of the cluster database has one vote afterwards', async () => {
+  const common = '/var/snap/microovn/common';
+  await nodes.ok(2, 'find', `${common}/state/database`, '-mindepth', '1', '-delete');
+  await nodes.engine.nodes.kill(nodes.id(2));
+  await nodes.engine.nodes.start(nodes.id(2));
+  await nodes.settles(async () => {
+    const { stdout } = await nodes.run(
+      2,
+      'ovs-appctl',
+      '-t',
+      `${common}/run/cluster/db.ctl`,
+      'cluster/status',
+      'MicroOVN',
+    );
+    return /^Status: (.*)$/m.exec(stdout)?.[1] ?? '';
+  }, 'cluster member');
+  await settles();
+});
+
 test('a cluster recovers after all nodes were stopped at the same time', async () => {
   await Promise.all(each.map((k) => nodes.engine.nodes.stop(nodes.id(k), 10)));
   await Promise.all(each.map((k) => nodes.engine.nodes.start(nodes.id(k))));

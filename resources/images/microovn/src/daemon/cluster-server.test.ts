@@ -10,8 +10,8 @@ test('reads the servers of cluster/status', () => {
     '',
   ].join('\n');
   expect(serversOf(status)).toEqual([
-    { id: '5847', address: 'ssl:172.28.31.11:6645' },
-    { id: 'cfc8', address: 'ssl:[fd00::2]:6645' },
+    { id: '5847', address: 'ssl:172.28.31.11:6645', isSelf: false },
+    { id: 'cfc8', address: 'ssl:[fd00::2]:6645', isSelf: true },
   ]);
   expect(raftAddress('[fd00::2]:6686')).toBe('ssl:[fd00::2]:6645');
 });

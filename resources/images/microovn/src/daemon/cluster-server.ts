@@ -24,6 +24,7 @@ interface RaftServer {
   /** Short id as printed, e.g. `a8c0`. */
   readonly id: string;
   readonly address: string;
+  readonly isSelf: boolean;
 }
 
 /** The node's own server of the cluster database (unit `cluster`). Its methods must not be called at the same time. */
@@ -54,6 +55,8 @@ export class ClusterServer {
     await run('ovsdb-tool', ['join-cluster', databaseFile, DATABASE_NAME, raftAddress(address), ...remotes]);
     await this.#serve(databaseFile);
     await this.connected(20_000);
+    // A member that has lost its copy is still listed with its old server, whose vote would count.
+    await this.#kickAll(({ address: at, isSelf }) => at === raftAddress(address) && !isSelf);
   }
 
   /** Serves a copy without a vote. Does nothing if it already does. `voters` are daemon addresses. */
@@ -94,15 +97,8 @@ export class ClusterServer {
    * entry with the same address, and OVSDB then finds neither of them by address (ovsdb/raft.c
    * raft_lookup_server_best_match).
    */
-  async kickServer(address: string): Promise<void> {
-    for (const { id } of (await this.#listed()).filter((server) => server.address === address)) {
-      try {
-        await unixctl(this.paths.databaseControl, 'cluster/kick', [DATABASE_NAME, id]);
-      } catch (error) {
-        // The heartbeat may have kicked it in the meantime.
-        if (!(error instanceof Error && error.message.includes('unknown server'))) throw error;
-      }
-    }
+  kickServer(address: string): Promise<void> {
+    return this.#kickAll((server) => server.address === address);
   }
 
   /** Raft addresses of all servers according to the one on this node, e.g. `ssl:172.28.31.11:6645`. */
@@ -121,6 +117,17 @@ export class ClusterServer {
       return (await serverState(this.paths.databaseSocket, DATABASE_NAME)) === 'connected';
     } catch {
       return false;
+    }
+  }
+
+  async #kickAll(matches: (server: RaftServer) => boolean): Promise<void> {
+    for (const { id } of (await this.#listed()).filter(matches)) {
+      try {
+        await unixctl(this.paths.databaseControl, 'cluster/kick', [DATABASE_NAME, id]);
+      } catch (error) {
+        // The heartbeat may have kicked it in the meantime.
+        if (!(error instanceof Error && error.message.includes('unknown server'))) throw error;
+      }
     }
   }
 
@@ -153,6 +160,6 @@ export function raftAddress(address: string): string {
 
 /** The section `Servers:` of `cluster/status`, whose lines read `    a8c0 (a8c0 at ssl:172.28.31.11:6645) (self)`. */
 export function serversOf(status: string): readonly RaftServer[] {
-  const lines = status.matchAll(/^ {4}([0-9a-f]{4}) \([0-9a-f]{4} at ([^)]+)\)/gm);
-  return [...lines].map(([, id = '', address = '']) => ({ id, address }));
+  const lines = status.matchAll(/^ {4}([0-9a-f]{4}) \([0-9a-f]{4} at ([^)]+)\)( \(self\))?/gm);
+  return [...lines].map(([, id = '', address = '', self]) => ({ id, address, isSelf: self !== undefined }));
 }
