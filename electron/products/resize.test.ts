@@ -172,13 +172,16 @@ describe.each(kinds)('removing a node of %s whose server was recreated', (kind) 
     return typed(steps).flatMap((line) => /^(node-\d): .*cluster\/kick (.*)/.exec(line)?.slice(1).join(' ') ?? []);
   };
 
+  const ofCluster = kind === 'microovn' ? ['node-1 MicroOVN dead'] : [];
+
   it('also removes the old server', () => {
-    expect(kicks(rebuilt(three))).toEqual(['node-1 OVN_Northbound dead', 'node-1 OVN_Southbound dead']);
+    expect(kicks(rebuilt(three))).toEqual([...ofCluster, 'node-1 OVN_Northbound dead', 'node-1 OVN_Southbound dead']);
     expect(kicks(viewOf(three))).toEqual([]);
   });
 
   it('kicks both servers if the node cannot leave by itself', () => {
     expect(kicks(rebuilt(three), true)).toEqual([
+      ...ofCluster,
       'node-1 OVN_Northbound node-3',
       'node-1 OVN_Northbound dead',
       'node-1 OVN_Southbound node-3',
