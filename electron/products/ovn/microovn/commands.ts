@@ -12,6 +12,14 @@ import { serversOn } from '../../../recipes/database-health.ts';
 /** The data folder of MicroOVN, as in its snap. */
 export const common = '/var/snap/microovn/common';
 
+/** The database in which MicroOVN keeps its members and tokens. */
+export const clusterDatabase = {
+  id: 'cluster',
+  name: 'MicroOVN',
+  socket: `${common}/run/cluster/db.sock`,
+  ctl: `${common}/run/cluster/db.ctl`,
+} as const;
+
 /** OVN's databases, with the names of their control sockets in MicroOVN. */
 export const ovnDatabases = [
   { id: 'nb', name: 'OVN_Northbound', ctl: `${common}/run/ovn/ovnnb_db.ctl`, raftPort: 6643 },
@@ -38,8 +46,8 @@ const tokenOf = (node: string) => `token:${node}`;
  * valid.
  */
 export function revokeToken(peer: string, node: string): NodeCommand {
-  const transaction = ['MicroOVN', { op: 'delete', table: 'Token', where: [['name', '==', node]] }];
-  return on(peer, 'ovsdb-client', 'transact', `unix:${common}/run/cluster/db.sock`, JSON.stringify(transaction));
+  const transaction = [clusterDatabase.name, { op: 'delete', table: 'Token', where: [['name', '==', node]] }];
+  return on(peer, 'ovsdb-client', 'transact', `unix:${clusterDatabase.socket}`, JSON.stringify(transaction));
 }
 
 /**
@@ -79,13 +87,13 @@ export function kick(view: LabView, node: string, leaves: boolean): readonly Nod
  * server would then leave the database without a majority.
  */
 export function kickReplaced(view: LabView): readonly NodeCommand[] {
-  const database = view.databases.find(({ id }) => id === 'cluster');
+  const database = view.databases.find(({ id }) => id === clusterDatabase.id);
   if (database === undefined) return [];
   const { leader } = quorumOf(database);
   if (leader === null) return [];
   return leftoversOf(database)
     .filter(({ node }) => node !== null)
     .map(({ id }) =>
-      on(leader, 'microovn.ovn-appctl', '-t', `${common}/run/cluster/db.ctl`, 'cluster/kick', 'MicroOVN', id),
+      on(leader, 'microovn.ovn-appctl', '-t', clusterDatabase.ctl, 'cluster/kick', clusterDatabase.name, id),
     );
 }
