@@ -41,7 +41,7 @@ export const genericWarnings: WarningCodes = {
   'replica/blocked': 'A server runs, but something keeps it from voting or taking over.',
   'replica/cannot-write': 'A server cannot write, e.g. because its disk is full.',
   'replica/crashing': 'A server ends after each start.',
-  'replica/damaged': 'A server cannot start, because its database is damaged.',
+  'replica/damaged': 'A server cannot work, because its database is damaged or missing.',
   'replica/foreign': 'A server is in another cluster than the other nodes, and takes writes that they never see.',
   'replica/half-connected': 'Two servers respond, but one cannot connect to the other.',
   'replica/kicked': 'A server was removed from its cluster, but still runs and asks for votes.',

@@ -45,15 +45,32 @@ function look(more: Partial<ImpairmentFacts>, serves = true) {
   return { impairments, state, answering, canLose, text, detail };
 }
 
-describe('a member that LXD calls Offline', () => {
+describe('a member whose daemon knows no cluster', () => {
+  const unclustered = ['node-2'];
+
   test.each([
-    [['node-2'], true],
-    [[], false],
-  ])('has only lost its data if its daemon says so: %j', (unclustered, isLost) => {
-    const { impairments } = look({ members: members(online, lost(30), online), unclustered });
-    expect(impairments.get('node-2')?.message.includes('has lost its data')).toBe(isLost);
+    ['Online', members(online, online, online)],
+    ['Offline', members(online, lost(30), online)],
+    ['nothing', null],
+  ])('has lost its data and its vote, while LXD says %s', (_status, listed) => {
+    const { impairments, ...rest } = look({ members: listed, unclustered });
+    expect(rest).toMatchObject({ canLose: 0, detail: 'LXD on node-2 has lost its data, and knows no cluster' });
+    expect(impairments.get('node-2')?.remedies).toEqual([{ do: 'replace-member', node: 'node-2' }]);
   });
 
+  test('has no vote as a leftover either', () => {
+    const { replicas, ...rest } = dqlite(['up', 'up', 'up']);
+    const left = replicas.map((one) => (one.node === 'node-2' ? { ...one, role: 'leftover' } : one));
+    expect(look({ database: { ...rest, replicas: left }, members: members(online), unclustered }).canLose).toBe(0);
+  });
+
+  test('may be joining, if it is not listed yet or has only just been listed', () => {
+    expect(look({ members: members(online), unclustered }).canLose).toBe(1);
+    expect(look({ members: members(online, online, online), unclustered, lasts: () => false }).canLose).toBe(1);
+  });
+});
+
+describe('a member that LXD calls Offline', () => {
   test('has no vote, although its daemon responds', () => {
     expect(look({ members: members(online, lost(24), online) })).toMatchObject({
       state: 'quorum',

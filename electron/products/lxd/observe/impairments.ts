@@ -42,6 +42,9 @@ const late = 3;
 /** Milliseconds in which every voter learns about a new leader. */
 const newLeader = 2000;
 
+/** Milliseconds in which a daemon that has joined is asked again. */
+const newMember = 2000;
+
 /** Why servers cannot vote, by node. One that is disconnected needs no other reason, and one that does not respond only gets its cause. */
 export function impairmentsOf(facts: ImpairmentFacts): ReadonlyMap<string, MemberFault> {
   const { database, members, nodeAt } = facts;
@@ -51,12 +54,13 @@ export function impairmentsOf(facts: ImpairmentFacts): ReadonlyMap<string, Membe
   const isCurrent = memberOn(leader)?.status !== 'Offline';
   const found = database.replicas.flatMap((replica) => {
     if (replica.cut === true || replica.kind === 'none' || replica.foreign === true) return [];
+    const member = memberOn(replica.node);
     const evidence = facts.evidence.members.find(({ node }) => node === replica.node);
-    const fault = evidence === undefined ? null : faultOf({ ...facts, leader }, evidence);
+    const fault =
+      ofLostData(facts, replica, member) ?? (evidence === undefined ? null : faultOf({ ...facts, leader }, evidence));
     const isUpgrade = fault?.cause === 'blocked' && fault.effect === 'now' && facts.upgrade !== null;
     if (fault !== null && !isUpgrade) return [[replica.node, fault] as const];
     if (!replica.answers && !isUpgrade) return [];
-    const member = memberOn(replica.node);
     const listedAs = isCurrent && member !== undefined ? ofMember(facts, replica.node, member, leader) : null;
     const broken = ofConnection(facts, replica, leader) ?? ofFollower(facts, replica, leader);
     const other = listedAs ?? broken;
@@ -70,6 +74,19 @@ export function impairmentsOf(facts: ImpairmentFacts): ReadonlyMap<string, Membe
     return [[replica.node, { ...why, effect: isBehind ? 'none' : 'clients' }] as const];
   });
   return new Map<string, MemberFault>(found);
+}
+
+/** The product calls such a member Online until its offline threshold has passed, although the vote is gone at once. */
+function ofLostData(facts: ImpairmentFacts, { node, kind, role }: Replica, member?: ClusterMember): MemberFault | null {
+  const { lab, product, members, unclustered, lasts } = facts;
+  const isJoining = kind === 'joining' || (members !== null && member === undefined && role !== 'leftover');
+  if (isJoining || !unclustered.includes(node) || !lasts(`${node} knows no cluster`, newMember)) return null;
+  return {
+    cause: 'damaged',
+    effect: 'now',
+    message: `${product} on ${node} has lost its data, and knows no cluster`,
+    ...advise(lab, `Replace ${node}`, { do: 'replace-member', node }),
+  };
 }
 
 /** A member that waits for the upgrade of others serves no requests. Incus calls those others Blocked. */
@@ -98,12 +115,6 @@ function ofMember(
       ...advise(lab, '', actionRemedy('upgrade', node)),
     };
   if (status !== 'Offline' || (secondsSinceHeartbeat(message) ?? Infinity) < offlineThreshold + late) return null;
-  if (facts.unclustered.includes(node))
-    return {
-      cause: 'offline',
-      message: `${product} calls ${node} Offline: its daemon has lost its data, and knows no cluster`,
-      ...advise(lab, `Replace ${node}`, { do: 'replace-member', node }),
-    };
   return {
     cause: 'offline',
     message: `${product} calls ${node} Offline: the leader gets no heartbeat from it`,
