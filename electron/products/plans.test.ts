@@ -196,6 +196,8 @@ describe('removing a member', () => {
       'would lose its quorum: 1 of 2 servers would respond, 2 are needed.',
     );
     expect(remove(viewOf(names, ['node-2', 'node-3']), 'node-3')).toThrow('has no quorum');
+    // Without a quorum, a product may not list its members.
+    expect(remove({ ...viewOf(names, ['node-2', 'node-3']), members: [] }, 'node-3')).toThrow('has no quorum');
     expect(remove(viewOf(names, ['node-1']), 'node-1')).toThrow(
       /^node-1 cannot be removed, because .* has no leader\.$/,
     );

@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { label } from '../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../steps/step.ts';
 import { refuseQuorumLoss, missingVoteRemoval } from '../../recipes/database-health.ts';
@@ -81,12 +82,15 @@ export function removeSteps(dialect: Dialect, lab: Lab & Leaving): readonly Step
       remove,
       without(first),
     ];
+  const withVotes = { ...view, databases: view.databases.map(withBlocked) };
+  // Without a quorum, no daemon lists the members.
+  if (view.members.length === 0 && withVotes.databases.some((one) => quorumOf(one).members.length > 1))
+    refuseQuorumLoss(withVotes, node, ['dqlite']);
   const members = membersOf(lab);
   if (!readSettings(dialect, request).form && members.size === 0)
     return [...keepStored(dialect, lab, 'unknown'), remove];
   const isMember = members.has(node);
-  if (isMember || view.nodes.length <= 1)
-    refuseQuorumLoss({ ...view, databases: view.databases.map(withBlocked) }, node, ['dqlite']);
+  if (isMember || view.nodes.length <= 1) refuseQuorumLoss(withVotes, node, ['dqlite']);
   const runs = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
   const peer = needPeer(lab, members, node);
   const leave: readonly NodeCommand[] = isMember
