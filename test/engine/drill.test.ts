@@ -64,11 +64,21 @@ async function repairAll(): Promise<void> {
     });
 }
 
-/** The rows of a drill in the node's own copy of the database. */
-const canaryRows = async (node: string) =>
-  (
-    await lab.exec(node, 'ovn-nbctl', '--no-leader-only', '--timeout=10', '--bare', '--columns=_uuid', 'list', 'dns')
-  ).stdout.trim();
+/** The rows of a drill in the node's own copy of the database. Without `--db`, ovn-nbctl asks any server. */
+async function canaryRows(node: string): Promise<string> {
+  const own = ['--db=unix:/var/run/ovn/ovnnb_db.sock', '--no-leader-only', '--timeout=10'];
+  return (await lab.exec(node, 'ovn-nbctl', ...own, '--bare', '--columns=_uuid', 'list', 'dns')).stdout.trim();
+}
+
+/** A server that has just come back shows its old copy until it hears from the leader. */
+async function catchesUp(node: string): Promise<void> {
+  await until(
+    async () => ((await canaryRows(node)) === '' ? true : null),
+    () => `${node} still has rows of the drill`,
+    10_000,
+  );
+}
+
 const processes = async (node: string) => (await lab.exec(node, 'ps', 'ax', '-o', 'args=')).stdout;
 
 test('a drill that kills the leader agrees with a witness, finds every acknowledged write, and leaves nothing behind', async () => {
@@ -107,6 +117,7 @@ test('a drill that pauses the leader agrees with a witness, and the leader refus
   });
   expect(drill.writes.lost).toEqual([]);
   await repairAll();
+  await catchesUp(led);
   expect(await canaryRows(drill.canary.from)).toBe('');
 });
 
@@ -125,7 +136,7 @@ test('a cancelled drill starts the node again and removes its rows', async () =>
   expect(ended.state).toBe('undone');
   const node = (await lab.engine.list(name)).nodes.find((one) => one.node === led);
   expect(node?.state).toBe('running');
-  expect(await canaryRows(led)).toBe('');
+  await catchesUp(led);
 });
 
 test('a backend that is killed during a drill leaves no rows and no processes behind', async () => {
