@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFailed } from 'vitest';
 import type { Trace } from '../../shared/network/trace.ts';
 import { answer, buildCli, inspected, quorate } from './quorate.ts';
 
@@ -50,7 +50,9 @@ const plugPair = `ip link set blue-out up; ovs-vsctl add-port br-int blue-out --
 const providerBridge = 'ovs-vsctl add-br br-ex; ovs-vsctl add-port br-ex provider';
 
 async function traced(...words: readonly string[]) {
-  const { verdict, sent } = JSON.parse((await quorate('trace', lab, ...words, '--send', '--json')).stdout) as Trace;
+  const { stdout } = await quorate('trace', lab, ...words, '--send', '--json');
+  const { verdict, sent, headline, simulation } = JSON.parse(stdout) as Trace;
+  onTestFailed(() => console.info(`${headline}\n${simulation?.node}$ ${simulation?.command}\n${simulation?.output}`));
   return [verdict, sent?.arrived ?? sent?.text];
 }
 
