@@ -21,8 +21,8 @@ linkFaultSuite({
     },
     'the leader receives nothing': async (lab) => {
       await lab.link(lab.followers, [lab.leader]);
-      expect(await lab.checks.canWrite(lab.followers, 120_000)).toBe(true);
-      // After the election, the API of both followers can hang for some seconds more, and Quorate rightly warns of that.
+      // After the election, the API of each follower can hang for some seconds more, and Quorate rightly warns of that.
+      for (const node of lab.followers) expect(await lab.checks.canWrite([node], 120_000), node).toBe(true);
       const unlisted = ({ members }: LabView) => (members[0]?.answers === true ? null : 'LXD lists no members');
       await lab.open.labs.waitFor(lab.open.name, unlisted, { timeout: 120_000, signal: new AbortController().signal });
       for (let round = 0; round < 3; round++) await lab.shows({ headline: /^Cannot lose another node/ });
