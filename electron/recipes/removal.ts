@@ -11,6 +11,7 @@ export function isPutOut({ node, force, isReplaced, view }: Leaving & Pick<LabNo
   return view.databases.some((database) => {
     const own = database.replicas.find((one) => one.node === node);
     if (own === undefined) return false;
+    if (own.impaired?.cause === 'damaged') return true;
     const { members, voting } = quorumOf(database);
     const hasLostVote = hasVotes(database) && (members.includes(node) || own.votes === true) && !voting.includes(node);
     return hasLostVote || !working.includes(own.kind) || (own.kind !== 'none' && !own.answers);

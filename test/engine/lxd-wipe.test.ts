@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { incusDialect, lxdDialect } from '../../electron/products/lxd/dialect.ts';
 import { failureOf } from './failure-of.ts';
-import { LxdActionLab, quorumIn } from './lxd-action-lab.ts';
+import { listMembers, LxdActionLab, quorumIn } from './lxd-action-lab.ts';
 
 /** The product calls a wiped member Online until its offline threshold has passed, which here is after the test. */
 describe.each([lxdDialect, incusDialect])('a wiped member of $title', (dialect) => {
@@ -30,5 +30,15 @@ describe.each([lxdDialect, incusDialect])('a wiped member of $title', (dialect) 
   it('can be replaced', async () => {
     await lab.open.done(lab.open.runs.replaceMember(name, 'node-2', false));
     await lab.seen((view) => (quorumIn(view).canLose === 1 ? null : 'cannot lose a node'));
+  });
+
+  it('can be replaced as a stand-by too', async () => {
+    const { runs } = lab.open;
+    await lab.open.done(runs.addMember(name));
+    await lab.open.done(wipe('node-4'));
+    await lab.seen(({ warnings }) => (warnings.some(({ code }) => code === 'replica/damaged') ? null : 'no warning'));
+    expect(await lab.voters()).not.toContain('node-4');
+    await lab.open.done(runs.replaceMember(name, 'node-4', false));
+    expect(await lab.ask('node-4', dialect.client, ...listMembers)).toContain('node-4');
   });
 });
