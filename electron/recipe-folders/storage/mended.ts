@@ -6,10 +6,15 @@ import type { RecipeFile, Script } from '../format/recipe-file.ts';
 import { readFolder, recipeFolder, textOf } from './folder-files.ts';
 import { isBuildFile } from './version.ts';
 
-/** Released versions of `valkey` and `patroni` whose scripts can lose writes. Their labs run today's scripts. */
+/** Released versions of the shipped recipes whose scripts can lose writes or nodes. Their labs run today's scripts. */
 export const mendedHashes: readonly string[] = [
+  // valkey and patroni of 19e4a0b2
   'e431e8278900df2e5876c4d91f84f6dc7333c6cb16af346fbedf3ed5980f82db',
   'd194320ff274c0f51890b85e0c5aa0a56202c099e5d5be46196bc0b58bf42fb2',
+  // etcd, patroni and valkey of ea21df4a
+  '05beed44abbd662a244a443721d97b4aedd148a642a7789c9afc1b4919f20365',
+  '287d488f5f0bb180a7ab03a42b72bb08afd2922154a52d95c8d4422487979315',
+  '239f687cfdf5d1c74ae646848dcc02e55325c8f1dad11f443f1501b9afd93680',
 ];
 
 /** Texts by their file names. */
