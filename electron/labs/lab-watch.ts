@@ -78,6 +78,7 @@ export class LabWatch {
   #lostNodes: readonly FoundNode[] = [];
   #links = noLinks;
   #runId: string | null = null;
+  #hasExisted = false;
   #isDeploy = false;
   #recipe: Recipe | undefined;
   #observer: Observer | null = null;
@@ -101,6 +102,11 @@ export class LabWatch {
 
   get runId(): string | null {
     return this.#runId;
+  }
+
+  /** Whether the engine has ever listed the lab, or a run has worked on it. */
+  get hasExisted(): boolean {
+    return this.#hasExisted;
   }
 
   get watched(): boolean {
@@ -136,6 +142,7 @@ export class LabWatch {
 
   setRun(runId: string | null, { isDeploy = false, removed = [] }: RunFacts = {}): void {
     this.#runId = runId;
+    this.#hasExisted = true;
     this.#isDeploy = isDeploy;
     this.#removed = removed;
     // Nodes removed by a run are not reported as lost.
@@ -151,6 +158,7 @@ export class LabWatch {
     this.#removed = this.#removed.filter((node) => names.has(node));
     this.#lostNodes = lost.map((node) => ({ ...node, state: 'gone' as const, attached: [] }));
     this.#found = found;
+    this.#hasExisted ||= found.nodes.length + found.networks.length > 0;
     const { lab, recipes } = this.parts;
     const recipe = knownRecipeOf(recipes, labelledRequest(lab, found), found);
     this.#recipe = recipe;

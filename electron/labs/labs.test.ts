@@ -57,6 +57,14 @@ test('inspect waits for warnings that need time, and a plan does not', async () 
   expect((await inspecting).warnings).toEqual([split]);
 });
 
+test('a watcher of an unknown lab gets an error, even if the listing of the inventory responds first', async () => {
+  const labs = new Labs({ engine: lab.engine, recipes: lab.recipes, scope: 'asked' });
+  vi.spyOn(labs, 'find').mockReturnValue(deferred<Found>().promise);
+  const ended = await new Promise((resolve) => labs.watch('b', vi.fn(), resolve));
+  labs.close();
+  expect(ended).toMatchObject({ code: 'input/unknown' });
+});
+
 test('sends a new listener no list while a slow engine is still being listed', async () => {
   const lists: number[] = [];
   const first = vi.fn();

@@ -219,7 +219,7 @@ export class Labs {
     if (!gone) (watch ?? this.#watch(lab)).setFound(found);
     else if (watch !== undefined && watch.runId === null) {
       this.#watches.delete(lab);
-      watch.end(null);
+      watch.end(watch.hasExisted ? null : toWireError(unknownLab(lab)));
       this.#recorder.forget(lab);
     } else watch?.setFound(found);
     this.#listChanged();
