@@ -188,9 +188,9 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const walkthroughs = createWalkthroughs({ client, engine, labs, recipes, terminals: terminals.shells });
   const records = recordsIn(stateFolder(thisHost()));
   const runJob: Workbench['runJob'] = async (job, lab) => {
-    await targets.look();
-    if (job === 'notice-challenge') return challenges.notice(lab, closing.signal);
-    return guardTimedLinks(await runs.depsOf(lab), lab, () => actions.keepLinks(lab, closing.signal), closing.signal);
+    if (job === 'notice-challenge') return targets.look().then(() => challenges.notice(lab, closing.signal));
+    const connect = () => targets.look().then(() => runs.depsOf(lab));
+    return guardTimedLinks(connect, lab, () => actions.keepLinks(lab, closing.signal), closing.signal);
   };
   const later = (job: JobName) => (lab: string) => startJob(stateFolder(thisHost()), job, lab);
   const actions = new DirectChanges({ engine, labs, images }, history, {

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { toWireError } from '../../shared/errors.ts';
+import { LabError, toWireError } from '../../shared/errors.ts';
+import { linkLimits } from '../../shared/model/link.ts';
 import { linksFound, type LinkEdit } from '../engines/links.ts';
 import { takeProcessLock } from '../state/process-lock.mjs';
 import { guardLinks } from './guard-links.ts';
@@ -12,11 +13,13 @@ const withoutTimed: LinkEdit = (now) => now.filter(({ until }) => until === unde
 
 /**
  * Judges the end of timed faults as it comes, since the user can change a manager's rules while they last. Resolves when the lab has none left.
+ * After a failure it tries again, for as long as a fault can still be in effect.
+ * @param connect finds the engine of the lab. It is called again after each failure
  * @param keep makes them last, so that only `heal` ends them, behind the guard
- * @throws LabError 'input/unknown' if the lab is destroyed | 'engine/*'
+ * @throws LabError 'input/unknown' if the lab is destroyed; the last failure if the last fault has ended unchecked
  */
 export async function guardTimedLinks(
-  deps: GuardDeps,
+  connect: () => Promise<GuardDeps>,
   lab: string,
   keep: () => Promise<unknown>,
   signal: AbortSignal,
@@ -24,17 +27,23 @@ export async function guardTimedLinks(
   // A process that keeps the lock for this long has seen the new faults, too.
   const release = await takeProcessLock(`timed links of ${lab}`, 2 * times.far);
   if (release === null) return;
+  const latestPossibleEnd = Date.now() + linkLimits.seconds * 1000;
+  let lastEnd: number | undefined;
+  let deps: GuardDeps | undefined;
   try {
-    let endsAt = await nextEnd(deps, lab);
-    while (endsAt < Infinity) {
-      const isNear = endsAt - Date.now() < times.lead;
+    for (;;) {
       try {
+        deps ??= await connect();
+        const ends = await comingEnds(deps, lab);
+        if (ends.length === 0) return;
+        lastEnd = Math.max(lastEnd ?? 0, ...ends);
+        const isNear = Math.min(...ends) - Date.now() < times.lead;
         if (isNear && (await endLosesData(deps, lab))) await keep();
         else await sleep(isNear ? times.near : times.far, undefined, { signal });
-        endsAt = await nextEnd(deps, lab);
       } catch (error) {
-        // An engine that fails now can respond again before the fault ends.
-        if (!toWireError(error).code.startsWith('engine/') || Date.now() > endsAt) throw error;
+        // A failing engine also shows as a failed command or a timeout, so every other error is retried.
+        if (toWireError(error).code === 'input/unknown' || Date.now() > (lastEnd ?? latestPossibleEnd)) throw error;
+        deps = undefined;
         await sleep(times.near, undefined, { signal });
       }
     }
@@ -43,10 +52,14 @@ export async function guardTimedLinks(
   }
 }
 
-/** When the next fault ends. Infinity if none does. */
-async function nextEnd({ labs }: GuardDeps, lab: string): Promise<number> {
-  const ends = linksFound(await labs.find(lab)).map(({ until = Infinity }) => until);
-  return Math.min(...ends.filter((at) => at > Date.now()));
+/** When the timed faults end. @throws LabError 'engine/unreachable' if none is seen, but an unreachable node may have one */
+async function comingEnds({ labs }: GuardDeps, lab: string): Promise<readonly number[]> {
+  const found = await labs.find(lab);
+  const ends = linksFound(found).flatMap(({ until = 0 }) => (until > Date.now() ? until : []));
+  const unreachable = found.nodes.find(({ state }) => state === 'unreachable');
+  if (ends.length === 0 && unreachable !== undefined)
+    throw new LabError('engine/unreachable', `The engine does not report the faults of ${unreachable.node}.`);
+  return ends;
 }
 
 async function endLosesData(deps: GuardDeps, lab: string): Promise<boolean> {
