@@ -1,0 +1,152 @@
+# Finds the scripts and archives among the user's files and folders, and puts them in order.
+package Inputs;
+use strict;
+use warnings;
+use Cwd qw(realpath);
+use File::Basename qw(basename dirname);
+use List::Util qw(sum0 uniq);
+
+my $script_name    = qr/\.(?:p?sql|pgsql|ddl|dump|dmp|backup)(?:\.gz)?\z/i;
+my $companion_name = qr/\.(?:csv|tsv|json|md)\z/i;
+my $conversions    = 0;
+
+# Each input has a `name`, a `path`, the `folder` of its relative paths, a `format`, its `bytes`, and the `scan` of its text.
+sub find {
+  my @paths = @_;
+  my (@inputs, @others);
+  for my $path (@paths) {
+    my $is_folder = -d $path && !-f "$path/toc.dat";
+    for my $file ($is_folder ? in_order(files_in($path)) : $path) {
+      my $name = $is_folder ? substr $file, length "$path/" : basename($file);
+      my $is_input = $is_folder ? $file =~ $script_name && -s $file || archive_format($file) : @paths == 1 || $file !~ $companion_name && -s $file;
+      if ($is_input) { push @inputs, describe($file, $name, $is_folder || @paths > 1 ? $name : 'it') }
+      else           { push @others, $name }
+    }
+  }
+  @inputs or die "it has no SQL file and no dump of PostgreSQL\n";
+  my $references = join "\n", map { @{ $_->{scan}{references} } } @inputs;
+  my @unused     = grep { index($references, basename($_)) < 0 } @others;
+  Report::left_out(Report::names(@unused), 'Only SQL files, dumps and the files that they read are loaded.') if @unused;
+  @inputs = without_included(@inputs) or die "its scripts only include each other\n";
+  Report::line(note => 'The files are read in this order: ' . Report::names(map { $_->{name} } @inputs) . '.') if @inputs > @paths;
+  return @inputs;
+}
+
+sub files_in {
+  my ($folder) = @_;
+  opendir my $entries, $folder or die "$folder cannot be read: $!\n";
+  return map { -d && !-l && !-f "$_/toc.dat" ? files_in($_) : $_ } map { "$folder/$_" } grep { !/\A\./ } readdir $entries;
+}
+
+# Roles come first, then schemas, other files, rows and constraints. Numbered files keep the order of their numbers.
+sub in_order {
+  my %keys = map { $_ => rank(basename($_)) . lc s/(\d+)/sprintf '%020s', $1/ger } @_;
+  return sort { $keys{$a} cmp $keys{$b} or $a cmp $b } @_;
+}
+
+sub rank {
+  local ($_) = @_;
+  return 3 if /\Av?\d/i;
+  return 0 if /(?<![a-z])drop(?![a-z])/i;
+  return 1 if /globals|\Aroles\./i;
+  return 2 if /schema|structure|ddl|tables|pre.?data/i;
+  return 5 if /constraint|index|foreign|post.?data/i;
+  return 4 if /data(?!base)|insert|seed|rows/i;
+  return /create/i ? 2 : 3;
+}
+
+sub without_included {
+  my @inputs = @_;
+  my %included;
+  # `\ir` is relative to its script, and `\i` to the script that psql was started with.
+  my @folders = uniq map { $_->{folder} } @inputs;
+  for my $input (@inputs) {
+    for my $target (@{ $input->{scan}{includes} }) {
+      my ($path) = grep { -f } map { "$_/$target" } $input->{folder}, @folders;
+      $included{ realpath($path) } = 1 if defined $path;
+    }
+  }
+  return grep { !$included{ realpath($_->{path}) } } @inputs;
+}
+
+sub start_of {
+  read Operation::open_file('<', $_[0]), my $start, 4096;
+  return $start // '';
+}
+
+# The eleventh byte of the header tells an unpacked tar archive from a directory dump.
+sub archive_format {
+  my ($path) = @_;
+  return start_of("$path/toc.dat") =~ /\APGDMP.{5}\x03/s ? 'tar' : 'directory' if -f "$path/toc.dat";
+  my $start = -f $path ? start_of($path) : '';
+  return $start =~ /\APGDMP/ ? 'custom' : $start =~ /\Atoc\.dat\0/ ? 'tar' : undef;
+}
+
+sub describe {
+  my ($path, $name, $subject) = @_;
+  my $input = { name => $name, subject => $subject, path => realpath($path), folder => realpath(dirname($path)) };
+  convert($input, 'is a damaged gzip file', qw(gzip -dcq)) if -f $path && start_of($path) =~ /\A\x1f\x8b/;
+  if (my $format = archive_format($input->{path})) { describe_archive($input, $format) }
+  else                                             { describe_script($input) }
+  $input->{bytes} = sum0 map { -s } -d $path ? files_in($path) : $input->{path};
+  return $input;
+}
+
+sub describe_archive {
+  my ($input, $format) = @_;
+  my $schema = Operation::temporary_file();
+  my $list   = eval {
+    Process::run({ sandboxed => 1, out => $schema }, qw(pg_restore --schema-only --file=-), $input->{path});
+    Process::output({ sandboxed => 1 }, qw(pg_restore --create --list), $input->{path});
+  };
+  if (!defined $list) {
+    my $reason = $@ =~ s/\Apg_restore has failed/pg_restore cannot read $input->{subject}/r;
+    Report::line(fix => 'Convert it to SQL with the newer version: `pg_restore --file=dump.sql FILE`.') if $reason =~ /unsupported version/;
+    die $reason;
+  }
+  ($input->{database}) = $list =~ /^;\s+dbname: (.*)$/m;
+  Report::left_out("The settings and privileges of the database in $input->{name}", 'pg_restore only restores them with --create.')
+    if $list =~ /^\d+; \d+ \d+ (?:DATABASE PROPERTIES|ACL - DATABASE) /m;
+  @$input{qw(is_archive format scan)} = (1, "pg_dump, $format format", Scan::of($schema));
+}
+
+sub describe_script {
+  my ($input) = @_;
+  -s $input->{path} or die "$input->{subject} is empty\n";
+  my $start = start_of($input->{path});
+  my $utf16 = $start =~ /\A(?:\xff\xfe|\xfe\xff)/ ? 'UTF-16' : $start =~ /\A(?:[\t-~]\0){8}/ ? 'UTF-16LE' : $start =~ /\A(?:\0[\t-~]){8}/ ? 'UTF-16BE' : '';
+  convert($input, 'is damaged UTF-16', 'iconv', '-f', $utf16, '-t', 'UTF-8') if $utf16;
+  $start = start_of($input->{path});
+  die "$input->{subject} is an archive that was converted to UTF-16, as PowerShell's `>` does. Write it with `pg_dump --file`\n" if $start =~ /\APGDMP/;
+  die "$input->{subject} is a dump of $1, not of PostgreSQL\n" if $start =~ /^-- (MySQL|MariaDB) dump \d/m && $start =~ /`/;
+  die "$input->{subject} is not a dump of PostgreSQL\n" if $start =~ /\0/;
+  my $scan = $input->{scan} = Scan::of(Operation::open_file('<', $input->{path}));
+  $input->{format}  = $scan->{tool} ? "$scan->{tool}, SQL" : 'SQL';
+  $input->{is_undo} = index($start, Save::undo_mark()) == 0;
+  restore_encoding($input) if $utf16;
+}
+
+# psql has to get the encoding that the script declares.
+sub restore_encoding {
+  my ($input) = @_;
+  return if Process::finish(Process::start({ sandboxed => 1 }, 'grep', '-qaP', '[\x80-\xff]', $input->{path})) == 1 << 8;
+  Report::line(note => "$input->{name} is UTF-16. If PowerShell's `>` wrote it, its code page may have garbled non-ASCII characters. "
+      . 'Check them, or write the dump with `pg_dump --file`.');
+  my $declared = uc($input->{scan}{encoding} // 'UTF8');
+  return if $declared =~ /\A(?:UTF-?8|UNICODE|SQL_ASCII)\z/;
+  convert($input, "is UTF-16 with characters that its declared encoding $declared lacks. PowerShell's code page may have garbled them",
+    qw(iconv -f UTF-8 -t), $declared =~ s/\AWIN(?=\d)/CP/r =~ tr/_/-/r);
+}
+
+sub convert {
+  my ($input, $problem, @command) = @_;
+  my $path = Operation::path('converted-' . ++$conversions);
+  my %files = (in => Operation::open_file('<', $input->{path}), out => Operation::open_file('>', $path));
+  my $status = Process::finish(Process::start({ sandboxed => 1, %files }, @command));
+  Operation::require_free_disk();
+  $status == 0 or die "$input->{subject} $problem\n";
+  chmod 0644, $path;
+  $input->{path} = $path;
+}
+
+1;
