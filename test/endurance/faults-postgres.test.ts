@@ -52,7 +52,7 @@ const faults: readonly Fault[] = [
   onStandby('the server of a standby was killed', `${pkill} -KILL -F ${pidFile}`, { warning: 'replica/stopped' }),
   onPrimary(
     'the primary requires TLS',
-    `sed -i 's/^host app/hostssl app/' ${settingsFolder}/pg_hba.conf && systemctl reload postgresql`,
+    `sed -i 's/^host all app/hostssl all app/' ${settingsFolder}/pg_hba.conf && systemctl reload postgresql`,
     { canLose: 'backups', inSync: 2 },
   ),
   onStandby('a standby was promoted beside the primary', "psql -c 'SELECT pg_promote()'", {

@@ -60,9 +60,9 @@ describe('while clients can write', () => {
   });
 
   it('a server that only accepts encrypted sessions raises no alarm', async () => {
-    await lab.sh('node-1', `sed -i 's/^host app/hostssl app/' ${hba} && systemctl reload postgresql`);
+    await lab.sh('node-1', `sed -i 's/^host all app/hostssl all app/' ${hba} && systemctl reload postgresql`);
     await probes(2);
-    await lab.sh('node-1', `sed -i 's/^hostssl app/host app/' ${hba} && systemctl reload postgresql`);
+    await lab.sh('node-1', `sed -i 's/^hostssl all app/host all app/' ${hba} && systemctl reload postgresql`);
     expect([...warned].join()).toBe('');
   });
 

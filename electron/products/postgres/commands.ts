@@ -112,7 +112,8 @@ export function allowClients(node: string, client: string): NodeCommand {
   const rules = [
     'host replication replicator samenet scram-sha-256',
     'host postgres replicator samenet scram-sha-256',
-    `host ${client} ${client} samenet scram-sha-256`,
+    // A loaded file can bring databases of its own.
+    `host all ${client} samenet scram-sha-256`,
   ];
   return { ...on(node, 'tee', '-a', `${settingsFolder}/pg_hba.conf`), stdin: [rules.join('\n')] };
 }

@@ -34,7 +34,7 @@ export const postgresChanges: readonly Change[] = [
   change('the password of clients has expired', primary, () => sql("ALTER ROLE app VALID UNTIL '2020-01-01'")),
   change('clients may not create tables', primary, () => sql('REVOKE CREATE ON SCHEMA public FROM pg_database_owner')),
   change('pg_hba.conf rejects clients', primary, () => hba('1i host app app all reject')),
-  change('pg_hba.conf requires TLS', primary, () => hba('s/^host app/hostssl app/')),
+  change('pg_hba.conf requires TLS', primary, () => hba('s/^host all app/hostssl all app/')),
   change(
     'the primary only listens on localhost',
     primary,

@@ -29,6 +29,8 @@ sub grant_access {
   my $client = Session::literal(Operation::client());
   my $is_new = "oid >= 16384 AND oid <> ALL ('" . ($earlier_objects // '{}') . "'::oid[])";
   my $is_own = "$is_new AND oid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e')";
+  # Drills create their table as the client.
+  my $hosts_canary = Operation::is_adding() ? 'false' : 'current_database() = ' . Session::literal(Operation::default_database());
   my @grants = $session->column(<<~"SQL");
     SELECT format('GRANT %s TO %I', privilege, $client) FROM (
       SELECT format('CONNECT ON DATABASE %I', current_database()) WHERE NOT has_database_privilege($client, current_database(), 'CONNECT')
@@ -36,6 +38,8 @@ sub grant_access {
         WHERE nspname !~ '^pg_' AND NOT has_schema_privilege($client, oid, 'USAGE')
           AND oid IN (SELECT relnamespace FROM pg_class WHERE $is_new UNION SELECT pronamespace FROM pg_proc WHERE $is_new
             UNION SELECT typnamespace FROM pg_type WHERE typtype IN ('e', 'd'))
+      UNION ALL SELECT 'USAGE, CREATE ON SCHEMA public' FROM pg_namespace
+        WHERE nspname = 'public' AND $hosts_canary AND NOT has_schema_privilege($client, oid, 'CREATE')
       UNION ALL SELECT 'SELECT, INSERT, UPDATE, DELETE, TRUNCATE, REFERENCES ON ' || oid::regclass FROM pg_class
         WHERE $is_own AND relkind IN ('r', 'p', 'v', 'm', 'f') AND relpersistence <> 't'
           AND NOT (SELECT bool_and(has_table_privilege($client, oid, p)) FROM unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p)
@@ -68,7 +72,7 @@ sub report_closed_databases {
     SELECT name FROM unnest($names) name WHERE name <> 'postgres' AND NOT EXISTS (
       SELECT FROM pg_hba_file_rules WHERE type <> 'local' AND address NOT IN ('127.0.0.1', '::1') AND database && ARRAY['all', name] AND user_name && $users)
     SQL
-  Report::line(note => "To let $client connect to " . Report::names(@closed) . " from other nodes, add `host all $client samenet scram-sha-256` to pg_hba.conf.");
+  Report::line(note => "To let $client connect to " . Report::names(@closed) . ", add `host all $client samenet scram-sha-256` to pg_hba.conf on each node.");
 }
 
 1;

@@ -1,4 +1,4 @@
-# Writes a database as SQL with pg_dump, and copies it between the two servers.
+# Writes one snapshot of a database with pg_dump.
 package Dump;
 use strict;
 use warnings;
@@ -48,42 +48,54 @@ sub append {
 
 sub append_statements { my $out = shift; append($out, map { "$_;\n" } @_) }
 
-# Returns a session that sees the same snapshot as the dump.
-sub write_sql {
-  my ($server, $database, $out, @options) = @_;
+sub new {
+  my ($class, $server, $database, @options) = @_;
   my $session  = Session->new($server, $database);
   my $snapshot = $session->value('BEGIN ISOLATION LEVEL REPEATABLE READ', 'SELECT pg_export_snapshot()');
-  my $dump     = sub {
-    Process::run({ Session::client_options($server, $database), out => $out },
-      qw(pg_dump -w --lock-wait-timeout=60s), "--snapshot=$snapshot", @options, @_);
-  };
-  append_statements($out, $session->column($added_collations));
-  if ($session->value($needs_pinning)) {
-    $dump->('--section=pre-data');
-    append($out, $pin);
-    $dump->('--section=data', '--section=post-data');
-    append($out, $unpin);
-  }
-  else { $dump->() }
-  return $session;
+  my %client   = Session::client_options($server, $database);
+  return bless { session => $session, snapshot => $snapshot, client => \%client, options => \@options, pins => $session->value($needs_pinning) }, $class;
 }
 
-# Copies a database into an empty one of the other server. Returns the messages of the statements that have failed.
-sub copy {
-  my ($server, $database, $target, @options) = @_;
-  pipe my $reader, my $writer or die "pipe: $!\n";
-  my $errors = Operation::temporary_file();
-  my %client = Session::client_options($server eq 'live' ? 'scratch' : 'live', $target);
-  my $psql   = Process::start({ %client, in => $reader, err => $errors }, qw(psql -Xqw -v VERBOSITY=terse -f -));
-  close $reader;
-  my $is_written = eval { write_sql($server, $database, $writer, qw(--no-subscriptions --no-tablespaces), @options); 1 };
-  my $reason     = $@;
-  kill 'TERM', $psql unless $is_written;
-  close $writer;
-  die $reason unless $is_written || Process::has_ended($psql) && $? >> 8;
-  my $status = $is_written ? Process::finish($psql) : $?;
-  $status == 0 or die Process::failure("the copy of $database", $status, $errors), "\n";
-  return Process::text_of($errors) =~ /^psql:<stdin>:\d+: ERROR: +(.*)/mg;
+# This session sees the same snapshot.
+sub session { $_[0]{session} }
+
+sub pg_dump {
+  my ($self, $out, @options) = @_;
+  Process::run({ %{ $self->{client} }, out => $out },
+    qw(pg_dump -w --lock-wait-timeout=60s), "--snapshot=$self->{snapshot}", @{ $self->{options} }, @options);
+}
+
+sub write_all {
+  my ($self, $out) = @_;
+  if ($self->{pins}) {
+    $self->write_schema($out);
+    $self->write_rows($out);
+    return $self->write_constraints($out);
+  }
+  append_statements($out, $self->session->column($added_collations));
+  $self->pg_dump($out);
+}
+
+sub write_schema {
+  my ($self, $out) = @_;
+  append_statements($out, $self->session->column($added_collations));
+  $self->pg_dump($out, '--section=pre-data');
+  append($out, $pin) if $self->{pins};
+}
+
+sub write_rows { shift->pg_dump(@_, '--section=data') }
+
+sub write_constraints {
+  my ($self, $out) = @_;
+  $self->pg_dump($out, '--section=post-data');
+  append($out, $unpin) if $self->{pins};
+}
+
+sub write_binary {
+  my ($self, $out, $table) = @_;
+  Process::run({ %{ $self->{client} }, out => $out }, qw(psql -Xqw -v ON_ERROR_STOP=1), map { ('-c', $_) }
+      "SET client_encoding = 'UTF8'", 'BEGIN ISOLATION LEVEL REPEATABLE READ', "SET TRANSACTION SNAPSHOT '$self->{snapshot}'",
+      "COPY $table TO STDOUT (FORMAT binary)");
 }
 
 1;

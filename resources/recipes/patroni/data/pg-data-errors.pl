@@ -18,6 +18,7 @@ sub costs_data {
   }
   return 1 if $tag eq 'SET' && $statement =~ /client_encoding|\bnames\b|datestyle|time ?zone/i;
   return $statement =~ /\bCREATE\s+TABLE\b/i if $tag eq 'CREATE SCHEMA';
+  return 0 if $tag =~ /\A(?:TRUNCATE|DELETE)/ && $state eq '42P01';
   return select_costs_data($statement) if $tag eq 'SELECT';
   return $tag !~ $has_no_data if $tag !~ $defines_data;
   return $tag eq 'CREATE TABLE AS' || $state ne '42P07' if $tag =~ /\ACREATE/;
@@ -87,7 +88,7 @@ sub advice {
   my ($first) = grep { $_->{kind} eq 'loss' } @errors or return;
   return 'If the file is not UTF-8, name its encoding in its first line, for example `\encoding LATIN1`.' if $first->{state} eq '22021';
   return 'If the file only has rows, name both files, the schema first, or use `--add` to load on top of the tables of the lab.'
-    if $first->{state} =~ /\A(?:42P01|3F000)\z/ && !Operation::is_adding();
+    if $first->{state} =~ /\A(?:42P01|3F000)\z/ && $first->{tag} !~ /\ADROP/ && !Operation::is_adding();
   return "The lab already has some of these rows. Without `--add`, the file replaces them." if $first->{state} eq '23505' && Operation::is_adding();
   return 'Load the folder with the script and the files that it reads, which need relative paths and `\copy`.' if $first->{message} =~ /No such file/;
   return 'The lab only has the extensions that come with PostgreSQL 17.' if grep { $_->{tag} eq 'CREATE EXTENSION' } @errors;

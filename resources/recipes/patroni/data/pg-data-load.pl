@@ -8,7 +8,7 @@ my $outcome_unknown = 255;
 
 sub run {
   my $plan = Operation::stored('prepared') // die "the load has not been prepared\n";
-  my ($switch, $observer) = (Session->new('live'), Session->new('live'));
+  my ($switch, $observer) = map { Session->new('live', 'template1') } 1, 2;
   my $present = Catalog::databases($observer);
   my $roles   = $plan->{roles};
   $switch->run('BEGIN', map({ Roles::alter_statements($_) } @{ $roles->{created} }, @{ $roles->{altered} }),

@@ -78,7 +78,7 @@ sub monitor {
 sub stage_database {
   my ($plan, $database) = @_;
   my ($name, $expected) = @$database{qw(name contents)};
-  my @problems = Dump::copy('scratch', $name, $database->{staged}, Operation::is_adding() ? () : Dump::without_canary());
+  my @problems = Transfer::database('scratch', $name, $database->{staged}, Operation::is_adding() ? () : Dump::without_canary());
   my $session  = Session->new('live', $database->{staged});
   my $found    = Catalog::contents($session);
   for my $table (sort keys %{ $expected->{rows} }) {

@@ -70,6 +70,8 @@ sub describe_replaced {
     die "the lab's database $name cannot be replaced while it has the $obstacle\n" if defined $obstacle;
     Report::line(note => "The load removes the replication slot $_ of $name.")
       for $session->column("SELECT slot_name FROM pg_replication_slots WHERE datoid = $database->{oid}");
+    Report::line(note => "The tables of $name move into the default tablespace.")
+      if Operation::is_adding() && $session->value("SELECT count(*) FROM pg_class, pg_database d WHERE d.oid = $database->{oid} AND 16384 <= greatest(reltablespace, dattablespace)");
     Report::line(replaces => Report::counted(Catalog::table_count($session), 'table') . " of $name") unless Operation::is_adding();
   }
   Client::report_closed_databases(Session->new('live'), @names) if $plan->{grants_access};
@@ -119,6 +121,9 @@ sub describe_limits {
   Report::line(note => 'Standbys do not get the rows of unlogged tables: ' . Report::names(@unlogged) . '.') if @unlogged;
   Report::line(note => "The foreign tables of $name contact their servers when a client reads them.")
     if $session->value('SELECT count(*) FROM pg_foreign_table');
+  # A dump refreshes them itself.
+  Report::line(note => "The materialized views of $name are refreshed.")
+    if (Operation::is_adding() || grep { !$_->{scan}{tool} } @{ $plan->{inputs} }) && $session->value('SELECT count(*) FROM pg_matviews WHERE ispopulated');
   Client::report_row_security($session) if $plan->{grants_access};
 }
 

@@ -27,7 +27,7 @@ sub set_up {
   copy_lab($session, $live) if Operation::is_adding();
   $stand_ins->create_objects($session);
   $reading->{before} = { roles => Roles::all($session), grants => Roles::grants($session) };
-  remember($reading, $_) for values %{ Catalog::databases($session) };
+  remember($reading, $_) for grep { $_->{name} ne 'template1' } values %{ Catalog::databases($session) };
 }
 
 # Any database can be the target of a `\connect`, so `--add` needs all of them.
@@ -38,7 +38,7 @@ sub copy_lab {
     my $name = $database->{name};
     $database->{version} = Catalog::version(Session->new('live', $name));
     $session->run(Catalog::create_statement($database, $name) . ' STRATEGY file_copy');
-    my ($error) = Dump::copy('live', $name, $name);
+    my ($error) = Transfer::database('live', $name, $name);
     die "`--add` works on a copy of the lab's database $name, which cannot be made: $error\n" if defined $error;
     $session->run(Catalog::property_statements($database));
   }

@@ -14,7 +14,7 @@ sub run {
   my $monitor = sub { Operation::require_free_disk(); Report::line(progress => sprintf 'Saving: %d MiB', (-s $out) / 2**20) };
   my $session   = Session->new('live');
   my $databases = Catalog::databases($session);
-  delete $databases->{template1} unless Catalog::has_objects($session);
+  delete $databases->{template1} unless Catalog::has_objects(Session->new('live', 'template1'));
   my @names = grep { $databases->{$_} } $plan ? map { $_->{name} } @{ $plan->{databases} } : sort keys %$databases;
   Report::left_out("The database $_", 'It allows no connections.') for grep { !$databases->{$_}{allows_connections} } @names;
   @names = grep { $databases->{$_}{allows_connections} } @names;
@@ -55,9 +55,10 @@ sub write_database {
   die "the name of the database $name has a line break, which psql cannot read\n" if $name =~ /[\r\n]/;
   Dump::append_statements($out, Catalog::create_statement($database, $name)) if $name ne 'postgres' && $name ne 'template1';
   Dump::append($out, "\\connect $connection\n\n");
-  my $snapshot = Dump::write_sql('live', $name, $out, Dump::without_canary());
+  my $dump = Dump->new('live', $name, Dump::without_canary());
+  $dump->write_all($out);
   Dump::append_statements($out, "SET client_encoding = 'UTF8'", Catalog::property_statements($database));
-  return Catalog::contents($snapshot);
+  return Catalog::contents($dump->session);
 }
 
 sub describe_roles {

@@ -10,8 +10,14 @@ my $settings = join ' ', map { "-c $_" } 'default_transaction_isolation=read\ co
   role=postgres search_path=pg_catalog client_min_messages=error standard_conforming_strings=on datestyle=ISO timezone=UTC
   statement_timeout=0 transaction_timeout=0 idle_session_timeout=0 idle_in_transaction_session_timeout=0 lock_timeout=60s
   event_triggers=off jit=off synchronous_commit=local client_connection_check_interval=1s default_transaction_read_only=off
-  work_mem=4MB maintenance_work_mem=32MB session_preload_libraries= local_preload_libraries=
+  synchronize_seqscans=off work_mem=4MB maintenance_work_mem=32MB session_preload_libraries= local_preload_libraries=
 );
+
+# A file can drop `postgres`. In the live server, a session in template1 would block the CREATE DATABASE of clients.
+my %maintenance_database = (live => 'postgres', scratch => 'template1');
+
+# The processes of closed sessions count towards the node's limit until they are reaped.
+my @closed;
 
 sub identifier { '"' . ($_[0] =~ s/"/""/gr) . '"' }
 sub literal    { q{'} . ($_[0] =~ s/'/''/gr) . q{'} }
@@ -29,15 +35,18 @@ sub client_options {
 
 sub new {
   my ($class, $server, $database) = @_;
+  @closed = grep { !Process::has_ended($_) } @closed;
   pipe my $child_in, my $requests  or die "pipe: $!\n";
   pipe my $results,  my $child_out or die "pipe: $!\n";
   $requests->autoflush(1);
   my $errors  = Operation::temporary_file();
-  my %options = client_options($server, $database // 'template1', PGCLIENTENCODING => 'UTF8');
+  my %options = client_options($server, $database // $maintenance_database{$server}, PGCLIENTENCODING => 'UTF8');
   my $pid     = Process::start({ %options, in => $child_in, out => $child_out, err => $errors },
     qw(psql -XAtqw -v ON_ERROR_STOP=1 -F), $field_end, '-R', $row_end);
   return bless { pid => $pid, requests => $requests, results => $results, errors => $errors }, $class;
 }
+
+sub DESTROY { push @closed, $_[0]{pid} // () }
 
 # Sends statements without waiting for them. At most one of them may return rows.
 sub submit {

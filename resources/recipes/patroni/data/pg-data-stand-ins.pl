@@ -38,7 +38,7 @@ sub explains {
   my ($tag, $message) = @$error{qw(tag message)};
   return Roles::is_of_lab($1) if $message =~ /\Arole "(.*)" already exists/;
   return 0 if Operation::is_adding() || !%{ $self->{database} };
-  return $tag eq 'CREATE DATABASE' && $message =~ /\Ainvalid LC_\w+ locale name/ || $message eq 'cannot drop a template database';
+  return $tag eq 'CREATE DATABASE' && $message =~ /\Ainvalid LC_\w+ locale name/ || $message =~ /is being used by logical replication subscription/;
 }
 
 # A role that the lab has is copied, without its password if it is one of the lab's own.
@@ -60,8 +60,8 @@ sub create_objects {
   for my $name ($self->names('database')) {
     my $quoted = Session::identifier($name);
     $session->run("CREATE DATABASE $quoted TEMPLATE template0 STRATEGY file_copy") unless $existing->{$name};
-    # A template cannot be dropped, so it outlasts a file that drops it and then fails to create it.
-    $session->run("ALTER DATABASE $quoted IS_TEMPLATE true");
+    # A database with a subscription cannot be dropped, so it outlasts a file that drops it and then fails to create it.
+    Session->new('scratch', $name)->run("CREATE SUBSCRIPTION quorate_stand_in CONNECTION '' PUBLICATION unused WITH (connect = false, slot_name = NONE)");
   }
   my @statements = (
     map({ 'CREATE SCHEMA IF NOT EXISTS ' . Session::identifier($_) } $self->names('schema')),
@@ -83,7 +83,7 @@ sub release {
       AND NOT EXISTS (SELECT FROM pg_shdepend WHERE refobjid = r.oid) AND NOT EXISTS (SELECT FROM pg_auth_members WHERE r.oid IN (roleid, member))
       AND NOT EXISTS (SELECT FROM pg_db_role_setting WHERE setrole = r.oid)
     SQL
-  $session->run('UPDATE pg_database SET datistemplate = false WHERE datname = ANY (' . Session::text_array($self->names('database')) . ')');
+  $session->run("DELETE FROM pg_subscription WHERE subname = 'quorate_stand_in'");
 }
 
 sub drop_unused_schemas {
