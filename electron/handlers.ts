@@ -29,8 +29,7 @@ import { RecipeCards } from './recipe-cards.ts';
 import type { RecipeStore } from './recipe-folders/recipe-store.ts';
 import { readRequest } from './requests/request.ts';
 import type { Handlers } from './rpc/door.ts';
-import { prepareLoad, saveData } from './runs/data/lab-data.ts';
-import { SentFiles } from './runs/data/sent-files.ts';
+import type { DataTransfers } from './runs/data/transfers.ts';
 import type { History } from './runs/history/history.ts';
 import type { DirectChanges } from './runs/history/direct-changes.ts';
 import type { Runs } from './runs/runs.ts';
@@ -54,6 +53,7 @@ export interface HandlerParts {
   readonly recipes: RecipeStore;
   readonly labs: Labs;
   readonly runs: Runs;
+  readonly transfers: DataTransfers;
   readonly actions: DirectChanges;
   readonly terminals: Terminals;
   readonly captures: Captures;
@@ -72,10 +72,9 @@ export interface HandlerParts {
 /** Connects each call and topic of the contract with the code that implements it. */
 export function createHandlers(parts: HandlerParts): Handlers {
   const { health, targets, images, recipes, labs, runs, terminals, captures, trials, results, walkthroughs } = parts;
-  const { challenges, actions } = parts;
+  const { challenges, actions, transfers } = parts;
   const networks = new Networks(parts);
   const uploads = new Uploads(parts.engine);
-  const sent = new SentFiles();
   const cards = new RecipeCards(parts);
   /** Validates a request first, so that invalid input is reported as such even if there is no engine to list the existing labs. */
   const validated = (input: RequestInput): RequestInput => {
@@ -181,12 +180,14 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'snapshot.take': ({ lab, name, force }) => runs.takeSnapshot(lab, name, force),
       'snapshot.restore': ({ lab, name }) => runs.restoreSnapshot(lab, name),
       'snapshot.remove': ({ lab, name }) => runs.removeSnapshot(lab, name),
-      'data.send': async ({ id, base64 }) => ({ id: sent.add(base64, id) }),
-      'data.discard': async ({ id }) => sent.discard(id),
-      'data.preview': async ({ lab, ...file }, signal) =>
-        (await prepareLoad(await runs.depsOf(lab), lab, sent.read(file), signal)).preview,
-      'data.load': async ({ lab, ...file }) => runs.loadData(lab, sent.read(file)),
-      'data.save': async ({ lab }, signal) => saveData(await runs.depsOf(lab), lab, signal),
+      'data.open': async (request, signal) => ({ id: await transfers.open(request, signal) }),
+      'data.write': (part, signal) => transfers.use(part.id, signal, (transfer) => transfer.write(part)),
+      'data.preview': ({ id }, signal) => transfers.use(id, signal, (transfer) => transfer.preview()),
+      'data.load': async ({ id, ignoreErrors }) => ({ runId: await transfers.load(id, ignoreErrors) }),
+      'data.save': ({ id }, signal) => transfers.use(id, signal, (transfer) => transfer.save()),
+      'data.read': ({ id }, signal) =>
+        transfers.use(id, signal, async (transfer) => ({ base64: await transfer.read() })),
+      'data.close': ({ id }) => transfers.close(id),
       'run.cancel': ({ runId }) => runs.cancel(runId),
       'run.retry': ({ runId }) => runs.retry(runId),
       'run.keep': ({ runId }) => runs.keep(runId),
@@ -238,6 +239,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       logs: (input, push, end) => watchLogs(parts, input, push, end),
       capture: ({ lab }, push) => captures.watch(lab, push),
       writing: ({ lab }, push) => parts.writings.watch(lab, push),
+      dataProgress: ({ id }, push) => transfers.watch(id, push),
       run: ({ runId }, push) => runs.watch(runId, push),
       runs: (_input, push) => runs.watchAll(push),
       history: ({ lab }, push) => parts.history.watch(lab, push),

@@ -86,7 +86,7 @@ export class RecipeCards {
 /** The card of a recipe. The state of its image is `unknown` while there is no engine. */
 export async function cardOf({ info, canary, data }: Recipe, state: ReturnType<Images['state']>): Promise<RecipeCard> {
   const drills = canary === undefined ? {} : { drills: { database: canary.database } };
-  const loads = data === undefined ? {} : ({ loadsData: true } as const);
+  const loads = data === undefined ? {} : ({ loadsData: true, addsData: data.accepts.includes('add') } as const);
   return { ...info, ...listingOf(info.kind), ...drills, ...loads, image: await state.catch(() => 'unknown' as const) };
 }
 

@@ -21,6 +21,8 @@ import type { Catalogue } from './recipes/catalogue.ts';
 import type { Recipe } from './recipes/recipe.ts';
 import { directClient } from './rpc/direct-client.ts';
 import type { Handlers } from './rpc/door.ts';
+import { removeEarlierData } from './runs/data/earlier-data.ts';
+import { DataTransfers } from './runs/data/transfers.ts';
 import { History } from './runs/history/history.ts';
 import { keepRun } from './runs/history/run-entries.ts';
 import { changingWarning, lockLab } from './runs/lab-lock.ts';
@@ -144,6 +146,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     openChanges,
     trials: trialRules(openTrials, turns),
     onRun,
+    onDestroyed: (lab) => removeEarlierData(stateFolder(thisHost()), lab),
     warningsOf: async (lab): Promise<readonly Warning[]> => (challenges.conceals(lab) ? [] : labs.productWarnings(lab)),
     // The engine of a caller is not shared with other processes.
     ...(options.watch === undefined ? { lockLab } : {}),
@@ -208,6 +211,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     recipes,
     labs,
     runs,
+    transfers: new DataTransfers(runs, stateFolder(thisHost())),
     actions,
     terminals,
     captures,

@@ -121,7 +121,11 @@ export class Drafts {
  * Like `writeFile`, but with {@link Drafts}. A link is written through, and a device or a pipe is written to.
  * @param mode of a new file @throws the errors of `node:fs`
  */
-export async function replaceFile(path: string, content: string | Uint8Array, mode = 0o666): Promise<void> {
+export async function replaceFile(
+  path: string,
+  content: string | Uint8Array | Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+  mode = 0o666,
+): Promise<void> {
   const target = Buffer.from(path);
   const old = fs.statSync(target, { throwIfNoEntry: false });
   const isDangling = old === undefined && fs.lstatSync(target, { throwIfNoEntry: false }) !== undefined;

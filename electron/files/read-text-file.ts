@@ -25,16 +25,6 @@ export async function readTextFile(path: string, what: string, field?: string): 
   return readText(bytes, name, field);
 }
 
-/** Reads a file of the user as it is. @param most bytes; of a larger file it returns one more @throws LabError 'input/invalid' */
-export async function readBinaryFile(path: string, most: number, signal: AbortSignal): Promise<Buffer> {
-  try {
-    return await readBytes(path, most, signal);
-  } catch (error) {
-    signal.throwIfAborted();
-    throw cannotRead(path, error, 'file');
-  }
-}
-
 /** Reads the contents of a file in the same way. @param name for the message @throws LabError 'input/invalid' */
 export function readText(bytes: Uint8Array, name: string, field?: string): PlainText {
   let read: PlainText;
@@ -48,7 +38,8 @@ export function readText(bytes: Uint8Array, name: string, field?: string): Plain
   return read;
 }
 
-function cannotRead(name: string, error: unknown, field: string | undefined, reason?: ErrorReason): LabError {
+/** The refusal of a file of the user, for an error of `node:fs`. */
+export function cannotRead(name: string, error: unknown, field: string | undefined, reason?: ErrorReason): LabError {
   const { code = '', message } = error as NodeJS.ErrnoException;
   return new LabError('input/invalid', `Cannot read ${name}: ${reasons[code] ?? message}.`, {
     cause: error,
@@ -58,8 +49,8 @@ function cannotRead(name: string, error: unknown, field: string | undefined, rea
 }
 
 /** Stops after the limit, because pipes and devices do not tell their size. */
-async function readBytes(path: string, most: number, signal?: AbortSignal): Promise<Buffer> {
+async function readBytes(path: string, most: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  for await (const chunk of createReadStream(path, { end: most, signal })) chunks.push(chunk as Buffer);
+  for await (const chunk of createReadStream(path, { end: most })) chunks.push(chunk as Buffer);
   return Buffer.concat(chunks);
 }

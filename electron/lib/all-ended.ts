@@ -8,3 +8,9 @@ export async function allEnded(promises: readonly Promise<unknown>[]): Promise<v
   const cause = failures.find((reason) => !(reason instanceof LabError && reason.code === 'cancelled')) ?? failures[0];
   if (failures.length > 0) throw cause;
 }
+
+/** Like {@link allEnded}, and returns the values in their order. */
+export async function allResults<T>(promises: readonly Promise<T>[]): Promise<T[]> {
+  await allEnded(promises);
+  return Promise.all(promises);
+}

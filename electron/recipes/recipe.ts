@@ -6,7 +6,7 @@ import type { Fault } from '../../shared/model/drill.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import type { NodeCommand, Step } from '../steps/step.ts';
 import type { Copies, Digest } from './guard/copies.ts';
-import type { RecipeData } from './data.ts';
+import type { RecipeData } from './data/data.ts';
 import type { KnownPort } from './known-port.ts';
 import type { LogFile } from './log-file.ts';
 import type { ClientNode, TestClient } from './test-client.ts';

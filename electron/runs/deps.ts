@@ -13,6 +13,8 @@ export interface RunsDeps {
   readonly recipes: Catalogue;
   /** Without it, `finish` knows of no interrupted change. */
   readonly openChanges?: OpenChanges;
+  /** Removes what this computer has stored for a lab that no longer exists. */
+  readonly onDestroyed?: (lab: string) => Promise<void>;
   /** Keeps the terminals of a lab open while its nodes are replaced by new ones with the same names. @returns a function that ends this */
   readonly holdTerminals?: (lab: string) => () => void;
   /** @returns the number of closed terminals */

@@ -296,6 +296,7 @@ export class LiveRun {
       ...(this.plan.drill === undefined ? {} : { drill: this.plan.drill() }),
       ...(this.plan.experiment === undefined ? {} : { experiment: this.plan.experiment() }),
       ...(this.plan.proof === undefined ? {} : { proof: this.plan.proof() }),
+      ...(this.plan.loaded === undefined ? {} : { loaded: this.plan.loaded() }),
     };
   }
 }

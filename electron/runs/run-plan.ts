@@ -1,3 +1,4 @@
+import type { LoadResult } from '../../shared/model/data.ts';
 import type { DrillView } from '../../shared/model/drill.ts';
 import type { LabError } from '../../shared/errors.ts';
 import type { ExperimentView } from '../../shared/model/experiment.ts';
@@ -70,6 +71,8 @@ export interface RunPlan {
   readonly experiment?: () => ExperimentView;
   /** For a proof: its results so far. */
   readonly proof?: () => ProofView;
+  /** For a load: its result, once it has succeeded. */
+  readonly loaded?: () => LoadResult | null;
   /** Closes the terminals that cannot be used after this run. @returns their number */
   readonly closeTerminals: () => number;
 }

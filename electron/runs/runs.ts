@@ -11,8 +11,6 @@ import { refuseDuringProof } from './snapshots/of-proofs.ts';
 import { planRestore } from './snapshots/restore.ts';
 import { planTake } from './snapshots/take.ts';
 import type { ActionInput } from '../requests/read-next.ts';
-import type { DataFile } from '../recipes/data.ts';
-import { loadRun, planLoad } from './data/lab-data.ts';
 import { engineFor } from './engine-for.ts';
 import { takenNames } from './engine-names.ts';
 import { freeNode } from './free-node.ts';
@@ -147,6 +145,7 @@ export class Runs extends LiveRuns {
     const ended = async () => {
       await this.deps.trials?.destroyed(lab);
       await this.deps.openChanges?.forget(lab);
+      await this.deps.onDestroyed?.(lab);
     };
     const plan: Prepare = async (plans, deps) => {
       await this.deps.trials?.announce(deps, lab, 'destroy');
@@ -193,11 +192,6 @@ export class Runs extends LiveRuns {
     this.refuseBusy(lab);
     const engine = await this.deps.engine.of(lab);
     await engine.snapshots.remove(await findSnapshot(engine, lab, name));
-  }
-
-  /** Replaces the contents of a lab's database by those of a file. @throws LabError 'input/*' before anything is changed */
-  async loadData(lab: string, file: DataFile): Promise<{ readonly runId: string }> {
-    return { runId: await this.change(loadRun(lab, file), (_plans, deps) => planLoad(deps, lab, file)) };
   }
 
   /** Gives disks a fault, or cuts the power of nodes. @throws LabError 'input/*' before anything is changed */

@@ -1,25 +1,26 @@
 import { LabError } from '../../shared/errors.ts';
-import { largestDataFile } from '../../shared/model/data.ts';
 import type { Found } from '../engines/found.ts';
 import type { ExecOptions, NodeAccess } from '../engines/node-access.ts';
 import { outOfMemoryError } from '../nodes/out-of-memory.ts';
 import { inputOf } from './command-input.ts';
-import { known, type NodeCommand, type Operator } from './step.ts';
-
-/** Milliseconds for each command. */
-const limit = 60_000;
+import { known, largestOutput, type NodeCommand, type Operator } from './step.ts';
 
 /** An operator whose commands are in no step. Without a signal nothing cancels it, as an undo needs. */
-export function plainOperator(engine: NodeAccess, { nodes }: Pick<Found, 'nodes'>, signal?: AbortSignal): Operator {
+export function plainOperator(
+  engine: NodeAccess,
+  { nodes }: Pick<Found, 'nodes'>,
+  signal?: AbortSignal,
+  timeoutMs = 60_000,
+): Operator {
   const captured = new Map<string, string>();
   const named = (node: string) => {
     const found = nodes.find((one) => one.node === node);
     if (found === undefined) throw new LabError('engine/not-found', `${node} does not exist.`);
     return found;
   };
-  const attempt = async (command: NodeCommand, more: Pick<ExecOptions, 'outputLimit'> = {}) => {
+  const attempt = async (command: NodeCommand, more: Pick<ExecOptions, 'outputLimit' | 'onOutput'> = {}) => {
     const { id, timeoutFactor = 1 } = named(command.node);
-    const [words, timeout] = [known(command.words, captured), limit * timeoutFactor];
+    const [words, timeout] = [known(command.words, captured), timeoutMs * timeoutFactor];
     const result = await engine.exec(id, words, {
       timeout,
       ...more,
@@ -38,7 +39,7 @@ export function plainOperator(engine: NodeAccess, { nodes }: Pick<Found, 'nodes'
     return result;
   };
   const read = async (command: NodeCommand) => {
-    const { exitCode, stdout, stderr, outOfMemory } = await attempt(command, { outputLimit: largestDataFile });
+    const { exitCode, stdout, stderr, outOfMemory } = await attempt(command, { outputLimit: largestOutput });
     if (exitCode === 0) return stdout;
     const line = known(command.words, captured).join(' ');
     if (outOfMemory) throw outOfMemoryError(`"${line}"`, named(command.node), exitCode, stderr);
@@ -47,7 +48,7 @@ export function plainOperator(engine: NodeAccess, { nodes }: Pick<Found, 'nodes'
     });
   };
   return {
-    attempt,
+    attempt: (command, onOutput) => attempt(command, onOutput && { onOutput }),
     read,
     run: async (command) => (await read(command)).trim(),
     file: async (node, path) => {

@@ -1,17 +1,20 @@
 import { LabError } from '../../shared/errors.ts';
-import { largestDataFile } from '../../shared/model/data.ts';
 import { commandFailure } from './command-failure.ts';
 import { inputOf } from './command-input.ts';
 import { commandLine } from './command-line.ts';
 import { addOutput, begin, end, freshCommand, type StepRecord } from './execution-record.ts';
 import { idOf, type Execution } from './execution.ts';
-import { known, type NodeCommand, type Printed, type StepOf } from './step.ts';
+import { known, largestOutput, type NodeCommand, type Operator, type Printed, type StepOf } from './step.ts';
 
 /** Runs the function of a step, and records each of its commands when it starts. @throws LabError */
 export async function runProcedure(step: StepOf<'procedure'>, record: StepRecord, execution: Execution): Promise<void> {
   const { captured } = execution.record;
 
-  async function execute(nodeCommand: NodeCommand, how: 'run' | 'read' | 'attempt'): Promise<Printed> {
+  async function execute(
+    nodeCommand: NodeCommand,
+    how: 'run' | 'read' | 'attempt',
+    onOutput?: (text: string) => void,
+  ): Promise<Printed> {
     execution.signal.throwIfAborted();
     const { node, words } = nodeCommand;
     const command = freshCommand({ on: node, line: commandLine(nodeCommand, captured) }, false);
@@ -23,9 +26,10 @@ export async function runProcedure(step: StepOf<'procedure'>, record: StepRecord
         timeout: step.timeout,
         signal: execution.signal,
         ...inputOf(nodeCommand, captured),
-        ...(how === 'read' ? { outputLimit: largestDataFile } : {}),
+        ...(how === 'read' ? { outputLimit: largestOutput } : {}),
         onOutput: (text) => {
           if (how === 'read') return;
+          onOutput?.(text);
           addOutput(command, text);
           execution.changed();
         },
@@ -45,15 +49,20 @@ export async function runProcedure(step: StepOf<'procedure'>, record: StepRecord
   }
 
   record.commands = [];
-  record.note = await step.run({
+  const operator: Operator = {
     run: async (command) => (await execute(command, 'run')).stdout.trim(),
     read: async (command) => (await execute(command, 'read')).stdout,
-    attempt: (command) => execute(command, 'attempt'),
+    attempt: (command, onOutput) => execute(command, 'attempt', onOutput),
     file: async (node, path) => {
       const content = await execution.engine.copyFrom(idOf(execution, node), path);
       return content === null ? null : new TextDecoder().decode(content);
     },
     names: (node, path) => execution.engine.namesIn(idOf(execution, node), path),
     folder: (node, path) => execution.engine.copyFolderFrom(idOf(execution, node), path),
-  });
+  };
+  const note = (words: string) => {
+    record.note = words;
+    execution.changed();
+  };
+  record.note = await step.run(operator, { signal: execution.signal, note });
 }

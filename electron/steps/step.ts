@@ -61,6 +61,9 @@ export interface Printed {
   readonly stderr: string;
 }
 
+/** The number of characters that {@link Operator.read} keeps of an output. */
+export const largestOutput = 256 * 2 ** 20;
+
 /** Passed to the function of a `procedure` step. Users see each command with its output. */
 export interface Operator {
   /** @returns the trimmed stdout @throws LabError 'command/failed' | 'command/timeout' */
@@ -68,7 +71,7 @@ export interface Operator {
   /** The same for a command that prints a whole database. Users only see its errors. */
   read(command: NodeCommand): Promise<string>;
   /** For a command whose failure is an answer, too. @throws LabError 'command/timeout' */
-  attempt(command: NodeCommand): Promise<Printed>;
+  attempt(command: NodeCommand, onOutput?: (text: string) => void): Promise<Printed>;
   /** The text of a file, also of a node that is not running. Null if there is no such file. @throws LabError 'engine/*' */
   file(node: string, path: string): Promise<string | null>;
   /** The same for the files in a folder, by name. @throws LabError, also if the path is a link */
@@ -163,7 +166,10 @@ export type Step =
    * Runs commands that depend on the output of earlier ones, e.g. to compare two copies before one is erased. `run` throws to refuse the rest of the
    * plan, and returns its result in words. `timeout` is for each command. It has no undo and no script, so it is not for the deploy of a new lab.
    */
-  | (StepBase & { readonly kind: 'procedure'; readonly run: (operator: Operator) => Promise<string> })
+  | (StepBase & {
+      readonly kind: 'procedure';
+      readonly run: (operator: Operator, task: Pick<Task, 'signal' | 'note'>) => Promise<string>;
+    })
   /** Copies files from one node to others, under the same paths, e.g. certificates. */
   | (StepBase & {
       readonly kind: 'copy';

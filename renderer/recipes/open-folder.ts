@@ -1,6 +1,6 @@
 import { folderLimits, isLeftOut, type RecipeSource } from '../../shared/model/recipe-folder.ts';
 import { toBase64 } from '../lib/base64.ts';
-import { bytesOf, droppedFiles, pickFiles, type Picked } from '../lib/picked-files.ts';
+import { bytesOf, pickFiles, type Picked } from '../lib/picked-files.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 
@@ -18,12 +18,15 @@ export async function chooseRecipe(shell: Shell): Promise<void> {
   offer(shell, path === '' ? await contentsOf(picked) : { path: path.slice(0, -below) });
 }
 
-/** The same for a folder that was dropped. Has to be called during the event. */
-export async function dropRecipe(shell: Shell, drop: DataTransfer): Promise<void> {
-  const [folder] = drop.files;
+/** The same for a folder that was dropped. @param list called at once, unless the desktop app knows the folder's path */
+export async function dropRecipe(
+  shell: Shell,
+  folder: File | undefined,
+  list: () => Promise<readonly Picked[]>,
+): Promise<void> {
   const path = folder === undefined ? '' : (shell.desktop?.pathOf(folder) ?? '');
   if (path !== '') return offer(shell, { path });
-  const picked = await droppedFiles(drop, isLeftOut);
+  const picked = await list();
   offer(shell, await contentsOf(picked.filter((one) => one.path.startsWith(`${picked[0]?.path}/`))));
 }
 

@@ -3,6 +3,7 @@
   import X from '@lucide/svelte/icons/x';
   import { failedStep, refusalOf } from '../../shared/model/refusal.ts';
   import type { RunView } from '../../shared/model/run.ts';
+  import LoadResult from '../data/load-result.svelte';
   import { progressOf } from '../lib/progress.ts';
   import { tenths } from '../lib/clock.svelte.ts';
   import type { LabState } from '../lab/lab-state.svelte.ts';
@@ -78,7 +79,8 @@
   // Keeps the running or failed step visible.
   $effect(() => {
     const at = progress.at - 1;
-    if (refusal !== null || loadError !== undefined) return void list?.parentElement?.scrollTo({ top: 0 });
+    if (refusal !== null || loadError !== undefined || run.loaded)
+      return void list?.parentElement?.scrollTo({ top: 0 });
     if (run.state !== 'running' && run.state !== 'failed') return;
     list?.children[at]?.scrollIntoView({ block: 'nearest' });
     // A failed step can be longer than the window, and its buttons matter most.
@@ -152,6 +154,7 @@
   </header>
   <div class="scroll">
     {#if result !== null}<p class="answer"><RichText text={result} /></p>{/if}
+    {#if run.loaded}<LoadResult lab={run.lab} result={run.loaded} />{/if}
     {#if run.receipt}<Receipt receipt={run.receipt} />{/if}
     {#if refusal !== null}
       <Refusal runId={run.id} error={refusal} />

@@ -1,7 +1,10 @@
 <script lang="ts">
-  import { isDataFile, loadFile } from '../data/load-file.ts';
+  import { isLeftOut } from '../../shared/model/recipe-folder.ts';
+  import type { DataSource } from '../../shared/rpc/transfer-data.ts';
+  import { isDataFile, sourcesOf } from '../data/dropped-data.ts';
+  import LoadDialog from '../data/load-dialog.svelte';
   import { droppedFile } from '../lib/chosen-file.ts';
-  import { hasFiles, isFolderDrop } from '../lib/picked-files.ts';
+  import { droppedFiles, hasFiles, isFolderDrop, type Picked } from '../lib/picked-files.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import { dropRecipe, isRecipeFile, openRecipeFile } from '../recipes/open-folder.ts';
@@ -14,6 +17,7 @@
   let { onLabFile }: Props = $props();
   const shell = getShell();
   let isOver = $state(false);
+  let load = $state.raw<{ lab: string; sources: readonly DataSource[]; canAdd: boolean } | null>(null);
   const lab = $derived(shell.router.route.page === 'lab' ? shell.router.route.lab : null);
   const recipe = $derived(lab === null ? undefined : shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? ''));
   const hintInLab = $derived(recipe?.loadsData === true ? words.data.drop : words.files.dropInLab);
@@ -29,17 +33,34 @@
   function ondrop(event: DragEvent): void {
     isOver = false;
     if (!claim(event) || event.dataTransfer === null) return;
-    if (isFolderDrop(event.dataTransfer)) return void shell.attempt(dropRecipe(shell, event.dataTransfer));
-    const dropping = droppedFile(event.dataTransfer);
-    if (dropping !== null) void shell.attempt(dropping.then(open));
+    void shell.attempt(
+      isFolderDrop(event.dataTransfer) ? openFolder(event.dataTransfer) : openFile(event.dataTransfer),
+    );
   }
 
-  async function open(dropped: Awaited<ReturnType<typeof droppedFile>>): Promise<void> {
-    if (dropped === null) return;
-    if (isWalkthrough(dropped.file)) await openWalkthrough(shell, dropped);
-    else if (isRecipeFile(dropped.file)) openRecipeFile(shell, dropped.file);
-    else if (lab !== null && isDataFile(dropped.file, recipe)) await loadFile(shell, lab, dropped.file);
-    else onLabFile(dropped.file);
+  // A drop can only be read during its event, so both functions do that before their first `await`.
+  async function openFolder(drop: DataTransfer): Promise<void> {
+    const [folder] = drop.files;
+    if (recipe?.loadsData !== true) return dropRecipe(shell, folder, () => droppedFiles(drop, isLeftOut));
+    const picked = await droppedFiles(drop, isLeftOut);
+    const isRecipe = picked.some(
+      ({ path, file }) => file !== null && path.split('/').length === 2 && isRecipeFile(file),
+    );
+    if (isRecipe) await dropRecipe(shell, folder, async () => picked);
+    else askToLoad(picked);
+  }
+
+  async function openFile(drop: DataTransfer): Promise<void> {
+    const [first] = drop.files;
+    if (first === undefined) return;
+    if (isWalkthrough(first)) await openWalkthrough(shell, (await droppedFile(drop)) ?? { file: first, handle: null });
+    else if (isRecipeFile(first)) openRecipeFile(shell, first);
+    else if (lab !== null && isDataFile(first, recipe)) askToLoad(await droppedFiles(drop, isLeftOut));
+    else onLabFile(first);
+  }
+
+  function askToLoad(picked: readonly Picked[]): void {
+    if (lab !== null) load = { lab, sources: sourcesOf(picked), canAdd: recipe?.addsData === true };
   }
 </script>
 
@@ -51,6 +72,10 @@
     if (event.relatedTarget === null) isOver = false;
   }}
 />
+
+{#key load}
+  {#if load !== null}<LoadDialog {...load} onClose={() => (load = null)} />{/if}
+{/key}
 
 {#if isOver}<div class="zone" class:clear={lab !== null} aria-hidden="true">
     <p>{lab === null ? words.files.drop : hintInLab}</p>

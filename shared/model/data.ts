@@ -1,17 +1,33 @@
 import * as v from 'valibot';
-import { listed } from '../text/sentences.ts';
-import type { RunView } from './run.ts';
+import { listed, plural } from '../text/sentences.ts';
+import { fileName, relativePath, uploadLimits } from './upload.ts';
 
-/** Bytes of a file that can be loaded or saved. The backend has all of it in memory. */
-export const largestDataFile = 256 * 2 ** 20;
+/** What a recipe can load besides one plain file. `archives` includes compressed files and folders. */
+export const dataFeatures = ['archives', 'several-files', 'add'] as const;
+export type DataFeature = (typeof dataFeatures)[number];
 
-/** A file of the user that `data.send` has brought to the backend. `name` is for messages. */
-export const sentFile = v.strictObject({
+/** Begins a load of these files and folders, or without any a save. */
+export const dataRequest = v.strictObject({
   lab: v.string(),
-  id: v.string(),
-  name: v.pipe(v.string(), v.minLength(1), v.maxLength(4096)),
+  inputs: v.pipe(v.array(v.strictObject({ name: fileName, isFolder: v.boolean() })), v.maxLength(uploadLimits.names)),
+  /** Their total size, as far as it is known. */
+  bytes: v.pipe(v.number(), v.minValue(0)),
+  /** Loads them on top of the present data. */
+  add: v.boolean(),
 });
-export type SentFile = v.InferOutput<typeof sentFile>;
+export type DataRequest = v.InferOutput<typeof dataRequest>;
+
+/** Names a save or a load that `data.open` has begun. */
+export const transferId = v.strictObject({ id: v.string() });
+
+/** The next bytes of the user's files. */
+export const dataPart = v.strictObject({
+  ...transferId.entries,
+  /** Begins a file or a folder. Its path starts with the index of its input. A folder comes before its contents. */
+  entry: v.optional(v.strictObject({ path: relativePath, isFolder: v.boolean() })),
+  base64: v.string(),
+});
+export type DataPart = v.InferOutput<typeof dataPart>;
 
 /** How many objects of one kind a database has. */
 export interface DataCount {
@@ -22,7 +38,7 @@ export interface DataCount {
   readonly text: string;
 }
 
-/** Something in a file that is not loaded. */
+/** Something that is not loaded or not saved. */
 export interface LeftOut {
   /** E.g. `2 listeners (Connection)`. */
   readonly what: string;
@@ -30,31 +46,68 @@ export interface LeftOut {
   readonly why: string;
 }
 
-/** What loading a file does to a lab. */
-export interface DataPreview {
-  /** Title of the database whose contents are replaced. */
-  readonly database: string;
+/** An error that the product has reported while it read a file. */
+export interface DataError {
+  readonly file: string;
+  /** Null if the format has no lines. */
+  readonly line: number | null;
+  readonly message: string;
+  /** Such an error stops the load, unless the user chooses to ignore errors. */
+  readonly losesData: boolean;
+}
+
+/** What a file has. */
+export interface DataContents {
   /** The kind of file, e.g. `clustered database, schema 7.0.0`. */
   readonly format: string;
   readonly has: readonly DataCount[];
-  /** What the lab has now. */
-  readonly replaces: readonly DataCount[];
   readonly leftOut: readonly LeftOut[];
+  /** Sentences about anything else that the user should know. */
+  readonly notes: readonly string[];
+}
+
+/** What loading the files does to a lab. */
+export interface DataPreview extends DataContents {
+  /** Title of the database whose contents are replaced. */
+  readonly database: string;
+  /** What the lab has now, and will not have afterwards. */
+  readonly replaces: readonly DataCount[];
+  readonly errors: readonly DataError[];
+  /** The recipe's advice on these errors. */
+  readonly fix: string | null;
   /** An estimate of the memory limit that each node needs for it. */
   readonly memoryMiB: number;
 }
 
-/** The contents of a lab's database as a file of its product. */
-export interface SavedData extends Pick<DataPreview, 'database' | 'format' | 'has'> {
-  readonly base64: string;
+/** What a load has done. Its lists begin with the entries of the preview. */
+export interface LoadResult extends DataPreview {
+  /** The path of the file that has the data from before the load. */
+  readonly earlierData: string;
+}
+
+/** A file with the contents of a lab's database, which `data.read` returns. */
+export interface SavedData extends DataContents {
+  readonly database: string;
 }
 
 /** E.g. `31 switches and 600 ports`. */
 export const countWords = (counts: readonly DataCount[]): string =>
   counts.length === 0 ? 'nothing' : listed(counts.map(({ text }) => text));
 
+/** E.g. `schema.sql and rows.sql`, or `a.sql and 11 more files`. */
+export const inputWords = (names: readonly string[]): string =>
+  names.length <= 3 ? listed(names) : `${names[0]} and ${names.length - 1} more files`;
+
+/** E.g. `shop.sql:12: relation "orders" does not exist`. */
+export const errorWords = ({ file, line, message }: DataError): string =>
+  `${file}${line === null ? '' : `:${line}`}${file === '' ? '' : ': '}${message}`;
+
+/** E.g. `2 errors that lose data`. */
+export const errorCountWords = (count: number, losesData: boolean): string =>
+  `${count} ${plural(count, 'error that loses', 'errors that lose')} ${losesData ? 'data' : 'no data'}`;
+
 /** What is certain after a load that has failed or was cancelled. */
-export const afterStoppedLoad = ({ lab, state }: Pick<RunView, 'lab' | 'state'>): string =>
+export const afterStoppedLoad = ({ lab, state }: { readonly lab: string; readonly state: string }): string =>
   state === 'undone'
     ? `${lab} has its earlier data.`
     : `${lab} has either its earlier data or all that the file brings, never a mix.`;

@@ -13,6 +13,8 @@ export interface RecipeCard extends RecipeInfo {
   readonly drills?: { readonly database: string };
   /** Its labs can load a file of the user (`data.load`). */
   readonly loadsData?: true;
+  /** Whether it can also load a file on top of its data. */
+  readonly addsData?: boolean;
   /** Present if the recipe is a folder. Its image is then built by the first deploy, and never in the background. */
   readonly version?: RecipeVersion;
 }

@@ -1,5 +1,6 @@
 import type { DrillView } from './drill.ts';
 import type { WireError } from '../errors.ts';
+import type { LoadResult } from './data.ts';
 import type { ExperimentView } from './experiment.ts';
 import type { Millis } from './lab.ts';
 import type { ProofView } from './proof.ts';
@@ -105,4 +106,6 @@ export interface RunView {
   readonly experiment?: ExperimentView;
   /** The state or result of a proof. */
   readonly proof?: ProofView;
+  /** The result of a load; null unless it has succeeded. */
+  readonly loaded?: LoadResult | null;
 }

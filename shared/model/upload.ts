@@ -4,10 +4,17 @@ import * as v from 'valibot';
 export const uploadLimits = { names: 1000, chunkBytes: 512 * 1024 } as const;
 
 const isName = (text: string): boolean => !['', '.', '..'].includes(text) && !/[/\0]/.test(text);
-const names = v.pipe(
-  v.array(v.pipe(v.string(), v.check(isName, 'it must be the name of a file'))),
-  v.maxLength(uploadLimits.names),
+
+/** The name of a file, without a folder. */
+export const fileName = v.pipe(v.string(), v.check(isName, 'it must be the name of a file'));
+
+/** Such names with slashes between them. */
+export const relativePath = v.pipe(
+  v.string(),
+  v.check((path) => path.split('/').every(isName), 'it must be a relative path'),
 );
+
+const names = v.pipe(v.array(fileName), v.maxLength(uploadLimits.names));
 
 /** Files and folders with these names, in a folder of a node. */
 export const uploadTarget = {
@@ -28,10 +35,7 @@ export const uploadPart = v.strictObject({
   /** Begins a file, or with the size null is a folder. Its path begins with one of the names. */
   entry: v.optional(
     v.strictObject({
-      path: v.pipe(
-        v.string(),
-        v.check((path) => path.split('/').every(isName), 'it must be a relative path'),
-      ),
+      path: relativePath,
       size: v.nullable(v.pipe(v.number(), v.safeInteger(), v.minValue(0))),
     }),
   ),

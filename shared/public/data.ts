@@ -18,19 +18,34 @@ export interface DataFile {
   readonly format: string;
   /** Its main kinds of objects. */
   readonly has: readonly DataCount[];
-}
-
-/** A file that was loaded into a lab. */
-export interface LoadedData extends DataFile {
-  /** What the lab had before. */
-  readonly replaces: readonly DataCount[];
-  /** What the file has, but the lab did not get. */
+  /** What was not loaded, or not saved. */
   readonly leftOut: readonly {
     /** E.g. `2 listeners (Connection)`. */
     readonly what: string;
     /** A sentence. */
     readonly why: string;
   }[];
+  /** Sentences about anything else that is worth knowing. */
+  readonly notes: readonly string[];
+}
+
+/** A file that was loaded into a lab. */
+export interface LoadedData extends DataFile {
+  /** What the lab had before. */
+  readonly replaces: readonly DataCount[];
+  /** The errors that the product has reported while it read the files. */
+  readonly errors: readonly {
+    readonly file: string;
+    /** Null if the format has no lines. */
+    readonly line: number | null;
+    readonly message: string;
+    /** Only possible with `--ignore-errors`. */
+    readonly losesData: boolean;
+  }[];
+  /** The paths of all files, as they were given. `file` is the first. */
+  readonly files: readonly string[];
+  /** The path of the file that brings back the data from before. It is kept until the next load or the end of the lab. */
+  readonly earlierData: string;
   /** An estimate of the memory limit that each node needs for it. */
   readonly memoryMiB: number;
 }

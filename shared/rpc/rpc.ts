@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { captureInput, type FilePart, type PacketRow, type Sequence } from '../model/capture.ts';
 import type { CheckedFile } from '../model/checked-file.ts';
-import { sentFile, type DataPreview, type SavedData } from '../model/data.ts';
+import { dataPart, dataRequest, transferId, type DataPreview, type SavedData } from '../model/data.ts';
 import { drillInput } from '../model/drill.ts';
 import type { EngineHealth, PlaceInfo } from '../model/engine.ts';
 import type { WireError } from '../errors.ts';
@@ -246,14 +246,16 @@ export const callSchemas = {
   /** Restores a lab to a snapshot. Also works for destroyed labs. */
   'snapshot.restore': snapshotName,
   'snapshot.remove': snapshotName,
-  /** Brings a part of a user's file to the backend (`send-data.ts`). The first part has no `id`. */
-  'data.send': v.strictObject({ id: v.optional(v.string()), base64: v.string() }),
-  'data.discard': v.strictObject({ id: v.string() }),
-  /** What `data.load` would do, or its refusal. Changes nothing. */
-  'data.preview': sentFile,
-  /** Replaces the contents of the lab's database by those of the file. */
-  'data.load': sentFile,
-  'data.save': labName,
+  /** Begins a save or a load. `transfer-data.ts` makes these calls in their order. */
+  'data.open': dataRequest,
+  'data.write': dataPart,
+  /** Has the product read the written files. Returns what `data.load` would do, and changes nothing. */
+  'data.preview': transferId,
+  'data.load': v.strictObject({ ...transferId.entries, ignoreErrors: v.boolean() }),
+  'data.save': transferId,
+  /** Returns the next part of the saved file, or null at its end. */
+  'data.read': transferId,
+  'data.close': transferId,
   'run.cancel': runId,
   'run.retry': runId,
   'run.keep': runId,
@@ -390,11 +392,13 @@ interface Outputs extends ChallengeOutputs {
   'snapshot.take': { readonly runId: string; readonly name: string };
   'snapshot.restore': { readonly runId: string };
   'snapshot.remove': void;
-  'data.send': { readonly id: string };
-  'data.discard': void;
+  'data.open': { readonly id: string };
+  'data.write': void;
   'data.preview': DataPreview;
   'data.load': { readonly runId: string };
   'data.save': SavedData;
+  'data.read': { readonly base64: string | null };
+  'data.close': void;
   'run.cancel': void;
   'run.retry': { readonly runId: string };
   'run.keep': void;

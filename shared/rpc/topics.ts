@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import type { CaptureState } from '../model/capture.ts';
 import type { ChallengeView } from '../model/challenge.ts';
 import type { DamagedFile } from '../model/damaged-file.ts';
+import { transferId } from '../model/data.ts';
 import type { EngineHealth } from '../model/engine.ts';
 import type { WireError } from '../errors.ts';
 import type { LabEvent } from '../model/event.ts';
@@ -44,6 +45,8 @@ export const topicSchemas = {
   capture: labName,
   /** Keep writing of a lab, also after it has ended; null if it was never on. */
   writing: labName,
+  /** What a node is doing for `data.preview` or `data.save`; null at first. */
+  dataProgress: transferId,
   run: runId,
   /** Runs that are running or waiting for the user. */
   runs: v.strictObject({}),
@@ -83,6 +86,7 @@ interface TopicValues {
   logs: LogBatch;
   capture: CaptureState;
   writing: WritingView | null;
+  dataProgress: string | null;
   run: RunView;
   runs: readonly RunView[];
   history: LabHistory;

@@ -17,15 +17,24 @@ const preview: DataPreview = {
   has: [{ kind: 'Logical_Switch', count: 2, text: '2 switches' }],
   replaces: [{ kind: 'Logical_Switch', count: 1, text: '1 switch' }],
   leftOut: [{ what: '1 listener (Connection)', why: 'The lab keeps its own.' }],
+  notes: [],
+  errors: [],
+  fix: null,
   memoryMiB: 101,
 };
 
 const dataCalls = (door: Door) => door.calls.map((call) => call.name).filter((call) => call.startsWith('data.'));
+const checkedAndClosed = ['data.open', 'data.write', 'data.write', 'data.preview', 'data.close'];
+const lastInput = (door: Door, call: string) => door.calls.findLast((one) => one.name === call)?.input;
 const drop = async (page: Page) => (await dragOver(page, page.getByRole('banner').first(), [file])).drop();
 
 async function open(page: Page): Promise<Door> {
   const door = await openScreen(page);
-  Object.assign(door.answers, { 'data.send': () => ({ id: 'f' }), 'data.discard': () => undefined });
+  Object.assign(door.answers, {
+    'data.open': () => ({ id: 'f' }),
+    'data.write': () => undefined,
+    'data.close': () => undefined,
+  });
   return door;
 }
 
@@ -38,8 +47,8 @@ test('a file that is dropped on a lab is loaded only after the question', async 
   await drop(page);
   await expect(dialog).toContainText(/It has\s*2 switches\s*Replaces\s*1 switch\s*Left out\s*1 listener/);
   await dialog.getByRole('button', { name: 'Cancel' }).click();
-  await expect.poll(() => dataCalls(door)).toEqual(['data.send', 'data.preview', 'data.discard']);
-  expect(door.calls.find((call) => call.name === 'data.send')?.input).toEqual({ base64: readFileSync(file, 'base64') });
+  await expect.poll(() => dataCalls(door)).toEqual(checkedAndClosed);
+  expect(lastInput(door, 'data.write')).toEqual({ id: 'f', base64: readFileSync(file, 'base64') });
 
   await drop(page);
   await dialog.getByRole('button', { name: 'Load into microovn-1' }).click();
@@ -49,16 +58,36 @@ test('a file that is dropped on a lab is loaded only after the question', async 
   await expect(page.locator('[data-node]').first()).toBeVisible();
 });
 
-test('a refused file shows why, and asks nothing', async ({ page }) => {
+test('a refused file shows why, and cannot be loaded', async ({ page }) => {
   const door = await open(page);
   const refusal = { code: 'input/invalid', message: `${name} is a Southbound database.`, fix: 'Load the Northbound.' };
   door.answers['data.preview'] = () => Promise.reject(refusal);
   await drop(page);
-  const toast = page.getByRole('alert').filter({ hasText: refusal.message });
-  await expect(toast).toContainText(refusal.fix);
-  await toast.getByRole('button').click();
+  await expect(page.getByRole('alert').filter({ hasText: refusal.message })).toContainText(refusal.fix);
+  await expect(page.getByRole('button', { name: 'Load into microovn-1' })).toBeDisabled();
   await expect(page.getByText(`Checking ${name}`)).toBeHidden();
-  await expect.poll(() => dataCalls(door)).toEqual(['data.send', 'data.preview', 'data.discard']);
+  await expect.poll(() => dataCalls(door)).toEqual(checkedAndClosed);
+});
+
+test('several files are sent in the chosen order, and errors that lose data need consent', async ({ page }) => {
+  const door = await open(page);
+  const lossy = { ...preview, errors: [{ file: 'rows.sql', line: 12, message: 'no such table', losesData: true }] };
+  Object.assign(door.answers, { 'data.preview': () => lossy, 'data.load': () => ({ runId: 'run-7' }) });
+  const loaded = { ...lossy, earlierData: '/home/user/earlier.db' };
+  door.run({ ...poolRun('done'), lab: 'microovn-1', kind: 'load-data', title: 'Load', loaded });
+  const other = 'site-23.03-backup.db';
+  await (await dragOver(page, page.getByRole('banner').first(), [file, northboundPath('site-23.03-backup')])).drop();
+  await expect(page.getByRole('alert', { name: '1 error that loses data' })).toContainText(
+    'rows.sql:12: no such table',
+  );
+  expect(lastInput(door, 'data.open')).toMatchObject({ inputs: [{ name: other }, { name }] });
+  await expectFits(page, 'a load with errors');
+
+  await page.getByRole('button', { name: `Load ${name} earlier` }).click();
+  await page.getByRole('button', { name: 'Load the rest anyway' }).click();
+  await expect(page.getByText('quorate data load microovn-1 /home/user/earlier.db')).toBeVisible();
+  expect(lastInput(door, 'data.open')).toMatchObject({ inputs: [{ name }, { name: other }] });
+  expect(lastInput(door, 'data.load')).toEqual({ id: 'f', ignoreErrors: true });
 });
 
 for (const state of ['kept', 'undone'] as const)

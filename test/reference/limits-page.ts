@@ -100,10 +100,25 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     '`kill --power`':
       'A write counts as synced after 30 s, as Linux would have written it back. Creating, renaming, truncating and deleting a file count at once. Writes are taken back when the server starts, so its files show them until then. A server that does not sync can be left unable to start, as on a real disk.',
   },
-  'Upgrades and data': {
+  'Upgrades and replacements': {
     'Open vSwitch': '`ovs-vswitchd` keeps its older version until its node restarts.',
     downgrades: 'There are none. Take a snapshot first.',
     '`member replace`': 'With TLS, node-1 of `ovn-raft` has the certificate authority, and cannot be replaced.',
+  },
+  'Saving and loading data': {
+    size: "Files are streamed, so the nodes' disks and memory set the limit. Containers share the engine's disk, which needs room for the unpacked files, the scratch server, and the old and new data of every node. The replaced data also needs room in the state folder.",
+    time: 'Each phase may take two hours. Checked files are discarded if the question has no answer within 30 minutes.',
+    archives:
+      '7z, rar and encrypted archives must be unpacked first. Labs from before this version unpack only gzip and tar.',
+    undo: 'The file with the earlier data is written just before the switch. It lacks what clients write in between.',
+    'Valkey, memory':
+      'A node needs 32 MiB, and 1.25 times the memory of the old and the new keys together. That allows about 180 MiB in a node of 256 MiB. With `--add`, the old keys count twice. Data above `maxmemory` is refused.',
+    'Valkey, newer files':
+      'Files of Redis 7.4, Valkey 9 and later load unless they use a type that Valkey 8 lacks, such as hash fields that expire. Data of modules is refused.',
+    'Valkey, during the switch':
+      "Clients get `LOADING` or `READONLY`. If the switch takes more than a few seconds, the Sentinels' `down-after-milliseconds` is raised meanwhile. If the primary's node is killed then, it stays raised until the next save or load on that node.",
+    etcd: "The database must be smaller than the setting `quota`, and all members must run, since they are restarted. If the file's revision is below the lab's, etcd 3.5 compacts it and continues above the lab's. Authentication is turned off unless the lab has the file's password.",
+    OVN: 'A Northbound can have up to 256 MiB. It is the only kind of file that Quorate holds in memory, to remove the addresses of the real site.',
     '`data save`': 'The files of etcd and Valkey include the keys of Keep writing, if that is on.',
   },
   'Faults of links': {

@@ -7,7 +7,9 @@ import { code, page, size, table } from './markdown.ts';
 
 const scripts: Readonly<Record<ScriptKind, string>> = {
   node: "services, `status`, `kill`, `holdWrites`, `releaseWrites`, `unreplicated`, `empty`, `install`, the canary's `digest`",
-  file: 'the scripts of `data`, and `lastWrite`',
+  data: '`save`, `check`, `prepare` and `load` of `data`',
+  discard: '`discard` of `data`',
+  file: '`lastWrite`',
   step: 'steps, `run` of a test',
   move: 'the moves of a trouble',
   client: "the canary's `prepare` and `list`",
@@ -34,6 +36,8 @@ const variables: Readonly<Record<(typeof variablesOf)[ScriptKind][number], strin
   n: 'a number from 1 to below 2³¹. No pair of `drill` and `n` is written twice',
   server: 'the address of a server',
   file: 'the path of the file, or for `lastWrite` of the folder. What a script creates beside it is removed with it',
+  work: 'a folder that the scripts of one save or load share in a node',
+  add: '`true` with `--add`, otherwise `false`',
   loadId: 'for `load`: the same text on all members, and another one for each load',
 };
 
@@ -182,6 +186,22 @@ export const recipeScriptsPage = (): string =>
       (Object.keys(scripts) as ScriptKind[]).map((kind) => [scripts[kind], variablesOf[kind].map(code).join(', ')]),
     ),
     "All scripts also get the recipe's settings, and steps those of their action. A `save` reaches the later steps of its list, and also goes from `prepare` to `bootstrap` and `join`, and from `leave` to `forget`. Apart from `lab`, `node`, `address` and the recipe's settings, a step only gets the variables that its text names, so pass them to your programs as arguments.",
+    '## Lines of the data scripts',
+    'The scripts of `data` describe a file with these lines on stdout. If a script fails, the last line of its stderr is the reason.',
+    table(
+      ['line', 'meaning'],
+      [
+        ['`format TEXT`', 'the kind of file'],
+        ['`has 12 keys`, `replaces 3 keys`', 'what the file brings, and what the lab loses; one line for each kind'],
+        ['`left-out WHAT: WHY`', 'a part of the file that is not loaded'],
+        ['`note SENTENCE`', 'anything else that the user should know'],
+        ['`error FILE:LINE: MESSAGE`', 'an error that loses no data. `LINE` is 0 if the format has no lines'],
+        ['`loss FILE:LINE: MESSAGE`', 'an error that loses data. The load then needs `--ignore-errors`'],
+        ['`fix SENTENCE`', 'advice that is shown with a failure or a loss'],
+        ['`memory MIB`, `disk MIB`', 'the memory limit and the free disk space that each node needs'],
+        ['`progress TEXT`', 'what the script is doing now'],
+      ],
+    ),
     '## The status line',
     `One JSON object of at most ${size(longestStatus)}. Null and an empty string count as missing. An exit code other than 0, invalid JSON, or no line within 3 s make the node unknown. A field that the kind of the database has no use for gets the warning \`status/ignored\`.`,
     table(

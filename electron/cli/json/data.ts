@@ -10,12 +10,16 @@ export const dataFileKeys: Keys<Json.DataFile, Json.DataFile> = {
   database: 'text',
   format: 'text',
   has: [countKeys],
+  leftOut: [{ what: 'text', why: 'text' }],
+  notes: ['text'],
 };
 
 /** A file that was loaded. */
 export const loadedDataKeys: Keys<Json.LoadedData, Json.LoadedData> = {
   ...dataFileKeys,
   replaces: [countKeys],
-  leftOut: [{ what: 'text', why: 'text' }],
+  errors: [{ file: 'text', line: 'number', message: 'text', losesData: 'boolean' }],
+  files: ['text'],
+  earlierData: 'text',
   memoryMiB: 'number',
 };

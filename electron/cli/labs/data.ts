@@ -1,49 +1,80 @@
 import { existsSync } from 'node:fs';
-import { basename } from 'node:path';
-import { LabError } from '../../../shared/errors.ts';
-import { afterStoppedLoad, countWords, largestDataFile, type DataPreview } from '../../../shared/model/data.ts';
-import { uploadLimits } from '../../../shared/model/upload.ts';
-import { withSentFile } from '../../../shared/rpc/send-data.ts';
+import { LabError, toWireError } from '../../../shared/errors.ts';
+import { afterStoppedLoad, countWords, inputWords } from '../../../shared/model/data.ts';
+import { saveLabData, withCheckedFiles, type TransferContext } from '../../../shared/rpc/transfer-data.ts';
+import { shellLine } from '../../../shared/text/shell-line.ts';
 import { replaceFile } from '../../files/drafts.ts';
-import { readBinaryFile } from '../../files/read-text-file.ts';
-import { needEngine, note, print, requireConsent, type Cli } from '../cli.ts';
+import { errorLines, needEngine, note, print, requireConsent, type Cli } from '../cli.ts';
+import { ProgressLine } from '../progress-line.ts';
 import { reasonOf } from '../special-files.ts';
+import { findingLines, laterFindings, previewLines } from './data-lines.ts';
+import { listSource } from './data-sources.ts';
 import { followRun } from './follow-run.ts';
 
-/** Says what the file has and what it replaces, and asks first. */
-export async function loadData(cli: Cli, lab: string, file: string, options: { readonly yes?: true }): Promise<void> {
-  const content = await readBinaryFile(file, largestDataFile, cli.signal);
+/** Says what the files have and what they replace, and asks first. */
+export async function loadData(
+  cli: Cli,
+  lab: string,
+  files: readonly string[],
+  options: { readonly yes?: true; readonly add?: true; readonly ignoreErrors?: true },
+): Promise<void> {
+  const { add = false, ignoreErrors = false } = options;
+  const sources = await Promise.all(files.map((file) => listSource(file, cli.signal)));
+  const name = inputWords(sources.map((source) => source.name));
   await needEngine(cli);
-  const name = basename(file);
-  const part = async (at: number) => content.toString('base64', at, at + uploadLimits.chunkBytes);
-  const start = async (id: string) => {
-    const preview = await cli.client.call('data.preview', { lab, id, name }, cli.signal);
-    for (const line of previewLines(lab, name, preview)) note(cli, line);
-    await requireConsent(cli, options, `Replace this data of ${lab}?`, 'Nothing was changed.');
-    return { preview, ...(await cli.client.call('data.load', { lab, id, name })) };
-  };
-  const { preview, runId } = await withSentFile(cli.client, { name, size: content.length, part }, start, cli.signal);
-  await followRun(cli, runId, { keep: true, lines: false, failed: (run) => note(cli, afterStoppedLoad(run)) });
-  print(cli, 'data-load', { lab, file, ...preview }, () => [`${lab}: loaded ${countWords(preview.has)}`]);
+  const progress = new ProgressLine(cli.stderr);
+  const result = await withCheckedFiles(contextOf(cli, progress), { lab, add, sources }, async (preview, id) => {
+    progress.clear();
+    // The refusal of `data.load` lists the errors that lose data.
+    const errors = preview.errors.filter(({ losesData }) => ignoreErrors || !losesData);
+    for (const line of previewLines(lab, name, { ...preview, errors }, add)) note(cli, line);
+    const question = add ? `Add this data to ${lab}?` : `Replace this data of ${lab}?`;
+    if (errors.length === preview.errors.length) await requireConsent(cli, options, question, 'Nothing was changed.');
+    const { runId } = await cli.client.call('data.load', { id, ignoreErrors });
+    const { loaded } = await followRun(cli, runId, {
+      keep: true,
+      lines: false,
+      failed: (run) => note(cli, afterStoppedLoad(run)),
+    });
+    if (loaded == null) throw new LabError('internal', 'The load has ended without a result.');
+    for (const line of findingLines(laterFindings(preview, loaded))) note(cli, line);
+    return loaded;
+  }).finally(() => progress.clear());
+  print(cli, 'data-load', { lab, file: files[0] ?? '', files, ...result }, () => [
+    `${lab}: ${add ? 'now has' : 'loaded'} ${countWords(result.has)}`,
+  ]);
+  note(cli, 'The earlier data is kept until the next load. To bring it back:');
+  note(cli, `  ${shellLine(['quorate', 'data', 'load', lab, result.earlierData])}`);
 }
 
 /** The file is whole afterwards, or as it was. */
 export async function saveData(cli: Cli, lab: string, file: string, options: { readonly yes?: true }): Promise<void> {
   if (existsSync(file)) await requireConsent(cli, options, `Replace ${file}?`, 'Nothing was saved.');
   await needEngine(cli);
-  const { base64, ...saved } = await cli.client.call('data.save', { lab }, cli.signal);
-  try {
-    // It can have addresses and names of a real site.
-    await replaceFile(file, Buffer.from(base64, 'base64'), 0o600);
-  } catch (cause) {
-    throw new LabError('input/invalid', `Cannot write ${file}: ${reasonOf(cause)}.`, { field: 'file', cause });
-  }
+  const progress = new ProgressLine(cli.stderr);
+  const saved = await saveLabData(contextOf(cli, progress), lab, async (parts) => {
+    try {
+      // It can have password hashes, and addresses of a real site.
+      await replaceFile(file, decoded(parts), 0o600);
+    } catch (cause) {
+      if (cause instanceof LabError) throw cause;
+      throw new LabError('input/invalid', `Cannot write ${file}: ${reasonOf(cause)}.`, { field: 'file', cause });
+    }
+  }).finally(() => progress.clear());
   print(cli, 'data-save', { lab, file, ...saved }, () => [`${lab}: saved ${countWords(saved.has)} as ${file}`]);
+  for (const line of findingLines({ ...saved, errors: [] })) note(cli, line);
 }
 
-const previewLines = (lab: string, name: string, { database, format, has, replaces, leftOut }: DataPreview) => [
-  `${name}: ${database}, ${format}`,
-  `  It has:    ${countWords(has)}`,
-  `  Replaces:  ${countWords(replaces)} in ${lab}`,
-  ...leftOut.map(({ what, why }, at) => `  ${at === 0 ? 'Left out:' : '         '}  ${what}. ${why}`),
-];
+const contextOf = (cli: Cli, progress: ProgressLine): TransferContext => ({
+  client: cli.client,
+  signal: cli.signal,
+  onProgress: (text) => progress.show(text),
+  onCleanupError: (error) => {
+    progress.clear();
+    for (const line of errorLines(toWireError(error))) note(cli, line);
+  },
+});
+
+async function* decoded(parts: AsyncIterable<string>): AsyncGenerator<Uint8Array> {
+  for await (const base64 of parts) yield Buffer.from(base64, 'base64');
+}

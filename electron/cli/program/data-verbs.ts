@@ -8,11 +8,13 @@ export function addDataVerbs(program: Command, runner: Pick<Runner, 'withWorkben
     .command('load')
     .description("replace the contents of the lab's database by those of a file")
     .argument('<lab>')
-    .argument('<file>', "a database file or a backup, in the product's own format")
+    .argument('<file...>', "dumps or backups in the product's own format, in this order; also folders and archives")
+    .option('--add', 'load on top of the present data instead of replacing it')
+    .option('--ignore-errors', 'load the rest even if errors in the files lose data')
     .addOption(yes())
     .addOption(json())
-    .action((lab: string, file: string, options: Options<{ yes?: true }>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.loadData(cli, lab, file, options)),
+    .action((lab: string, files: string[], options: Options<{ yes?: true; add?: true; ignoreErrors?: true }>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.loadData(cli, lab, files, options)),
     );
   data
     .command('save')

@@ -91,7 +91,7 @@ export const guides: Readonly<Record<string, Guide>> = {
   },
   data: {
     notes: [
-      'For the Northbound of the OVN recipes. `load` says what the file has, what it replaces and what is left out, and asks if it runs in a terminal. It never changes the file. A file that the lab cannot load, or that is too large for its memory, is refused with exit code 2 before anything changes.',
+      'For PostgreSQL, Patroni, etcd, Valkey, the Northbound of OVN, and recipe folders with the key `data`. `load` says what the files have, what they replace and what is left out, and asks if it runs in a terminal. It never changes the files, and prints the path of a file with the data that it has replaced. A file that the lab cannot load or hold is refused with exit code 2 before anything changes.',
     ],
     examples: {
       'data save demo before.db': 'keep what the lab has now',

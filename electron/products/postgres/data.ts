@@ -1,11 +1,17 @@
-import type { RecipeData } from '../../recipes/data.ts';
-import { scriptedData } from '../../recipes/scripted-data.ts';
+import { dataFeatures } from '../../../shared/model/data.ts';
+import { programsIn } from '../../nodes/data-workspace.ts';
+import type { RecipeData } from '../../recipes/data/data.ts';
+import { scriptedData } from '../../recipes/data/scripted-data.ts';
 
-/** Saves and loads all databases of the primary with `pg-data` of the image. @param clients the database for a dump that names none */
+/** Saves and loads the databases of the primary with `pg-data`, as the recipe `patroni` does. @param clients the database for a dump that names none */
 export const postgresData = (database: string, clients: string): RecipeData =>
   scriptedData({
     database,
-    save: 'pg-data save "$file"',
-    check: `pg-data check "$file" ${clients}`,
-    load: `pg-data load "$file" ${clients}`,
+    accepts: dataFeatures,
+    programs: () => programsIn('recipes', 'patroni', 'data'),
+    save: `pg-data save ${clients} "$file"`,
+    check: `pg-data check ${clients} "$@"`,
+    prepare: `pg-data prepare ${clients}`,
+    load: `pg-data load ${clients}`,
+    discard: `pg-data discard ${clients}`,
   });

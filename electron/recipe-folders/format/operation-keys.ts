@@ -1,6 +1,7 @@
+import { dataFeatures } from '../../../shared/model/data.ts';
 import { optional, required, section } from '../../files/shape/section.ts';
-import type { Shape } from '../../files/shape/shape.ts';
-import { line, script } from '../../files/shape/values.ts';
+import { listOf, type Shape } from '../../files/shape/shape.ts';
+import { line, oneOf, script } from '../../files/shape/values.ts';
 import { path, sentence, user } from './common-keys.ts';
 import type { FileData, FileRecovery, FileUpgrade } from './recipe-file.ts';
 import { steps } from './step-keys.ts';
@@ -47,19 +48,33 @@ export const recovery: Shape<FileRecovery> = section('`recoverQuorum`', {
 
 /** The key `data`. */
 export const data: Shape<FileData> = section('`data`', {
-  save: required(script, "Writes all data to `$file`, in the product's own format."),
+  accepts: optional(
+    listOf(oneOf(...dataFeatures), 'a list of features'),
+    [],
+    'What it loads besides one plain file. With `archives`, Quorate unpacks the files, so a script can get a folder. The scripts get all files as `"$@"`, and must not change them.',
+  ),
+  save: required(
+    script,
+    "Writes all data to `$file`, in the product's own format. Unless it prints a line `format`, `check` describes that file.",
+  ),
   check: required(
     script,
-    'Fails with the reason if `$file` cannot be loaded. Otherwise prints lines: `format TEXT`, `has 12 keys`, `replaces 3 keys`, and if needed `left-out WHAT: WHY` and `memory MIB`.',
+    'Fails with the reason if `$file` cannot be loaded. Otherwise prints lines such as `format TEXT`, `has 12 keys` and `replaces 3 keys`. It can leave its result in `$work`.',
   ),
+  prepare: optional(script, null, 'The slow part of a load, which clients do not see yet. A cancel interrupts it.'),
   load: required(
     script,
-    'Replaces the data at one moment. If it fails, nothing may have changed. With `switch`, it runs on every member with the same `$loadId`, and only prepares that.',
+    'Replaces the data at one moment. If it fails, nothing may have changed; after an exit code above 127, Quorate restores the earlier data. With `switch`, it runs on every member with the same `$loadId`, and only prepares that. The members get the file `$work/prepared` if an earlier script has written it.',
+  ),
+  discard: optional(
+    script,
+    null,
+    'Removes what the other scripts have created outside `$work`. It always runs last, even if Quorate was killed.',
   ),
   switch: optional(
     steps(),
     [],
     'Makes all members use what `load` has prepared. `finish` repeats these steps, also after their end.',
   ),
-  user: user('`save`, `check` and `load`'),
+  user: user('these scripts'),
 });

@@ -1,3 +1,4 @@
+import type { DataFeature } from '../../../shared/model/data.ts';
 import type { RoleWords } from '../../../shared/model/database.ts';
 import type { Connection } from '../../../shared/model/recipe.ts';
 import type { Parameter, Setting } from '../../../shared/model/request.ts';
@@ -220,9 +221,14 @@ export interface FileRecovery {
 
 /** See `DataScripts`. They are for the main database. */
 export interface FileData {
+  readonly accepts: readonly DataFeature[];
   readonly save: Script;
   readonly check: Script;
+  readonly prepare: Script | null;
   readonly load: Script;
+  readonly discard: Script | null;
+  /** Not a key of the file: the programs that an older image lacks, by their names. */
+  readonly programs?: ReadonlyMap<string, string>;
   readonly switch: readonly FileStep[];
   readonly user: string | null;
 }

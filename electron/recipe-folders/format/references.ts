@@ -21,7 +21,7 @@ import { recoverQuorumId, upgradeId } from '../../../shared/model/recipe.ts';
 const ownActions = [memberActions.add.id, memberActions.remove.id, startServicesId];
 /** Released recipes can have a setting with a name that only newer kinds of scripts get. */
 const ownVariables: readonly string[] = Object.entries(variablesOf).flatMap(([kind, names]) =>
-  kind === 'move' || kind === 'file' ? [] : names,
+  ['move', 'file', 'data', 'discard'].includes(kind) ? [] : names,
 );
 
 /** Refuses a name that nothing in the recipe has. Null is no name. @param offset of the name in a script */

@@ -67,8 +67,11 @@ export function scriptsOf(recipe: RecipeFile): readonly RecipeScript[] {
       kind: 'file',
       user: null,
     }),
-    ...(['save', 'check', 'load'] as const).flatMap((key) =>
-      one(['data', key], `data: ${key}`, data?.[key] ?? null, { kind: 'file', user: data?.user ?? null }),
+    ...(['save', 'check', 'prepare', 'load', 'discard'] as const).flatMap((key) =>
+      one(['data', key], `data: ${key}`, data?.[key] ?? null, {
+        kind: key === 'discard' ? key : 'data',
+        user: data?.user ?? null,
+      }),
     ),
     ...Object.entries(canaryScripts).flatMap(([key, kind]) =>
       one(['canary', key], `canary: ${key}`, canary?.[key as keyof typeof canaryScripts] ?? null, {

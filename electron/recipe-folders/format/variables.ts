@@ -12,7 +12,10 @@ export const variablesOf = {
   step: [...ofClient, 'leader', 'leaderAddress'],
   /** The moves of a trouble. */
   move: [...ofClient, 'leader', 'leaderAddress', 'follower', 'followerAddress', 'other', 'otherAddress'],
-  /** The scripts of `data`, and `lastWrite`. */
+  /** The scripts of `data`, apart from `discard`. */
+  data: [...ofClient, 'file', 'loadId', 'work', 'add'],
+  discard: [...ofNode, 'work'],
+  /** `lastWrite`. */
   file: [...ofClient, 'file', 'loadId'],
   /** The canary's `prepare` and `list`. A client has to find the leader itself. */
   client: ofClient,

@@ -51,7 +51,7 @@ export function withComeback(
   };
   const unlessFollower = (step: GuardStep): GuardStep => ({
     ...step,
-    run: async (operator) => (isFollower ? `${node} was not a primary.` : step.run(operator)),
+    run: async (operator, task) => (isFollower ? `${node} was not a primary.` : step.run(operator, task)),
   });
   return [
     ...away.wake,

@@ -1,19 +1,20 @@
-import type { RecipeData } from '../../recipes/data.ts';
+import type { RecipeData } from '../../recipes/data/data.ts';
 import type { Lab } from '../../recipes/lab.ts';
-import { scriptedData } from '../../recipes/scripted-data.ts';
+import { scriptedData } from '../../recipes/data/scripted-data.ts';
 import { mainDatabase, type FileData, type RecipeFile } from '../format/recipe-file.ts';
 import { valuesOfNodes } from '../run-script.ts';
 import { FileSteps } from './file-steps.ts';
 import { membersIn } from './members.ts';
 
 /** What `quorate data` does with the key `data`. */
-export function dataOf(file: RecipeFile, { switch: steps, user, ...scripts }: FileData): RecipeData {
+export function dataOf(file: RecipeFile, { switch: steps, user, programs, ...scripts }: FileData): RecipeData {
   const switchOver = (lab: Lab) => {
     const members = membersIn(file, lab.view);
     return new FileSteps(lab).of({ id: 'data', steps, nodes: members.usable.slice(0, 1), members });
   };
   return scriptedData({
     ...scripts,
+    ...(programs && { programs: () => programs }),
     database: mainDatabase(file).id,
     ...(user === null ? {} : { asUser: ['as-user', user] }),
     ...(steps.length === 0 ? {} : { switchOver }),

@@ -57,7 +57,9 @@ async function labOf(
   const verdict = async (plan: readonly Step[]) => {
     const first = plan.find(({ kind }) => kind === 'procedure' || kind === 'commands');
     if (first?.kind !== 'procedure') return 'unguarded';
-    return first.run(operator).catch((error: unknown) => `${toWireError(error).code}: ${toWireError(error).message}`);
+    return first
+      .run(operator, { signal: new AbortController().signal, note: () => {} })
+      .catch((error: unknown) => `${toWireError(error).code}: ${toWireError(error).message}`);
   };
   const planOf = (id: string, node: string | null, force: boolean) =>
     lab.recipe.actions.find(({ info }) => info.id === id)?.plan({ ...now, node, settings: { force } }) ?? [];

@@ -34,8 +34,7 @@ export function programsOf(recipe: string, resources: string): Programs {
 }
 
 /**
- * Today's recipe for a lab whose nodes have the image of an earlier version. Its services and status scripts bring their programs along. It cannot
- * save or load data.
+ * Today's recipe for a lab whose nodes have the image of an earlier version. Its scripts bring their programs along.
  * @param old the lab's own version
  */
 export function onOldImage(today: RecipeFile, old: Pick<RecipeFile, 'services'>, programs: Programs): RecipeFile {
@@ -45,7 +44,7 @@ export function onOldImage(today: RecipeFile, old: Pick<RecipeFile, 'services'>,
     const update = before && now && before.run !== now.run ? [serviceUpdate(now.name, before.run, now.run)] : [];
     return { ...database, status: [...update, withPrograms(database.status, programs)].join('\n') };
   });
-  return { ...today, services, databases, data: null };
+  return { ...today, services, databases, data: today.data && { ...today.data, programs } };
 }
 
 /** Gives a node today's script for the next start of a service, unless its user has changed the old one. */

@@ -1,10 +1,11 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { DatabaseView } from '../../../shared/model/database.ts';
+import { errorCountWords, errorWords, type DataPreview, type DataRequest } from '../../../shared/model/data.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { memoryLimits, type LabRequest } from '../../../shared/model/request.ts';
 import { canWrite } from '../../../shared/verdict/can-write.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
-import type { RecipeData } from '../../recipes/data.ts';
+import { writingNode } from '../../../shared/verdict/roles.ts';
+import type { RecipeData } from '../../recipes/data/data.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 
 /** MiB to which the advice is rounded up. */
@@ -25,16 +26,51 @@ export function dataOf({ info, data }: Pick<Recipe, 'info' | 'data'>, lab: strin
   );
 }
 
-/** The one server that has all writes; null if there is none, or several. */
-export function onlyWriter(database: DatabaseView | undefined): string | null {
-  const { leaders = [], leader = null } = database === undefined ? {} : tallyOf(database);
-  return leaders.length === 1 ? leader : null;
+/** @throws LabError 'input/invalid' if the recipe cannot load several files, a folder, or on top of its data */
+export function refuseUnsupported(recipe: Pick<Recipe, 'info' | 'data'>, { lab, inputs, add }: DataRequest): void {
+  const { accepts } = dataOf(recipe, lab);
+  const refusal = (why: string, fix: string) =>
+    new LabError('input/invalid', `The recipe ${recipe.info.kind} ${why}. Nothing was changed.`, {
+      field: 'file',
+      fix,
+    });
+  if (add && !accepts.includes('add')) throw refusal('can only replace all of its data', 'Leave out `--add`.');
+  if (inputs.length > 1 && !accepts.includes('several-files'))
+    throw refusal('loads one file, which has all of its data', 'Choose one file.');
+  const folder = inputs.find(({ isFolder }) => isFolder);
+  if (folder !== undefined && !accepts.includes('archives'))
+    throw refusal(`loads a file, but ${folder.name} is a folder`, 'Choose the file in it.');
+}
+
+/** @throws LabError 'input/invalid' with the errors that lose data, if there are any */
+export function refuseDataLoss(name: string, { errors, fix }: Pick<DataPreview, 'errors' | 'fix'>): void {
+  const losses = errors.filter(({ losesData }) => losesData);
+  if (losses.length === 0) return;
+  throw new LabError(
+    'input/invalid',
+    `Reading ${name} gave ${errorCountWords(losses.length, true)}. Nothing was changed.`,
+    {
+      field: 'file',
+      detail: losses.map(errorWords).join('\n'),
+      fix: `${fix ?? 'Correct the file.'} To load the rest anyway, add \`--ignore-errors\`.`,
+    },
+  );
+}
+
+/** A server that has all writes of the database with this id; null if there is none, or if the cluster is split. */
+export function findWriter(view: LabView, id: string): string | null {
+  const database = view.databases.find((one) => one.id === id);
+  if (database === undefined) return null;
+  // A leader that cannot commit still has the newest data, which is worth saving.
+  const [leader = null, another] = tallyOf(database).leaders;
+  return writingNode(view, database) ?? (another === undefined ? leader : null);
 }
 
 /** The same. @throws LabError 'input/invalid' if there is none, or several */
-export function writerOf(lab: string, database: DatabaseView | undefined): string {
-  const writer = onlyWriter(database);
+export function requireWriter(view: LabView, id: string): string {
+  const writer = findWriter(view, id);
   if (writer !== null) return writer;
+  const [lab, database] = [view.name, view.databases.find((one) => one.id === id)];
   const leaders = database === undefined ? [] : tallyOf(database).leaders;
   const servers = leaders.length > 1 ? 'Several servers' : 'No server';
   throw new LabError(

@@ -1,5 +1,5 @@
 import { assertNever } from '../../../shared/errors.ts';
-import { planRestOfLoad } from '../data/lab-data.ts';
+import { planRestOfLoad } from '../data/plan-load.ts';
 import type { RunsDeps } from '../deps.ts';
 import type { Plans } from '../plans.ts';
 import { planReplace } from '../replace-member.ts';

@@ -9,16 +9,13 @@ import type { RunPlan } from '../run-plan.ts';
 import type { RunsDeps } from '../deps.ts';
 import { knownRecipeOf } from '../../recipes/catalogue.ts';
 import { commandsStep, on } from '../../recipes/commands.ts';
-import { oneLoadAtATime } from '../../recipes/data.ts';
+import { dataTimeoutMs, oneLoadAtATime } from '../../recipes/data/data.ts';
 
 /** Milliseconds for an idle node to say so, also on a busy machine. */
 const idleTimeout = 1500;
 
 /** Milliseconds for the step. The command has its own, shorter limit. */
 const stepTimeout = 190_000;
-
-/** The same for a load. */
-const loadTimeout = 610_000;
 
 /**
  * Plans a change of a lab. Commands keep running in the nodes after their backend was killed. A plan that is made meanwhile could repeat them, or
@@ -41,7 +38,7 @@ export async function planWhenIdle(
 function loadStep({ nodes }: Pick<Found, 'nodes'>): StepOf<'commands'> {
   const chains = nodes.filter(({ state }) => state === 'running').map(({ node }) => [oneLoadAtATime(on(node, 'true'))]);
   return commandsStep('rest-of-load', 'Wait for the end of the interrupted load', chains, {
-    timeout: loadTimeout,
+    timeout: dataTimeoutMs,
     note: 'It replaces everything or nothing. Look at the data to see which.',
   });
 }

@@ -8,7 +8,7 @@ RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d \
  && chmod 0755 /usr/sbin/policy-rc.d \
  && apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-      runit systemd-standalone-sysusers jq curl procps iproute2 iputils-ping less nano \
+      runit systemd-standalone-sysusers jq curl procps iproute2 iputils-ping less nano xz-utils zstd bzip2 lz4 unzip \
  && apt-get clean \
  && rm -rf /var/lib/apt/lists/* /usr/share/doc /usr/share/man /usr/share/info /usr/share/locale /etc/service \
  && mkdir -p /etc/service /etc/quorate/status /var/log/services /var/lib/quorate \

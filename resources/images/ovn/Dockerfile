@@ -16,7 +16,7 @@ RUN export DEBIAN_FRONTEND=noninteractive compiler=/usr/lib/python3.13/py_compil
  && echo 'import sys; sys.argv[1:] == ["-"] and sys.stdin.read()' >$compiler \
  && apt-get -c /tmp/apt.conf -o Dpkg::Use-Pty=false install -y --no-install-recommends \
       ovn-central ovn-host openvswitch-switch python3-openvswitch systemd-standalone-sysusers \
-      socat iproute2 iputils-ping ethtool procps openssl jq less nano vim-tiny \
+      socat iproute2 iputils-ping ethtool procps openssl jq less nano vim-tiny xz-utils zstd bzip2 lz4 unzip \
       tcpdump curl ncat isc-dhcp-client net-tools iputils-arping \
  && rm -f $compiler ${compiler%/*}/__pycache__/py_compile.* && dpkg-divert --quiet --local --rename --remove $compiler \
  && apt-get clean \

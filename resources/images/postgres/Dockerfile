@@ -6,7 +6,7 @@ FROM ${PARENT}
 # Without LLVM, which only speeds up long queries and is a third of the image.
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-      postgresql iproute2 iputils-ping procps socat less nano vim-tiny \
+      postgresql iproute2 iputils-ping procps socat less nano vim-tiny xz-utils zstd bzip2 lz4 unzip \
  && apt-get clean \
  && rm -rf /var/lib/apt/lists/* /usr/share/doc /usr/share/man /usr/share/info /usr/share/locale \
            /usr/lib/*/libLLVM* /usr/lib/llvm-* /usr/lib/postgresql/17/lib/bitcode /usr/lib/postgresql/17/lib/llvmjit* \
@@ -14,8 +14,6 @@ RUN apt-get update \
 
 # with ../ovn/shell
 COPY root/ shell/ /
-# with ../../recipes/patroni/data
-COPY data/ /usr/local/bin/
 
 # Modes are set here because a build context may come from a file system without them.
 # Nodes have no privilege to ignore file modes. So that root can still change the settings, it is in the group postgres, which may write them.

@@ -161,33 +161,11 @@ recoverQuorum:
         systemctl start etcd
 
 data:
-  save: etcdctl --command-timeout=300s snapshot save "$file" 2>&1 | tail -n 1
-  # Only a server can tell whether it starts from a snapshot, and how many keys that has.
-  check: |
-    refuse() { echo "$*" >&2; exit 1; }
-    size=$(stat -c %s "$file")
-    [ "$(od -An -tx4 -j16 -N4 "$file" 2>/dev/null)" = ' ed0cdaed' ] || refuse 'it is not a snapshot of etcd'
-    [ $((size % 512)) = 32 ] || refuse 'it does not end with a checksum, so it is truncated, or not from "etcdctl snapshot save"'
-    [ "$size" -lt $((quota * 1024 * 1024)) ] || refuse "it is larger than the quota of this lab. Deploy one with --set quota=$((size / 524288 + 1))"
-    said=$(etcdctl snapshot restore "$file" --data-dir "$file.etcd" 2>&1) ||
-      if [[ $said == *'expected sha256'* ]]; then refuse 'it is damaged: its checksum is wrong'; else refuse "it is damaged: ${said##*Error: }"; fi
-    (cd "${file%/*}" && exec etcd --data-dir "$file.etcd" --listen-peer-urls unix://peer:0 --listen-client-urls unix://client:0 \
-      --advertise-client-urls unix://client:0 --heartbeat-interval 10 --election-timeout 100 &>log) &
-    trap 'kill -KILL $! 2>/dev/null || true' EXIT
-    count() { etcdctl "$@" get --prefix '' --keys-only --limit 1 -w json | jq '.count // 0'; }
-    until [ -S "${file%/*}/client:0" ]; do kill -0 $! 2>/dev/null || refuse "etcd does not start from it: $(tail -n 1 "${file%/*}/log")"; sleep 0.1; done
-    keys=$(cd "${file%/*}" && count --endpoints unix://client:0 --command-timeout 30s 2>&1) || refuse "its keys cannot be read: ${keys##*Error: }"
-    echo "format snapshot"
-    echo "has $keys keys"
-    echo "replaces $(count) keys"
-    echo "left-out Its members: The lab keeps its own."
-  load: |
-    list=
-    for member in $members; do list+=",${member%=*}=http://${member#*=}:2380"; done
-    rm -rf /var/lib/etcd.part /var/lib/etcd.new
-    etcdctl snapshot restore "$file" --data-dir /var/lib/etcd.part --name "$node" --initial-advertise-peer-urls "http://$address:2380" \
-      --initial-cluster "${list#,}" --initial-cluster-token "$lab-$loadId" 2>&1 | tail -n 1
-    mv /var/lib/etcd.part /var/lib/etcd.new
+  accepts: [archives]
+  save: etcd-data save "$file"
+  check: etcd-data check "$1"
+  prepare: etcd-data prepare
+  load: etcd-data load "$1" "$lab-$loadId" $members
   switch:
     - { title: Stop etcd, on: all, run: '[ ! -d /var/lib/etcd.new/member ] || systemctl stop etcd' }
     - title: Put the restored data in place

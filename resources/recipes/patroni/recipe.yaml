@@ -394,9 +394,12 @@ recoverQuorum:
         systemctl enable --now patroni
 
 data:
-  save: pg-data save "$file"
-  check: pg-data check "$file" postgres
-  load: pg-data load "$file" postgres
+  accepts: [archives, several-files, add]
+  save: pg-data save postgres "$file"
+  check: pg-data check postgres "$@"
+  prepare: pg-data prepare postgres
+  load: pg-data load postgres
+  discard: pg-data discard postgres
 
 # libpq finds the primary among the addresses. Each dead one costs a second, so in a fixed order two of them would stop all writes.
 canary:

@@ -4,7 +4,7 @@ RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends valkey-server valkey-sentinel \
  && apt-get clean && rm -rf /var/lib/apt/lists/* /etc/valkey /var/lib/valkey \
  && mkdir /etc/valkey /var/lib/valkey
-COPY ask-valkey note-log primary-address valkey-data valkey-status /usr/local/bin/
+COPY ask-valkey note-log primary-address valkey-status data/ /usr/local/bin/
 COPY password.bash valkey-client.pl /usr/local/lib/
 ENV BASH_ENV=/usr/local/lib/password.bash
 ARG VERSION=current

@@ -285,31 +285,11 @@ recoverQuorum:
         valkey-cli -e -p 26379 SENTINEL RESET lab
 
 data:
-  save: valkey-cli -e --rdb "$file" 2>&1 | tail -n 1
-  check: |
-    refuse() { echo "$*" >&2; exit 1; }
-    magic=$(head -c 9 "$file" | tr -cd 'A-Z0-9')
-    [[ $magic =~ ^(REDIS|VALKEY)0*([0-9]+)$ ]] || refuse 'it is not an RDB file'
-    said=$(valkey-check-rdb "$file") || refuse "it is damaged, or too new: $(grep -A1 'RDB ERROR' <<<"$said" | tail -n 1)"
-    echo "format RDB ${BASH_REMATCH[2]}"
-    read=$(sed -n 's/^\[info\] \([0-9]*\) keys read/\1/p' <<<"$said") expired=$(sed -n 's/^\[info\] \([0-9]*\) already expired/\1/p' <<<"$said")
-    echo "has $((read - expired)) keys"
-    now=$(valkey-cli -e INFO keyspace memory | tr -d '\r')
-    awk -F '[=,]' '/^db/ { keys += $2 } END { print "replaces", keys + 0, "keys" }' <<<"$now"
-    # A second server reads the file, and each one holds the whole transaction beside its data.
-    used=$(sed -n "s/.*used-mem = '\([0-9]*\)'/\1/p" <<<"$said")
-    echo "memory $((30 + (2 * ${used:-0} + $(sed -n 's/^used_memory://p' <<<"$now")) / 1048576))"
-  load: |
-    cd "${file%/*}"
-    valkey-server --port 0 --unixsocket socket --dbfilename file --save '' --logfile log &
-    trap 'kill -KILL $! 2>/dev/null || :' EXIT
-    until [ "$(env -u REDISCLI_AUTH valkey-cli -s socket PING 2>/dev/null)" = PONG ]; do
-      kill -0 $! 2>/dev/null || { tail -n 1 log >&2; exit 1; }
-      sleep 0.1
-    done
-    valkey-data socket >commands
-    kill -KILL $!
-    said=$(valkey-cli --pipe --pipe-timeout 0 <commands 2>&1) || { grep -vm1 'All data' <<<"$said" >&2; exit 1; }
+  accepts: [archives, several-files, add]
+  save: valkey-data save "$file"
+  check: valkey-data check "$@"
+  load: addresses=$addresses valkey-data load
+  discard: valkey-data discard
 
 # Without -e, valkey-cli ends with 0 after an error.
 canary:

@@ -200,6 +200,7 @@ function serve(scene: Scene, port: number): Promise<BrowserDoor> {
         recipes: silent,
         labRecipe: silent,
         images: always<'images'>({}),
+        dataProgress: always<'dataProgress'>(null),
         netImage: always<'netImage'>(null),
         labs: always<'labs'>(scene.labs ?? []),
         runs: always<'runs'>((scene.runs ?? []).filter(({ state }) => state === 'running' || state === 'failed')),

@@ -2,15 +2,16 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { elements, stringMap, type Row } from '../../../../shared/ovsdb/rows.ts';
 import { northboundFile } from '../../../../test/fakes/products/northbound-files.ts';
-import type { Operator } from '../../../steps/step.ts';
 import type { Contents } from './contents.ts';
 import { isLoaded } from './loaded-mark.ts';
 import { fitInto, fromInput, northboundData } from './northbound-data.ts';
 import { readDatabase } from './read-database.ts';
-import type { DataServer } from '../../../recipes/data.ts';
+import type { DataServer } from '../../../recipes/data/data.ts';
 
 const lab = () => readDatabase(northboundFile('lab-25.03-standalone'));
 const site = { name: 'site.db', content: northboundFile('site-23.03-clustered') };
@@ -106,12 +107,28 @@ it("names the columns with values that the lab's schema lacks", () => {
   expect(leftOut.at(-1)).toEqual({ what: 'ACL.former', why: 'Not in the schema 7.11.0.' });
 });
 
+it('converts a newer schema, and names the rows with values that only it allows', () => {
+  const rows = {
+    ACL: { old: { action: 'drop', tier: 3 }, action: { action: 'later' }, tier: { action: 'drop', tier: 9 } },
+    QoS: { q: { action: ['map', [['later', 1]]] } },
+    Logical_Switch: { s: { acls: ['set', ['old', 'action', 'tier'].map((id) => ['uuid', id])] } },
+  };
+  const { format, leftOut, contents } = fitInto(lab(), fileWith(rows, { version: '7.100.0' }));
+  expect(format).toBe('standalone database, schema 7.100.0, converted to 7.11.0');
+  expect(
+    leftOut
+      .at(-1)
+      ?.what.match(/\w+\.\w+/g)
+      ?.toSorted(),
+  ).toEqual(['ACL.action', 'ACL.tier', 'QoS.action']);
+  expect(contents.rows('Logical_Switch').get('s')).toEqual({ acls: ['set', [['uuid', 'old']]] });
+});
+
 const backup = northboundFile('site-23.03-backup');
 
 it.each([
   ['is a Southbound', fileWith({}, { name: 'OVN_Southbound', version: '20.41.0' })],
   ['is the database Open_vSwitch', fileWith({}, { name: 'Open_vSwitch' })],
-  ['has the schema 7.100.0, which is newer than the 7.11.0', fileWith({}, { version: '7.100.0' })],
   ['has a schema but no rows', { name: 'nb.db', content: backup.subarray(0, backup.indexOf('OVSDB JSON', 1)) }],
 ])('refuses a file that %s', (why, file) => {
   expect(() => fitInto(lab(), file)).toThrow(
@@ -119,11 +136,12 @@ it.each([
   );
 });
 
-const serverWith = ({ content }: { readonly content: Buffer }) =>
+const serverWith = ({ content }: { readonly content: Buffer }, file = Buffer.of()) =>
   ({
-    node: 'node-1',
-    operator: { read: async () => content.toString() } as unknown as Operator,
-  }) as DataServer;
+    workspace: { node: 'node-1', scriptCommand: () => [], read: () => Readable.from(file) },
+    operator: { read: async () => content.toString(), attempt: async () => ({ exitCode: 0, stdout: '' }) },
+  }) as unknown as DataServer;
+const dataInput = { name: 'nb.db', add: false, requireMemory: () => {} };
 
 it('saves neither the rows of test clients nor the mark of a load', async () => {
   const { contents } = fitInto(lab(), site);
@@ -132,13 +150,18 @@ it('saves neither the rows of test clients nor the mark of a load', async () => 
   const { content } = await northboundData({ idleMiB: 0 }).save(
     serverWith({ content: Buffer.from(contents.toFile()) }),
   );
-  expect(Buffer.from(content).toString()).not.toContain('quorate');
-  expect([...readDatabase(Buffer.from(content)).rows('DNS').keys()]).toEqual(['own']);
+  expect((await buffer(Readable.from(content))).toString()).not.toContain('quorate');
+  expect([
+    ...readDatabase(await buffer(Readable.from(content)))
+      .rows('DNS')
+      .keys(),
+  ]).toEqual(['own']);
 });
 
 it('expects more memory for more ports, for a large set of addresses, and for what it replaces', async () => {
   const needs = async (rows: Parameters<typeof fileWith>[0], replaced: typeof rows = {}) =>
-    (await northboundData({ idleMiB: 60 }).planLoad(serverWith(fileWith(replaced)), fileWith(rows))).memoryMiB;
+    (await northboundData({ idleMiB: 60 }).check(serverWith(fileWith(replaced), fileWith(rows).content), dataInput))
+      .description.memoryMiB;
   const numbers = (length: number) => Array.from({ length }, (_, n) => `10.1.${n >> 8}.${n % 256}`);
   expect(await needs({})).toBeLessThan(70);
   expect(await needs({}, { ACL: Object.fromEntries(numbers(3000).map((n) => [n, {}])) })).toBeGreaterThan(100);

@@ -5,21 +5,23 @@ import { shellLine } from '../../../../shared/text/shell-line.ts';
 import { commandsStep, on } from '../../../recipes/commands.ts';
 import {
   oneLoadAtATime,
-  type DataFile,
   type DataLoad,
   type DataServer,
+  type LoadContext,
   type RecipeData,
-} from '../../../recipes/data.ts';
-import type { NodeCommand, Step, StepOf } from '../../../steps/step.ts';
+} from '../../../recipes/data/data.ts';
+import type { NodeCommand, Operator, Step, StepOf } from '../../../steps/step.ts';
 import { hasNoLeader } from '../health.ts';
 import { northbound } from '../info.ts';
 import { backupWords } from '../ovsdb-copies.ts';
 import type { Prefix } from '../workloads/workload.ts';
 import type { Contents } from './contents.ts';
-import { readOwnBackup, readUserFile } from './read-northbound.ts';
+import { fetchFile } from './fetch-file.ts';
+import { readOwnBackup, readUserFile, type DataFile } from './read-northbound.ts';
 import { isClustered } from './records.ts';
 import { replaceSiteSettings } from './site-settings.ts';
 import { countsOf, memoryToLoad } from './size.ts';
+import { dropUnsupportedRows } from './unsupported-rows.ts';
 
 /** Where the recipes differ. */
 interface Setup {
@@ -58,9 +60,8 @@ const identityOf = (backup: string) => [...readOwnBackup(backup).rows('NB_Global
 
 /** Saves and loads the Northbound with `ovsdb-client backup` and `restore`. A restore is one transaction. */
 export function northboundData({ idleMiB, socket = '/var/run/ovn/ovnnb_db.sock', prefix = '' }: Setup): RecipeData {
-  const backup = ({ node, operator }: Pick<DataServer, 'node' | 'operator'>) =>
-    operator.read(on(node, ...backupWords(northbound, socket)));
-  const present = async (server: DataServer) => readOwnBackup(await backup(server));
+  const backup = (node: string, operator: Operator) => operator.read(on(node, ...backupWords(northbound, socket)));
+  const present = async ({ workspace, operator }: DataServer) => readOwnBackup(await backup(workspace.node, operator));
 
   function restore(node: string, name: string, text: string): NodeCommand {
     // A server that has lost the lead meanwhile passes the transaction on.
@@ -79,44 +80,47 @@ export function northboundData({ idleMiB, socket = '/var/run/ovn/ovnnb_db.sock',
       { timeout: limit * 1000, busy: hasNoLeader, explain: () => notPassedOn },
     );
 
-  function steps({ node, noteSwitch }: DataServer, loaded: Contents): Pick<DataLoad, 'replace' | 'confirm' | 'undo'> {
+  function steps(context: LoadContext, loaded: Contents): DataLoad {
+    const node = context.writer;
     let before: string | null = null;
-    const replace = (keep: (earlier: string) => Promise<void>) =>
-      procedure('restore', "Replace the Northbound, and keep the lab's settings", async (operator) => {
-        before = await backup({ node, operator });
-        await keep(before);
-        await noteSwitch(true);
-        await operator.run(restore(node, 'northbound-for-lab.db', loaded.toFile()));
-        return countWords(countsOf(loaded));
-      });
+    const replace = procedure('restore', "Replace the Northbound, and keep the lab's settings", async (operator) => {
+      before = await backup(node, operator);
+      await context.earlierData.write([Buffer.from(before)]);
+      await context.noteSwitch(true);
+      await operator.run(restore(node, 'northbound-for-lab.db', loaded.toFile()));
+      return countWords(countsOf(loaded));
+    });
     const undo = (writer: string) =>
       procedure('put-back', 'Put the earlier Northbound back', async (operator) => {
-        if (before === null || identityOf(before) === identityOf(await backup({ node: writer, operator })))
+        if (before === null || identityOf(before) === identityOf(await backup(writer, operator)))
           return 'it was not replaced';
         await operator.run(restore(writer, 'earlier-northbound.db', before));
         return countWords(countsOf(readOwnBackup(before)));
       });
-    return { replace: (keep) => [replace(keep)], confirm: [sync(node)], undo: (writer) => [undo(writer)] };
+    return { prepare: [], replace: [replace], confirm: [sync(node)], rollBack: (writer) => [undo(writer)] };
   }
 
   return {
     database: northbound.id,
+    accepts: ['archives'],
     save: async (server) => {
       const contents = await present(server);
       const format = `standalone database, schema ${contents.schema.version}`;
-      return { format, has: countsOf(contents), content: Buffer.from(contents.toFile()) };
+      return { format, has: countsOf(contents), leftOut: [], notes: [], content: [Buffer.from(contents.toFile())] };
     },
-    planLoad: async (server, file) => {
+    check: async (server, { name }) => {
+      const file = await fetchFile(server, name);
       const lab = await present(server);
       const { contents, format, leftOut } = fitInto(lab, file);
-      return {
+      const description = {
+        ...file.description,
         format,
         has: countsOf(contents),
         replaces: countsOf(lab),
-        leftOut,
+        leftOut: [...leftOut, ...file.description.leftOut],
         memoryMiB: idleMiB + memoryToLoad(contents, lab),
-        ...steps(server, contents),
       };
+      return { description, plan: (context) => steps(context, contents) };
     },
   };
 }
@@ -127,11 +131,11 @@ export function fitInto(
   file: DataFile,
 ): { readonly contents: Contents; readonly format: string; readonly leftOut: readonly LeftOut[] } {
   const own = lab.schema.version;
-  const contents = readUserFile(file, own);
+  const contents = readUserFile(file);
   const { version } = contents.schema;
   const kind = isClustered(file.content) ? 'clustered' : 'standalone';
   const format = `${kind} database, schema ${version}${version === own ? '' : `, converted to ${own}`}`;
-  const dropped = contents.convert(lab.schema).map(shown);
+  const dropped = [...contents.convert(lab.schema), ...dropUnsupportedRows(contents)].map(shown);
   const unknown = dropped.length === 0 ? [] : [{ what: listed(dropped), why: `Not in the schema ${own}.` }];
   return { contents, format, leftOut: [...replaceSiteSettings(contents, lab), ...unknown] };
 }

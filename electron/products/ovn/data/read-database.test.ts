@@ -73,7 +73,6 @@ const second = backup.indexOf('OVSDB JSON', 1);
 it.each([
   [Buffer.alloc(0), 'is empty'],
   [Buffer.from('switch 1234 (ls0)\n'), 'is not an OVSDB database file'],
-  [Buffer.from([0x1f, 0x8b, 8]), 'is compressed with gzip'],
   [backup.subarray(0, -1), `is truncated: record 2, at byte ${second}`],
   [backup.subarray(0, second + 20), 'is truncated: record 2'],
   [northboundFile('site-23.03-clustered').subarray(0, -5), 'is truncated'],

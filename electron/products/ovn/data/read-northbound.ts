@@ -1,22 +1,26 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { shown } from '../../../../shared/text/printable.ts';
-import type { DataFile } from '../../../recipes/data.ts';
 import { isCanaryRow } from '../client/rows.ts';
-import { isOlder } from '../observe/schemas.ts';
 import type { Contents } from './contents.ts';
 import { unmarked } from './loaded-mark.ts';
 import { readDatabase } from './read-database.ts';
 import { howToBackUp, UnreadableFile } from './records.ts';
 
+/** A file of the user. */
+export interface DataFile {
+  /** For messages. */
+  readonly name: string;
+  readonly content: Buffer;
+}
+
 /**
  * The rows of a user's Northbound, without what Quorate and its test clients have written.
- * @param newest the version of the lab's schema
  * @throws LabError 'input/invalid' for any other file
  */
-export function readUserFile({ name, content }: DataFile, newest: string): Contents {
+export function readUserFile({ name, content }: DataFile): Contents {
   try {
     const contents = readDatabase(content);
-    refuseOther(contents, newest);
+    refuseOther(contents);
     return withoutOurs(contents);
   } catch (cause) {
     if (!(cause instanceof UnreadableFile)) throw cause;
@@ -41,7 +45,7 @@ function withoutOurs(contents: Contents): Contents {
   return contents;
 }
 
-function refuseOther({ schema: { name, version }, tables }: Contents, newest: string): void {
+function refuseOther({ schema: { name }, tables }: Contents): void {
   if (name === 'OVN_Southbound')
     throw new UnreadableFile(
       'is a Southbound database',
@@ -49,11 +53,6 @@ function refuseOther({ schema: { name, version }, tables }: Contents, newest: st
     );
   if (name !== 'OVN_Northbound')
     throw new UnreadableFile(`is the database ${shown(name)}, not OVN_Northbound`, howToBackUp);
-  if (isOlder(newest, version))
-    throw new UnreadableFile(
-      `has the schema ${version}, which is newer than the ${newest} of this lab's OVN`,
-      "Use a lab with a newer OVN. Or convert a standalone copy, which drops what is new: `ovsdb-tool convert COPY SCHEMA`, with a node's `/usr/share/ovn/ovn-nb.ovsschema`.",
-    );
   // A backup that was cut after its first record looks like this.
   if (tables.length === 0) throw new UnreadableFile('has a schema but no rows, so it may be truncated', howToBackUp);
 }

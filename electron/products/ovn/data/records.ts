@@ -30,7 +30,8 @@ export const isClustered = (file: Buffer): boolean => file.toString('latin1', 0,
  */
 export function* recordsOf(file: Buffer): Generator<unknown> {
   if (file.length === 0) throw new UnreadableFile('is empty', howToBackUp);
-  if (!isClustered(file) && file.toString('latin1', 0, 11) !== 'OVSDB JSON ') throw notADatabase(file);
+  if (!isClustered(file) && file.toString('latin1', 0, 11) !== 'OVSDB JSON ')
+    throw new UnreadableFile('is not an OVSDB database file or backup', howToBackUp);
   for (let at = 0, number = 1; at < file.length; number++) {
     const bad = (how: string, why: string) =>
       new UnreadableFile(`is ${how}: record ${number}, at byte ${at}, ${why}`, howToBackUp);
@@ -56,11 +57,4 @@ export function* recordsOf(file: Buffer): Generator<unknown> {
 export function recordText(record: unknown): string {
   const body = `${JSON.stringify(record)}\n`;
   return `OVSDB JSON ${Buffer.byteLength(body)} ${sha1(body)}\n${body}`;
-}
-
-function notADatabase(file: Buffer): UnreadableFile {
-  const isGzip = file[0] === 0x1f && file[1] === 0x8b;
-  return isGzip
-    ? new UnreadableFile('is compressed with gzip', 'Unpack it first.')
-    : new UnreadableFile('is not an OVSDB database file or backup', howToBackUp);
 }

@@ -1,9 +1,21 @@
 import * as v from 'valibot';
 
-const baseType = v.union([v.string(), v.looseObject({ refTable: v.optional(v.string()) })]);
+const baseType = v.union([
+  v.string(),
+  v.looseObject({
+    refTable: v.optional(v.string()),
+    enum: v.optional(v.unknown()),
+    minInteger: v.optional(v.number()),
+    maxInteger: v.optional(v.number()),
+  }),
+]);
 const columnType = v.union([
   v.string(),
-  v.looseObject({ key: baseType, max: v.optional(v.union([v.number(), v.literal('unlimited')])) }),
+  v.looseObject({
+    key: baseType,
+    value: v.optional(baseType),
+    max: v.optional(v.union([v.number(), v.literal('unlimited')])),
+  }),
 ]);
 const table = v.looseObject({ columns: v.record(v.string(), v.looseObject({ type: columnType })) });
 
@@ -14,6 +26,9 @@ export const schemaShape = v.looseObject({
   tables: v.record(v.string(), table),
 });
 export type Schema = v.InferOutput<typeof schemaShape>;
+/** The type of a column, and that of its keys or values. */
+export type ColumnType = v.InferOutput<typeof columnType>;
+export type BaseType = v.InferOutput<typeof baseType>;
 type TableSchema = Schema['tables'][string];
 
 /** The columns that can have several elements. */

@@ -63,7 +63,7 @@ export function compareSteps(
       undo: release,
       undoAtOnce: true,
     }),
-    procedureStep('compare-again', 'Check that it has the last writes', compareHeld),
+    procedureStep('compare-again', 'Check that it has the last writes', (operator) => compareHeld(operator)),
   ];
 }
 

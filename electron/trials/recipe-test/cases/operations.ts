@@ -1,8 +1,8 @@
-import { LabError } from '../../../../shared/errors.ts';
+import { LabError, toWireError } from '../../../../shared/errors.ts';
 import { countWords } from '../../../../shared/model/data.ts';
 import { recoverQuorumId, upgradeId } from '../../../../shared/model/recipe.ts';
 import { uploadLimits } from '../../../../shared/model/upload.ts';
-import { withSentFile } from '../../../../shared/rpc/send-data.ts';
+import { saveLabData, withCheckedFiles } from '../../../../shared/rpc/transfer-data.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import { versionWords } from '../../../../shared/text/version-words.ts';
 import type { Recipe } from '../../../recipes/recipe.ts';
@@ -156,17 +156,29 @@ async function tryData(trying: Trying): Promise<void> {
   const { report, note, bench } = trying;
   const client = await writtenLab(trying, shapeOf(trying.recipe));
   const { lab } = client;
-  const save = () => lab.client.call('data.save', { lab: lab.name });
+  const onCleanupError = (error: unknown) =>
+    report(checkOf('discard the temporary data', 'nothing is left', toWireError(error).message));
+  const context = { client: lab.client, onCleanupError };
+  const save = async () => {
+    const parts: Buffer[] = [];
+    const { has } = await saveLabData(context, lab.name, async (all) => {
+      for await (const base64 of all) parts.push(Buffer.from(base64, 'base64'));
+    });
+    return { has, content: Buffer.concat(parts) };
+  };
   const load = (content: Buffer) => {
-    const part = async (at: number) => content.toString('base64', at, at + uploadLimits.chunkBytes);
-    const file = { name: 'saved', size: content.length, part };
-    return lab.perform((backend) =>
-      withSentFile(backend, file, (id) => backend.call('data.load', { lab: lab.name, id, name: file.name })),
+    const { chunkBytes } = uploadLimits;
+    function* read(): Generator<string> {
+      for (let at = 0; at < content.length; at += chunkBytes) yield content.toString('base64', at, at + chunkBytes);
+    }
+    const sources = [{ name: 'saved', entries: [{ path: '', bytes: content.length, read }] }];
+    return withCheckedFiles(context, { lab: lab.name, add: false, sources }, (_preview, id) =>
+      lab.perform((backend) => backend.call('data.load', { id, ignoreErrors: false })),
     );
   };
   note('saving the data');
   const saved = await save();
-  const content = Buffer.from(saved.base64, 'base64');
+  const { content } = saved;
   const later = await client.write();
   if (later === null) throw new LabError('command/failed', 'No write works after the save.');
   const bad = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isDataFile } from './load-file.ts';
+import { isDataFile } from './dropped-data.ts';
 
 it('takes any file but a lab file as data, and only a database file where the recipe cannot load it', () => {
   const names = ['ovnnb_db.db', 'backup', 'lab.yaml', 'lab.YML', 'lab.json'];

@@ -1,0 +1,45 @@
+import { constants, createReadStream } from 'node:fs';
+import { access, readdir, stat } from 'node:fs/promises';
+import { basename, join, resolve } from 'node:path';
+import { LabError } from '../../../shared/errors.ts';
+import type { DataEntry, DataSource } from '../../../shared/rpc/transfer-data.ts';
+import { cannotRead } from '../../files/read-text-file.ts';
+
+/** As Base64, a part of this size is still a small object for V8, whose memory is reused at once. */
+const partBytes = 90 * 1024;
+
+/** Lists a file, a pipe or a folder of the user, and checks that all of it can be read. Links are followed. @throws LabError 'input/invalid' */
+export async function listSource(root: string, signal: AbortSignal): Promise<DataSource> {
+  const entries: DataEntry[] = [];
+  const add = async (path: string, relative: string): Promise<void> => {
+    try {
+      signal.throwIfAborted();
+      const found = await stat(path);
+      await access(path, constants.R_OK);
+      if (found.isDirectory()) {
+        entries.push({ path: relative, bytes: 0, read: null });
+        const names = (await readdir(path)).filter((name) => name !== '.git');
+        for (const name of names.toSorted()) await add(join(path, name), `${relative}/${name}`);
+      } else if (found.isFile() || relative === '')
+        entries.push({ path: relative, bytes: found.size, read: () => readParts(path, signal) });
+    } catch (error) {
+      throw readFailure(path, error, signal);
+    }
+  };
+  await add(root, '');
+  return { name: basename(resolve(root)) || 'folder', entries };
+}
+
+async function* readParts(path: string, signal: AbortSignal): AsyncGenerator<string> {
+  try {
+    for await (const part of createReadStream(path, { highWaterMark: partBytes, signal }))
+      yield (part as Buffer).toString('base64');
+  } catch (error) {
+    throw readFailure(path, error, signal);
+  }
+}
+
+function readFailure(path: string, error: unknown, signal: AbortSignal): LabError {
+  if (signal.aborted) return new LabError('cancelled', 'Cancelled.');
+  return error instanceof LabError ? error : cannotRead(path, error, 'file');
+}

@@ -1,0 +1,33 @@
+/** The shortest time between two updates. A log gets few lines, and none for quick work. */
+const intervalMs = { terminal: 100, log: 5000 } as const;
+
+/** Shows what long work is doing: in one line that is overwritten on a terminal, and otherwise in a new line now and then. */
+export class ProgressLine {
+  #text = '';
+  #timer: NodeJS.Timeout | undefined;
+  #isOnScreen = false;
+
+  constructor(private readonly stream: NodeJS.WriteStream) {}
+
+  show(text: string): void {
+    this.#text = text;
+    this.#timer ??= setTimeout(() => this.#write(), intervalMs[this.stream.isTTY ? 'terminal' : 'log']);
+  }
+
+  /** Must be called before anything else is printed. */
+  clear(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    // The command line escapes control characters in strings, but not in buffers.
+    if (this.#isOnScreen) this.stream.write(Buffer.from('\r\x1b[K'));
+    this.#isOnScreen = false;
+  }
+
+  #write(): void {
+    this.clear();
+    const { stream } = this;
+    const line = `… ${this.#text}`;
+    stream.write(stream.isTTY ? line.slice(0, (stream.columns || 80) - 1) : `${line}\n`);
+    this.#isOnScreen = stream.isTTY;
+  }
+}

@@ -1,0 +1,34 @@
+import { buffer } from 'node:stream/consumers';
+import { on } from '../../../recipes/commands.ts';
+import { descriptionOrRefusal } from '../../../recipes/data/commands.ts';
+import type { DataServer } from '../../../recipes/data/data.ts';
+import type { DataDescription } from '../../../recipes/data/description.ts';
+import { largestOutput } from '../../../steps/step.ts';
+import type { DataFile } from './read-northbound.ts';
+import { howToBackUp } from './records.ts';
+
+/** Links the Northbound to `$work/file`. A folder, such as `/var/lib/ovn`, has it beside other files. */
+const findNorthbound = `
+refuse() { echo "fix $2"; echo "$1" >&2; exit 1; }
+file=$1
+if [ -d "$1" ]; then
+  mapfile -d '' found < <(grep -rlZE '^\\{.*"name":"OVN_Northbound"' "$1")
+  [ \${#found[@]} = 1 ] || refuse "it has \${#found[@]} Northbound databases" 'Choose one file, usually ovnnb_db.db.'
+  file=\${found[0]}
+  echo "left-out All files but \${file#"$1"/}: Only the Northbound is loaded."
+fi
+[ "$(stat -c %s "$file")" -le ${largestOutput} ] || refuse 'it is larger than ${largestOutput / 2 ** 20} MiB' '${howToBackUp}'
+ln -s "$file" "$work/file"`;
+
+/**
+ * Reads the unpacked file of the user back from the workspace. The backend needs all rows at once, to remove those with addresses of the real site.
+ * @throws LabError 'input/invalid'
+ */
+export async function fetchFile(
+  { workspace, operator, signal }: DataServer,
+  name: string,
+): Promise<DataFile & { readonly description: DataDescription }> {
+  const printed = await operator.attempt(on(workspace.node, ...workspace.scriptCommand('run', findNorthbound)));
+  const description = descriptionOrRefusal(printed, name, workspace.node);
+  return { name, description, content: await buffer(workspace.read('cat "$work/file"', signal)) };
+}

@@ -1,0 +1,38 @@
+import { elements } from '../../../../shared/ovsdb/rows.ts';
+import type { Json } from '../../../../shared/ovsdb/session.ts';
+import { plural } from '../../../../shared/text/sentences.ts';
+import type { Contents } from './contents.ts';
+import type { BaseType, ColumnType } from './schema.ts';
+
+/**
+ * Removes the rows with a value that only another version of the schema allows, such as a new action of an ACL. One such row would make the server
+ * refuse the whole file (RFC 7047, 3.2).
+ * @returns what was removed, e.g. `2 rows with another ACL.action`
+ */
+export function dropUnsupportedRows(contents: Contents): readonly string[] {
+  const dropped = contents.tables.flatMap((table) =>
+    Object.entries(contents.schema.tables[table]?.columns ?? {}).flatMap(([column, { type }]) => {
+      const count = contents.remove(table, (row) => !fitsColumn(row[column], type));
+      return count === 0 ? [] : [`${count} ${plural(count, 'row', 'rows')} with another ${table}.${column}`];
+    }),
+  );
+  if (dropped.length > 0) contents.dropDanglingReferences();
+  return dropped;
+}
+
+function fitsColumn(value: Json | undefined, type: ColumnType): boolean {
+  if (value === undefined || typeof type === 'string') return true;
+  const { key, value: valueType, max = 1 } = type;
+  const isMap = Array.isArray(value) && value[0] === 'map';
+  const items = isMap ? (value[1] as readonly Json[]) : elements(value);
+  const fits = (item: Json) =>
+    isMap && Array.isArray(item) ? fitsBase(item[0], key) && fitsBase(item[1], valueType) : fitsBase(item, key);
+  return (max === 'unlimited' || items.length <= max) && items.every(fits);
+}
+
+function fitsBase(atom: Json | undefined, type: BaseType | undefined): boolean {
+  if (atom === undefined || typeof type !== 'object') return true;
+  const { minInteger = -Infinity, maxInteger = Infinity } = type;
+  if (type.enum !== undefined) return elements(type.enum as Json).includes(atom);
+  return typeof atom !== 'number' || (atom >= minInteger && atom <= maxInteger);
+}

@@ -1,0 +1,23 @@
+<script lang="ts">
+  import { errorWords, type DataError } from '../../shared/model/data.ts';
+
+  interface Props {
+    errors: readonly DataError[];
+  }
+  let { errors }: Props = $props();
+</script>
+
+<ul class="mono t12">
+  {#each errors as error, index (index)}<li>{errorWords(error)}</li>{/each}
+</ul>
+
+<style>
+  ul {
+    display: grid;
+    gap: 4px;
+    margin: 6px 0 0;
+    padding: 0;
+    list-style: none;
+    overflow-wrap: anywhere;
+  }
+</style>

@@ -1,0 +1,130 @@
+<script lang="ts">
+  import ArrowUp from '@lucide/svelte/icons/arrow-up';
+  import { onMount, untrack } from 'svelte';
+  import { countWords, errorCountWords } from '../../shared/model/data.ts';
+  import type { DataSource } from '../../shared/rpc/transfer-data.ts';
+  import { getShell } from '../lib/shell.svelte.ts';
+  import { words } from '../lib/words.ts';
+  import Button from '../parts/button.svelte';
+  import Choice from '../parts/choice.svelte';
+  import Dialog from '../parts/dialog.svelte';
+  import Fold from '../parts/fold.svelte';
+  import Mark from '../parts/mark.svelte';
+  import Notice from '../parts/notice.svelte';
+  import DataFacts from './data-facts.svelte';
+  import ErrorList from './error-list.svelte';
+  import { PendingLoad } from './pending-load.svelte.ts';
+
+  /** Another drop needs a new instance of this component. */
+  interface Props {
+    lab: string;
+    sources: readonly DataSource[];
+    /** Whether the recipe can load on top of its data. */
+    canAdd: boolean;
+    onClose: () => void;
+  }
+  let { lab, sources, canAdd, onClose }: Props = $props();
+
+  const text = words.data;
+  const shell = getShell();
+  const load = untrack(() => new PendingLoad(shell, lab, onClose));
+  const harmless = $derived(load.preview?.errors.filter(({ losesData }) => !losesData) ?? []);
+  let safe = $state<HTMLButtonElement | null>(null);
+
+  onMount(() => {
+    load.check(sources, false);
+    return () => load.cancel();
+  });
+
+  const moveUp = (source: DataSource, index: number) =>
+    load.check(load.sources.toSpliced(index, 1).toSpliced(index - 1, 0, source), load.add);
+</script>
+
+<Dialog open title={text.ask(load.name, load.lab)} lead={text.lead} width={600} {onClose} focus={() => safe}>
+  <div class="parts">
+    {#if canAdd}
+      <div role="radiogroup" aria-label={text.mode}>
+        {#each [false, true] as add (add)}
+          <Choice
+            group="load-mode"
+            {...add ? text.add : text.replace}
+            checked={load.add === add}
+            disabled={load.isStarting}
+            onChoose={() => load.check(load.sources, add)}
+          />
+        {/each}
+      </div>
+    {/if}
+    {#if load.sources.length > 1}
+      <ol aria-label={text.order}>
+        {#each load.sources as source, index (source)}
+          <li class="row t12">
+            <span class="dim">{index + 1}.</span>
+            <span class="mono grow">{source.name}</span>
+            <Button
+              small
+              kind="quiet"
+              icon={ArrowUp}
+              name={text.earlier(source.name)}
+              disabled={index === 0 || load.isStarting}
+              onclick={() => moveUp(source, index)}
+            />
+          </li>
+        {/each}
+      </ol>
+    {/if}
+    {#if load.error !== null}
+      <Notice kind="danger" urgent title={load.error.message} text={load.error.fix ?? ''}>
+        {#if load.error.detail}<pre class="listing">{load.error.detail}</pre>{/if}
+      </Notice>
+    {:else if load.preview === null}
+      <p class="row sub t12"><Mark kind="run" />{load.progress || text.checking(load.name)}</p>
+    {:else}
+      {@const { database, format, has, replaces, fix } = load.preview}
+      <DataFacts
+        facts={[
+          [text.format, `${database}, ${format}`],
+          [load.add ? text.result : text.has, countWords(has)],
+          [text.replaces, countWords(replaces)],
+        ]}
+        findings={load.preview}
+      />
+      {#if load.losses.length > 0}
+        <Notice kind="warn" urgent title={errorCountWords(load.losses.length, true)} text={fix ?? ''}>
+          <ErrorList errors={load.losses} />
+        </Notice>
+      {/if}
+      <Fold title={text.harmless} count={harmless.length}><ErrorList errors={harmless} /></Fold>
+    {/if}
+  </div>
+  {#snippet actions()}
+    <Button bind:element={safe} onclick={onClose}>
+      {load.error === null && !load.isStarting ? words.common.cancel : words.common.close}
+    </Button>
+    <Button
+      kind="danger-primary"
+      disabled={load.preview === null}
+      busy={load.isStarting}
+      onclick={() => load.confirm()}
+    >
+      {load.losses.length > 0 ? text.goAnyway : text.go(load.lab)}
+    </Button>
+  {/snippet}
+</Dialog>
+
+<style>
+  .parts {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 12px;
+    overflow-wrap: anywhere;
+  }
+  ol {
+    margin: 0;
+    padding: 0;
+  }
+  .listing {
+    margin-top: 6px;
+    white-space: pre-wrap;
+  }
+</style>

@@ -1,0 +1,34 @@
+<script lang="ts">
+  import { countWords, type LoadResult } from '../../shared/model/data.ts';
+  import { shellLine } from '../../shared/text/shell-line.ts';
+  import { words } from '../lib/words.ts';
+  import CommandLine from '../parts/command-line.svelte';
+  import Fold from '../parts/fold.svelte';
+  import DataFacts from './data-facts.svelte';
+  import ErrorList from './error-list.svelte';
+
+  interface Props {
+    lab: string;
+    result: LoadResult;
+  }
+  let { lab, result }: Props = $props();
+
+  const text = words.data;
+  const losses = $derived(result.errors.filter(({ losesData }) => losesData));
+</script>
+
+<div class="result">
+  <DataFacts facts={[[text.result, countWords(result.has)]]} findings={result} />
+  <Fold title={text.losses} count={losses.length}><ErrorList errors={losses} /></Fold>
+  <p class="sub t12">{text.earlierData}</p>
+  <CommandLine command={shellLine(['quorate', 'data', 'load', lab, result.earlierData])} />
+</div>
+
+<style>
+  .result {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 8px;
+    padding: 12px 16px;
+  }
+</style>

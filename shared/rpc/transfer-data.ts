@@ -1,0 +1,99 @@
+import type { DataPreview, DataRequest, SavedData } from '../model/data.ts';
+import { diskSize } from '../text/disk-size.ts';
+import type { CancelSignal, Client } from './rpc.ts';
+
+/** A file or a folder of the user. */
+export interface DataSource {
+  readonly name: string;
+  /** The source itself with the empty path, and then the contents of a folder. Each folder comes before its own contents. */
+  readonly entries: readonly DataEntry[];
+}
+
+/** A file or a folder in a {@link DataSource}. */
+export interface DataEntry {
+  /** Empty, or with a leading slash. */
+  readonly path: string;
+  /** 0 if it is not known, as for a pipe. */
+  readonly bytes: number;
+  /** Reads the file as Base64, in parts of at most `uploadLimits.chunkBytes`. Null for a folder. */
+  readonly read: (() => AsyncIterable<string> | Iterable<string>) | null;
+}
+
+/** How a transfer reaches the backend, and reports to the user. */
+export interface TransferContext {
+  readonly client: Pick<Client, 'call' | 'subscribe'>;
+  readonly signal?: CancelSignal;
+  readonly onProgress?: (text: string) => void;
+  /** Called if the temporary data could not be removed from the node. The transfer itself keeps its result. */
+  readonly onCleanupError: (error: unknown) => void;
+}
+
+/**
+ * Streams files into a lab, where its product reads them without changing the lab's data.
+ * @param use gets the id for `data.load`. The files are discarded when it has ended, or later if a load still needs them
+ * @throws LabError
+ */
+export function withCheckedFiles<T>(
+  context: TransferContext,
+  { lab, add, sources }: { readonly lab: string; readonly add: boolean; readonly sources: readonly DataSource[] },
+  use: (preview: DataPreview, id: string) => Promise<T>,
+): Promise<T> {
+  const { client, signal, onProgress } = context;
+  const inputs = sources.map(({ name, entries }) => ({ name, isFolder: entries[0]?.read === null }));
+  const bytes = sources.flatMap(({ entries }) => entries).reduce((sum, entry) => sum + entry.bytes, 0);
+  return withTransfer(context, { lab, inputs, bytes, add }, async (id) => {
+    let sent = 0;
+    for (const [index, { name, entries }] of sources.entries())
+      for (const { path, read } of entries) {
+        const entry = { path: `${index}${path}`, isFolder: read === null };
+        await client.call('data.write', { id, entry, base64: '' }, signal);
+        for await (const base64 of read?.() ?? []) {
+          await client.call('data.write', { id, base64 }, signal);
+          sent += decodedLength(base64);
+          onProgress?.(`Sending ${name}: ${diskSize(sent)}${sent > bytes ? '' : ` of ${diskSize(bytes)}`}`);
+        }
+      }
+    return use(await client.call('data.preview', { id }, signal), id);
+  });
+}
+
+/** Streams the data of a lab. @param write gets the file as parts in Base64 @throws LabError */
+export function saveLabData(
+  context: TransferContext,
+  lab: string,
+  write: (parts: AsyncIterable<string>) => Promise<void>,
+): Promise<SavedData> {
+  const { client, signal, onProgress } = context;
+  async function* parts(id: string): AsyncGenerator<string> {
+    for (let received = 0; ;) {
+      const { base64 } = await client.call('data.read', { id }, signal);
+      if (base64 === null) return;
+      received += decodedLength(base64);
+      onProgress?.(`Writing the file: ${diskSize(received)}`);
+      yield base64;
+    }
+  }
+  return withTransfer(context, { lab, inputs: [], bytes: 0, add: false }, async (id) => {
+    const saved = await client.call('data.save', { id }, signal);
+    await write(parts(id));
+    return saved;
+  });
+}
+
+async function withTransfer<T>(
+  { client, signal, onProgress, onCleanupError }: TransferContext,
+  request: DataRequest,
+  use: (id: string) => Promise<T>,
+): Promise<T> {
+  const { id } = await client.call('data.open', request, signal);
+  const unsubscribe = client.subscribe('dataProgress', { id }, (text) => text !== null && onProgress?.(text));
+  try {
+    return await use(id);
+  } finally {
+    unsubscribe();
+    await client.call('data.close', { id }).catch(onCleanupError);
+  }
+}
+
+const decodedLength = (base64: string): number =>
+  (base64.length / 4) * 3 - (base64.endsWith('==') ? 2 : base64.endsWith('=') ? 1 : 0);
