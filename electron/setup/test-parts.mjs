@@ -97,6 +97,7 @@ export const parts = [
     images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic etcd patroni valkey net',
   },
   { name: 'operations', files: 'engine/operations-*', images: 'etcd postgres ovn ovn-previous' },
+  { name: 'data', files: 'engine/data-*', images: 'etcd valkey postgres' },
   { name: 'etcd', files: 'endurance/recipe-test-etcd', images: 'etcd net' },
   {
     name: 'recipe-folders',

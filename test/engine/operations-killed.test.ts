@@ -69,17 +69,17 @@ test('`finish` completes a replacement that was killed between the member and it
   expect((await lab.green()).nodes).toHaveLength(3);
 });
 
-test('`finish` waits for a load that goes on in its node, so that later writes stay', async () => {
+test('a load that is killed while PostgreSQL reads the file changes nothing, and leaves no scratch server', async () => {
   const lab = await operatedLab('killed-load', 'postgres', '--nodes', '1');
   const file = join(tmpdir(), `${lab.name}.sql`);
   onTestFinished(() => rm(file));
-  await writeFile(file, 'CREATE TABLE loaded (); SELECT pg_sleep(25);');
-  const loading = lab.read('node-1', 'psql -l | grep quorate_load_new');
-  await killedAfter(0, loading, 'data', 'load', lab.name, file, '--yes');
-  await lab.seen(({ warnings }) => warnings.some(({ code }) => code === 'change/interrupted'));
-  await ok('finish', lab.name);
-  expect(await lab.sh('node-1', "psql -c 'TABLE loaded' app")).toMatchObject({ exitCode: 0 });
-  await lab.seen(({ warnings }) => warnings.every(({ code }) => code !== 'change/interrupted'));
+  await lab.read('node-1', "psql -c 'CREATE TABLE earlier ()' app");
+  await writeFile(file, 'CREATE TABLE loaded (); SELECT pg_sleep(1000);');
+  const servers = (count: number) => lab.read('node-1', `test $(pgrep -cf '^postgres:.*checkpointer') = ${count}`);
+  await killedAfter(0, servers(2), 'data', 'load', lab.name, file, '--yes');
+  await servers(1);
+  await lab.read('node-1', '! ls -d /var/tmp/quorate-data.*');
+  expect(await lab.sh('node-1', "psql -c 'TABLE earlier' app")).toMatchObject({ exitCode: 0 });
 });
 
 test.for(['current', 'previous'])(

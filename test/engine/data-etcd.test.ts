@@ -1,0 +1,97 @@
+import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { labWithFiles } from './lab-with-files.ts';
+import { ok } from './operated-lab.ts';
+import { buildCli, quorate, startQuorate } from './quorate.ts';
+
+beforeAll(buildCli, 300_000);
+
+const timeout = 900_000;
+const digest = "etcdctl get --prefix '' | sha256sum";
+
+/** Runs a script whose `etcdctl` uses another server, with the data directory `site`. */
+const onSite = (script: string) => `export ETCDCTL_ENDPOINTS=http://127.0.0.1:3379
+etcd --data-dir site --listen-client-urls $ETCDCTL_ENDPOINTS --advertise-client-urls $ETCDCTL_ENDPOINTS --listen-peer-urls http://127.0.0.1:3380 &>/dev/null &
+until etcdctl endpoint health &>/dev/null; do kill -0 $!; done
+${script}
+kill $!; wait; rm site/member/wal/*; touch site/member/wal/0.wal`;
+
+test('snapshots, copied databases and data directories load with all their keys', { timeout }, async () => {
+  const seed = Number(process.env['DATA_SEED'] ?? Date.now() % 30_000);
+  const lab = await labWithFiles('etcd-files', 'etcd');
+  const expected = await lab.make(
+    onSite(`RANDOM=${seed}
+for n in {1..25}; do etcdctl put "/ä b/$((RANDOM % 20))" "$RANDOM"; ((RANDOM % 4)) || etcdctl del "/ä b/$((RANDOM % 20))"; done >&2
+${digest}
+{ etcdctl snapshot save plain; gzip -k plain; cp site/member/snap/db copied; head -c 12288 plain >cut
+  etcdctl user add root:example; etcdctl auth enable; etcdctl --user root:example snapshot save locked; } >&2`),
+  );
+  const revision = async () => Number(await lab.run('node-2', 'etcdctl put own 1 -w json | jq .header.revision'));
+  for (const name of ['plain.gz', 'copied', 'locked', 'site']) {
+    const before = await revision();
+    const { leftOut } = await lab.load(lab.path(name));
+    expect(await lab.read('node-2', digest), `${name} with DATA_SEED=${seed}`).toBe(expected);
+    expect(leftOut.some(({ what }) => what === 'Authentication')).toBe(['locked', 'site'].includes(name));
+    expect(await revision()).toBeGreaterThan(before);
+  }
+  expect(await lab.refusal(lab.path('cut'))).toContain('it is truncated');
+  expect(await lab.refusal(lab.path('plain'), '--add')).toContain('can only replace');
+  expect(await lab.run('node-1', 'etcdctl get own --print-value-only')).toBe('1');
+  await Promise.all([lab.cleanedUp('node-1'), lab.cleanedUp('node-2'), lab.green()]);
+});
+
+/** Scripts that unpack `$file` themselves, and that the test can hold up. */
+const ownData = `data:
+  save: etcdctl get value --print-value-only | gzip >"$file"
+  check: mv "$file" "$file.gz"; gunzip "$file.gz"; echo "has $(wc -l <"$file") lines"
+  prepare: '[ ! -e /tmp/slow ] || { touch /tmp/preparing; sleep 1000; }'
+  load: |
+    value=$(gunzip <"$file")
+    [ "$value" != slow ] || { touch /tmp/loading; while [ -e /tmp/loading ]; do sleep 0.1; done; }
+    etcdctl put value "$value"
+    [ "$value" != crash ] || kill -KILL $$
+  discard: rm -f /tmp/preparing
+
+`;
+
+test('a leaderless recipe saves and loads, and an interrupted load leaves nothing behind', { timeout }, async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'quorate-recipe-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  await cp(join(import.meta.dirname, '../../resources/recipes/etcd'), folder, { recursive: true });
+  const recipe = (await readFile(join(folder, 'recipe.yaml'), 'utf8'))
+    .replace('name: etcd', 'name: leaderless-data')
+    .replace('forwardsWrites: true', 'leaderless: true')
+    .replace(/^data:\n.*?\n\n/ms, () => ownData)
+    .replace(/^(?:tests|troubles|upgrade|actions|causes):\n(?:[ #].*\n|\n)*/gm, '');
+  await writeFile(join(folder, 'recipe.yaml'), recipe);
+  const lab = await labWithFiles('leaderless-data', folder, '--nodes', '1', '--yes');
+  const value = () => lab.run('node-1', 'etcdctl get value --print-value-only');
+  await lab.make('etcdctl put value saved; echo crash | gzip >crash; echo slow | gzip >slow');
+  expect(await ok('data', 'save', lab.name, lab.path('saved'))).toContain('1 line');
+  await lab.run('node-1', 'etcdctl put value later; touch /tmp/slow');
+
+  for (const signal of ['SIGINT', 'SIGKILL'] as const) {
+    const { child, ended } = startQuorate(['data', 'load', lab.name, lab.path('saved')]);
+    await lab.read('node-1', 'ls /tmp/preparing');
+    child.kill(signal);
+    await ended;
+    await lab.cleanedUp();
+    await lab.run('node-1', 'test ! -e /tmp/preparing && ! pgrep -fx "sleep 1000"');
+  }
+  await lab.run('node-1', 'rm /tmp/slow');
+  const crashed = await quorate('data', 'load', lab.name, lab.path('crash'));
+  expect([crashed.exitCode, await value()], crashed.stderr).toEqual([1, 'later']);
+
+  const killed = startQuorate(['data', 'load', lab.name, lab.path('slow')]);
+  await lab.read('node-1', 'ls /tmp/loading');
+  killed.child.kill('SIGKILL');
+  await lab.seen(({ warnings }) => warnings.some(({ code }) => code === 'change/interrupted'));
+  const finishing = ok('finish', lab.name);
+  await lab.read('node-1', 'pgrep -fx "flock --close /var/tmp true" && rm /tmp/loading');
+  await finishing;
+  expect(await value()).toBe('slow');
+  await lab.load(lab.path('saved'));
+  expect(await value()).toBe('saved');
+});
