@@ -7,6 +7,7 @@ import { benchChecker } from './bench-checker.ts';
 import { benchCli } from './bench-cli.ts';
 import { benchCloud } from './bench-cloud.ts';
 import { benchCopy } from './bench-copy.ts';
+import { benchData, dataParts } from './bench-data.ts';
 import { benchFolders, folderParts } from './bench-folders.ts';
 import { benchForward } from './bench-forward.ts';
 import { benchHosts } from './bench-hosts.ts';
@@ -44,6 +45,7 @@ export const allParts: readonly Parts[] = [
   { names: ['deploy-ovn-raft', 'deploy-microovn', 'destroy'], run: benchDeploy },
   { names: ['throughput', 'terminal'], run: benchTerminal },
   { names: ['cp', 'logs'], run: benchCopy },
+  { names: dataParts, run: benchData },
   { names: ['canvas'], run: benchCanvas },
   { names: ['network'], run: benchNetwork },
   { names: ['cloud-600', 'cloud-6000'], run: benchCloud },
