@@ -7,6 +7,8 @@ export interface FoundNode {
   readonly node: string;
   readonly state: NodeState;
   readonly since: Millis | null;
+  /** Of a stopped node, if its engine does not know `since`. */
+  readonly lastStartedAt?: Millis | null;
   readonly exitCode: number | null;
   readonly createdAt: Millis;
   readonly memoryMiB: number;

@@ -33,7 +33,7 @@ export interface ActionRequest extends Lab {
   readonly upgraded?: readonly string[];
   /** This is a retry: the plan leaves out what the first attempt has done. */
   readonly again?: true;
-  /** What `RecipeAction.givesUp` said before the first attempt. */
+  /** What `RecipeAction.givesUp` said before an earlier attempt, which has passed its checks. */
   readonly gaveUp?: readonly string[];
 }
 

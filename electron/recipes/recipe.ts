@@ -114,7 +114,7 @@ export interface RecipeAction {
   readonly onlyReads?: true;
   /** For `info.warns`: what the user has to know before it runs in this lab, in whole sentences. Null if there is nothing. */
   caution?(asked: ActionRequest): string | null;
-  /** The nodes that it removes before its other steps. If it is interrupted after that, `finish` plans it again, with `gaveUp`. */
+  /** The nodes that it deletes at its end. If it is interrupted after its checks, `finish` plans it again, with `gaveUp`. */
   givesUp?(asked: ActionRequest): readonly string[];
 }
 

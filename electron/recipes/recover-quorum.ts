@@ -6,7 +6,7 @@ import { compareNames } from '../../shared/text/name-order.ts';
 import { listed, plural } from '../../shared/text/sentences.ts';
 import { copyWords } from '../../shared/verdict/copy-words.ts';
 import { quorumOf, tallyOf } from '../../shared/verdict/quorum.ts';
-import type { Step } from '../steps/step.ts';
+import { isCheck, type Step } from '../steps/step.ts';
 import type { Change } from './guard/changes.ts';
 import type { Copies } from './guard/copies.ts';
 import { guardSteps } from './guard/guard.ts';
@@ -23,7 +23,7 @@ export interface Recovery {
   /** Ids of the databases that only have what the product makes again, e.g. locks. */
   readonly madeAgain: readonly string[];
   copies(asked: NodeActionRequest): Copies;
-  /** They run when the other members are gone, and again if they were interrupted. @throws LabError 'input/invalid' if this node cannot do it */
+  /** Apart from checks, they run when the other members are turned off, and again if they were interrupted. @throws LabError 'input/invalid' if this node cannot do it */
   steps(asked: NodeActionRequest, lost: readonly string[]): readonly Step[];
 }
 
@@ -36,7 +36,7 @@ export const recoveryInfo = {
   whichNode: 'The surviving voter that keeps its copy of the database.',
 } as const satisfies Partial<ActionInfo>;
 
-/** The other members are deleted before the survivor forms its own cluster, so that an interruption cannot leave two clusters. */
+/** The other members are turned off before the survivor forms its own cluster, and deleted when that works. */
 export const recoverQuorum = (recovery: Recovery): RecipeAction =>
   nodeAction({
     info: {
@@ -48,15 +48,23 @@ export const recoverQuorum = (recovery: Recovery): RecipeAction =>
     caution: (asked) => {
       const lost = lostMembers(asked);
       const [are, their] = lost.length === 1 ? ['is', 'its'] : ['are', 'their'];
-      return `${listed(lost)} ${are} deleted with ${their} data, so that no second cluster can form. Only what ${asked.node} has is kept.`;
+      return `${listed(lost)} ${are} deleted with ${their} data once ${asked.node} works alone, so that no second cluster can form. Only what ${asked.node} has is kept.`;
     },
     plan: (asked) => {
       const lost = lostMembers(asked);
       const there = lost.filter((one) => asked.found.nodes.some(({ node }) => node === one));
-      if (asked.gaveUp === undefined || there.length > 0) refuseRecovery(asked);
+      const isResumed = asked.gaveUp !== undefined;
+      if (!isResumed) refuseRecovery(asked);
       refuseOtherPrimary(viewOf(asked), asked.node);
       const steps = recovery.steps(asked, lost);
-      return [...giveUpSteps(recovery, asked, there), ...steps, aloneStep(asked.node, lost)];
+      return [
+        // An interrupted recovery has passed these, and the survivor's new log can no longer be compared.
+        ...(isResumed ? [] : [...steps.filter(isCheck), ...compareSteps(recovery, asked, there)]),
+        ...turnOffSteps(asked, there),
+        ...steps.filter((step) => !isCheck(step)),
+        aloneStep(asked.node, lost),
+        ...deleteSteps(there),
+      ];
     },
   });
 
@@ -71,8 +79,7 @@ function lostMembers(asked: NodeActionRequest): readonly string[] {
   return [...new Set(members)].filter((node) => node !== asked.node).toSorted(compareNames);
 }
 
-function giveUpSteps(recovery: Recovery, asked: NodeActionRequest, nodes: readonly string[]): readonly Step[] {
-  if (nodes.length === 0) return [];
+function compareSteps(recovery: Recovery, asked: NodeActionRequest, nodes: readonly string[]): readonly Step[] {
   const { node: keeper } = asked;
   const changesOf = (database: DatabaseView, node: string): readonly Change[] => {
     if (recovery.madeAgain.includes(database.id)) return [];
@@ -86,11 +93,26 @@ function giveUpSteps(recovery: Recovery, asked: NodeActionRequest, nodes: readon
     consent: consentTo(recoverQuorumId, asked),
     instead: 'Start the other nodes if they can still run, or recover with the one that has the newest copy.',
   };
+  return guardSteps('compare', guarded, `Check that ${keeper} has every write`);
+}
+
+const turnOffSteps = ({ found }: NodeActionRequest, lost: readonly string[]): readonly Step[] =>
+  found.nodes
+    .filter(({ node, state }) => lost.includes(node) && (state === 'running' || state === 'paused'))
+    .map(({ node }) => ({
+      kind: 'node',
+      id: `kill:${node}`,
+      title: `Turn off ${node}`,
+      timeout: 60_000,
+      node,
+      action: 'kill',
+      addresses: [],
+    }));
+
+function deleteSteps(nodes: readonly string[]): readonly Step[] {
+  if (nodes.length === 0) return [];
   const title = `Delete ${listed(nodes)}, so that ${plural(nodes.length, 'it', 'they')} cannot come back`;
-  return [
-    ...guardSteps('compare', guarded, `Check that ${keeper} has every write`),
-    { kind: 'remove-nodes', id: 'lost', title, timeout: 60_000, nodes },
-  ];
+  return [{ kind: 'remove-nodes', id: 'lost', title, timeout: 60_000, nodes }];
 }
 
 /** @throws LabError 'input/invalid' if there is a majority, or this node cannot recover it */

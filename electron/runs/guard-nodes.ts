@@ -5,6 +5,7 @@ import type { FoundNode } from '../engines/found.ts';
 import { isCut, labelledRequest } from '../labs/lab-view.ts';
 import type { Change } from '../recipes/guard/changes.ts';
 import { copiesOf, guardNow, type GuardDeps } from './guard-now.ts';
+import { refuseSecondCluster } from './recovery/retained-nodes.ts';
 
 /**
  * The guard in front of starting, restarting, resuming or reconnecting nodes. It only looks at a lab whose recipe knows a way in which that loses
@@ -22,11 +23,17 @@ export async function guardReturn(
 ): Promise<void> {
   if (!isWayBack(action)) return;
   const found = await deps.labs.find(lab);
-  const copies = await copiesOf(deps, lab, found);
-  if (copies === null) return;
   const returning = found.nodes
     .filter((one) => (names?.includes(one.node) ?? true) && comesBack(one, action, names === undefined))
     .map(({ node, state }) => ({ node, isImplied, keepsMemory: action === 'reconnect' || state === 'paused' }));
+  await refuseSecondCluster(
+    deps,
+    lab,
+    returning.map(({ node }) => node),
+    howToForce(lab, action, names),
+  );
+  const copies = await copiesOf(deps, lab, found);
+  if (copies === null) return;
   const canLose = ({ keepsMemory }: (typeof returning)[number]) =>
     copies.takesOver !== undefined ||
     copies.givenUp !== undefined ||

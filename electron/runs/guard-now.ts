@@ -12,7 +12,7 @@ import type { RunsDeps } from './deps.ts';
 import { imageTags, networkRoles } from './read-lab.ts';
 
 /** What the guard needs for a change that has no plan. */
-export type GuardDeps = Pick<RunsDeps, 'engine' | 'labs' | 'images' | 'recipes'>;
+export type GuardDeps = Pick<RunsDeps, 'engine' | 'labs' | 'images' | 'recipes' | 'openChanges'>;
 
 /** Milliseconds for the nodes to respond. One that hangs must not keep a repair waiting for long. */
 const lookTimeout = 10_000;

@@ -117,7 +117,7 @@ export class LiveRun {
     } catch (thrown) {
       const error = asLabError(thrown);
       if (error.code !== 'cancelled') {
-        this.#error = await this.#steps.goBack(await this.#explained(error));
+        this.#error = await this.#advised(await this.#steps.goBack(await this.#explained(error)));
         this.#end('failed');
       } else if (withoutUndo.includes(this.kind)) {
         this.#end('cancelled');
@@ -200,6 +200,14 @@ export class LiveRun {
     const { warningsOf } = this.deps;
     if (warningsOf === undefined || this.kind === 'destroy') return error;
     return withCause(error, this.record.views(), () => warningsOf(this.lab));
+  }
+
+  async #advised(error: LabError): Promise<LabError> {
+    // If the engine cannot be asked, the error of the run is the one to report.
+    const advice = (await this.plan.advice?.().catch(() => null)) ?? null;
+    if (advice === null) return error;
+    const fix = error.fix === undefined ? advice : `${error.fix} ${advice}`;
+    return new LabError(error.code, error.message, { ...toWireError(error), fix, cause: error });
   }
 
   #stepsOf(plan: RunPlan): PlannedSteps {

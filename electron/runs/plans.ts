@@ -18,7 +18,7 @@ import {
   type FollowUpList,
 } from './recovery/follow-up-states.ts';
 import { readAction } from './read-action.ts';
-import { imageForNewNode, imagesOf, imageStep, keptImage } from './node-images.ts';
+import { imagesOf } from './node-images.ts';
 import { isOffered, planAction } from './possible-action.ts';
 import { takeInventory } from './lab-inventory.ts';
 import type { RunPlan } from './run-plan.ts';
@@ -32,7 +32,9 @@ import { recipeOf } from '../recipes/catalogue.ts';
 import { foreignVoterGuard } from '../recipes/guard/foreign-voter.ts';
 import { resolveWords } from '../labs/resolve-words.ts';
 import type { Leaving } from '../recipes/lab.ts';
-import { containersOf } from './recovery/open-changes.ts';
+import { joinSteps, readForJoin } from './add-member.ts';
+import { recoveryAdvice, resumed, withRecoveryRecord } from './recovery/retained-nodes.ts';
+import { endReplacements } from './snapshots/replaced-disks.ts';
 
 /** Plans each kind of run, from what the engine has now and, if needed, from a fresh view of the lab. */
 export class Plans {
@@ -94,6 +96,7 @@ export class Plans {
       steps: await steps(),
       replan: steps,
       ...next,
+      ended: () => endReplacements(this.deps, lab),
       closeTerminals: () => this.deps.closeTerminals(lab),
     };
   }
@@ -130,17 +133,8 @@ export class Plans {
     return (await this.actionSteps(lab, { action: action.do, node: on?.node, settings: action.with })).steps;
   }
 
-  async #addSteps(lab: string, node: string): Promise<readonly Step[]> {
-    const { recipe, ...present } = await readLab(this.deps, lab);
-    refuseAnyCut(lab, present.found, 'A node cannot be added');
-    const kept = await keptImage(this.deps.engine, recipe, present);
-    if (kept !== null) return recipe.addMember({ ...present, image: kept, node });
-    const images = await imagesOf(this.deps, recipe, present);
-    const image = imageForNewNode(present.found.nodes, images);
-    const added = recipe.addMember({ ...present, image: image.tag, node });
-    // Another version of Quorate can have deployed the lab, with other images.
-    const { vm } = present.request;
-    return !vm && (await this.deps.engine.images.has(image.tag)) ? added : [imageStep(image, vm), ...added];
+  async #addSteps(lab: string, node: string, isSettling = false): Promise<readonly Step[]> {
+    return joinSteps(this.deps, await readForJoin(this.deps, lab, isSettling), node);
   }
 
   async #removeSteps(lab: string, leaving: Leaving): Promise<readonly Step[]> {
@@ -158,8 +152,9 @@ export class Plans {
     return async () => void (await Promise.all(writers.map((write) => write())));
   }
 
-  async addMember(lab: string, node: string): Promise<RunPlan> {
-    const steps = () => this.#addSteps(lab, node);
+  /** @param isSettling see {@link readForJoin} */
+  async addMember(lab: string, node: string, isSettling = false): Promise<RunPlan> {
+    const steps = () => this.#addSteps(lab, node, isSettling);
     const planned = await steps();
     return {
       kind: 'add-node',
@@ -168,6 +163,7 @@ export class Plans {
       steps: planned,
       replan: steps,
       nodesMade: await this.#preserveRecords(lab, planned),
+      ended: () => endReplacements(this.deps, lab, node),
       closeTerminals: () => this.deps.closeTerminals(lab),
     };
   }
@@ -186,31 +182,33 @@ export class Plans {
     };
   }
 
-  /**
-   * An action of the recipe.
-   * @param interrupted the nodes that an earlier run of it has given up
-   * @throws LabError 'input/*' before anything runs
-   */
-  async action(lab: string, asked: ActionInput, interrupted?: readonly string[]): Promise<RunPlan> {
-    const { title, steps, gaveUp } = await this.actionSteps(lab, asked, interrupted && { gaveUp: interrupted });
+  /** An action of the recipe. A recovery that was interrupted is resumed. @throws LabError 'input/*' before anything runs */
+  async action(lab: string, asked: ActionInput): Promise<RunPlan> {
+    const planNow = async (more: Pick<ActionRequest, 'again'>) => {
+      const planned = await this.actionSteps(lab, asked, { ...more, ...(await resumed(this.deps, lab, asked)) });
+      return { ...planned, steps: withRecoveryRecord(this.deps, lab, asked, planned) };
+    };
+    const { title, steps, gaveUp } = await planNow({});
     const replan = async () => {
       // If an upgrade failed after it had removed a container, the node is missing.
       await recreateMissing(this.deps, lab);
-      return (await this.actionSteps(lab, asked, { again: true, ...(gaveUp && { gaveUp }) })).steps;
+      return (await planNow({ again: true })).steps;
     };
     const nodesMade = await this.#preserveRecords(lab, steps);
     // Terminals stay open, because the nodes stay.
     const plan: RunPlan = { kind: 'action', lab, title, steps, replan, nodesMade, closeTerminals: () => 0 };
     if (gaveUp === undefined) return plan;
-    const rest = { do: 'action', action: asked.action, node: asked.node ?? null, gaveUp } as const;
-    const open = { title, containers: containersOf(await this.deps.labs.find(lab), gaveUp), rest };
-    return { ...plan, open, ended: async () => this.deps.openChanges?.forget(lab) };
+    return {
+      ...plan,
+      advice: () => recoveryAdvice(this.deps, lab),
+      ended: async () => this.deps.openChanges?.forget(lab),
+    };
   }
 
   /** See `RecipeAction.caution`. @throws LabError 'input/*' if the action is not possible now */
   async caution(lab: string, asked: ActionInput): Promise<string | null> {
     const { action, node, settings } = await this.readAction(lab, asked);
-    const request = { ...(await this.actionRequest(lab)), node, settings };
+    const request = { ...(await this.actionRequest(lab)), ...(await resumed(this.deps, lab, asked)), node, settings };
     planAction(action, request);
     return action.caution?.(request) ?? null;
   }

@@ -8,15 +8,8 @@ import { afterLeaving } from '../../shared/verdict/resizing.ts';
 import type { Found } from '../engines/found.ts';
 import { linksOf } from '../labs/found-links.ts';
 import { beyondCut, cutError, quorumBeyondCut } from '../recipes/across-cuts.ts';
-import type { Step } from '../steps/step.ts';
+import { nodesOf, type Step } from '../steps/step.ts';
 import type { Leaving } from '../recipes/lab.ts';
-
-/** The nodes on which an operator would type the commands of a step. */
-function nodesOf(step: Step): readonly string[] {
-  if (step.kind === 'commands') return step.chains.flat().map(({ node }) => node);
-  if (step.kind === 'wait') return step.script.map(({ node }) => node);
-  return step.kind === 'copy' ? [step.from, ...step.to] : [];
-}
 
 /**
  * Passes a plan that an operator could carry out with these links: all its nodes are on one side, and that side has the quorums.

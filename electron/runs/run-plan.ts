@@ -47,6 +47,8 @@ export interface RunPlan {
   readonly replan: (failed: LabError | null) => Promise<readonly Step[] | null>;
   /** What `finish` has to do if it is interrupted. Stored before its first step. */
   readonly open?: OpenChange;
+  /** After a failure: what is kept and how to go on, in whole sentences. Null if there is nothing to say. */
+  readonly advice?: () => Promise<string | null>;
   /** The plan after these steps, if it can only be made then. Its undo leaves these steps as they are. */
   readonly becomes?: () => Promise<RunPlan>;
   /** Takes the place of `steps`. */

@@ -56,10 +56,13 @@ describe('a run', () => {
     await expect(other.addMember(lab)).rejects.toThrow(`Another Quorate process is changing ${lab}.`);
     const elsewhere = () => Promise.all([one, other].map((runs) => runs.isChangedElsewhere(lab, fake.engine)));
     expect(await elsewhere()).toEqual([false, true]);
+    fake.unmet = null;
     await one.cancel(first.runId);
     await expect.poll(elsewhere).toEqual([false, false]);
+    fake.unmet = 'waiting';
     const second = await other.addMember(lab);
     expect((await one.done((await one.destroy(lab)).runId)).kind).toBe('destroy');
+    fake.unmet = null;
     await other.cancel(second.runId);
   });
 

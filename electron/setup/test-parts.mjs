@@ -96,6 +96,11 @@ export const parts = [
     files: 'engine/keep-writing',
     images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic etcd patroni valkey net',
   },
+  {
+    name: 'members',
+    files: 'engine/members-*',
+    images: 'etcd patroni valkey postgres ovn microovn pacemaker lxd incus',
+  },
   { name: 'operations', files: 'engine/operations-*', images: 'etcd postgres ovn ovn-previous' },
   { name: 'data', files: 'engine/data-*', images: 'etcd valkey postgres' },
   { name: 'etcd', files: 'endurance/recipe-test-etcd', images: 'etcd net' },

@@ -15,7 +15,7 @@ const endedWith = (exitCode: number) =>
 
 /** The error for a command that has failed or timed out, with its output as detail. */
 export function commandFailure(
-  step: Pick<StepOf<'commands'>, 'timeout' | 'explain'>,
+  step: Pick<StepOf<'commands'>, 'timeout' | 'explain' | 'isCheck'>,
   nodeCommand: NodeCommand,
   command: CommandRecord,
   result: Pick<ExecResult, 'exitCode' | 'timedOut' | 'outOfMemory'>,
@@ -35,5 +35,5 @@ export function commandFailure(
     nodeCommand.refused === true && command.exitCode === 0
       ? `\`${typed}\` on ${command.on} was expected to fail, but it succeeded.`
       : `\`${typed}\` on ${command.on} ${endedWith(command.exitCode)}.`;
-  return new LabError('command/failed', explained?.message ?? plain, options);
+  return new LabError(step.isCheck === true ? 'input/invalid' : 'command/failed', explained?.message ?? plain, options);
 }

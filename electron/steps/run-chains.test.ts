@@ -5,6 +5,8 @@ import type { ExecResult } from '../engines/node-access.ts';
 import { ExecutionRecord } from './execution-record.ts';
 import { execute } from './execute.ts';
 import type { NodeCommand, Step } from './step.ts';
+import { LabError } from '../../shared/errors.ts';
+import type { LabView } from '../../shared/model/lab.ts';
 
 const token = `eyJzZXJ2ZXJfbmFtZSI6${'ImU4ZTgxMGZhNmVkYTFk'.repeat(3)}`;
 
@@ -41,10 +43,15 @@ const commands = (...chain: readonly Omit<NodeCommand, 'node'>[]): Extract<Step,
   chains: [chain.map((command) => ({ node: 'node-1', ...command }))],
 });
 
+async function waitFor(_lab: string, unmet: (view: LabView) => string | null): Promise<void> {
+  const words = unmet({} as LabView);
+  if (words !== null) throw new LabError('step/timeout', words);
+}
+
 async function run(...steps: readonly Step[]): Promise<ExecutionRecord> {
   const record = new ExecutionRecord(steps, dockerLines('docker'), 'a');
   const none = { ensure: async () => '' };
-  const deps = { engine, images: none, labs: { waitFor: async () => undefined } };
+  const deps = { engine, images: none, labs: { waitFor } };
   const changed = () => void notes.push(record.views()[0]?.note ?? '');
   await execute(record, deps, { signal: new AbortController().signal, changed }).catch(() => undefined);
   return record;
@@ -150,6 +157,21 @@ describe('a command with a second attempt', () => {
       expect(JSON.stringify(record.views())).not.toContain(token);
     },
   );
+
+  it.each([
+    ['is not repeated if it has had its effect', true, null, 'done', ['true']],
+    ['erases nothing while the guard objects', false, 'it has a vote', 'failed', []],
+    ['is rolled back if the preparation fails', false, null, 'failed', ['empty', 'restart']],
+  ])('%s', async (_title, hasSucceeded, unmet, state, after) => {
+    answers = [hangs, { exitCode: hasSucceeded ? 0 : 1 }];
+    const retryGuard = {
+      hasSucceeded: () => hasSucceeded,
+      unmet: () => unmet,
+      rollback: [{ node: 'node-1', words: ['restart'] }],
+    };
+    const [step] = (await run({ ...commands(join, { words: ['true'] }), again, retryGuard })).views();
+    expect([step?.state, execs.slice(1).flatMap(({ words }) => words)]).toEqual([state, after]);
+  });
 
   it('runs again if it shared an exec with others, followed by the ones after it', async () => {
     answers = [hangs];
@@ -297,4 +319,10 @@ it('passes variables beside the command, and hides all of a foreign value that l
   const record = await run(commands(save, use, { words: ['other'] }));
   expect(environments).toEqual([undefined, { a: 'b c', value: token }, undefined]);
   expect(record.views()[0]?.commands[1]).toMatchObject({ line: "env a='b c' value=•••••• use", output: '••••••' });
+});
+
+it('masks a secret that is longer than the output that a record keeps', async () => {
+  answers = [{ stdout: 'hush'.repeat(5000) }];
+  const record = await run(commands({ words: ['read'], capture: { name: 'files', secret: true, foreign: true } }));
+  expect(record.views()[0]?.commands[0]?.output).toBe('••••••');
 });

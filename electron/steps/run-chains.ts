@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { LabError } from '../../shared/errors.ts';
+import { LabError, toWireError } from '../../shared/errors.ts';
 import { ChainOutput, chainCommand } from './chain-script.ts';
 import { addOutput, begin, end, freshCommand, type CommandRecord, type StepRecord } from './execution-record.ts';
 import { allEnded } from '../lib/all-ended.ts';
@@ -8,7 +8,8 @@ import { idOf, type Execution } from './execution.ts';
 import { commandFailure, isRefusal } from './command-failure.ts';
 import { inputOf } from './command-input.ts';
 import { commandLine } from './command-line.ts';
-import { known, type NodeCommand, type StepOf } from './step.ts';
+import { known, type NodeCommand, type RetryGuard, type StepOf } from './step.ts';
+import { undoCommands } from './undo-step.ts';
 
 type CommandsStep = StepOf<'commands'>;
 
@@ -84,10 +85,46 @@ async function retry(
   if (!canRetry) throw error;
   const first = step.again?.(failed.nodeCommand, failed.command.output, error.code === 'command/timeout') ?? null;
   if (first === null) throw error;
+  const { retryGuard } = step;
+  const rest = group.slice(at + 1);
+  if (retryGuard !== undefined && (await succeedsLate(retryGuard, step.timeout, error, execution))) {
+    record.note = 'The command did not report success, but it has had its effect.';
+    return runEntries(step, record, rest, execution, false);
+  }
   const more = [...first, failed.nodeCommand].map((nodeCommand) => freshEntry(nodeCommand, execution));
   record.commands.splice(record.commands.indexOf(failed.command) + 1, 0, ...more.map(({ command }) => command));
   record.note = `${error.message} Retried once.`;
-  await runEntries(step, record, [...more, ...group.slice(at + 1)], execution, false);
+  try {
+    await runEntries(step, record, more.slice(0, -1), execution, false);
+  } catch (thrown) {
+    if (retryGuard !== undefined) await undoCommands(retryGuard.rollback, () => false, record, execution);
+    throw thrown;
+  }
+  await runEntries(step, record, [...more.slice(-1), ...rest], execution, false);
+}
+
+/** Waits until the failed command has had its effect (true), or may be retried (false). @throws its error if neither happens */
+async function succeedsLate(
+  guard: RetryGuard,
+  timeout: number,
+  failure: LabError,
+  { labs, lab, signal }: Execution,
+): Promise<boolean> {
+  let hasSucceeded = false;
+  const unmet: RetryGuard['unmet'] = (view) => {
+    hasSucceeded = guard.hasSucceeded(view);
+    return hasSucceeded ? null : guard.unmet(view);
+  };
+  try {
+    await labs.waitFor(lab, unmet, { timeout, signal });
+    return hasSucceeded;
+  } catch (error) {
+    if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
+    throw new LabError(failure.code, `${failure.message} It was not retried. ${error.message}`, {
+      ...toWireError(failure),
+      cause: failure,
+    });
+  }
 }
 
 /** Repeats a command that is temporarily refused. The record keeps the first and the last attempt. @throws the last refusal at the step's limit */
@@ -197,6 +234,8 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
     const isForeign = capture?.foreign === true;
     if (capture !== undefined && result.exitCode === 0 && (capture.secret || (isForeign && isSecret('', printed))))
       secrets.add(printed, isForeign);
+    // The record only keeps the end of a long output, which the mask of the whole secret would not match.
+    if (capture?.secret === true && command.output.length < printed.length) secrets.add(command.output.trim(), true);
     if (alone && !result.timedOut) command.exitCode = result.exitCode;
     if (result.timedOut || (nodeCommand.refused === true ? !isRefusal(result.exitCode) : result.exitCode !== 0))
       throw commandFailure(step, current.nodeCommand, current.command, result);

@@ -42,6 +42,16 @@ export interface Explanation {
   readonly fix?: string;
 }
 
+/** Decides from the observed lab whether a failed command may be retried. */
+export interface RetryGuard {
+  /** Whether the command has had its effect after all, e.g. a join that the daemon completed after its client timed out. */
+  hasSucceeded(view: LabView): boolean;
+  /** Why a retry would do harm now, or null. The step waits for that, and fails if the reason remains. */
+  unmet(view: LabView): string | null;
+  /** Runs if the preparation of the retry fails or is cancelled. */
+  readonly rollback: readonly NodeCommand[];
+}
+
 /** Passed to the function of a `work` step. */
 export interface Task {
   readonly signal: AbortSignal;
@@ -96,6 +106,8 @@ interface StepBase {
   readonly timeout: number;
   /** A remark next to the title, until the step reports something itself, e.g. the form of the command in older documentation. */
   readonly note?: string;
+  /** Why its undo would do harm now, or null. The undo waits for that, and fails without a change if the reason remains. */
+  readonly undoGuard?: (view: LabView) => string | null;
 }
 
 /** An execution is a list of steps. Recipes build it as data, and `execute.ts` runs it. Each kind of step knows how to undo what it created. */
@@ -130,6 +142,8 @@ export type Step =
   | (StepBase & {
       readonly kind: 'commands';
       readonly chains: readonly (readonly NodeCommand[])[];
+      /** It changes nothing and comes before the steps that do. Its failure is a refusal, 'input/invalid'. */
+      readonly isCheck?: true;
       readonly undo?: readonly NodeCommand[];
       /**
        * Whether the output of a failed `undo` command means that there was nothing to undo. Other failures are reported to the user. Without
@@ -159,6 +173,8 @@ export type Step =
        * as does a second failure.
        */
       readonly again?: (command: NodeCommand, output: string, timedOut: boolean) => readonly NodeCommand[] | null;
+      /** Needed if the commands of `again` erase something. */
+      readonly retryGuard?: RetryGuard;
       /** Whether this output means that the command is only refused temporarily. It is then repeated until the step's time limit. */
       readonly busy?: (output: string) => boolean;
     })
@@ -227,3 +243,13 @@ export type Step =
   | (StepBase & { readonly kind: 'remove-volumes'; readonly volumes: readonly string[] });
 
 export type StepOf<K extends Step['kind']> = Extract<Step, { readonly kind: K }>;
+
+/** Whether a step only checks that the rest of its plan can work. */
+export const isCheck = (step: Step): boolean => step.kind === 'commands' && step.isCheck === true;
+
+/** The nodes on which an operator would type the commands of a step. */
+export function nodesOf(step: Step): readonly string[] {
+  if (step.kind === 'commands') return step.chains.flat().map(({ node }) => node);
+  if (step.kind === 'wait') return step.script.map(({ node }) => node);
+  return step.kind === 'copy' ? [step.from, ...step.to] : [];
+}

@@ -17,8 +17,10 @@ const creationTimeout = 60_000;
  */
 export async function undoStep(record: StepRecord, execution: Execution): Promise<boolean> {
   const { step } = record;
-  if (step.kind === 'commands' && step.undo !== undefined)
+  if (step.kind === 'commands' && step.undo !== undefined) {
+    await passGuard(record, execution);
     return undoCommands(step.undo, step.nothingToUndo, record, execution);
+  }
   if (step.kind === 'power-cut') return startNodes(step.nodes, execution);
   if (step.kind === 'node') return undoNodeStep(step, execution);
   if (step.kind === 'work' && step.undo !== undefined) {
@@ -32,6 +34,7 @@ export async function undoStep(record: StepRecord, execution: Execution): Promis
     // Keep containers that took over existing data: they may have upgraded it, and then the old container could not read it.
     const stays = new Set(step.nodes.flatMap(({ name, takesOver }) => (takesOver === true ? [name] : [])));
     const ours = found.nodes.filter(({ name }) => record.made.includes(name) && !stays.has(name));
+    if (ours.some(({ state }) => state !== 'created')) await passGuard(record, execution);
     await Promise.all(ours.map(({ id }) => execution.engine.nodes.remove(id)));
     if (step.afterUndo !== undefined) {
       record.made = [];
@@ -44,6 +47,11 @@ export async function undoStep(record: StepRecord, execution: Execution): Promis
   }
   record.made = [];
   return true;
+}
+
+async function passGuard({ step: { undoGuard } }: StepRecord, execution: Execution): Promise<void> {
+  const { labs, lab, signal } = execution;
+  if (undoGuard !== undefined) await labs.waitFor(lab, undoGuard, { timeout: timeoutIn(execution), signal });
 }
 
 /** Whether this command succeeds. False also without a command, and if its node cannot be asked. */
@@ -84,7 +92,7 @@ async function recreateNodes(specs: readonly NodeSpec[], execution: Execution): 
  * Runs all commands, even if some fail, and shows their errors as the note of the step.
  * @param nothingToUndo whether an error only means that there was nothing to undo. Other errors are thrown at the end
  */
-async function undoCommands(
+export async function undoCommands(
   commands: readonly NodeCommand[],
   nothingToUndo: ((output: string) => boolean) | undefined,
   record: StepRecord,

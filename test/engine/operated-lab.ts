@@ -3,6 +3,9 @@ import type { LabView } from '../../shared/model/lab.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { inspected, quorate } from './quorate.ts';
 import { until } from './until.ts';
+import { hasVotes } from '../../shared/model/database.ts';
+import { tallyOf } from '../../shared/verdict/quorum.ts';
+import { docker } from '../e2e/docker.ts';
 
 /** Runs the command line, which has to succeed. Returns its output. */
 export async function ok(...words: readonly string[]): Promise<string> {
@@ -26,8 +29,23 @@ export async function operatedLab(purpose: string, recipe: string, ...words: rea
     };
     return until(look, () => last, 90_000);
   };
+  const containers = async () =>
+    (await docker('ps', '-aq', '--filter', `label=io.quorate.lab=${name}`)).split('\n').filter(Boolean).toSorted();
   return {
     name,
+    containers,
+    snapshots: async () =>
+      (JSON.parse(await ok('snapshot', 'list', name, '--json')) as { name: string }[]).map((one) => one.name),
+    /** Runs the command line, which has to refuse and leave all containers as they are. */
+    async refuses(why: RegExp, ...command: readonly string[]): Promise<void> {
+      const before = await containers();
+      expect(await quorate(...command)).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(why) });
+      expect(await containers()).toEqual(before);
+    },
+    async loseQuorum(...lost: readonly string[]): Promise<void> {
+      for (const node of lost) await ok('kill', name, node);
+      await seen(({ databases }) => databases.filter(hasVotes).every((one) => tallyOf(one).state === 'lost'));
+    },
     sh,
     seen,
     green: () => seen((view) => verdictOf(view, Date.now()).healthy && view.warnings.length === 0),

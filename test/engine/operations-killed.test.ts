@@ -40,7 +40,7 @@ test('`finish` completes a replacement, a recovery and a load that were killed',
   await lab.seen(({ databases }) => databases.every(({ replicas }) => replicas.every(({ kind }) => kind !== 'leader')));
   // As an interrupted restore leaves it.
   await lab.read('node-3', 'mkdir -p /var/lib/etcd/alone/member');
-  await killedAt(/^Delete/, 'do', lab.name, 'recover-quorum', 'node-3');
+  await killedAt(/^Record/, 'do', lab.name, 'recover-quorum', 'node-3');
   await finished();
   expect(await value('node-3')).toBe('saved');
   for (const node of ['node-1', 'node-2']) await ok('member', 'replace', lab.name, node, '--yes');

@@ -63,7 +63,7 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'equal copies':
       'In trials and recipe folders, a copy with the same digest as the primary can be erased, also if both sides of a split have made the same change.',
     'recipe folders':
-      "In a hand-over, the steps of the recipe have to stop the writes, which `recipe test` checks. Without `holdWrites`, an old primary only follows if its data equals the new primary's, so that no client is known to write. A client's first write in the moment after that comparison is still erased.",
+      "In a hand-over, the steps of the recipe have to stop the writes, which `recipe test` checks. Without `holdWrites`, an old primary only follows if its data equals the new primary's, so that no client is known to write. A client's first write in the moment after that comparison is still erased, so stop all clients first.",
     trials:
       'Under a manager, what you write in the last moment before a fault, or to a primary that is cut off, is lost as in production.',
   },
@@ -102,6 +102,7 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'Upgrades and replacements': {
     'Open vSwitch': '`ovs-vswitchd` keeps its older version until its node restarts.',
+    'etcd with authentication': 'etcd supports no rolling upgrade from 3.4 to 3.5 then, so `upgrade` needs `force`.',
     downgrades: 'There are none. Take a snapshot first.',
     '`member replace`': 'With TLS, node-1 of `ovn-raft` has the certificate authority, and cannot be replaced.',
   },

@@ -8,6 +8,7 @@ export const refusalsPage = (recipes: readonly RecipeInfo[]): string =>
     'These changes are refused before they stop or erase anything. [The headline and your data](../headline.md#your-data) has the rules behind them.',
     ...builtIn(namesOf(recipes)),
     ...folders,
+    ...members,
     ...finish,
     ...oldPrimary,
     ...cutLinks,
@@ -92,6 +93,64 @@ const folders = [
     ],
   ),
   'With `force`, the steps of `leave` on the node itself are skipped, unless it has to hand over. Cancelling `quorate member add` also runs `leave` and `forget`.',
+];
+
+const members = [
+  '## New members',
+  '`member add` and `member replace` are refused before anything changes while a link is cut, a database has no quorum or no single primary, or a node that the join needs does not run. `force` does not change that. A retry or an undo never erases a new node whose vote the quorum needs.',
+  table(
+    ['recipe', 'also refused if', 'the new node gets'],
+    [
+      [
+        '`etcd`',
+        'another member is down or a learner, or the login fails',
+        "the leader's `/etc/etcd.yaml` and `/etc/default/etcdctl`",
+      ],
+      [
+        '`patroni`',
+        'the same, Patroni is paused, or the replication login fails',
+        'the same from the primary, its `.pgpass`, and its `config.yml` without the tags',
+      ],
+      [
+        '`valkey`',
+        'no known login may replicate',
+        "the primary's settings and ACLs, also unsaved ones, without `replica-priority`; the settings of a working Sentinel",
+      ],
+      [
+        '`postgres`',
+        'the replication login fails, `pg_hba.conf` has no rule for the node, or too few WAL senders are free',
+        "the primary's `/etc/postgresql/17/main`, and what `ALTER SYSTEM` has set",
+      ],
+      [
+        '`ovn-raft`, `microovn`, `ovn-pacemaker`',
+        'with Pacemaker, another member is down',
+        'the `external-ids:ovn-*` on which all running chassis agree, except addresses, bridges and `ovn-cms-options`',
+      ],
+      [
+        '`lxd`, `incus`',
+        'an upgrade has not ended',
+        "the cluster's settings, and a peer's member-specific settings of networks and listeners on all addresses. Its pools get the default `source`",
+      ],
+    ],
+  ),
+  '## A replacement or recovery that fails',
+  'Repair the cause, and run `quorate finish`. The same holds after a cancel or a kill.',
+  table(
+    ['operation', 'keeps until it has succeeded', 'to go back instead'],
+    [
+      [
+        '`member replace`',
+        'the old disk, as the snapshot `old-NODE-…`',
+        'Remove the new node, and restore that snapshot. Only the old node comes back, stopped. If it had to leave a cluster, it has its files but is no member',
+      ],
+      [
+        '`recover-quorum`',
+        'the lost nodes',
+        'Start them. Once the survivor works alone, that needs `--force`, and the survivor has to be replaced',
+      ],
+    ],
+  ),
+  "So that the survivor takes writes, a recovery lowers Valkey's `min-replicas-to-write` and Sentinel's quorum, and turns off Patroni's `synchronous_mode_strict`. They return as new members join. It also clears the survivor's `nofailover`.",
 ];
 
 const finish = [

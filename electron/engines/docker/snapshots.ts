@@ -120,6 +120,8 @@ export async function removeSnapshot(api: DockerApi, kind: 'docker' | 'podman', 
   for (const image of images.filter((one) => isPart(one, snapshot))) {
     await removeName(api, kind, savedImage(snapshot, nodeOf(image) ?? ''), image.Id);
     await removeUnusedDisk(api, image.Id);
+    // The node may have run on the disk of a removed snapshot, which only this image has kept.
+    if (image.ParentId) await removeUnusedDisk(api, image.ParentId);
   }
   const names = ownVolumes.filter((volume) => isPart(volume, snapshot)).map(({ Name: name }) => name);
   const record = recordVolume(snapshot);

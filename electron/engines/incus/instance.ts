@@ -55,6 +55,7 @@ export function foundNode(record: ObjectRecord, instance: InstanceAnswer | null,
     // This node was stopped when its snapshot was taken, and so is restored as stopped, though the new instance never ran.
     state: now === 'created' && labels[label.idle] !== undefined ? 'stopped' : now,
     since: now === 'running' ? startedAt : now === 'created' ? Number(facts['createdAt']) : null,
+    ...(now === 'stopped' && { lastStartedAt: startedAt }),
     // Incus does not keep how the first process ended.
     exitCode: null,
     createdAt: Number(facts['createdAt']),

@@ -31,8 +31,13 @@ export const sql = (dialect: Dialect, node: string, database: 'global' | 'local'
 /**
  * Resets a node to a fresh server: kills the daemon, ends its processes, unmounts and deletes its files, and starts it again. The daemon has to be
  * killed, because runit sends `CONT` together with `TERM`: a daemon that hangs in the middle of a join would continue with the join.
+ * @param beforeErasing runs while the daemon is down and still has its files
  */
-export const resetNode = (dialect: Dialect, node: string): readonly NodeCommand[] => [
+export const resetNode = (
+  dialect: Dialect,
+  node: string,
+  beforeErasing: readonly NodeCommand[] = [],
+): readonly NodeCommand[] => [
   on(
     node,
     'sh',
@@ -42,6 +47,7 @@ export const resetNode = (dialect: Dialect, node: string): readonly NodeCommand[
       'ip -o link show type bridge | cut -d: -f2 | xargs -r -n1 ip link delete; ' +
       `grep -o '${dialect.folder}/[^ ]*' /proc/mounts | xargs -r umount -l; true`,
   ),
+  ...beforeErasing,
   on(node, 'find', dialect.folder, '-mindepth', '1', '-delete'),
   on(node, 'sv', 'up', dialect.service),
   waitReady(dialect, node, 30),
@@ -76,6 +82,23 @@ export const locked = (output: string): boolean => output.includes('database is 
 export const removePendingRow = (dialect: Dialect, peer: string, node: string): NodeCommand =>
   sql(dialect, peer, 'global', `DELETE FROM nodes WHERE name = '${node}' AND state = 1`);
 
+/** Resets a node whose join has failed. It may have a vote, so its files stay until the others have committed a write without it. */
+export const resetJoining = (dialect: Dialect, peer: string, place: LxdNode): readonly NodeCommand[] => [
+  ...resetNode(dialect, place.node, [testWrite(dialect, peer)]),
+  ...cleanUpJoin(dialect, peer, place),
+];
+
+/** A read would not do: a leader still responds for a few seconds after it has lost its majority. */
+function testWrite({ admin: program }: Dialect, node: string): NodeCommand {
+  const key = "'user.quorate-quorum-check'";
+  const statements = [
+    `INSERT OR REPLACE INTO config (key, value) VALUES (${key}, random())`,
+    `DELETE FROM config WHERE key = ${key}`,
+  ];
+  const write = statements.map((statement) => `${program.join(' ')} sql global "${statement}"`).join(' && ');
+  return on(node, 'sh', '-c', `until ${write}; do sleep 1; done`);
+}
+
 /**
  * Removes everything that a failed join may have left in the cluster, so that the node can join again:
  * - a member, if the join continued after its backend was killed (usually there is none);
@@ -83,7 +106,7 @@ export const removePendingRow = (dialect: Dialect, peer: string, node: string): 
  * - a server of the database, because a join is refused if there is one with the same address.
  * @param peer the leader, if it is known. Other members refuse the last command, which is ignored
  */
-export const cleanUpJoin = (dialect: Dialect, peer: string, place: LxdNode): readonly NodeCommand[] => [
+const cleanUpJoin = (dialect: Dialect, peer: string, place: LxdNode): readonly NodeCommand[] => [
   on(peer, 'sh', '-c', `${dialect.client} cluster remove ${place.node} --force --yes || true`),
   removePendingRow(dialect, peer, place.node),
   removeServer(dialect, peer, `${clusterAddress(place)}:${apiPort}`),

@@ -6,8 +6,8 @@ import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf } from '../../
 import type { Lab, LabNow } from '../../recipes/lab.ts';
 import { foreignVoterGuard } from '../../recipes/guard/foreign-voter.ts';
 import { commandsStep, on } from '../../recipes/commands.ts';
-import { retryBootstrap, joinTimeout, retryJoin, retryToken } from './retry.ts';
-import { addMember, client, resetNode, cleanUpJoin, preseed, setConfig, waitReady } from './commands.ts';
+import { retryBootstrap, joinGuard, joinTimeout, retryJoin, retryToken } from './retry.ts';
+import { addMember, client, resetNode, resetJoining, preseed, setConfig, waitReady } from './commands.ts';
 import type { Dialect } from './dialect.ts';
 import { explainer } from './explain.ts';
 import { fillBootstrap, certificate, fillJoin, password } from './fill-preseed.ts';
@@ -146,6 +146,7 @@ export function joinSteps(
       explain: explainer(dialect),
       timeout: joinTimeout,
       again: retryJoin(dialect, first, place, join),
+      retryGuard: joinGuard(dialect, node),
       ...(undo === undefined ? {} : { undo }),
     }),
   ];
@@ -163,10 +164,9 @@ export function resetStep(dialect: Dialect, places: readonly LxdNode[], peer: st
     `Reset ${names.join(', ')}, which did not finish joining`,
     places.map((place) => [
       refuseWithStored(dialect, place.node),
-      ...resetNode(dialect, place.node),
-      ...(peer === null ? [] : cleanUpJoin(dialect, peer, place)),
+      ...(peer === null ? resetNode(dialect, place.node) : resetJoining(dialect, peer, place)),
     ]),
-    { explain: explainer(dialect) },
+    { explain: explainer(dialect), undo: names.map((node) => on(node, 'sv', 'up', dialect.service)), undoAtOnce: true },
   );
 }
 

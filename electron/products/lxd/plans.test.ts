@@ -115,6 +115,7 @@ describe('an incomplete lab', () => {
       ...['image', 'networks', 'nodes', 'empty:node-3', 'online', 'add:node-3', 'join:node-3', 'health'],
     ]);
     expect(typed(steps).filter((line) => !line.startsWith('node-3:'))).toEqual([
+      expect.stringMatching(/^node-1: .*lxd sql global "INSERT/),
       "node-1: sh -c 'lxc cluster remove node-3 --force --yes || true'",
       `node-1: lxd sql global 'DELETE FROM nodes WHERE name = '\\''node-3'\\'' AND state = 1'`,
       "node-1: sh -c 'lxd cluster remove-raft-node -q 172.28.0.13:8443 || true'",

@@ -29,7 +29,15 @@ describe('adding and removing members', () => {
       ...presentOf(three),
       node: 'node-4',
     });
-    expect(ids(steps)).toEqual(['nodes:node-4', 'ready:node-4', 'online', 'add:node-4', 'join:node-4', 'health']);
+    expect(ids(steps)).toEqual([
+      'nodes:node-4',
+      'ready:node-4',
+      'online',
+      'add:node-4',
+      'join:node-4',
+      'health',
+      'config:node-4',
+    ]);
     const undo = steps.flatMap((step) => (step.kind === 'commands' ? (step.undo ?? []) : []));
     expect(undo.map(({ words }) => words.join(' '))).toEqual([
       'lxc cluster remove node-4 --force --yes',
@@ -60,7 +68,7 @@ describe('adding and removing members', () => {
       ...presentOf(three),
       node: 'node-4',
     });
-    const health = steps.at(-1);
+    const health = steps.find(({ id }) => id === 'health');
     const unmet = (roles: Parameters<typeof presentOf>[0], ...silent: string[]) => {
       const { view } = presentOf(roles, silent);
       return health?.kind === 'wait' && view !== null ? health.unmet(view) : 'waits for nothing';
@@ -75,7 +83,7 @@ describe('adding and removing members', () => {
   it('waits only for the new node while another member is Evacuated', () => {
     const health = lxd
       .addMember({ request: requestFor(lxd), subnets, image: 'tag', ...presentOf(three), node: 'node-4' })
-      .at(-1);
+      .find(({ id }) => id === 'health');
     const unmet = (statuses: Readonly<Record<string, string>>) => {
       const { view } = presentOf({ ...three, 'node-4': 'standby' });
       if (health?.kind !== 'wait' || view === null) throw new Error('waits for nothing');
@@ -100,7 +108,7 @@ describe('adding and removing members', () => {
   it('resets a node with an unfinished join first', () => {
     const present = presentOf({ ...three, 'node-4': 'none' });
     expect(ids(lxd.addMember({ request: requestFor(lxd), subnets, image: 'tag', ...present, node: 'node-4' }))).toEqual(
-      [...['nodes:node-4', 'empty:node-4', 'online', 'add:node-4', 'join:node-4', 'health']],
+      [...['nodes:node-4', 'empty:node-4', 'online', 'add:node-4', 'join:node-4', 'health', 'config:node-4']],
     );
   });
 
@@ -115,8 +123,16 @@ describe('adding and removing members', () => {
           node: 'node-4',
         }),
       );
-    expect(add(['node-4'])).toEqual(['nodes:node-4', 'empty:node-4', 'online', 'add:node-4', 'join:node-4', 'health']);
-    expect(add([])).toEqual(['nodes:node-4', 'ready:node-4', 'health']);
+    expect(add(['node-4'])).toEqual([
+      'nodes:node-4',
+      'empty:node-4',
+      'online',
+      'add:node-4',
+      'join:node-4',
+      'health',
+      'config:node-4',
+    ]);
+    expect(add([])).toEqual(['nodes:node-4', 'ready:node-4', 'health', 'config:node-4']);
   });
 
   const remove = (present: LabNow, name: string, force: boolean) =>
@@ -163,7 +179,15 @@ describe('adding and removing members', () => {
       ...byHand,
       node: 'node-4',
     });
-    expect(ids(added)).toEqual(['nodes:node-4', 'ready:node-4', 'online', 'add:node-4', 'join:node-4', 'health']);
+    expect(ids(added)).toEqual([
+      'nodes:node-4',
+      'ready:node-4',
+      'online',
+      'add:node-4',
+      'join:node-4',
+      'health',
+      'config:node-4',
+    ]);
     const online = added.find(({ id }) => id === 'online');
     expect(online?.kind === 'wait' && online.unmet(byHand.view)).toBeNull();
   });

@@ -21,6 +21,7 @@ import { readSettings } from './settings.ts';
 import { keepStored } from './stored.ts';
 import type { Leaving } from '../../recipes/lab.ts';
 import { isPutOut } from '../../recipes/removal.ts';
+import { memberConfigStep } from './member-config.ts';
 
 /** Creates a node, which joins with a token. If there is no cluster, it does not join. */
 export function addSteps(dialect: Dialect, lab: Lab & { readonly node: string }): readonly Step[] {
@@ -45,6 +46,7 @@ export function addSteps(dialect: Dialect, lab: Lab & { readonly node: string })
     ...(isMember ? [] : [onlineStep(dialect, peer)]),
     ...(isMember ? [] : joinSteps(dialect, placeOf(peer, subnets), place, { ...settings, join }, undo)),
     joinedStep(dialect, [...new Set([...members, node])].toSorted(), node),
+    memberConfigStep(dialect, peer, node),
   ];
 }
 

@@ -26,6 +26,7 @@ describe('a command that hangs or fails temporarily', () => {
     expect(failed).toBeNull();
     expect(limit).toBe(45_000);
     expect(more?.slice(1)).toEqual([
+      expect.stringMatching(/^node-1: .*lxd sql global "INSERT/),
       'node-2: find /var/lib/lxd -mindepth 1 -delete',
       'node-2: sv up lxd',
       'node-2: lxd waitready --timeout=30',
@@ -34,7 +35,7 @@ describe('a command that hangs or fails temporarily', () => {
       'node-1: sh -c lxd cluster remove-raft-node -q 172.28.0.12:8443 || true',
       'node-1: lxc cluster add -q node-2',
     ]);
-    expect(again(incus, {}, 'join:node-2').more?.[6]).toBe(
+    expect(again(incus, {}, 'join:node-2').more?.[7]).toBe(
       'node-1: sh -c echo yes | incus admin cluster remove-raft-node 172.28.0.12:8443 || true',
     );
   });
@@ -52,9 +53,9 @@ describe('a command that hangs or fails temporarily', () => {
     const answers = 'node-1: until lxc query /1.0/cluster/members >/dev/null 2>&1; do sleep 0.5; done';
     const steps = deploy(lxd, requestFor(lxd));
     expect(more(steps, 'join:node-2')?.[0]).toBe(answers);
-    expect(more(steps, 'join:node-2')).toHaveLength(9);
+    expect(more(steps, 'join:node-2')).toHaveLength(10);
     // If the other member lost the token, the join gets a new one.
-    expect(more(steps, 'join:node-2', 'Error: No matching cluster join operation found')).toHaveLength(9);
+    expect(more(steps, 'join:node-2', 'Error: No matching cluster join operation found')).toHaveLength(10);
     expect(more(steps, 'add:node-2')).toEqual([answers]);
     const leaving = lxd.removeMember({
       request: requestFor(lxd),

@@ -1,9 +1,12 @@
-import type { NodeCommand, StepOf } from '../../steps/step.ts';
+import type { NodeCommand, RetryGuard, StepOf } from '../../steps/step.ts';
 import { on } from '../../recipes/commands.ts';
-import { addMember, cleanUpJoin, resetNode, setConfig } from './commands.ts';
+import { addMember, resetJoining, resetNode, setConfig } from './commands.ts';
 import type { Dialect } from './dialect.ts';
 import { apiAddress, type LxdNode } from './nodes.ts';
 import { uses } from './preseed.ts';
+import { whyStillNeeded } from '../../recipes/guard/membership.ts';
+import { missingOnlineStatus } from './health.ts';
+import { serving } from './members.ts';
 
 type Retry = NonNullable<StepOf<'commands'>['again']>;
 
@@ -41,12 +44,18 @@ export const retryJoin =
     const api = apiAddress(place);
     return [
       ...(timedOut ? [] : [waitForApi(dialect, peer.node)]),
-      ...resetNode(dialect, place.node),
-      ...cleanUpJoin(dialect, peer.node, place),
+      ...resetJoining(dialect, peer.node, place),
       ...(uses(join, 'TOKEN') ? [addMember(dialect, peer.node, place.node)] : []),
       ...(api === null ? [] : [setConfig(dialect, place.node, 'core.https_address', `${api}:8443`)]),
     ];
   };
+
+/** The daemon goes on with a join after its client has timed out, so a slow join can have given the node its vote, or be complete. */
+export const joinGuard = (dialect: Dialect, node: string): RetryGuard => ({
+  hasSucceeded: (view) => serving(view).includes(node) && missingOnlineStatus(view, node) === null,
+  unmet: (view) => whyStillNeeded(view, node),
+  rollback: [on(node, 'sv', 'up', dialect.service)],
+});
 
 /**
  * After a token was refused because `There are no online cluster members`: waits for one. After a start, members are Online because of old heartbeats,

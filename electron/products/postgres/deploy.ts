@@ -26,6 +26,7 @@ import {
 } from './commands.ts';
 import { healthStep } from './health-step.ts';
 import { databaseOf, hostOf, namesOf, placeAt } from './server-state.ts';
+import { adoptSettings, readSettingsStep } from './new-standby.ts';
 
 /** The role of clients, and the name of their database. */
 export const client = 'app';
@@ -62,8 +63,8 @@ export function deploySteps(lab: Lab): readonly Step[] {
         stopped.map((node) => [startServer(node)]),
       ),
       commandsStep('roles', `Create what is missing on ${primary}`, isNew ? [] : [missingOn(lab, primary)]),
-      ...(isNew || standbys.length === 0 ? [] : [passwordStep(primary)]),
-      copyStep(lab, primary, standbys),
+      ...(isNew || standbys.length === 0 ? [] : [passwordStep(primary), readSettingsStep(primary)]),
+      copyStep(lab, primary, standbys, { adoptsSettings: !isNew }),
     ),
     healthStep(nodes),
   ];
@@ -80,13 +81,19 @@ export const steps = (...all: readonly Step[]): readonly Step[] =>
 export const passwordStep = (primary: string): Step =>
   commandsStep('passwords', `Read the passwords on ${primary}`, [knownPasswords(primary)]);
 
-/** Copies the data of the primary to new standbys, and starts them. The passwords must be known. */
-export function copyStep(lab: Lab, primary: string, standbys: readonly string[], user = client): Step {
+/** Copies the data of the primary to new standbys, and starts them. The passwords must be known, and with `adoptsSettings` the settings. */
+export function copyStep(
+  lab: Lab,
+  primary: string,
+  standbys: readonly string[],
+  { user = client, adoptsSettings = false },
+): Step {
   return commandsStep(
     'copy',
     `Copy the database to ${listed(standbys)}`,
     standbys.map((node) => [
       ...settingsOf(lab, node, user),
+      ...(adoptsSettings ? adoptSettings(lab, primary, node) : []),
       ...writePasswords(node, user),
       copyFrom(node, hostOf(lab, primary)),
       startServer(node),

@@ -12,15 +12,27 @@ import { copyStep, nodeKind, passwordStep } from './deploy.ts';
 import { healthStep } from './health-step.ts';
 import { databaseOf, placeAt, primaryOf } from './server-state.ts';
 import type { Leaving } from '../../recipes/lab.ts';
+import { commandsStep } from '../../recipes/commands.ts';
+import { startServer } from './commands.ts';
+import { checkCopyStep, readSettingsStep } from './new-standby.ts';
 
 /** A new node becomes another standby. */
 export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {
   const { request, image, node } = lab;
   const primary = primaryOf(databaseOf(lab));
+  // The node exists if this is a retry, and keeps a copy that it already has.
+  const own = lab.found.nodes.some((one) => one.node === node && one.state === 'running')
+    ? replicaOn(databaseOf(lab), node)
+    : undefined;
+  if (own?.answers === true && own.kind === 'standby') return [healthStep([node])];
+  if (own?.kind === 'stopped' && own.leads === false)
+    return [commandsStep('start', `Start the server on ${node}`, [[startServer(node)]]), healthStep([node])];
   return [
+    checkCopyStep(lab, primary, node),
     nodesStep(request, [placeAt(lab, node)], nodeKind(image)),
     passwordStep(primary),
-    copyStep(lab, primary, [node]),
+    readSettingsStep(primary),
+    copyStep(lab, primary, [node], { adoptsSettings: true }),
     healthStep([node]),
   ];
 }

@@ -28,7 +28,7 @@ it('fills in all defaults of the smallest recipe', () => {
   });
   expect(databases).toMatchObject([{ id: 'db', title: 'db', short: 'db', service: null, words: { leader: 'leader' } }]);
   expect(bootstrap).toEqual([
-    { title: 'Start', run: 'start-it', on: 'node', user: null, save: null, retry: false, timeout: 60 },
+    { title: 'Start', run: 'start-it', check: false, on: 'node', user: null, save: null, retry: false, timeout: 60 },
   ]);
 });
 
@@ -140,6 +140,17 @@ describe('names one mistake, with its place and remedy', () => {
     ['databases: { db: { kind: raft, status: a, promote: b } }', '1:26 `databases.db.kind` must be one of'],
     [primary('holdWrites: a'), '`holdWrites` needs `releaseWrites`.'],
     [primary('holdWrites: a, releaseWrites: b'), '`holdWrites` needs `promote`.'],
+    ['prepare: [{ title: A, run: a, check: true }]', 'Only `join`, `recoverQuorum` and `upgrade` can have checks.'],
+    [
+      'join: [{ title: A, run: a }, { title: B, run: b, on: peer, check: true }]',
+      'A check runs before all other steps.',
+    ],
+    ['join: [{ title: A, run: a, check: true }, { title: B, run: b }]', 'The new node does not exist yet'],
+    ['join: [{ title: A, run: a, on: peer, check: true }]', 'This list only has checks.'],
+    [
+      'join: [{ title: A, run: a, on: peer, check: true, save: c }, { title: B, run: b }]',
+      'A check cannot save a value.',
+    ],
     ['founders: first', '1:1 Without `join`, the other nodes would never become members.'],
     [`leave: ${step}`, '1:1 `leave` would never run'],
     [`join: ${step}\nforget: ${step}`, '2:10 A step of `forget` cannot run `on: node`: the node is gone by then.'],

@@ -157,6 +157,8 @@ export interface FileLog {
 }
 
 export interface FileStep {
+  /** It changes nothing, and its failure refuses the operation. */
+  readonly check: boolean;
   readonly title: string;
   readonly run: Script;
   /**
@@ -212,7 +214,7 @@ export interface FileUpgrade {
   readonly leaderLast: string | null;
 }
 
-/** How one node goes on after the others were deleted. */
+/** How one node goes on without the others. */
 export interface FileRecovery {
   readonly steps: readonly FileStep[];
   /** For the main database, if it has votes. Without it, its copies cannot be compared. */

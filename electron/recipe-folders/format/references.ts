@@ -1,6 +1,6 @@
 import { memberActions } from '../../../shared/model/member-actions.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
-import type { Findings } from '../../files/shape/findings.ts';
+import type { Finding, Findings } from '../../files/shape/findings.ts';
 import {
   mainDatabase,
   startServicesId,
@@ -158,11 +158,27 @@ function checkSteps(
       ]);
     else if (on === 'leader' && main?.leaderless === true)
       found.refuse(at('on'), [`The database "${main.id}" has no leader.`, 'Use `on: peer`.']);
+    const misplaced = whyNoCheck(steps, index, path);
+    if (misplaced !== null) found.refuse(at('check'), misplaced);
     if (save === null) continue;
     refuseTaken(save, at('save'), settings, found);
     if (on === 'others' || on === 'all')
       found.refuse(at('save'), ['This step runs on several nodes, so it has no single output.', 'Use `on: peer`.']);
   }
+}
+
+/** Checks run apart from the other steps of their list, and before them. */
+function whyNoCheck(steps: readonly FileStep[], index: number, [list]: Path): Finding | null {
+  const step = steps[index];
+  if (step?.check !== true) return null;
+  if (list !== 'join' && list !== 'recoverQuorum' && list !== 'upgrade')
+    return ['Only `join`, `recoverQuorum` and `upgrade` can have checks.', 'Remove it.'];
+  if (steps[index - 1]?.check === false) return ['A check runs before all other steps.', 'Move it to the top.'];
+  if (steps.every(({ check }) => check)) return ['This list only has checks.', 'Add the steps that do the work.'];
+  if (step.save !== null) return ['A check cannot save a value.', 'Save it in another step.'];
+  if (list === 'join' && (step.on === 'node' || step.on === 'all'))
+    return ['The new node does not exist yet when a check runs.', 'Use `on: peer`, `on: leader` or `on: others`.'];
+  return null;
 }
 
 function checkAction(action: FileAction, recipe: RecipeFile, found: Findings): void {

@@ -25,7 +25,11 @@ export function variablesIn(
   const earlier = runsAfter[phase ?? ''];
   const operation = operationSteps(recipe).find((one) => one.path[0] === path[0] && one.path[1] === path[1]);
   const steps = action?.steps ?? operation?.steps ?? (phase === undefined ? [] : recipe[phase]);
-  const saved = savedBy([...(earlier === undefined ? [] : recipe[earlier]), ...steps.slice(0, Number(path.at(-2)))]);
+  const isCheck = steps[Number(path.at(-2))]?.check === true;
+  const saved = savedBy([
+    ...(earlier === undefined || isCheck ? [] : recipe[earlier]),
+    ...steps.slice(0, Number(path.at(-2))),
+  ]);
   const settings = [...recipe.settings, ...(action?.settings ?? [])];
   const isGuarded =
     phase === 'leave' ||

@@ -22,6 +22,11 @@ const step: Shape<FileStep> = section(
       false,
       'Repeats the step after a failure, until `timeout`. With a list: only if its output contains one of the texts.',
     ),
+    check: optional(
+      truth,
+      false,
+      'For the first steps of `join`, `recoverQuorum` and `upgrade`: the step changes nothing, and runs before any node is created, changed or removed. If it fails, the operation is refused with its last line. A deploy skips it.',
+    ),
     timeout: optional(integer(1, 3600, 's'), 60, 'The step fails after this time.'),
   },
   {

@@ -26,6 +26,7 @@ import { mainIn, membersIn, withMember, type Members } from './members.ts';
 import { canStartLose } from './on-disk.ts';
 import { refuseOlderCopy } from './refusals.ts';
 import { crashWatch, roleStep } from './waits.ts';
+import { lacksHold, stopClientsFirst } from './hold-writes.ts';
 
 /** The recipe's own actions, and one that starts the services of a node. */
 export function actionsOf(file: RecipeFile): readonly RecipeAction[] {
@@ -40,6 +41,7 @@ function actionOf(file: RecipeFile, action: FileAction): RecipeAction {
   const isGuarded =
     effectOf(file, action) !== 'none' || repairs === 'quorum' || (repairs === 'server' && canStartLose(file));
   const canForce = isGuarded && settings.every(({ key }) => key !== forceParameter.key);
+  const isUnheld = repairs === 'old primary' && lacksHold(file);
   return {
     info: {
       id,
@@ -50,11 +52,13 @@ function actionOf(file: RecipeFile, action: FileAction): RecipeAction {
       parameters: canForce ? [...settings, forceParameter] : settings,
       ...(whichNode === null ? {} : { whichNode }),
       ...(loses === null ? {} : { loses }),
+      ...(isUnheld && { warns: true }),
       ...(repairs === null ? {} : { repairs }),
       ...(file.databases.some(({ promote }) => promote === id) ? { promotes: { ends: [], also: help } } : {}),
     },
     ...(needs === null ? {} : { needs }),
     ...(action.onlyReads ? { onlyReads: true } : {}),
+    ...(isUnheld && { caution: ({ node }) => stopClientsFirst(node ?? '') }),
     plan: (asked) => planOf(file, action, asked),
   };
 }

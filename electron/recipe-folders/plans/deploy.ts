@@ -10,7 +10,7 @@ import type { RecipeFile } from '../format/recipe-file.ts';
 import { FileSteps } from './file-steps.ts';
 import { membersIn, withMember, type Members } from './members.ts';
 import { forms, installStep, mark, nodeKind, unmark } from './nodes.ts';
-import { refuseJoin } from './refusals.ts';
+import { refuseUnfinished } from './refusals.ts';
 import { discardSteps, leaveSettings } from './remove.ts';
 import { joinedStep } from './waits.ts';
 
@@ -72,11 +72,13 @@ export function addSteps(file: RecipeFile, lab: Lab & { readonly node: string })
   const own = view?.nodes.find(({ name, state }) => name === node && state !== 'created');
   if (own !== undefined && own.unfinished !== true)
     return [joinedStep(`joined:${node}`, [node], { before: view, size: found.nodes.length })];
-  refuseJoin(lab, node);
+  refuseUnfinished(lab, node);
   const members = membersIn(file, view);
   const replaces = own === undefined ? [] : [node];
   const { before, after } = discardSteps(file, lab, replaces);
+  const checks = file.join.filter(({ check }) => check);
   return [
+    ...new FileSteps(lab).of({ id: 'check', steps: checks, nodes: [node], members, isAway: true }),
     ...before,
     { ...plan.start([node]), replaces, afterUndo: plan.commands('forget', node, members) },
     ...after,
@@ -143,7 +145,7 @@ class Growth {
       const id = `join:${node}`;
       const [first, ...rest] = this.#steps
         .branch()
-        .of({ id, steps: this.file.join, nodes: [node], members, label: node });
+        .of({ id, steps: this.file.join.filter(({ check }) => !check), nodes: [node], members, label: node });
       const undo = leavesOnUndo ? [unmark(node), ...this.commands('leave', node, members)] : [];
       // Of the members that were there before, only those that work are waited for.
       const waitedFor = this.lab.view === null ? members.all : joined;

@@ -79,8 +79,11 @@ export class FileSteps {
       const title = part.label === undefined ? step.title : `${step.title} (${part.label})`;
       return commandsStep(`${part.id}:${index + 1}`, title, chains, {
         timeout: step.timeout * 1000,
+        ...(step.check && { isCheck: true }),
         // If the step fails, its own script has to put things back.
-        ...(part.handsOver === true ? { noWayBack: { mustFinish: true, hadNoEffect: on(first, 'true') } } : {}),
+        ...(part.handsOver === true && !step.check
+          ? { noWayBack: { mustFinish: true, hadNoEffect: on(first, 'true') } }
+          : {}),
         explain: (output, { node }, timedOut) => explain(step, output, node, timedOut),
       });
     });
@@ -134,8 +137,9 @@ function placesOf(
   });
 }
 
-function explain({ title, timeout }: FileStep, output: string, node: string, timedOut: boolean) {
+function explain({ title, timeout, check }: FileStep, output: string, node: string, timedOut: boolean) {
   const last = foreignText(causeLine(output));
+  if (check && !timedOut && last !== '') return { message: `Refused by the check on ${node}: ${last}` };
   const what = timedOut ? `did not end within ${timeout} s` : 'failed';
   return { message: `The step "${title}" ${what} on ${node}${last === '' ? ', and printed nothing.' : `: ${last}`}` };
 }

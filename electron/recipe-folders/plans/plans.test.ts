@@ -167,8 +167,7 @@ describe('adding a node', () => {
     expect(ids(plan)).toMatch(/^guard:node-3 leave:node-3:1 leave:node-3:2 nodes:node-3 forget:node-3:1 left install/);
   });
 
-  it('is refused without a quorum, and while another node is half joined', async () => {
-    expect((await labOf(raft, (_, n) => raftLine(n, null), { killed: [1, 2] })).add).toThrow('raft has no quorum');
+  it('is refused while another node is half joined', async () => {
     expect((await labOf(raft, led, { unmarked: [3] })).add).toThrow('node-3 has not finished joining');
   });
 });
@@ -258,4 +257,13 @@ it('gives up a deploy whose status line stays invalid', async () => {
   expect(unmet(now.view)).toContain('printed an invalid line');
   const { view } = await lab.now(16_000);
   expect(() => unmet(view)).toThrow('"role" must be one of');
+});
+
+it('tells the user to stop the clients before an old primary rejoins without `holdWrites`', async () => {
+  const { lab, now } = await labOf(byHand, (_, n) => copyLine(n));
+  const warning = lab.recipe.actions.filter(({ info }) => info.warns);
+  expect(warning.map(({ info }) => info.id)).toEqual(['follow']);
+  expect(warning[0]?.caution?.({ ...now, node: 'node-2', settings: {} })).toMatch(
+    /^Stop all clients first.*holdWrites/,
+  );
 });

@@ -26,8 +26,8 @@ export function checkSize({ title, nodes: { min } }: RecipeFile, request: LabReq
     throw new LabError('input/invalid', `${title} needs at least ${min} nodes.`, { field: 'nodes' });
 }
 
-/** @throws LabError 'input/invalid' if the lab is not finished, or a database takes no writes */
-export function refuseJoin(lab: Lab, node: string): void {
+/** @throws LabError 'input/invalid' if the lab is not finished */
+export function refuseUnfinished(lab: Lab, node: string): void {
   const view = viewOf(lab);
   const open = view.nodes.find(
     ({ name, state, unfinished }) => name !== node && (state === 'created' || unfinished === true),
@@ -37,17 +37,6 @@ export function refuseJoin(lab: Lab, node: string): void {
       `${open.name} has not finished joining.`,
       `Complete it first: ${quoted(view.name, { do: 'finish' })}`,
     );
-  for (const database of view.databases) {
-    const { state } = tallyOf(database);
-    if (state === 'quorum') continue;
-    const how = {
-      lost: 'has no quorum',
-      split: 'is split',
-      unknown: 'does not respond',
-      'no-leader': `has no ${database.traits.words.leader}`,
-    }[state];
-    throw refusal(`No node can join, because ${database.short} ${how}.`, 'Repair the cluster first.');
-  }
 }
 
 /** @throws LabError 'input/invalid' if the cluster could not go on without the node. `force` does not change that */

@@ -15,6 +15,7 @@ import { FolderCopies } from './copies.ts';
 import { FileSteps } from './file-steps.ts';
 import { heirsIn, leaderIn, membersIn, withMember } from './members.ts';
 import { isOnlyPrimary } from './refusals.ts';
+import { isCheck } from '../../steps/step.ts';
 
 /** @param image the name of the image with the older version */
 export function versionsOf(file: RecipeFile, upgrade: FileUpgrade, image: string): Versions {
@@ -43,17 +44,19 @@ export function versionsOf(file: RecipeFile, upgrade: FileUpgrade, image: string
       ]);
       const members = withMember(membersIn(file, view), node);
       const guarded = { changes, copies: new FolderCopies(file, asked), consent: consentTo(upgradeId, asked) };
+      const steps = new FileSteps(asked).of({
+        id: 'upgrade',
+        steps: upgrade.steps,
+        nodes: [node],
+        members,
+        settings,
+        handsOver: led.length > 0,
+      });
       return [
+        ...steps.filter(isCheck),
         ...guardSteps('guard', guarded),
         commandsStep('install', `Install ${to} on ${node}`, [install(node)], { timeout: 300_000 }),
-        ...new FileSteps(asked).of({
-          id: 'upgrade',
-          steps: upgrade.steps,
-          nodes: [node],
-          members,
-          settings,
-          handsOver: led.length > 0,
-        }),
+        ...steps.filter((step) => !isCheck(step)),
         upgradedStep(asked, to),
       ];
     },

@@ -39,7 +39,7 @@ export async function whyStillAtRisk(
   pair: Pick<Pair, 'source' | 'keeper'>,
 ): Promise<string | null> {
   if ((await hasOnlyTestRows(digest, operator, pair, null)) === true) return null;
-  return `Other clients may be writing, and the recipe cannot keep their next write from ${pair.source} (\`holdWrites\`)`;
+  return `Other clients may be writing, and the recipe cannot keep their next write from ${pair.source} (\`holdWrites\`), so they must be stopped first`;
 }
 
 /** Copies for which the rows of test clients are no loss; see {@link hasOnlyTestRows}. @param canHold see {@link whyStillAtRisk} */

@@ -2,7 +2,7 @@ import { assertNever } from '../../../shared/errors.ts';
 import { planRestOfLoad } from '../data/plan-load.ts';
 import type { RunsDeps } from '../deps.ts';
 import type { Plans } from '../plans.ts';
-import { planReplace } from '../replace-member.ts';
+import { planReplace, planRestOfReplace } from '../replace-member.ts';
 import type { RunPlan } from '../run-plan.ts';
 import { inspectLab } from '../read-lab.ts';
 
@@ -19,9 +19,9 @@ export async function planRest(deps: RunsDeps, plans: Plans, lab: string): Promi
     case undefined:
       return planHalfRemoved(deps, plans, lab);
     case 'replace-member':
-      return planReplace(deps, plans, lab, { node: rest.node, force: false });
+      return planRestOfReplace(deps, plans, lab, rest.node);
     case 'action':
-      return plans.action(lab, { action: rest.action, node: rest.node ?? undefined }, rest.gaveUp);
+      return plans.action(lab, { action: rest.action, node: rest.node ?? undefined, settings: rest.settings });
     case 'load-data':
       return planRestOfLoad(deps, lab, title);
     default:

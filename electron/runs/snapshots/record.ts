@@ -12,7 +12,10 @@ import type { Owner } from '../../lib/is-alive.ts';
  * to read it, so a change of this format needs a new version number and a migration.
  */
 export interface SnapshotRecord {
-  readonly version: 1;
+  /** 2 with `replaced`, so that earlier releases do not restore one node in place of the whole lab. */
+  readonly version: 1 | 2;
+  /** It only has the disk of this node, which `member replace` keeps until the new node works. */
+  readonly replaced?: string;
   /** Milliseconds since 1970. */
   readonly takenAt: number;
   readonly request: LabRequest;
@@ -36,7 +39,7 @@ export interface SavedNode {
 
 /** Checks only the most important properties, because Quorate itself writes these records. */
 const recordSchema = v.object({
-  version: v.literal(1),
+  version: v.picklist([1, 2]),
   takenAt: v.number(),
   request: v.object({ name: v.string(), recipe: v.string() }),
   networks: v.array(v.object({ name: v.string(), subnet: v.string() })),

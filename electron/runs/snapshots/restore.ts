@@ -18,6 +18,7 @@ import { clearInterrupted, findSnapshot } from './snapshot-store.ts';
 import { isOfProof } from './of-proofs.ts';
 import { readRecord, type SavedNode, type SnapshotRecord } from './record.ts';
 import { missingAfterSnapshotRestore } from './settled.ts';
+import { restoreDiskSteps } from './replaced-disks.ts';
 
 /** Milliseconds to create and start the nodes, including the time to copy back the data of LXD's nodes. */
 const nodesTimeout = 900_000;
@@ -32,7 +33,8 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
   const { engine } = deps;
   const plan = async (): Promise<readonly Step[]> => {
     const steps = await stepsToRestore(deps, { lab, name });
-    const { settled } = readRecord(lab, name, (await findSnapshot(engine, lab, name)).record);
+    const record = readRecord(lab, name, (await findSnapshot(engine, lab, name)).record);
+    if (record.replaced !== undefined) return restoreDiskSteps(deps, { lab, name }, record);
     // Otherwise a later `finish` would go back to it.
     const ofProofs = (await engine.snapshots.list(lab)).filter(isOfProof);
     return [
@@ -43,7 +45,7 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
         id: 'settled',
         title: 'Wait until everything works as before',
         timeout: settleTimeout,
-        unmet: (view) => missingAfterSnapshotRestore(settled, view),
+        unmet: (view) => missingAfterSnapshotRestore(record.settled, view),
         script: [],
       },
     ];

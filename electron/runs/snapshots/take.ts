@@ -116,7 +116,7 @@ export function saveStep(
 }
 
 /** The commands a user would type for the same result. */
-function linesOf({ found, request, image }: LabWithRecipe, name: string, lines: EngineLines): readonly string[] {
+export function linesOf({ found, request, image }: LabWithRecipe, name: string, lines: EngineLines): readonly string[] {
   const snapshot = { lab: request.name, name };
   const { nodes } = found;
   const running = nodes.filter(({ state }) => state === 'running').map((node) => node.name);
@@ -135,7 +135,8 @@ function linesOf({ found, request, image }: LabWithRecipe, name: string, lines: 
 
 const volumesOf = ({ labels }: FoundNode): readonly string[] => JSON.parse(labels[label.volumes] ?? '[]') as string[];
 
-function recordOf({ recipe, ...lab }: LabWithRecipe, takenAt: number): SnapshotRecord {
+/** The record of a snapshot of all nodes. */
+export function recordOf({ recipe, ...lab }: LabWithRecipe, takenAt: number): SnapshotRecord {
   const { request, found, view } = lab;
   // Pretend that no node was ever started: the plan of a deploy then creates all nodes, with their networks and volumes.
   const unstarted = found.nodes.map((node) => ({ ...node, state: 'created' as const }));

@@ -62,6 +62,29 @@ bootstrap:
       systemctl enable --now etcd
 
 join:
+  # etcd adds no member while a voter is away, or while it has a learner.
+  - title: Check that etcd accepts a member
+    on: peer
+    check: true
+    run: |
+      refuse() { echo "$*" >&2; exit 1; }
+      # With authentication, this needs the role root, as a change of members does.
+      etcdctl user list >/dev/null
+      list=$(etcdctl member list)
+      while IFS=, read -r id _ name url _; do
+        [[ $url != *"//$address:2380"* ]] || continue
+        name=${name# } host=${url#*//}
+        ! grep -q "^$id,.*true$" <<<"$list" || refuse "etcd already has the learner ${name:-$id}. Promote or remove it first."
+        curl -skm 5 -o /dev/null "${url# }/version" || refuse "etcd adds no member while ${name:-$host} does not respond. Start or remove it first."
+      done <<<"$list"
+  - title: Read the settings
+    on: leader
+    save: secretSettings
+    run: |
+      # They can name more files, e.g. keys.
+      for path in /etc/etcd.yaml /etc/default/etcdctl $(grep -oP '(-file: *|-key=)"?\K/[\w./-]+' /etc/etcd.yaml); do
+        if [[ -f $path && -r $path ]]; then echo "$path"; fi
+      done | sort -u | tar -czhP -T - | base64 -w0
   # etcd refuses this until all members have been connected for 5 s.
   - title: Add a learner
     on: peer
@@ -71,6 +94,8 @@ join:
     timeout: 30
   - title: Start etcd
     run: |
+      base64 -d <<<"$secretSettings" | tar -xzP --no-same-owner
+      sed -i -E "s/^name:.*/name: $node/; /^(initial-cluster|initial-cluster-state|force-new-cluster):/d; s/\b$leaderAddress\b/$address/g" /etc/etcd.yaml
       printf 'initial-cluster: %s\ninitial-cluster-state: existing\n' "$cluster" >>/etc/etcd.yaml
       systemctl enable --now etcd
   - &promote
@@ -141,15 +166,29 @@ upgrade:
   to: '3.5'
   install: dpkg --install /var/cache/upgrade/*.deb
   steps:
+    - title: Check that authentication is off
+      check: true
+      run: |
+        [[ $(env -u ETCDCTL_USER -u ETCDCTL_PASSWORD etcdctl get --consistency=s quorate/ 2>&1) == *'user name is empty'* ]] || exit 0
+        echo 'With authentication, etcd does not support a rolling upgrade from 3.4 to 3.5, whose log has other entries for it. Run etcdctl auth disable first, or go on with --set force=true.'
+        [ "$force" = true ]
     - { title: Restart etcd, run: systemctl restart etcd }
 
 recoverQuorum:
   log: { folder: /var/lib/etcd/member/wal, lastWrite: last-write "$file" }
   steps:
+    - title: Check that etcd's database can be restored
+      check: true
+      timeout: 120
+      run: |
+        trap 'rm -rf /var/tmp/restore-check' EXIT
+        rm -rf /var/tmp/restore-check
+        etcdctl snapshot restore /var/lib/etcd/member/snap/db --skip-hash-check --data-dir /var/tmp/restore-check
     # force-new-cluster can cut writes from the log that the database has, and members that join later would lack them.
     - title: Restore etcd's database as a cluster of one
       timeout: 120
       run: |
+        trap 'systemctl start etcd' EXIT
         systemctl stop etcd
         cd /var/lib/etcd && rm -rf alone
         etcdctl snapshot restore member/snap/db --skip-hash-check --data-dir alone --name "$node" \
@@ -158,7 +197,6 @@ recoverQuorum:
         # One rename, so that member has all the data whenever this is interrupted.
         mv -T --exchange alone/member member
         rm -r alone
-        systemctl start etcd
 
 data:
   accepts: [archives]

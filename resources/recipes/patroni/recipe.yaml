@@ -140,8 +140,7 @@ bootstrap:
     on: peer
     run: od -An -N12 -tx1 /dev/urandom | tr -d ' '
     save: password
-  - &start-patroni
-    title: Start Patroni
+  - title: Start Patroni
     run: |
       (umask 077; echo "*:*:*:postgres:$password" >/root/.pgpass)
       cat >>/etc/patroni/config.yml <<EOF
@@ -161,6 +160,40 @@ bootstrap:
     timeout: 180
 
 join:
+  # etcd adds no member while a voter is away, or while it has a learner.
+  - title: Check that etcd accepts a member
+    on: peer
+    check: true
+    run: |
+      refuse() { echo "$*" >&2; exit 1; }
+      # With authentication, this needs the role root, as a change of members does.
+      etcdctl user list >/dev/null
+      list=$(etcdctl member list)
+      while IFS=, read -r id _ name url _; do
+        [[ $url != *"//$address:2380"* ]] || continue
+        name=${name# } host=${url#*//}
+        ! grep -q "^$id,.*true$" <<<"$list" || refuse "etcd already has the learner ${name:-$id}. Promote or remove it first."
+        curl -skm 5 -o /dev/null "${url# }/version" || refuse "etcd adds no member while ${name:-$host} does not respond. Start or remove it first."
+      done <<<"$list"
+  - title: Check that a standby can copy the data
+    on: leader
+    check: true
+    run: |
+      [[ $(ask-http 8008 /patroni) != *'"pause": true'* ]] || { echo 'Patroni is paused, so it would create no standby. Resume it first.' >&2; exit 1; }
+      login() { python3 -c 'import sys, yaml; print(yaml.safe_load(sys.stdin)["postgresql"]["authentication"]["replication"].get(sys.argv[1], ""))' "$1" </etc/patroni/config.yml; }
+      said=$(PGUSER=$(login username) PGPASSWORD=$(login password) psql -Xw "host=$leaderAddress replication=true" -c IDENTIFY_SYSTEM 2>&1) && exit
+      # A rule for the standbys need not cover the primary's own address.
+      [[ $said == *pg_hba.conf* && $(psql -XAtc 'SELECT count(*) FROM pg_stat_replication') != 0 ]] ||
+        { echo "The replication login of /etc/patroni/config.yml does not work: ${said##*failed: }" >&2; exit 1; }
+  - title: Read the settings
+    on: leader
+    save: secretSettings
+    run: |
+      # They can name more files, e.g. keys.
+      for path in /etc/etcd.yaml /etc/default/etcdctl $(grep -oP '(-file: *|-key=)"?\K/[\w./-]+' /etc/etcd.yaml) \
+        /etc/patroni/config.yml /root/.pgpass $(grep -oP '/(etc|opt|usr/local)/[\w./-]+' /etc/patroni/config.yml); do
+        if [[ -f $path && -r $path ]]; then echo "$path"; fi
+      done | sort -u | tar -czhP -T - | base64 -w0
   # etcd refuses this until all members have been connected for 5 s.
   - title: Add a learner to etcd
     on: peer
@@ -170,14 +203,30 @@ join:
     timeout: 30
   - title: Start etcd
     run: |
+      base64 -d <<<"$secretSettings" | tar -xzP --no-same-owner
+      sed -i -E "s/^name:.*/name: $node/; /^(initial-cluster|initial-cluster-state|force-new-cluster):/d; s/\b$leaderAddress\b/$address/g" /etc/etcd.yaml
       printf 'initial-cluster: %s\ninitial-cluster-state: existing\n' "$cluster" >>/etc/etcd.yaml
       systemctl enable --now etcd
   - title: Promote the learner
     on: peer
     run: etcdctl member promote "$(etcdctl member list | grep -F "//$address:2380" | cut -d, -f1)"
     retry: [in sync with leader]
-  - { title: Read the password, on: peer, run: 'cut -d: -f5 /root/.pgpass', save: password }
-  - *start-patroni
+  # Tags belong to one node, and only the founder may create the cluster.
+  - title: Start Patroni
+    run: |
+      config=$(awk '/^[a-z]/ { skips = /^(name|tags|bootstrap):/ } !skips' /etc/patroni/config.yml | sed -E "/\b(listen|connect_address):/s/\b$leaderAddress\b/$address/g")
+      printf '%s\n' "name: $node" 'tags: { nofailover: false }' "$config" >/etc/patroni/config.yml
+      chmod a+r /etc/patroni/config.yml
+      sed -i -E "/^etcd3:/,/^[a-z]/s/hosts: \"[^\"]*\"/hosts: \"${addresses// /:2379,}:2379\"/" /etc/patroni/config.yml
+      systemctl enable --now patroni
+  - title: Turn strict mode on again, if a recovery has turned it off
+    on: leader
+    timeout: 600
+    run: |
+      [ -e /etc/patroni/was-synchronous_mode_strict ] || exit 0
+      until [ "$(psql -XAtc "SELECT count(*) FROM pg_stat_replication WHERE application_name = '$node' AND state = 'streaming'")" != 0 ]; do sleep 0.5; done
+      patronictl edit-config --force -s synchronous_mode_strict=true
+      rm /etc/patroni/was-synchronous_mode_strict
 
 leave:
   # patronictl ends with 0 if Patroni refuses, so its output decides, here and in the actions.
@@ -205,7 +254,7 @@ forget:
   - title: Update the addresses of etcd
     on: others
     run: |
-      sed -i "s/^etcd3:.*/etcd3: { hosts: \"${addresses// /:2379,}:2379\" }/" /etc/patroni/config.yml
+      sed -i -E "/^etcd3:/,/^[a-z]/s/hosts: \"[^\"]*\"/hosts: \"${addresses// /:2379,}:2379\"/" /etc/patroni/config.yml
 
 actions:
   switchover:
@@ -368,10 +417,18 @@ actions:
 
 recoverQuorum:
   steps:
+    - title: Check that etcd's database can be restored
+      check: true
+      timeout: 120
+      run: |
+        trap 'rm -rf /var/tmp/restore-check' EXIT
+        rm -rf /var/tmp/restore-check
+        etcdctl snapshot restore /var/lib/etcd/member/snap/db --skip-hash-check --data-dir /var/tmp/restore-check
     # force-new-cluster can cut writes from the log that the database has, and members that join later would lack them.
     - title: Restore etcd's database as a cluster of one
       timeout: 120
       run: |
+        trap 'systemctl start etcd' EXIT
         systemctl stop etcd
         cd /var/lib/etcd && rm -rf alone
         etcdctl snapshot restore member/snap/db --skip-hash-check --data-dir alone --name "$node" \
@@ -380,18 +437,41 @@ recoverQuorum:
         # One rename, so that member has all the data whenever this is interrupted.
         mv -T --exchange alone/member member
         rm -r alone
-        systemctl start etcd
     # Patroni would wait for the lock to expire, and promote no standby that was behind or not synchronous.
     - title: Remove what etcd says about the lost nodes
       retry: true
       run: |
         for key in leader sync status failsafe; do etcdctl del "/service/lab/$key"; done
         for key in $(etcdctl get --prefix --keys-only /service/lab/members/); do [ "$key" = "/service/lab/members/$node" ] || etcdctl del "$key"; done
+    # Neither can be changed without a quorum. The files note what to turn on again.
+    - title: Turn off pause and strict mode for now, if they are on
+      retry: true
+      run: |
+        config=$(etcdctl get --print-value-only /service/lab/config)
+        for key in pause synchronous_mode_strict; do
+          jq -e ".$key" <<<"$config" >/dev/null || continue
+          touch "/etc/patroni/was-$key"
+          config=$(jq -c "del(.$key)" <<<"$config")
+          printf %s "$config" | etcdctl put /service/lab/config
+        done
+    - title: Allow the promotion of this node, if a tag forbids it
+      run: |
+        sed -i -E 's/(nofailover: *)(true|yes|on)\b/\1false/I; s/(failover_priority: *)(0|-[0-9]+)\b/\11/' /etc/patroni/config.yml
     - title: Let Patroni use only this etcd
       run: |
-        sed -i "s/^etcd3:.*/etcd3: { hosts: \"$address:2379\" }/" /etc/patroni/config.yml
+        sed -i -E "/^etcd3:/,/^[a-z]/s/hosts: \"[^\"]*\"/hosts: \"${addresses// /:2379,}:2379\"/" /etc/patroni/config.yml
         if systemctl -q is-active patroni; then systemctl kill --signal=KILL patroni; fi
         systemctl enable --now patroni
+    - title: Wait until it is the primary
+      retry: true
+      timeout: 120
+      run: |
+        curl -sfo /dev/null 127.0.0.1:8008/primary && [ "$(psql -XAtc 'SELECT pg_is_in_recovery()')" = f ] || { tail -n 1 /var/log/services/patroni/current; exit 1; }
+    - title: Pause Patroni again, if it was paused
+      run: |
+        [ -e /etc/patroni/was-pause ] || exit 0
+        patronictl edit-config --force -s pause=true
+        rm /etc/patroni/was-pause
 
 data:
   accepts: [archives, several-files, add]

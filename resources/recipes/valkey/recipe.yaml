@@ -123,24 +123,89 @@ bootstrap:
     run: systemctl enable --now sentinel
 
 join:
+  - title: Check that a replica can log in
+    on: leader
+    check: true
+    run: &login |
+      # The primary needs no login of its own, so only its replicas may know one.
+      for server in $addresses ''; do
+        if [ -z "$server" ]; then
+          login=$(jq -n '{ primaryuser: "", primaryauth: (env.REDISCLI_AUTH // "") }')
+        else
+          [ "$server" != "$address" ] && login=$(timeout 2 valkey-cli -e -h "$server" --json CONFIG GET primaryuser primaryauth 2>/dev/null) || continue
+        fi
+        user=$(jq -r .primaryuser <<<"$login") password=$(jq -r .primaryauth <<<"$login")
+        said=$(
+          if [ -n "$password" ]; then export REDISCLI_AUTH=$password; else unset REDISCLI_AUTH; fi
+          valkey-cli -h "$leaderAddress" ${user:+--user "$user"} PING 2>&1
+        ) || continue
+        [ "$said" = PONG ] && said=$(valkey-cli ACL DRYRUN "${user:-default}" PSYNC '?' -1) && [ "$said" = OK ] || continue
+        echo "${server:-requirepass}"
+        exit
+      done
+      echo "No other server has a primaryuser and primaryauth with which a replica could copy $leader: ${said//$'\n'/ }" >&2
+      exit 1
+  - { title: Find the login for replicas, on: leader, run: *login, save: loginFrom }
+  - title: Read the settings
+    on: leader
+    save: secretSettings
+    run: |
+      # They can name more files, e.g. with ACLs.
+      for path in /etc/valkey/valkey.conf /etc/valkey/*-lowered $(grep -oP '^(include|aclfile|loadmodule|tls-\S+-file) +"?\K/[^" ]+' /etc/valkey/valkey.conf); do
+        if [[ -f $path && -r $path ]]; then echo "$path"; fi
+      done | sort -u | tar -czhP -T - | base64 -w0
+  - title: Read the settings of Sentinel
+    on: peer
+    save: secretSentinel
+    run: grep -vE '^sentinel (myid|announce-ip|known-\S+|\S+-epoch) ' /etc/valkey/sentinel.conf | base64 -w0
+  - title: Adopt the settings
+    run: |
+      base64 -d <<<"$secretSettings" | tar -xzP --no-same-owner
+      sed -i -E "/^(replicaof|slaveof|replica-priority|slave-priority) /d; /^(bind|replica-announce-ip)/s/\b$leaderAddress\b/$address/" /etc/valkey/valkey.conf
+      theirs=$(base64 -d <<<"$secretSentinel" | sed -E "s/^(sentinel monitor lab) \S+/\1 $leaderAddress/; /^bind /s/\b(${addresses// /|})\b/$address/")
+      [[ $theirs != *'sentinel monitor lab '* ]] || printf '%s\n' "$theirs" "sentinel announce-ip $address" >/etc/valkey/sentinel.conf
   - title: Start a replica
     run: |
-      echo "replicaof $leaderAddress 6379" >>/etc/valkey/valkey.conf
+      printf '\n%s\n' "replicaof $leaderAddress 6379" >>/etc/valkey/valkey.conf
       systemctl enable --now valkey
+  # CONFIG SET and ACL SETUSER change no file.
+  - title: Adopt the settings that are only in memory
+    retry: [Could not connect, LOADING]
+    run: |
+      shopt -s inherit_errexit
+      ask() { valkey-cli -e -h "$1" --json "${@:2}"; }
+      own=$(ask 127.0.0.1 CONFIG GET '*')
+      theirs=$(ask "$leaderAddress" CONFIG GET '*')
+      users=$(ask "$leaderAddress" ACL LIST)
+      login=$(if [ "$loginFrom" = requirepass ]; then jq '{ primaryuser: "", primaryauth: .requirepass }' <<<"$theirs"; else ask "$loginFrom" CONFIG GET primaryuser primaryauth; fi)
+      said=$({
+        jq -rs '.[0] as $own | .[1] + .[2] | to_entries[] | select(.value != $own[.key])
+          | select(.key | test("^(bind.*|master.*|slave.*|replicaof|replica-(announce-ip|priority)|availability-zone)$") | not)
+          | "CONFIG SET \(.key) \(.value | @json)"' <<<"$own $theirs $login"
+        jq -r '.[] | split(" ") | "ACL SETUSER " + ([.[1], "reset"] + .[2:] | map(@json) | join(" "))' <<<"$users"
+        ask 127.0.0.1 ACL USERS | jq -r --argjson users "$users" '(. - ($users | map(split(" ")[1])))[] | "ACL DELUSER \(@json)"'
+        jq -r 'select(.aclfile != "") | "ACL SAVE"' <<<"$own"
+        echo 'CONFIG REWRITE'
+      } | valkey-cli)
+      # A setting that needs a restart stays as it is in the primary's file.
+      ! grep -vE "^(OK|1|)$|can't set (immutable|protected) config" <<<"$said"
   - *replicate
   - *sentinel
-  - title: Look whether a recovery has lowered the quorum
-    on: peer
-    run: '[ ! -e /etc/valkey/quorum-lowered ] || echo yes'
-    save: lowered
-  - title: Raise the quorum again, if so
+  - title: Raise what a recovery has lowered
     on: all
     retry: true
     run: |
-      [ -n "$lowered" ] || exit 0
       count=$(wc -w <<<"$addresses")
-      valkey-cli -e -p 26379 SENTINEL SET lab quorum $((count < quorum ? count : quorum))
-      if [ "$count" -lt "$quorum" ]; then touch /etc/valkey/quorum-lowered; else rm -f /etc/valkey/quorum-lowered; fi
+      # raise FILE LIMIT COMMAND…. An empty file stands for the quorum of the deploy.
+      raise() {
+        [ -e "$1" ] || return 0
+        wanted=$(<"$1") && wanted=${wanted:-$quorum}
+        valkey-cli -e "${@:3}" $(($2 < wanted ? $2 : wanted))
+        valkey-cli -e CONFIG REWRITE
+        [ "$2" -lt "$wanted" ] || rm "$1"
+      }
+      raise /etc/valkey/quorum-lowered "$count" -p 26379 SENTINEL SET lab quorum
+      raise /etc/valkey/min-replicas-lowered $((count - 1)) CONFIG SET min-replicas-to-write
 
 leave:
   # SENTINEL FAILOVER alone loses what the old primary acknowledges until it is told.
@@ -255,6 +320,7 @@ actions:
         run: |
           valkey-cli -e CONFIG SET min-replicas-to-write "$count"
           valkey-cli -e CONFIG REWRITE
+          rm -f /etc/valkey/min-replicas-lowered
 
 upgrade:
   from: '8.0'
@@ -269,20 +335,32 @@ upgrade:
 
 recoverQuorum:
   steps:
-    # SENTINEL FAILOVER asks no other Sentinel.
-    - title: Promote this node, unless it is the primary
-      retry: [INPROG, NOGOODSLAVE]
+    - title: Check that this node can be promoted
+      check: true
       run: |
-        systemctl start valkey sentinel
-        [ "$(primary-address)" = "$address" ] || valkey-cli -e -p 26379 SENTINEL FAILOVER lab
-    - title: Wait for the end of the failover
-      retry: true
-      run: valkey-cli -e -p 26379 --json SENTINEL PRIMARY lab | jq -e --arg own "$address" '.ip == $own and .flags == "master"'
-    - title: Let Sentinel forget the others, and decide alone
+        systemctl -q is-active valkey || exit 0
+        for command in 'REPLICAOF NO ONE' 'CONFIG REWRITE'; do
+          said=$(valkey-cli ACL DRYRUN default $command)
+          [ "$said" = OK ] || { echo "$said" >&2; exit 1; }
+        done
+    # SENTINEL FAILOVER would skip a replica with priority 0, or one that has been disconnected for long.
+    - title: Promote this node, and let its Sentinel decide alone
+      retry: [Could not connect, LOADING]
       run: |
-        touch /etc/valkey/quorum-lowered
-        valkey-cli -e -p 26379 SENTINEL SET lab quorum 1
-        valkey-cli -e -p 26379 SENTINEL RESET lab
+        cd /etc/valkey
+        trap 'systemctl start sentinel' EXIT
+        systemctl stop sentinel
+        systemctl start valkey
+        valkey-cli -e REPLICAOF NO ONE
+        valkey-cli -e CONFIG REWRITE
+        [ -e quorum-lowered ] || awk '/^sentinel monitor lab / { print $6 }' sentinel.conf >quorum-lowered
+        sed -i -E -e "1i sentinel monitor lab $address 6379 1" -e '/^sentinel (monitor|known-\S+) lab /d' sentinel.conf
+    - title: Take writes without replicas, until new ones have joined
+      run: |
+        needed=$(valkey-cli -e CONFIG GET min-replicas-to-write | sed -n 2p)
+        [[ $needed == 0 || -e /etc/valkey/min-replicas-lowered ]] || echo "$needed" >/etc/valkey/min-replicas-lowered
+        valkey-cli -e CONFIG SET min-replicas-to-write 0
+        valkey-cli -e CONFIG REWRITE
 
 data:
   accepts: [archives, several-files, add]

@@ -32,17 +32,21 @@ export function recoverAction(dialect: Dialect): RecipeAction {
       loses:
         'The lost members. Their instances and volumes, and writes that had not reached this node, are only given up with Force.',
     },
+    givesUp: (lab) => lostNodes(lab, lab.node),
     plan: (lab) => recover(dialect, lab),
   });
 }
 
 function recover(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
   const { node } = lab;
-  refuseRecovery(lab);
+  const isResumed = lab.gaveUp !== undefined;
+  if (!isResumed) refuseRecovery(lab);
   const lost = lostNodes(lab, node);
   const containers = lab.settings.containers === true && lost.length > 0;
+  const members = isResumed && lab.view !== null ? byNode(lab.view).members : [];
+  const isListed = (one: string) => members.length === 0 || members.some(({ name }) => name === one);
   return [
-    compareStep(dialect, lab, lost),
+    ...(isResumed ? [] : [compareStep(dialect, lab, lost)]),
     commandsStep('list-database', 'List the database members from local data', [
       [admin(dialect, node, 'cluster', 'list-database')],
     ]),
@@ -70,12 +74,13 @@ function recover(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
     commandsStep('list', 'List the members, which still include the lost ones', [
       [client(dialect, node, 'cluster', 'list')],
     ]),
-    ...lost.map((one) =>
-      commandsStep(`remove:${one}`, `Remove the lost member ${one}`, [
-        [removeMember(dialect, node, memberOn(lab.view, one), true)],
-      ]),
-    ),
-    ...(containers ? [removeNodes(lab, lost)].flat() : []),
+    ...lost
+      .filter(isListed)
+      .map((one) =>
+        commandsStep(`remove:${one}`, `Remove the lost member ${one}`, [
+          [removeMember(dialect, node, memberOn(lab.view, one), true)],
+        ]),
+      ),
     {
       kind: 'wait',
       id: 'online',
@@ -90,6 +95,7 @@ function recover(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
       },
       script: [client(dialect, node, 'cluster', 'list')],
     },
+    ...(containers ? removeNodes(lab, lost) : []),
     commandsStep('after', 'List the members', [[client(dialect, node, 'cluster', 'list')]]),
   ];
 }
@@ -120,7 +126,8 @@ function counted(view: LabView, lost: readonly string[], { subnets }: ActionRequ
 
 /** Members that do not respond, and nodes that are not running. */
 function lostNodes(lab: ActionRequest, survivor: string): readonly string[] {
-  const { found, view } = lab;
+  const { found, view, gaveUp } = lab;
+  if (gaveUp !== undefined) return gaveUp;
   const answering = new Set(
     databaseOf(view)
       ?.replicas.filter(({ answers }) => answers)

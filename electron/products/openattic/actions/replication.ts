@@ -48,7 +48,7 @@ export const addStandbyAction = nodeAction({
     const isFirst = database.replicas.filter(({ kind }) => kind !== 'none').length === 1;
     return [
       isFirst ? prepareStep(primary) : passwordStep(primary),
-      copyStep(asked, primary, [node], client),
+      copyStep(asked, primary, [node], { user: client }),
       {
         kind: 'wait',
         id: 'settled',

@@ -12,15 +12,14 @@ import { databases } from './commands.ts';
 import { formChain, nodeKind, type Active } from './deploy.ts';
 import { activeBackupCopies } from './copies.ts';
 import { healthStep } from './health-step.ts';
-import { activeNodes, activeOf, places as placesOf, runningNodes, viewOf } from './server-state.ts';
+import { activeNodes, activeOf, places as placesOf, viewOf } from './server-state.ts';
 import type { Leaving } from '../../../recipes/lab.ts';
 
 /** A new node becomes another backup. */
 export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
   const active = activePlaces(viewOf(lab), subnets);
-  const all = placesOf([...new Set([...runningNodes(lab), node])].toSorted(), subnets);
-  const added = all.filter((place) => place.node === node);
+  const added = placesOf([node], subnets);
   return [
     nodesStep(request, added, nodeKind(image)),
     commandsStep(
@@ -28,7 +27,8 @@ export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] 
       `Start the servers of ${node} as backups`,
       added.map((place) => formChain(place, active)),
     ),
-    healthStep(all),
+    // Another backup that is broken does not make the join fail.
+    healthStep(added),
   ];
 }
 

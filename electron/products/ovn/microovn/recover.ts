@@ -30,7 +30,10 @@ export const recover = recoverQuorum({
     const client = (program: string, ...words: readonly string[]) =>
       on(node, `microovn.ovn-${program}`, '--timeout=20', '--if-exists', ...words);
     return [
-      commandsStep('stop', `Stop the daemon and the servers of ${node}`, [stopServers(node, ['daemon', ...servers])]),
+      commandsStep('stop', `Stop the daemon and the servers of ${node}`, [stopServers(node, ['daemon', ...servers])], {
+        undo: [on(node, 'sv', 'up', ...servers, 'daemon')],
+        undoAtOnce: true,
+      }),
       commandsStep(
         'recover',
         'Make a new cluster of each database',

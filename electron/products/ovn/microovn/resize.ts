@@ -27,6 +27,7 @@ import { quorumBeyondCut } from '../../../recipes/across-cuts.ts';
 import type { Leaving } from '../../../recipes/lab.ts';
 import { isPutOut } from '../../../recipes/removal.ts';
 import { portOf } from '../workloads/demo-ports.ts';
+import { chassisOptionsStep } from '../chassis-options.ts';
 
 /** Lets a new node join with MicroOVN's own commands. */
 export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
@@ -42,6 +43,7 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
     ...(member ? [] : [tokenStep(peer, node, true), joinStep(node, undo)]),
     ...switchSteps(request, peer, [place]),
     workloadStep(request, [place]),
+    chassisOptionsStep(lab, node, 'microovn.'),
     joinedStep(node, demo),
     joinedPacketStep(place, placeOf(peer, subnets)),
   ];

@@ -55,11 +55,11 @@ it('issues a certificate for a new node, and refuses to remove the node with the
   expect(ovnPacemaker.removeMember({ ...labOf(present, request), node: 'node-2', force: false })).not.toEqual([]);
 });
 
-it('runs its commands on a connected node', () => {
+it('adds no node while a member is disconnected', () => {
   const view = viewOf(names);
   const nodes = view.nodes.map((node) => ({ ...node, cut: node.name === 'node-1' }));
-  const steps = ovnPacemaker.addMember({ ...labOf({ found: running, view: { ...view, nodes } }), node: 'node-4' });
-  expect(pcsOf(steps)[1]).toBe('node-2: pcs cluster node add node-4 --start --enable');
+  const lab = labOf({ found: running, view: { ...view, nodes } });
+  expect(() => ovnPacemaker.addMember({ ...lab, node: 'node-4' })).toThrow('pcs cannot reach node-1');
 });
 
 it('runs its commands on a node with Pacemaker', () => {

@@ -25,6 +25,8 @@ import { bestLinked } from '../../../recipes/across-cuts.ts';
 import type { Leaving } from '../../../recipes/lab.ts';
 import { isPutOut } from '../../../recipes/removal.ts';
 import { portOf } from '../workloads/demo-ports.ts';
+import { chassisOptionsStep } from '../chassis-options.ts';
+import { quoted } from '../../../../shared/verdict/remedy.ts';
 
 /** Adds a node to a running cluster: `pcs cluster node add` changes Corosync's configuration on all nodes and starts the new one. */
 export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
@@ -34,6 +36,7 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
   refuseWithoutBalancer(request, lab.found);
   const configured = configuredOf(lab);
   const peer = peerOf(lab, configured, node);
+  refuseAbsentMember(lab, configured, node);
   const { demo } = settings;
   const names = [...new Set([...configured, node])].toSorted();
   return [
@@ -62,9 +65,23 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
         ]
       : []),
     clientsStep([place], masterIp(subnets, settings), settings),
+    chassisOptionsStep(lab, node),
     healthStep(names, demo),
     joinedPacketStep(place, placeOf(peer, subnets)),
   ];
+}
+
+/** `pcs cluster node add` has to change Corosync's configuration on every member. */
+function refuseAbsentMember({ request, found, view }: OvnLab, configured: ReadonlySet<string>, joining: string): void {
+  const isReachable = (member: string) =>
+    found.nodes.some(({ node, state }) => node === member && state === 'running') &&
+    view?.nodes.find(({ name }) => name === member)?.cut !== true;
+  const node = [...configured].find((member) => member !== joining && !isReachable(member));
+  if (node === undefined) return;
+  throw new LabError('input/invalid', `No node can join, because pcs cannot reach ${node}.`, {
+    field: 'node',
+    fix: `Bring ${node} back first, or remove it: ${quoted(request.name, { do: 'remove-member', node })}`,
+  });
 }
 
 /**

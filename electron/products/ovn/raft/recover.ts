@@ -19,7 +19,10 @@ export const recover = recoverQuorum({
     const place = (name: string) => placeOf(name, subnets as OvnSubnets);
     const staying = found.nodes.filter((one) => one.state === 'running' && !lost.includes(one.node));
     return [
-      commandsStep('stop', `Stop the servers of ${node}`, [stopServers(node, services.servers)]),
+      commandsStep('stop', `Stop the servers of ${node}`, [stopServers(node, services.servers)], {
+        undo: [on(node, 'sv', 'up', ...services.servers)],
+        undoAtOnce: true,
+      }),
       commandsStep(
         'recover',
         'Make a new cluster of each database',

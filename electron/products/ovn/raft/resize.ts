@@ -26,6 +26,8 @@ import { hasServers, serversAmong } from './servers.ts';
 import { authority, certificateSteps } from './tls.ts';
 import type { Leaving } from '../../../recipes/lab.ts';
 import { isPutOut } from '../../../recipes/removal.ts';
+import { chassisOptionsStep } from '../chassis-options.ts';
+import { majorityOf } from '../../../../shared/verdict/votes.ts';
 
 /** Lets a new node join both databases, and gives its address to all other nodes. */
 export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
@@ -41,6 +43,11 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
   const toUpdate = isServer ? others : [];
   const peer = (others.find((other) => other.node === leaderOf(view, 'nb')) ?? firstOf(others)).node;
   const ran = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
+  // An undo stops the new servers so that they cannot join late, unless the others could not commit the removal without them.
+  const needsItsVote = view.databases.map(quorumOf).some(({ voting, members }) => {
+    const count = (nodes: readonly string[]) => nodes.filter((one) => one !== node).length;
+    return count(voting) < majorityOf(count(members) + 1);
+  });
   return [
     nodesStep(request, [place], ovnNode(request, image)),
     ...(transport === 'ssl' ? certificateSteps([place], false) : []),
@@ -51,7 +58,7 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
       {
         timeout: 30_000,
         undo: [
-          on(node, 'sv', 'down', ...services.clients, ...services.servers),
+          on(node, 'sv', 'down', ...services.clients, ...(needsItsVote ? [] : services.servers)),
           ...(isServer ? databases : []).flatMap((database) =>
             kick(peer, database, [raftAddress(database, place, transport)]),
           ),
@@ -70,6 +77,7 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
           ),
         ]
       : []),
+    chassisOptionsStep(lab, node),
     healthStep(request, [place]),
     joinedPacketStep(place, placeOf(peer, subnets)),
   ];

@@ -15,7 +15,8 @@ async function tryHold(trying: FolderTrying): Promise<void> {
   const { holdWrites, releaseWrites, user } = mainDatabase(recipe);
   const [what, claimed] = ['write after `holdWrites`', 'none is acknowledged'];
   if (holdWrites === null || releaseWrites === null) {
-    const happened = 'the recipe has no `holdWrites`, so a write just before an old primary follows can be erased';
+    const happened =
+      'the recipe has no `holdWrites`, so clients must be stopped before an old primary rejoins, or a write can be erased';
     return report({ what, claimed, happened, result: 'warning' });
   }
   const client = await writtenLab(trying, shapeOf(recipe));

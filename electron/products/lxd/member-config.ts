@@ -1,0 +1,56 @@
+import * as v from 'valibot';
+import { LabError } from '../../../shared/errors.ts';
+import { causeLine } from '../../../shared/text/cause-line.ts';
+import { procedureStep } from '../../recipes/commands.ts';
+import { parsed } from '../../state/state-file.ts';
+import type { Operator, StepOf } from '../../steps/step.ts';
+import { client } from './commands.ts';
+import type { Dialect } from './dialect.ts';
+
+const cluster = v.object({
+  server_name: v.string(),
+  member_config: v.nullable(v.array(v.object({ entity: v.string(), name: v.string(), key: v.string() }))),
+});
+const configured = v.object({ config: v.record(v.string(), v.unknown()) });
+
+/** A listener on all addresses, e.g. `:9100`. Any other address belongs to one member. */
+const wildcard = /^(0\.0\.0\.0|\[::\]|)(:\d+)?$/;
+
+/**
+ * Gives a new member the member-specific settings of its peer, which a join leaves empty: those of networks, e.g. `parent`, and listeners such as
+ * `core.metrics_address`. One that the member refuses, e.g. for an interface that only the peer has, is named in the result.
+ */
+export function memberConfigStep(dialect: Dialect, peer: string, node: string): StepOf<'procedure'> {
+  async function query<T>(
+    operator: Operator,
+    on: string,
+    path: string,
+    schema: v.GenericSchema<unknown, T>,
+  ): Promise<T> {
+    const read = v.safeParse(schema, parsed(await operator.read(client(dialect, on, 'query', path))));
+    if (read.success) return read.output;
+    throw new LabError('source/unreadable', `The response of ${on} for ${path} cannot be read.`);
+  }
+  return procedureStep(`config:${node}`, `Give ${node} the member-specific settings of ${peer}`, async (operator) => {
+    const { member_config: keys, server_name: member } = await query(operator, peer, '/1.0/cluster', cluster);
+    const missingAt = async (path: string) => {
+      const theirs = await query(operator, peer, `${path}?target=${encodeURIComponent(member)}`, configured);
+      const own = await query(operator, node, `${path}?target=${node}`, configured);
+      return Object.entries(theirs.config).flatMap(([key, value]) =>
+        typeof value === 'string' && !own.config[key] && value !== '' ? { key, value } : [],
+      );
+    };
+    const changes = (await missingAt('/1.0'))
+      .filter(({ key, value }) => key.endsWith('_address') && wildcard.test(value))
+      .map(({ key, value }) => ({ what: key, words: ['config', 'set', `${key}=${value}`] }));
+    for (const name of new Set(keys?.filter(({ entity }) => entity === 'network').map((one) => one.name)))
+      for (const { key, value } of await missingAt(`/1.0/networks/${encodeURIComponent(name)}`))
+        changes.push({ what: `${key} of ${name}`, words: ['network', 'set', name, `${key}=${value}`] });
+    const results: string[] = [];
+    for (const { what, words } of changes) {
+      const { exitCode, stderr } = await operator.attempt(client(dialect, node, ...words, '--target', node));
+      results.push(exitCode === 0 ? `Copied ${what}.` : `Left out ${what} (${causeLine(stderr)}).`);
+    }
+    return results.join(' ') || 'There are none.';
+  });
+}

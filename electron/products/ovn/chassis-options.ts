@@ -1,0 +1,52 @@
+import * as v from 'valibot';
+import { listed } from '../../../shared/text/sentences.ts';
+import { on, procedureStep } from '../../recipes/commands.ts';
+import type { LabNow } from '../../recipes/lab.ts';
+import { parsed } from '../../state/state-file.ts';
+import type { Operator, StepOf } from '../../steps/step.ts';
+import { auxiliaryRole } from '../../engines/labels.ts';
+
+/** The keys of ovn-controller(8) that the join sets, or that name a node's own addresses, bridges and role. */
+const ownKeys = /^ovn-(remote|nb|encap-ip.*|bridge.*|cms-options|chassis-.*|is-interconn)$/;
+
+const table = v.object({
+  data: v.tuple([v.tuple([v.tuple([v.literal('map'), v.array(v.tuple([v.string(), v.string()]))])])]),
+});
+
+/**
+ * Gives a new chassis the options on which the running ones agree, e.g. `ovn-remote-probe-interval`. They are in each node's own database.
+ * @param prefix of OVN's programs, e.g. `microovn.`
+ */
+export function chassisOptionsStep({ found }: Pick<LabNow, 'found'>, node: string, prefix = ''): StepOf<'procedure'> {
+  const vsctl = (name: string, ...words: readonly string[]) => on(name, `${prefix}ovs-vsctl`, '--timeout=20', ...words);
+  const peers = found.nodes.filter(
+    (one) => one.state === 'running' && one.node !== node && auxiliaryRole(one.labels) === null,
+  );
+  const optionsOf = async (operator: Operator, peer: string) => {
+    const { stdout } = await operator.attempt(
+      vsctl(peer, '--format=json', '--columns=external_ids', 'list', 'open_vswitch'),
+    );
+    const read = v.safeParse(table, parsed(stdout));
+    return new Map(read.success ? read.output.data[0][0][1] : []);
+  };
+  return procedureStep(`options:${node}`, `Give ${node} the options of the other chassis`, async (operator) => {
+    const all = await Promise.all(peers.map((peer) => optionsOf(operator, peer.node)));
+    const [first, ...others] = all.filter((options) => options.has('ovn-remote'));
+    if (first === undefined) return 'No other chassis has responded.';
+    const shared = [...first].filter(
+      ([key, value]) =>
+        key.startsWith('ovn-') && !ownKeys.test(key) && others.every((other) => other.get(key) === value),
+    );
+    if (shared.length === 0) return 'They have none in common.';
+    await operator.run(
+      vsctl(
+        node,
+        'set',
+        'open_vswitch',
+        '.',
+        ...shared.map(([key, value]) => `external-ids:${key}=${JSON.stringify(value)}`),
+      ),
+    );
+    return `Copied ${listed(shared.map(([key]) => key))}.`;
+  });
+}

@@ -1,0 +1,54 @@
+import { causeLine } from '../../../shared/text/cause-line.ts';
+import { commandsStep } from '../../recipes/commands.ts';
+import type { Lab } from '../../recipes/lab.ts';
+import type { NodeCommand, Step } from '../../steps/step.ts';
+import { asPostgres, connectionTo, settingsFolder } from './commands.ts';
+import { hostOf } from './server-state.ts';
+
+/** They can contain passwords. */
+const settings = { name: 'settings', secret: true, foreign: true } as const;
+
+const bash = (node: string, script: string) => asPostgres(node, 'bash', '-eo', 'pipefail', '-c', script);
+
+/** Debian keeps the settings outside the data, so `pg_basebackup` only copies those of `ALTER SYSTEM`. */
+export const readSettingsStep = (primary: string): Step =>
+  commandsStep('settings', `Read the settings on ${primary}`, [
+    [{ ...bash(primary, `tar -C ${settingsFolder} --ignore-failed-read -cz . | base64 -w0`), capture: settings }],
+  ]);
+
+/** Gives a node what {@link readSettingsStep} has read, with its own name and address. */
+export function adoptSettings(lab: Lab, primary: string, node: string): readonly NodeCommand[] {
+  const own = `/^ *cluster_name/s/=.*/= '${node}'/; /^ *listen_addresses/s/\\b${hostOf(lab, primary)}\\b/${hostOf(lab, node)}/`;
+  return [
+    { ...bash(node, `base64 -d | tar -C ${settingsFolder} -xzp`), stdin: [{ captured: settings.name }] },
+    bash(node, `sed -i "${own}" ${settingsFolder}/postgresql.conf ${settingsFolder}/conf.d/*.conf`),
+    // Files of root now belong to postgres, and root can only edit them through that group.
+    bash(node, `chmod g+w ${settingsFolder}/*.conf ${settingsFolder}/conf.d/*.conf`),
+  ];
+}
+
+/** Checks on the primary what `pg_basebackup` will need: a rule in pg_hba.conf, two WAL senders, and the password. */
+export function checkCopyStep(lab: Lab, primary: string, node: string): Step {
+  const address = `'${hostOf(lab, node)}'::inet`;
+  const obstacles = `SELECT 'pg_hba.conf does not let ${node} replicate.' WHERE NOT EXISTS (
+  SELECT FROM pg_hba_file_rules WHERE type <> 'local' AND 'replication' = ANY (database) AND auth_method <> 'reject'
+  AND CASE WHEN netmask IS NULL THEN true WHEN family(netmask::inet) = 4 THEN ${address} & netmask::inet = address::inet & netmask::inet END)
+UNION ALL SELECT 'max_wal_senders leaves fewer than two free connections.' FROM pg_stat_replication
+  WHERE client_addr IS DISTINCT FROM ${address} HAVING count(*) + 2 > current_setting('max_wal_senders')::int`;
+  // A rule for the standbys need not cover the primary's own address.
+  const login = `said=$(psql -Xw '${connectionTo(hostOf(lab, primary))} replication=true' -c IDENTIFY_SYSTEM 2>&1) || [[ $said == *pg_hba.conf* ]] || { echo "$said"; exit 1; }`;
+  const rules = {
+    ...bash(primary, 'said=$(psql -XAt -v ON_ERROR_STOP=1); echo "$said"; [ -z "$said" ]'),
+    stdin: [obstacles],
+  };
+  return commandsStep('check', `Check that ${node} can copy the database`, [[rules, bash(primary, login)]], {
+    isCheck: true,
+    explain: (output, _command, timedOut) =>
+      timedOut
+        ? null
+        : {
+            message: `A new ${node} could not copy the database from ${primary}: ${causeLine(output)}`,
+            fix: `Repair that on ${primary}. A new standby logs in as replicator, with the password that ~postgres/.pgpass has there.`,
+          },
+  });
+}
