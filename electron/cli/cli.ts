@@ -12,6 +12,8 @@ import type { OpenTrials } from '../trials/open-trials.ts';
 /** What every command of the command line can use. */
 export interface Cli {
   readonly client: Client;
+  /** For `data`: converting its files to JSON and back would double the time of a transfer. */
+  readonly directClient: Pick<Client, 'call' | 'subscribe'>;
   /** For streams that pass a command's bytes through: `exec` and `shell`. */
   readonly engine: LabListing & NodeAccess & Pick<Engines, 'of'>;
   /** The same for `capture`, whose reader can be slow. */

@@ -5,11 +5,16 @@ import type { Handlers } from './door.ts';
 /** A client within the backend: it calls the handlers themselves, so that nothing is converted to JSON and back. */
 export function directClient(handlers: () => Handlers): Pick<Client, 'call' | 'subscribe'> {
   return {
-    call: (name, input, signal) => {
+    call: async (name, input, signal) => {
       const aborter = new AbortController();
       if (signal?.aborted === true) aborter.abort();
-      signal?.addEventListener('abort', () => aborter.abort());
-      return handlers().calls[name](input, aborter.signal);
+      const abort = () => aborter.abort();
+      signal?.addEventListener('abort', abort);
+      try {
+        return await handlers().calls[name](input, aborter.signal);
+      } finally {
+        signal?.removeEventListener('abort', abort);
+      }
     },
     subscribe: (name, input, onValue, onEnd) => {
       let isOpen = true;

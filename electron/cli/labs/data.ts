@@ -66,7 +66,7 @@ export async function saveData(cli: Cli, lab: string, file: string, options: { r
 }
 
 const contextOf = (cli: Cli, progress: ProgressLine): TransferContext => ({
-  client: cli.client,
+  client: cli.directClient,
   signal: cli.signal,
   onProgress: (text) => progress.show(text),
   onCleanupError: (error) => {

@@ -1,6 +1,7 @@
 import { RpcClient } from '../../../shared/rpc/rpc-client.ts';
 import type { EngineTargets } from '../../engines/routing/engine-targets.ts';
 import { memoryTransports } from '../../rpc/memory-transport.ts';
+import { directClient } from '../../rpc/direct-client.ts';
 import { serveClient } from '../../rpc/rpc-server.ts';
 import { createWorkbench } from '../../workbench.ts';
 import type { Cli } from '../cli.ts';
@@ -19,7 +20,21 @@ export async function inWorkbench<T>(
   const { stdin, stdout, stderr } = process;
   const { engine, recipes, openCapture, openTrials } = workbench;
   try {
-    return await verb({ ...given, client, engine, recipes, openCapture, openTrials, stdin, stdout, stderr }, verbs);
+    return await verb(
+      {
+        ...given,
+        client,
+        directClient: directClient(() => workbench.handlers),
+        engine,
+        recipes,
+        openCapture,
+        openTrials,
+        stdin,
+        stdout,
+        stderr,
+      },
+      verbs,
+    );
   } finally {
     client.close();
     await workbench.close();

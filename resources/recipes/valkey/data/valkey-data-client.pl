@@ -9,6 +9,9 @@ END { $? = $failure_code if $? }
 sub refuse {
   my ($reason, $fix) = @_;
   print "fix $fix\n" if defined $fix;
+  # Quorate puts the names of the user's files before the reason.
+  my $name = base_name($ARGV[-1]);
+  $reason =~ s/\A\Q$name\E /it / if @ARGV == 2;
   die "$reason\n";
 }
 
