@@ -27,7 +27,9 @@ export async function listSource(root: string, signal: AbortSignal): Promise<Dat
     }
   };
   await add(root, '');
-  return { name: basename(resolve(root)) || 'folder', entries };
+  // A shell passes `<(COMMAND)` as a path such as /dev/fd/63.
+  const name = /^\/(?:dev|proc\/self)\/fd\//.test(root) ? 'pipe' : basename(resolve(root)) || 'folder';
+  return { name, entries };
 }
 
 async function* readParts(path: string, signal: AbortSignal): AsyncGenerator<string> {

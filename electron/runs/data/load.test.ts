@@ -73,3 +73,21 @@ it('does not remove the files of a lab whose name begins alike', async () => {
   await removeEarlierData(state, 'pg');
   expect(kept()).toEqual(['pg-1']);
 });
+
+it('does not take an observation from before the switch as proof that the lab works', async () => {
+  const database = cluster(['up', 'up', 'up']);
+  const seenAt = (observedAt: number) =>
+    linkedLab([{ ...database, replicas: database.replicas.map((one) => ({ ...one, observedAt })) }], []);
+  const before = seenAt(Date.now());
+  const missing: (string | null)[] = [];
+  const run = async (all: readonly Step[]) => {
+    for (const step of all)
+      if (step.kind === 'wait') missing.push(step.unmet(before), step.unmet(seenAt(Date.now() + 1)));
+  };
+  const load = { prepare: [], replace: [], confirm: [], rollBack: () => [] };
+  await loadOrRollBack(load, database.id, before, new EarlierData(stateWith({}).state, 'a')).conduct({
+    run,
+    finish: run,
+  });
+  expect(missing).toEqual(['node-1 has not responded since the load', null]);
+});

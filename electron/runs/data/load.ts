@@ -27,7 +27,7 @@ export function loadOrRollBack(load: DataLoad, database: string, before: LabView
       try {
         await conductor.run(load.prepare);
         await conductor.finish(load.replace);
-        await conductor.run([...load.confirm, settleStep(before)]);
+        await conductor.run([...load.confirm, settleStep(before, database)]);
       } catch (cause) {
         if (!earlier.isWritten) throw cause;
         await rollBack(conductor, load, database).catch((error: unknown) => {
@@ -64,7 +64,8 @@ async function rollBack(conductor: Conductor, load: DataLoad, database: string, 
   });
 }
 
-function settleStep(before: LabView): Step {
+function settleStep(before: LabView, database: string): Step {
+  const since = Date.now();
   const settled = settledIn(before);
   const lagging = (view: LabView) =>
     view.databases.find((now) =>
@@ -76,6 +77,10 @@ function settleStep(before: LabView): Step {
     title: 'Wait until everything works as before',
     timeout: settleTimeout,
     unmet: (view) => {
+      // An observation from before the switch says nothing about the new data.
+      const { replicas = [] } = view.databases.find(({ id }) => id === database) ?? {};
+      const stale = replicas.find(({ answers, observedAt }) => answers && (observedAt ?? 0) <= since);
+      if (stale !== undefined) return `${stale.node} has not responded since the load`;
       const behind = lagging(view);
       const copying = behind === undefined ? null : `not all copies of ${behind.short} are in sync yet`;
       return missingAfterSnapshotRestore(settled, view) ?? copying;
