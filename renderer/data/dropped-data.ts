@@ -5,9 +5,13 @@ import { partOf } from '../lab/upload/send-files.ts';
 import { toBase64 } from '../lib/base64.ts';
 import { namesOf, type Picked } from '../lib/picked-files.ts';
 
+/** The recipe is not known while the page loads, or if it is a folder that was not added. The backend then decides. */
+export const mayLoadData = (recipe: Pick<RecipeCard, 'loadsData'> | undefined): boolean =>
+  recipe === undefined || recipe.loadsData === true;
+
 /** Whether a file that is dropped on a lab is meant as its data. A lab that cannot load any gets only `.db`, so that it can say why. */
 export const isDataFile = ({ name }: Pick<File, 'name'>, recipe: Pick<RecipeCard, 'loadsData'> | undefined): boolean =>
-  recipe?.loadsData === true ? !/\.(?:ya?ml|json)$/i.test(name) : /\.db$/i.test(name);
+  mayLoadData(recipe) ? !/\.(?:ya?ml|json)$/i.test(name) : /\.db$/i.test(name);
 
 /** The files and folders of a drop. A drop has no order of its own, so they are sorted by name. */
 export function sourcesOf(picked: readonly Picked[]): readonly DataSource[] {

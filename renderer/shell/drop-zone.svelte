@@ -1,7 +1,7 @@
 <script lang="ts">
   import { isLeftOut } from '../../shared/model/recipe-folder.ts';
   import type { DataSource } from '../../shared/rpc/transfer-data.ts';
-  import { isDataFile, sourcesOf } from '../data/dropped-data.ts';
+  import { isDataFile, mayLoadData, sourcesOf } from '../data/dropped-data.ts';
   import LoadDialog from '../data/load-dialog.svelte';
   import { droppedFile } from '../lib/chosen-file.ts';
   import { droppedFiles, hasFiles, isFolderDrop, type Picked } from '../lib/picked-files.ts';
@@ -17,7 +17,7 @@
   let { onLabFile }: Props = $props();
   const shell = getShell();
   let isOver = $state(false);
-  let load = $state.raw<{ lab: string; sources: readonly DataSource[]; canAdd: boolean } | null>(null);
+  let load = $state.raw<{ lab: string; sources: readonly DataSource[] } | null>(null);
   const lab = $derived(shell.router.route.page === 'lab' ? shell.router.route.lab : null);
   const recipe = $derived(lab === null ? undefined : shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? ''));
   const hintInLab = $derived(recipe?.loadsData === true ? words.data.drop : words.files.dropInLab);
@@ -41,7 +41,7 @@
   // A drop can only be read during its event, so both functions do that before their first `await`.
   async function openFolder(drop: DataTransfer): Promise<void> {
     const [folder] = drop.files;
-    if (recipe?.loadsData !== true) return dropRecipe(shell, folder, () => droppedFiles(drop, isLeftOut));
+    if (lab === null || !mayLoadData(recipe)) return dropRecipe(shell, folder, () => droppedFiles(drop, isLeftOut));
     const picked = await droppedFiles(drop, isLeftOut);
     const isRecipe = picked.some(
       ({ path, file }) => file !== null && path.split('/').length === 2 && isRecipeFile(file),
@@ -60,7 +60,7 @@
   }
 
   function askToLoad(picked: readonly Picked[]): void {
-    if (lab !== null) load = { lab, sources: sourcesOf(picked), canAdd: recipe?.addsData === true };
+    if (lab !== null) load = { lab, sources: sourcesOf(picked) };
   }
 </script>
 
@@ -74,7 +74,7 @@
 />
 
 {#key load}
-  {#if load !== null}<LoadDialog {...load} onClose={() => (load = null)} />{/if}
+  {#if load !== null}<LoadDialog {...load} canAdd={recipe?.addsData === true} onClose={() => (load = null)} />{/if}
 {/key}
 
 {#if isOver}<div class="zone" class:clear={lab !== null} aria-hidden="true">
