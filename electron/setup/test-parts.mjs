@@ -101,7 +101,7 @@ export const parts = [
     files: 'engine/members-*',
     images: 'etcd patroni valkey postgres ovn microovn pacemaker lxd incus',
   },
-  { name: 'operations', files: 'engine/operations-*', images: 'etcd postgres ovn ovn-previous' },
+  { name: 'operations', files: 'engine/operations-*', images: 'etcd patroni valkey postgres ovn ovn-previous' },
   { name: 'data', files: 'engine/data-*', images: 'etcd valkey postgres' },
   { name: 'etcd', files: 'endurance/recipe-test-etcd', images: 'etcd net' },
   {

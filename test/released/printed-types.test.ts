@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { jsonOf, type OutputName } from '../../electron/cli/json/outputs.ts';
 import { readPublicTypes, type JsonType } from '../reference/json-type.ts';
 import { asModel } from './as-model.ts';
-import { ofAllReleases, recorded, type Printed } from './recordings.ts';
+import { ofAllReleases, recorded, releases, type Printed } from './recordings.ts';
 
 /**
  * Most outputs need real nodes, so they are compared with the public types, and sent through today's keys. `stored-labs.test.ts` runs the
@@ -22,8 +22,8 @@ const commands: Partial<Record<OutputName, readonly string[]>> = {
   'snapshot-change': ['snapshot restore', 'snapshot remove'],
   actions: ['do'],
   do: ['do ACTION'],
-  member: ['member add', 'member remove'],
-  'node-change': ['kill', 'cut', 'restore', 'pause', 'resume'],
+  member: ['member add', 'member remove', 'member replace'],
+  'node-change': ['kill', 'cut', 'restore', 'pause', 'resume', 'disk'],
   partition: ['heal'],
   forecast: ['partition --forecast'],
   experiments: ['experiment'],
@@ -34,6 +34,8 @@ const commands: Partial<Record<OutputName, readonly string[]>> = {
   removed: ['recipe remove'],
   walkthroughs: ['walkthrough list'],
   validate: ['walkthrough validate'],
+  challenges: ['challenge'],
+  challenge: ['challenge RECIPE', 'challenge check', 'challenge hint', 'challenge give-up'],
   remotes: ['remote list'],
 };
 
@@ -77,8 +79,14 @@ const typeAt = (top: JsonType | undefined, path: string) =>
     return part === '.*' ? type?.values : type?.keys?.find(({ name }) => `.${name}` === part)?.type;
   }, top);
 
-it.each(recorded<{ output: string; keys: Record<string, string> }>('19e4a0b2', 'keys'))(
-  'has every key that $output could have in 19e4a0b2, with its types and words',
+const releasedKeys = releases
+  .slice(2)
+  .flatMap((release) =>
+    recorded<{ output: string; keys: Record<string, string> }>(release, 'keys').map((line) => ({ release, ...line })),
+  );
+
+it.each(releasedKeys)(
+  'has every key that $output could have in $release, with its types and words',
   ({ output, keys }) => {
     const gone = Object.entries(keys).filter(([path, released]) => {
       const now = typeAt(typeOf(output), path)?.plain ?? [];

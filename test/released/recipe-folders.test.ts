@@ -8,13 +8,13 @@ import type { RecipeFile } from '../../electron/recipe-folders/format/recipe-fil
 import type { ApprovalStore } from '../../electron/recipe-folders/storage/approval-store.ts';
 import { Versions } from '../../electron/recipe-folders/storage/versions.ts';
 import { recorded, recordingPath } from './recordings.ts';
-import { lab, labOf, useBackend, type StoredSnapshot } from './stored-lab.ts';
+import { lab, labOf, storedLabs, useBackend, type StoredSnapshot } from './stored-lab.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
 /** The recipe that a recorded lab runs now, and today's version of it. */
-function filesOf(recipe: string) {
-  const { networks } = labOf(recipe, '19e4a0b2');
+function filesOf(recipe: string, release = '19e4a0b2') {
+  const { networks } = labOf(recipe, release);
   const { recipeVersion } = JSON.parse(networks[0]?.labels[label.spec] ?? '') as { recipeVersion: string };
   const versions = new Versions([], join(root, 'resources', 'recipes'), {} as ApprovalStore, { of: () => undefined });
   const { hash, file } = versions.ofLab(recipe, recipeVersion, networks);
@@ -24,6 +24,7 @@ function filesOf(recipe: string) {
 
 const withoutPrograms = (one: RecipeFile) => ({
   ...one,
+  data: null,
   services: one.services.map((service) => ({ ...service, run: '' })),
   databases: one.databases.map((database) => ({ ...database, status: '' })),
 });
@@ -31,10 +32,11 @@ const withoutPrograms = (one: RecipeFile) => ({
 describe.each(['valkey', 'patroni'])('a lab of %s from 19e4a0b2', (recipe) => {
   it('gets the scripts that keep its writes, under its own version', () => {
     const { file, today } = filesOf(recipe);
-    expect(withoutPrograms(file)).toEqual(withoutPrograms({ ...today, data: null }));
+    expect(withoutPrograms(file)).toEqual(withoutPrograms(today));
+    expect(file.data).toMatchObject({ ...today.data, programs: expect.any(Map) as unknown });
   });
 
-  it('needs none of the programs that its image lacks, apart from those that its services and status scripts bring along', () => {
+  it('needs none of the programs that its image lacks, apart from those that its services, status and data scripts bring along', () => {
     const { file } = filesOf(recipe);
     const had = ['ask-valkey', 'primary-address'];
     const added = readdirSync(join(root, 'resources', 'recipes', recipe), { recursive: true, withFileTypes: true })
@@ -58,6 +60,14 @@ describe.each(['valkey', 'patroni'])('a lab of %s from 19e4a0b2', (recipe) => {
     expect(readdirSync(folder).filter((name) => !name.startsWith('quorate-programs-'))).toEqual([]);
   });
 });
+
+it.each(['etcd', 'patroni', 'valkey'])(
+  "a lab of %s from ea21df4a saves and loads data with today's scripts",
+  (recipe) => {
+    const { file, today } = filesOf(recipe, 'ea21df4a');
+    expect(file.data).toMatchObject({ ...today.data, programs: expect.any(Map) as unknown });
+  },
+);
 
 const backend = useBackend('recipe-folders');
 const records = JSON.parse(readFileSync(recordingPath('19e4a0b2', 'state/recipes/recipes.json'), 'utf8')) as {
@@ -83,10 +93,10 @@ it('knows the result of a recipe test of 19e4a0b2', async () => {
   expect(records.tests).toEqual([{ hash: review?.hash, result: review?.test }]);
 });
 
-it.each(['mine', 'etcd', 'patroni', 'valkey'])(
-  'reads the recipe that a lab of %s from 19e4a0b2 carries',
-  async (recipe) => {
-    const stored = labOf(recipe, '19e4a0b2');
+it.each(storedLabs.filter(({ recipe }) => ['mine', 'etcd', 'patroni', 'valkey'].includes(recipe)))(
+  'reads the recipe that a lab of $recipe from $release carries',
+  async (stored) => {
+    const { recipe } = stored;
     await backend.load(stored);
     const { recipeVersion } = JSON.parse(stored.networks[0]?.labels[label.spec] ?? '') as { recipeVersion: string };
     const { card, problem } = await backend.client.call('lab.recipe', { lab });

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The released commits, oldest first. `test/fixtures/released/README.md` describes their recordings. */
-export const releases = ['6e241ea', '57292c8', '19e4a0b2'] as const;
+export const releases = ['6e241ea', '57292c8', '19e4a0b2', 'ea21df4a'] as const;
 export type Release = (typeof releases)[number];
 
 export const recordingPath = (release: Release, name: string): string =>

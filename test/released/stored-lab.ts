@@ -9,7 +9,7 @@ import { createWorkbench, type Workbench } from '../../electron/workbench.ts';
 import type { Snapshot } from '../../shared/model/snapshot.ts';
 import { commandLine } from '../fakes/cli/command-line.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';
-import { ofAllReleases, recordingPath } from './recordings.ts';
+import { ofAllReleases, recordingPath, type Release } from './recordings.ts';
 
 /** A line of `labs.jsonl`. */
 export interface StoredLab {
@@ -51,10 +51,10 @@ export function useBackend(name: string) {
     engine: new FakeEngine(),
     stateFolder: '',
 
-    /** Starts the backend again, as after an update. @param prepare changes the state folder, which has the files of 19e4a0b2 */
-    async restartWithState(prepare?: (folder: string) => Promise<void>): Promise<void> {
+    /** Starts the backend again, as after an update. @param prepare changes the state folder, which has the files of the release */
+    async restartWithState(prepare?: (folder: string) => Promise<void>, release: Release = '19e4a0b2'): Promise<void> {
       await workbench?.close();
-      await cp(recordingPath('19e4a0b2', 'state'), backend.stateFolder, { recursive: true });
+      await cp(recordingPath(release, 'state'), backend.stateFolder, { recursive: true });
       await prepare?.(backend.stateFolder);
       await start();
     },
