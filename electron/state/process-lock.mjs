@@ -1,5 +1,5 @@
 // JavaScript, because the set-up needs it before anything is built.
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
@@ -7,13 +7,44 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /**
- * Address of the socket that serves as a lock. The system releases it when the process that listens there ends, even if it was killed.
+ * Node 20 pads the name of an abstract socket to the 108 bytes of `sun_path` (unix(7)), and Node 22 and later do not. Only a name of the
+ * full length is the same address in both.
+ * @param {string} address
+ */
+const padded = (address) => address.padEnd(108, '\0');
+
+/** @type {Promise<boolean> | undefined} */
+let padsNames;
+
+/** Whether this version of Node takes a name and its padded form for the same address. */
+async function detectPadding() {
+  const address = `\0quorate-probe-${randomUUID()}`;
+  const [first, second] = [createServer(), createServer()];
+  try {
+    await acquire(first, padded(address));
+    return !(await acquire(second, address));
+  } finally {
+    first.close();
+    second.close();
+  }
+}
+
+/**
+ * Addresses of the sockets that together serve as a lock. The system releases them when the process that listens there ends, even if it was
+ * killed.
  * @param {string} name
  */
-function lockAddress(name) {
+async function lockAddresses(name) {
   const short = `quorate-lock-${createHash('sha256').update(name).digest('hex').slice(0, 16)}`;
-  if (process.platform === 'win32') return `\\\\.\\pipe\\${short}`;
-  return process.platform === 'linux' ? `\0${short}` : join(tmpdir(), `${short}.sock`);
+  if (process.platform === 'win32') return [`\\\\.\\pipe\\${short}`];
+  if (process.platform !== 'linux') return [join(tmpdir(), `${short}.sock`)];
+  const address = `\0${short}`;
+  padsNames ??= detectPadding().catch((error) => {
+    padsNames = undefined;
+    throw error;
+  });
+  // On a newer Node, releases up to ea21df4a only use the unpadded name. Node 20 cannot reach that address.
+  return (await padsNames) ? [padded(address)] : [padded(address), address];
 }
 
 /**
@@ -41,7 +72,26 @@ export async function withProcessLock(name, work, { limit, tooLong }) {
  * @returns {Promise<(() => void) | null>} a function that releases it; null if another caller has kept it
  */
 export async function takeProcessLock(name, limit) {
-  const address = lockAddress(name);
+  /** @type {(() => void)[]} */
+  const held = [];
+  const releaseAll = () => {
+    for (const release of held) release();
+  };
+  const addresses = await lockAddresses(name);
+  try {
+    for (const address of addresses) {
+      const release = await takeAddress(address, limit);
+      if (release === null) return null;
+      held.unshift(release);
+    }
+    return releaseAll;
+  } finally {
+    if (held.length < addresses.length) releaseAll();
+  }
+}
+
+/** Like {@link takeProcessLock}, for one socket. @param {string} address @param {number} limit */
+async function takeAddress(address, limit) {
   /** @type {Set<import('node:net').Socket>} */
   const waiting = new Set();
   const server = createServer((socket) => {
@@ -56,8 +106,14 @@ export async function takeProcessLock(name, limit) {
 }
 
 /** Whether any caller holds this lock. Asking delays none of them. @param {string} name */
-export function isProcessLocked(name) {
-  const socket = connect(lockAddress(name));
+export async function isProcessLocked(name) {
+  const addresses = await lockAddresses(name);
+  return (await Promise.all(addresses.map(isListening))).includes(true);
+}
+
+/** @param {string} address */
+function isListening(address) {
+  const socket = connect(address);
   return /** @type {Promise<boolean>} */ (
     new Promise((resolve) => socket.on('connect', () => resolve(true)).on('error', () => resolve(false)))
   ).finally(() => socket.destroy());
