@@ -29,7 +29,7 @@ async function getBase(isOnStdin: boolean): Promise<string> {
       { tag: await images.tag('base:trixie'), tar: await slimBase(process.stdin) },
       stop.signal,
     );
-  return images.ensure('base', () => undefined, stop.signal);
+  return images.ensure('base:trixie', () => undefined, stop.signal);
 }
 
 async function prepareBase(isOnStdin: boolean): Promise<void> {

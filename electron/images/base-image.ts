@@ -1,6 +1,6 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Engine } from '../engines/engine.ts';
-import { suites, type Suite } from '../lib/debian-suites.ts';
+import type { Suite } from '../lib/debian-suites.ts';
 import { hasProgram, thisHost } from '../lib/host.ts';
 import { debootstrap } from './debootstrap.ts';
 import { mmdebstrap } from './mmdebstrap.ts';
@@ -11,21 +11,18 @@ export interface BaseImageOptions {
   readonly canBootstrap: boolean;
   /** By default, whether this process is. */
   readonly isRoot?: boolean | undefined;
-  /** Null for the best one available. */
-  readonly suite: Suite | null;
+  readonly suite: Suite;
 }
 
-/** The best existing base image of this suite, or of any if `suite` is null; null if there is none. */
-export async function findBaseImage(engine: Engine, suite: Suite | null): Promise<string | null> {
-  for (const name of suite === null ? suites : [suite]) {
-    for (const tag of [`quorate/base:${name}`, `debian:${name}-slim`]) if (await engine.images.has(tag)) return tag;
-  }
+/** The tag of a base image of this suite that the engine has, or null. */
+export async function findBaseImage(engine: Engine, suite: Suite): Promise<string | null> {
+  for (const tag of [`quorate/base:${suite}`, `debian:${suite}-slim`]) if (await engine.images.has(tag)) return tag;
   return null;
 }
 
 /**
- * Returns the tag of a base image: an existing one, else a pulled one, else a bootstrapped one. Without a suite Debian 13 is preferred, and
- * Debian 12 is used if that is unavailable.
+ * Returns the tag of a base image: an existing one, else a pulled one, else a bootstrapped one. Another suite is never a substitute, because
+ * the suite decides which version of a product a lab runs.
  * @throws LabError 'image/unavailable' with what was tried
  */
 export async function ensureBaseImage(
@@ -33,8 +30,8 @@ export async function ensureBaseImage(
   onLine: (line: string) => void,
   signal: AbortSignal,
 ): Promise<string> {
-  const { engine, canBootstrap, isRoot = process.getuid?.() === 0 } = options;
-  const present = await findBaseImage(engine, options.suite);
+  const { engine, suite, canBootstrap, isRoot = process.getuid?.() === 0 } = options;
+  const present = await findBaseImage(engine, suite);
   if (present !== null) return present;
   const tried: string[] = [];
   let fix = `Save the image on a machine that has it, then load it here: \`${engine.traits.cli} load < quorate-base.tar\``;
@@ -54,10 +51,9 @@ export async function ensureBaseImage(
       return false;
     }
   };
-  for (const suite of options.suite === null ? suites : [options.suite]) {
-    const pulled = `debian:${suite}-slim`;
-    if (await attempt(`Pull ${pulled}`, () => engine.images.pull(pulled, onLine, signal))) return pulled;
-    if (bootstrap === undefined) continue;
+  const pulled = `debian:${suite}-slim`;
+  if (await attempt(`Pull ${pulled}`, () => engine.images.pull(pulled, onLine, signal))) return pulled;
+  if (bootstrap !== undefined) {
     const tag = `quorate/base:${suite}`;
     const build = () => bootstrap(suite, (tar) => engine.images.import({ tag, tar }, signal), onLine, signal);
     if (await attempt(`Bootstrap Debian (${suite}) with ${program}`, build)) return tag;

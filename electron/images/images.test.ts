@@ -72,7 +72,7 @@ describe('Images', () => {
       return Promise.resolve();
     };
     const lines: string[] = [];
-    expect(await images.ensure('base', (line) => lines.push(line), signal)).toBe('debian:trixie-slim');
+    expect(await images.ensure('base:trixie', (line) => lines.push(line), signal)).toBe('debian:trixie-slim');
     expect(lines).toEqual(['Pull debian:trixie-slim', 'pulling debian:trixie-slim']);
   });
 
@@ -80,7 +80,7 @@ describe('Images', () => {
     await expect(images.ensure('ovn', quiet, signal)).rejects.toMatchObject({
       code: 'image/unavailable',
       fix: expect.stringContaining('`docker load <') as string,
-      detail: expect.stringMatching(/Pull debian:trixie-slim[^]*Pull debian:bookworm-slim/) as string,
+      detail: expect.stringContaining('Pull debian:trixie-slim') as string,
     });
   });
 
@@ -158,11 +158,22 @@ describe('Images', () => {
     const tag = await images.tag('lxd');
     expect(await images.ensure('lxd', quiet, signal)).toBe(tag);
     expect(pulled).toEqual(['debian:bookworm-slim']);
-    expect([await images.state('base:bookworm'), await images.state('base')]).toEqual(['ready', 'ready']);
+    expect([await images.state('base:bookworm'), await images.state('base:trixie')]).toEqual(['ready', 'ready']);
     engine.imageTags.delete('quorate/base:trixie');
     expect(await images.state('base:trixie')).toBe('to-build');
     expect(await images.tag('base:bookworm')).toBe('quorate/base:bookworm');
     await expect(images.tag('base:sid')).rejects.toMatchObject({ code: 'input/unknown' });
+  });
+
+  it.each(['ovn', 'postgres', 'node', 'net', 'incus'])('never builds %s on an existing Debian 12', async (name) => {
+    const shipped = join(import.meta.dirname, '..', '..', 'resources', 'images');
+    images = new Images({ engine, resources: shipped, platform: 'darwin' });
+    engine.imageTags.add('debian:bookworm-slim').add('quorate/base:bookworm');
+    await expect(images.ensure(name, quiet, signal)).rejects.toMatchObject({
+      code: 'image/unavailable',
+      detail: expect.stringContaining('Pull debian:trixie-slim') as string,
+    });
+    expect(built()).toEqual([]);
   });
 
   it('finds images of earlier versions, and removes those that no container uses', async () => {

@@ -27,7 +27,7 @@ export interface ImagesOptions {
 }
 
 /**
- * The node images. Tags contain a hash of the content, so an image that exists is up to date. `base` is Debian,
+ * The node images. Tags contain a hash of the content, so an image that exists is up to date. `base:<suite>` is Debian,
  * and each of the others is built from a folder of `resources/images`, or from that of a recipe.
  */
 export class Images {
@@ -54,14 +54,13 @@ export class Images {
   }
 
   /**
-   * The tag of an image: `quorate/<name>:<8 hex digits>`, a hash of its files and of its parent's tag. `base`
-   * is always `quorate/base:trixie`, and `base:bookworm` is `quorate/base:bookworm`, even if `ensure` would use
-   * Debian's own image.
+   * The tag of an image: `quorate/<name>:<8 hex digits>`, a hash of its files and of its parent's tag.
+   * `base:trixie` is always `quorate/base:trixie`, even if `ensure` would use Debian's own image.
    * @throws LabError 'input/unknown'
    */
   async tag(name: string): Promise<string> {
     const base = baseOf(name);
-    if (base !== null) return `quorate/base:${base.suite ?? 'trixie'}`;
+    if (base !== null) return `quorate/base:${base}`;
     const source = await this.source(name);
     return source.tag(await this.tag(source.parent));
   }
@@ -75,7 +74,7 @@ export class Images {
     if (this.building.includes(name)) return 'building';
     const base = baseOf(name);
     try {
-      const found = base === null ? this.engine.images.has(tag) : findBaseImage(this.engine, base.suite);
+      const found = base === null ? this.engine.images.has(tag) : findBaseImage(this.engine, base);
       const present = ((await found) ?? false) !== false;
       return present ? 'ready' : 'to-build';
     } catch (error) {
@@ -223,8 +222,8 @@ export class Images {
   ): Promise<string> {
     const base = baseOf(name);
     if (base !== null) {
-      const options = { ...this.host, engine, suite: base.suite };
-      const present = await findBaseImage(engine, base.suite);
+      const options = { ...this.host, engine, suite: base };
+      const present = await findBaseImage(engine, base);
       return present ?? this.attempt(name, engine, signal, () => ensureBaseImage(options, onLine, signal));
     }
     const tag = await this.tag(name);
@@ -279,9 +278,7 @@ export class Images {
   }
 }
 
-/** The suite of `base:<suite>`, or null in `suite` for plain `base`; null for an image that Quorate builds. */
-function baseOf(name: string): { readonly suite: Suite | null } | null {
-  if (name === 'base') return { suite: null };
-  const suite = name.startsWith('base:') ? suiteOf(name.slice('base:'.length)) : null;
-  return suite === null ? null : { suite };
+/** The suite of `base:<suite>`, or null for an image that Quorate builds. */
+function baseOf(name: string): Suite | null {
+  return name.startsWith('base:') ? suiteOf(name.slice('base:'.length)) : null;
 }

@@ -41,7 +41,7 @@ describe('a build context', () => {
   });
 
   it.each([
-    ['ARG PARENT\nFROM ${PARENT}\n', 'base', 'ARG PARENT=quorate/p:1\nFROM ${PARENT}\n'],
+    ['ARG PARENT\nFROM ${PARENT}\n', 'base:trixie', 'ARG PARENT=quorate/p:1\nFROM ${PARENT}\n'],
     ['# c\nARG PARENT=quorate/ovn\n\nFROM ${PARENT}\n', 'ovn', '# c\nARG PARENT=quorate/p:1\n\nFROM ${PARENT}\n'],
     ['FROM quorate/ovn\nRUN true\n', 'ovn', 'FROM quorate/p:1\nRUN true\n'],
     ['FROM quorate/base:trixie\n', 'base:trixie', 'FROM quorate/p:1\n'],

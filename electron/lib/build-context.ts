@@ -3,14 +3,13 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LabError } from '../../shared/errors.ts';
 import { packTar, type TarFile } from './tar.ts';
-import { suiteOf } from './debian-suites.ts';
 
 /** A build context from `resources/images/<name>/`, its files sorted by path. */
 export interface BuildContext {
   readonly files: readonly TarFile[];
   /**
-   * Name of the parent image, e.g. `ovn`, or `base:bookworm` for a certain Debian release. `base`, the newest
-   * available Debian, if the Dockerfile names no image of Quorate.
+   * Name of the parent image, e.g. `ovn`, or `base:bookworm` for a Debian release. It is `base:trixie` if the Dockerfile
+   * names no image of Quorate.
    */
   readonly parent: string;
 }
@@ -36,8 +35,7 @@ export async function readContext(folder: string, name: string): Promise<BuildCo
   const dockerfile = files.find(({ path }) => path === 'Dockerfile');
   if (dockerfile === undefined) throw new LabError('input/unknown', `The image "${name}" has no Dockerfile.`);
   const text = Buffer.from(dockerfile.content).toString();
-  const [, , parent = 'base', version] = parentLine.exec(text) ?? [];
-  const suite = parent === 'base' && version !== undefined ? suiteOf(version) : null;
+  const [, , parent = 'base', suite = 'trixie'] = parentLine.exec(text) ?? [];
   const shared = await Promise.all(
     [...text.matchAll(withLine)].map(([line, image = '', path = '']) =>
       readFiles(join(folder, '..', image), path).catch((cause: unknown) => {
@@ -49,7 +47,7 @@ export async function readContext(folder: string, name: string): Promise<BuildCo
       }),
     ),
   );
-  return { files: sortByPath([...files, ...shared.flat()]), parent: suite === null ? parent : `${parent}:${suite}` };
+  return { files: sortByPath([...files, ...shared.flat()]), parent: parent === 'base' ? `base:${suite}` : parent };
 }
 
 /** First 8 hexadecimal digits of the SHA-256 of the context and the parent's tag. */

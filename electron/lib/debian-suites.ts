@@ -1,5 +1,5 @@
-/** Debian releases for node images, preferred first. */
-export const suites = ['trixie', 'bookworm'] as const;
+/** Debian releases for node images. */
+const suites = ['trixie', 'bookworm'] as const;
 
 /** A release of Debian, `trixie` (13) or `bookworm` (12). */
 export type Suite = (typeof suites)[number];

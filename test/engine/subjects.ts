@@ -82,7 +82,7 @@ async function detect(name: 'docker' | 'podman' | 'vm') {
 async function openReal(name: 'docker' | 'podman' | 'vm'): Promise<Subject> {
   const { engine, health, close } = await detect(name);
   if (engine === null) throw new Error(`${name} is not available: ${health.message}`);
-  if (name === 'podman' && (await findBaseImage(engine, null)) === null) await copyFromDocker();
+  if (name === 'podman' && (await findBaseImage(engine, 'trixie')) === null) await copyFromDocker();
   const image = imageFor(name);
   await buildImage(engine, image);
   return {
@@ -102,7 +102,7 @@ async function openReal(name: 'docker' | 'podman' | 'vm'): Promise<Subject> {
 export async function buildImage(engine: Engine, tag: string): Promise<void> {
   const { signal } = new AbortController();
   const canBootstrap = process.getuid?.() === 0;
-  const base = await ensureBaseImage({ engine, canBootstrap, suite: null }, () => undefined, signal);
+  const base = await ensureBaseImage({ engine, canBootstrap, suite: 'trixie' }, () => undefined, signal);
   const text = `FROM ${base}\nLABEL io.quorate.test-image=${tag}\nCMD ["sleep","infinity"]\n`;
   const context = await packTar([{ path: 'Dockerfile', content: Buffer.from(text), mode: 0o644 }]);
   await engine.images.build({ tag, tar: Readable.from([context]) }, () => undefined, signal);

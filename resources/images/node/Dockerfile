@@ -1,5 +1,4 @@
 # The parent of the images of recipe folders. Built by the classic builder: no COPY --chmod, no heredocs.
-# Recipes name Debian 13's packages and paths, so there is no fallback to Debian 12.
 ARG PARENT=quorate/base:trixie
 FROM ${PARENT}
 

@@ -1,5 +1,5 @@
 # OVN and OVS of Debian 13 with runit as supervisor. Built by the classic builder: no COPY --chmod, no heredocs.
-ARG PARENT
+ARG PARENT=quorate/base:trixie
 FROM ${PARENT}
 
 # A user waits for this step before the first lab, so it leaves out what costs time and gives nothing:

@@ -1,5 +1,5 @@
 # PostgreSQL 17 of Debian 13. Built by the classic builder: no COPY --chmod, no heredocs.
-ARG PARENT
+ARG PARENT=quorate/base:trixie
 FROM ${PARENT}
 
 # The package creates the cluster `main`. Its settings stay, but each lab makes its own data: the clusters of two labs must not look like one.
