@@ -52,7 +52,7 @@ export const parts = [
   {
     name: 'postgres',
     files: 'engine/postgres-* engine/openattic-* endurance/faults-postgres',
-    images: 'postgres openattic',
+    images: 'postgres openattic patroni',
   },
   { name: 'troubles-ovn-raft', files: 'endurance/troubles-ovn-raft', images: 'ovn net' },
   { name: 'troubles-microovn', files: 'endurance/troubles-microovn', images: 'ovn microovn' },

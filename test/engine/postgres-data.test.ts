@@ -1,0 +1,219 @@
+import { readFile } from 'node:fs/promises';
+import { gzipSync } from 'node:zlib';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import { ok } from './operated-lab.ts';
+import { countsOf, dataLab } from './postgres-data-lab.ts';
+
+vi.setConfig({ testTimeout: 300_000, hookTimeout: 60_000 });
+
+const lab = dataLab('data', 'postgres', '--nodes', '1');
+const script = (...lines: readonly string[]) => lab.write('shop.sql', `${lines.join('\n')}\n`);
+const table = 'CREATE TABLE t (v text);';
+
+afterEach(async () => {
+  const leftovers = `psql -XAtc "SELECT datname FROM pg_database WHERE datname ^@ 'quorate'
+    UNION SELECT description FROM pg_shdescription WHERE description ^@ 'quorate'"; pgrep -au nobody || true`;
+  expect(await lab.sh(leftovers)).toBe('');
+});
+
+describe('errors', () => {
+  test('those that cost no data are listed with their lines, and what a file only names is created', async () => {
+    const loaded = await lab.load(
+      await script(
+        'ALTER TABLE ONLY public.t DROP CONSTRAINT t_pkey;',
+        'DROP TABLE public.t;',
+        'CREATE EXTENSION provider_metrics;',
+        'CREATE EXTENSION citext WITH SCHEMA heroku_ext;',
+        'CREATE TABLE t (v text COLLATE pg_catalog."en_US.utf8", c heroku_ext.citext) TABLESPACE fast;',
+        "INSERT INTO t VALUES ('B'), ('a');",
+        'CREATE POLICY own ON t TO signed_in USING (true);',
+        'ALTER DEFAULT PRIVILEGES FOR ROLE provider GRANT ALL ON TABLES TO "Provider User";',
+        "SELECT * FROM pg_catalog.pg_restore_relation_stats('version', '180000'::integer);",
+      ),
+    );
+    expect(loaded.errors).toMatchObject([1, 2, 3, 9].map((line) => ({ file: 'shop.sql', line, losesData: false })));
+    expect(loaded.leftOut.map(({ what }) => what)).toEqual(['The extension provider_metrics', 'Tablespaces']);
+    expect(await lab.asClient('SELECT v FROM t ORDER BY v')).toBe('a\nB');
+    expect(await lab.sql('SELECT roles, defaclrole::regrole FROM pg_policies, pg_default_acl')).toBe(
+      '{signed_in}|provider',
+    );
+  });
+
+  test.each([
+    ['a rejected row', `${table}\nINSERT INTO t VALUES (1, 2);`, /more expressions/],
+    ['an open transaction', `${table} BEGIN; INSERT INTO t VALUES (1);`, /no COMMIT/],
+    ['a transaction that \\connect ends', `${table} BEGIN; INSERT INTO t VALUES (1);\n\\connect app`, /no COMMIT/],
+    [
+      'a rollback by a harmless error',
+      `${table} BEGIN; INSERT INTO t VALUES (1); DROP TABLE u; COMMIT;`,
+      /rolled back/,
+    ],
+    ['a cut COPY', `${table}\nCOPY t FROM stdin;\none\ntw`, /truncated/],
+    ['a cut dump', `-- PostgreSQL database dump\n-- Dumped by pg_dump version 17.2\n${table}`, /truncated/],
+    ['an open quote', `${table} COMMENT ON TABLE t IS 'x;\nINSERT INTO t VALUES (1);`, /unterminated/],
+    ['ON_ERROR_STOP', `\\set ON_ERROR_STOP on\n${table}\nDROP TABLE u;\nINSERT INTO t VALUES (1);`, /has stopped/],
+    ['a missing include', `${table}\n\\i rows.sql`, /rows\.sql/],
+    ['rows without their schema', 'INSERT INTO earlier VALUES (2);', /--add/],
+    ['prose', 'Dear reader,\nthis is a letter.', /not a dump/],
+  ])('%s stops the load', async (_, text, reason) => {
+    await lab.sql('CREATE TABLE IF NOT EXISTS earlier AS SELECT 1');
+    const { exitCode, stderr } = await lab.attempt(await script(text));
+    expect([exitCode, stderr]).toEqual([2, expect.stringMatching(reason)]);
+    expect(await lab.sql('TABLE earlier')).toBe('1');
+  });
+});
+
+describe('files', () => {
+  const town = `${table}\r\nCOPY t FROM stdin;\r\nZürich\r\n\\.\r\n`;
+  test.each([
+    ['a BOM', Buffer.from(`\ufeff${town}`)],
+    ['UTF-16 that declares WIN1252', Buffer.from(`\ufeffSET client_encoding = 'WIN1252';\r\n${town}`, 'utf16le')],
+    ['\\encoding', Buffer.from(`\\encoding LATIN1\r\n${town}`, 'latin1')],
+  ])('%s keeps its accents', async (_, content) => {
+    await lab.load(await lab.write(`-it's a: $(file).sql`, content));
+    expect(await lab.sql('TABLE t')).toBe('Zürich');
+  });
+
+  test('a folder loads its schema first, and each file once', async () => {
+    await lab.write('site/schema.sql', `${table}\n\\ir parts/first.sql\n`);
+    await lab.write('site/parts/first.sql', "INSERT INTO t VALUES ('included');\nDROP TABLE u;\n");
+    await lab.write('site/data.sql.gz', gzipSync("\\copy t FROM 'rows.csv' CSV\n"));
+    await lab.write('site/rows.csv', 'copied\n');
+    await lab.write('site/README', 'Sample data.\n');
+    const { leftOut, errors } = await lab.load(lab.path('site'));
+    expect([leftOut, errors]).toMatchObject([[{ what: 'README' }], [{ file: 'parts/first.sql', line: 2 }]]);
+    expect(await lab.sql('TABLE t')).toBe('included\ncopied');
+  });
+
+  test("pg_dumpall --clean with another locale loads, and the lab's roles stay", async () => {
+    const options = "WITH TEMPLATE = template0 ENCODING = 'UTF8' LOCALE = 'en_US.utf8';";
+    const roles = "SELECT a FROM pg_authid a WHERE rolname IN ('postgres', 'app', 'replicator') ORDER BY oid";
+    const before = await lab.sql(roles);
+    const file = await script(
+      '-- PostgreSQL database cluster dump',
+      "ALTER ROLE app SUPERUSER PASSWORD 'other';",
+      'DROP ROLE replicator;',
+      "UPDATE pg_catalog.pg_database SET datistemplate = false WHERE datname = 'template1';",
+      ...['template1', 'postgres', 'shop'].flatMap((name) => [
+        `DROP DATABASE IF EXISTS ${name};`,
+        `CREATE DATABASE ${name} ${options}`,
+        `\\connect ${name}`,
+      ]),
+      'CREATE TABLE t AS SELECT 7;',
+      'ALTER ROLE postgres NOLOGIN;',
+      '-- PostgreSQL database cluster dump complete',
+    );
+    expect((await lab.load(file)).errors).toEqual([]);
+    expect(await lab.asClient('TABLE t', 'shop')).toBe('7');
+    expect(await lab.sql(roles)).toBe(before);
+    const mayRewind = "SELECT has_function_privilege('replicator', 'pg_read_binary_file(text)', 'EXECUTE')";
+    expect(await lab.sql(mayRewind, 'postgres')).toBe('t');
+  });
+
+  test('a file opens no network connection', async () => {
+    await lab.sh(
+      "setsid -f timeout 200 socat TCP-LISTEN:7001,bind=127.0.0.1,fork SYSTEM:'echo >>/tmp/calls' &>/dev/null",
+    );
+    const server = "'host=127.0.0.1 port=7001'";
+    const call = 'socat -u TCP:127.0.0.1:7001 -';
+    const file = await script(
+      `${table} CREATE EXTENSION dblink;`,
+      `CREATE SUBSCRIPTION s CONNECTION ${server} PUBLICATION p;`,
+      `COPY t FROM PROGRAM '${call}';`,
+      `\\! ${call}`,
+      `CREATE FUNCTION remote() RETURNS text LANGUAGE plpgsql AS $$
+         BEGIN RETURN public.dblink_connect(${server}); EXCEPTION WHEN OTHERS THEN RETURN 'failed'; END $$;`,
+      'CREATE MATERIALIZED VIEW m AS SELECT remote();',
+      '\\connect app app 127.0.0.1 7001',
+    );
+    await lab.load(file, '--ignore-errors');
+    expect(await lab.sh('cat /tmp/calls 2>/dev/null || echo none')).toBe('none');
+    await lab.sh("psql app -c 'SELECT remote()'; test -s /tmp/calls");
+  });
+});
+
+describe('the result', () => {
+  test('the client can use every table without being a superuser', async () => {
+    const file = await script(
+      'CREATE ROLE boss SUPERUSER; ALTER DATABASE app OWNER TO boss; REVOKE ALL ON DATABASE app FROM PUBLIC;',
+      'CREATE SCHEMA sales AUTHORIZATION boss CREATE TABLE orders (id serial);',
+      `${table} ALTER TABLE t ENABLE ROW LEVEL SECURITY;`,
+    );
+    expect((await lab.load(file)).notes).toContainEqual(expect.stringMatching(/Row-level security .* public\.t/));
+    const insert = "INSERT INTO sales.orders DEFAULT VALUES RETURNING id, pg_has_role('boss', 'MEMBER')";
+    expect(await lab.asClient(`CREATE TABLE own (); ${insert}`)).toBe('1|f');
+  });
+
+  test('the earlier data comes back exactly, with settings, privileges and passwords', async () => {
+    await lab.sql(`CREATE ROLE clerk LOGIN PASSWORD 'first'; CREATE TABLE private AS SELECT lo_from_bytea(0, 'x');
+      CREATE FUNCTION known() RETURNS bool LANGUAGE plpgsql AS 'BEGIN PERFORM FROM private; RETURN true; END';
+      CREATE TABLE checked (v int CHECK (known())); INSERT INTO checked VALUES (1);
+      ALTER DATABASE app SET search_path = "$user", public, "a, b"; ALTER ROLE clerk IN DATABASE app SET work_mem = '1MB'`);
+    const state = async () => [await lab.dump('--create app'), await lab.sh('pg_dumpall -r | grep clerk')];
+    const before = await state();
+    const { earlierData } = await lab.load(
+      await script(table, "CREATE ROLE clerk PASSWORD 'second' IN ROLE pg_monitor;"),
+    );
+    expect(await state()).not.toContain(before[1]);
+    expect((await lab.load(earlierData ?? '')).errors).toEqual([]);
+    expect(await state()).toEqual(before);
+  });
+
+  test("a saved file has the users' passwords and any name of a database, but not the lab's secrets", async () => {
+    const name = `a "b" 'c' \\ d=é`;
+    await lab.sql(`CREATE DATABASE "${name.replaceAll('"', '""')}" TEMPLATE template0 ENCODING LATIN1`);
+    await lab.sql(
+      "CREATE ROLE saved PASSWORD 'x'; CREATE TABLE quorate_canary (); CREATE TABLE t AS SELECT chr(252)",
+      name,
+    );
+    await ok('data', 'save', lab.name, lab.path('saved.sql'));
+    const text = await readFile(lab.path('saved.sql'), 'utf8');
+    expect(text).toMatch(/ROLE saved PASSWORD 'SCRAM/);
+    expect(text).not.toMatch(/quorate_canary|ROLE (app|replicator) .*PASSWORD/);
+    await lab.sql('DROP TABLE t', name);
+    expect((await lab.load(lab.path('saved.sql'))).errors).toEqual([]);
+    expect(await lab.sql('SELECT ascii(chr), getdatabaseencoding() FROM t', name)).toBe('252|LATIN1');
+  });
+
+  test('a large table keeps its values', async () => {
+    const create = `CREATE TYPE mood AS ENUM ('ok'); CREATE TABLE "Big*" (gone int, id int GENERATED ALWAYS AS IDENTITY,
+      twice int GENERATED ALWAYS AS (id * 2) STORED, m mood DEFAULT 'ok', j jsonb, a numeric[]); ALTER TABLE "Big*" DROP gone;
+      INSERT INTO "Big*" (j, a) SELECT to_jsonb(repeat('é', 400)), ARRAY[n / 7.0, NULL] FROM generate_series(1, 12000) n;
+      CREATE TABLE "Bigger" AS SELECT 1;`;
+    const digest = `SELECT md5(string_agg(b::text, '')) FROM "Big*" b, "Bigger"`;
+    await lab.load(await script(create));
+    expect(await lab.sql(digest)).toBe(await lab.sql(`BEGIN; ${create} ${digest}; ROLLBACK`, 'postgres'));
+  });
+});
+
+describe('--add', () => {
+  test('loads on top, whole or not at all', async () => {
+    await lab.load(await script('CREATE TABLE t (id serial PRIMARY KEY); INSERT INTO t DEFAULT VALUES;'));
+    const clash = await lab.attempt(await script('INSERT INTO t VALUES (9);', 'INSERT INTO t VALUES (1);'), '--add');
+    expect([clash.exitCode, clash.stderr]).toEqual([2, expect.stringContaining('duplicate key')]);
+    expect(countsOf(await lab.load(await script('INSERT INTO t DEFAULT VALUES;'), '--add'))).toContain('1 row');
+    expect(await lab.asClient('TABLE t')).toBe('1\n2');
+  });
+
+  /** Inserts a row as soon as the condition holds, while a file is added. */
+  async function addWhileWriting(condition: string) {
+    await lab.sql(`DROP TABLE IF EXISTS t, slow; ${table}`);
+    // The constraint takes its time in the scratch server and again in the live one.
+    const file = await script(
+      "INSERT INTO t VALUES ('file'); CREATE TABLE slow (v int CHECK (pg_sleep(v) IS NOT NULL));",
+      'INSERT INTO slow VALUES (5);',
+    );
+    const write = `until ${condition}; do sleep 0.2; done; psql app -c "INSERT INTO t VALUES ('client')"`;
+    const [ended] = await Promise.all([lab.attempt(file, '--add'), lab.sh(write)]);
+    return { ...ended, rows: await lab.sql('TABLE t') };
+  }
+
+  test('keeps what a client writes during the check', async () => {
+    expect(await addWhileWriting('pgrep -u nobody -f INSERT')).toMatchObject({ exitCode: 0, rows: 'client\nfile' });
+  });
+
+  test('fails rather than lose what a client writes just before the switch', async () => {
+    const { exitCode, stderr, rows } = await addWhileWriting('pgrep -u postgres -f quorate_load');
+    expect([exitCode === 0, stderr, rows]).toEqual([false, expect.stringContaining('a client has written'), 'client']);
+  });
+});
