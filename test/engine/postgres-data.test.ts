@@ -85,6 +85,12 @@ describe('files', () => {
     expect(await lab.sql('TABLE t')).toBe('included\ncopied');
   });
 
+  test('a directory dump with a cut table is refused', async () => {
+    await lab.sql('CREATE TABLE numbers AS SELECT generate_series(1, 1000)');
+    const folder = await lab.produce('cut', 'pg_dump -Fd -Z0 -t numbers -f $out app; truncate -s 99 $out/[0-9]*.dat');
+    expect(await lab.attempt(folder)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('truncated') });
+  });
+
   test("pg_dumpall --clean with another locale loads, and the lab's roles stay", async () => {
     const options = "WITH TEMPLATE = template0 ENCODING = 'UTF8' LOCALE = 'en_US.utf8';";
     const roles = "SELECT a FROM pg_authid a WHERE rolname IN ('postgres', 'app', 'replicator') ORDER BY oid";
@@ -180,7 +186,7 @@ describe('the result', () => {
       twice int GENERATED ALWAYS AS (id * 2) STORED, m mood DEFAULT 'ok', j jsonb, a numeric[]); ALTER TABLE "Big*" DROP gone;
       INSERT INTO "Big*" (j, a) SELECT to_jsonb(repeat('é', 400)), ARRAY[n / 7.0, NULL] FROM generate_series(1, 12000) n;
       CREATE TABLE "Bigger" AS SELECT 1;`;
-    const digest = `SELECT md5(string_agg(b::text, '')) FROM "Big*" b, "Bigger"`;
+    const digest = `SELECT md5(string_agg(b::text, '' ORDER BY id)) FROM "Big*" b, "Bigger"`;
     await lab.load(await script(create));
     expect(await lab.sql(digest)).toBe(await lab.sql(`BEGIN; ${create} ${digest}; ROLLBACK`, 'postgres'));
   });

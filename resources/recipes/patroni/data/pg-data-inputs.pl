@@ -94,6 +94,10 @@ sub describe {
 
 sub describe_archive {
   my ($input, $format) = @_;
+  if (-d $input->{path}) {
+    require_whole_tables($input);
+    link_large_objects($input) if $format eq 'tar';
+  }
   my $schema = Operation::temporary_file();
   my $list   = eval {
     Process::run({ sandboxed => 1, out => $schema }, qw(pg_restore --schema-only --file=-), $input->{path});
@@ -108,6 +112,27 @@ sub describe_archive {
   Report::left_out("The settings and privileges of the database in $input->{name}", 'pg_restore only restores them with --create.')
     if $list =~ /^\d+; \d+ \d+ (?:DATABASE PROPERTIES|ACL - DATABASE) /m;
   @$input{qw(is_archive format scan)} = (1, "pg_dump, $format format", Scan::of($schema));
+}
+
+# pg_restore accepts a cut file of rows, unless it is compressed.
+sub require_whole_tables {
+  my ($input) = @_;
+  for my $path (grep { m{/\d+\.dat\z} && -s } files_in($input->{path})) {
+    my $file = Operation::open_file('<', $path);
+    seek $file, -16, 2 if -s $path > 16;
+    read $file, my $end, 16;
+    $end =~ /(?:\\\.\s*|\n\r?\n)\z/ or die 'the file ' . basename($path) . " in $input->{subject} is truncated\n";
+  }
+}
+
+# In an unpacked tar archive, pg_restore looks for the lists of large objects under other names than they have.
+sub link_large_objects {
+  my ($input) = @_;
+  my @files = files_in($input->{path});
+  return unless grep { m{/blobs_\d+\.toc\z} } @files;
+  my $folder = $input->{path} = Operation::path('converted-' . ++$conversions);
+  mkdir $folder and chmod 0755, $folder or die "$folder cannot be created: $!\n";
+  link $_, "$folder/" . basename($_) =~ s/\Ablobs_(\d+)\.toc\z/$1.dat/r or die "$_ cannot be linked: $!\n" for @files;
 }
 
 sub describe_script {

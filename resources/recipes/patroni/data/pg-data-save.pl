@@ -57,7 +57,9 @@ sub write_database {
   Dump::append($out, "\\connect $connection\n\n");
   my $dump = Dump->new('live', $name, Dump::without_canary());
   $dump->write_all($out);
-  Dump::append_statements($out, "SET client_encoding = 'UTF8'", Catalog::property_statements($database));
+  # All databases share the names of databases and roles, so these must not be converted to the encoding of this one.
+  Dump::append_statements($out, "SET client_encoding = 'SQL_ASCII'") if $database->{locale} !~ /\AENCODING 'UTF8'/;
+  Dump::append_statements($out, Catalog::property_statements($database));
   return Catalog::contents($dump->session);
 }
 
