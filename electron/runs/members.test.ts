@@ -6,7 +6,7 @@ import { OpenChanges } from './recovery/open-changes.ts';
 import { Runs } from './runs.ts';
 
 const file = fileWith(`databases: { raft: { kind: majority, status: raft } }
-join: [{ title: Check, on: peer, check: true, run: check }, { title: Join, run: join }, { title: Tune, run: tune }]
+join: [{ title: Check, on: leader, check: true, run: check }, { title: Join, run: join }, { title: Tune, run: tune }]
 leave: [{ title: Leave, on: peer, run: leave }]
 recoverQuorum: { steps: [{ title: Check, check: true, run: check }, { title: Alone, run: alone }, { title: Tune, run: tune }] }`);
 
@@ -63,7 +63,7 @@ async function cluster(size: number, ...killed: readonly number[]) {
     failing,
     nodes,
     done,
-    replace: () => done(runs.replaceMember('a', 'node-3', false)),
+    replace: (node = 'node-3') => done(runs.replaceMember('a', node, false)),
     recover: (force = true) =>
       done(runs.action('a', { action: 'recover-quorum', node: 'node-1', settings: { force } })),
   };
@@ -98,11 +98,11 @@ describe('member add', () => {
 });
 
 describe('member replace', () => {
-  it('runs the checks of the join before it touches the old node', async () => {
+  it.each(['node-1', 'node-3'])('runs the checks of the join before it touches %s', async (node) => {
     const { failing, replace, nodes } = await cluster(3);
     const before = await nodes();
     failing.add('check');
-    expect((await replace()).error).toMatchObject({
+    expect((await replace(node)).error).toMatchObject({
       code: 'input/invalid',
       message: expect.stringContaining('no check'),
     });

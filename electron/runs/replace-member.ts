@@ -101,7 +101,6 @@ function afterRemoval(lab: LabWithRecipe, node: string): LabWithRecipe {
     found: { ...found, nodes: found.nodes.filter((one) => one.node !== node) },
     view: view && {
       ...view,
-      nodes: view.nodes.filter(({ name }) => name !== node),
       members: view.members.filter((member) => (member.node ?? member.name) !== node),
       databases: view.databases.map(unsplit),
     },

@@ -12,7 +12,7 @@ const killedAt = async (title: RegExp, ...words: readonly string[]) =>
   });
 
 test('postgres: a new standby gets the settings of the primary, and the old one can be restored until then', async () => {
-  const lab = await operatedLab('ops-postgres', 'postgres', '--nodes', '2');
+  const lab = await operatedLab('members-postgres', 'postgres', '--nodes', '2');
   const replace = ['member', 'replace', lab.name, 'node-2'];
   await lab.read('node-1', 'psql -c "ALTER ROLE replicator NOLOGIN"');
   await lab.refuses(/not permitted to log in/, ...replace, '--yes');
@@ -51,7 +51,7 @@ test.for([
 ] as const)(
   '%s: a recovery that is killed keeps the lost nodes, but lets them form no second cluster',
   async ([recipe, vsctl, step]) => {
-    const lab = await operatedLab(`ops-${recipe}`, recipe, '--nodes', '3');
+    const lab = await operatedLab(`members-${recipe}`, recipe, '--nodes', '3');
     const option = 'open_vswitch . external-ids:ovn-remote-probe-interval';
     if (vsctl !== null) await lab.read('node-1', `${vsctl} set ${option}=45000`);
     await lab.loseQuorum('node-2', 'node-3');
@@ -77,8 +77,8 @@ test.for([
   ['lxd', 'lxc'],
   ['incus', 'incus'],
 ] as const)('%s: a new member gets the member-specific settings of its peer', async ([recipe, client]) => {
-  const lab = await operatedLab(`ops-config-${recipe}`, recipe, '--nodes', '1');
-  const create = `${client} network create up --type macvlan`;
+  const lab = await operatedLab(`members-config-${recipe}`, recipe, '--nodes', '1');
+  const create = `${client} network create up --type macvlan </dev/null`;
   await lab.read(
     'node-1',
     `${create} parent=eth0 --target node-1; ${create}; ${client} config set core.metrics_address=:9100`,

@@ -8,7 +8,7 @@ vi.setConfig({ testTimeout: 900_000 });
 const nodes = ['node-1', 'node-2', 'node-3'];
 
 test('valkey: a node with priority 0 recovers the quorum, and new nodes get its settings', async () => {
-  const lab = await operatedLab('ops-valkey', 'valkey');
+  const lab = await operatedLab('members-valkey', 'valkey');
   const typed = (...lines: readonly string[]) => `valkey-cli <<'END'\n${lines.join('\n')}\nEND`;
   await ok('do', lab.name, 'priority', 'node-3', '--set', 'priority=0');
   await ok('do', lab.name, 'min-replicas', '--set', 'count=1');
@@ -42,7 +42,7 @@ test('valkey: a node with priority 0 recovers the quorum, and new nodes get its 
 });
 
 test('patroni: a paused cluster refuses a replacement, and recovers with a node that has nofailover', async () => {
-  const lab = await operatedLab('ops-patroni', 'patroni');
+  const lab = await operatedLab('members-patroni', 'patroni');
   await ok('do', lab.name, 'nofailover', 'node-3');
   await ok('do', lab.name, 'synchronous', '--set', 'strict=true');
   await lab.read('node-1', `psql -c "ALTER ROLE replicator PASSWORD 'changed'"`);
@@ -62,11 +62,17 @@ test('patroni: a paused cluster refuses a replacement, and recovers with a node 
   expect(await lab.read('node-1', 'patronictl show-config')).toContain('synchronous_mode_strict: true');
 });
 
+test.for(['etcd', 'valkey', 'patroni'])('%s: the leader can be replaced', async (recipe) => {
+  const lab = await operatedLab(`members-leader-${recipe}`, recipe);
+  await ok('member', 'replace', lab.name, 'node-1', '--yes');
+  expect((await lab.green()).nodes).toHaveLength(3);
+});
+
 const enableAuth = 'etcdctl user add root:example && etcdctl user grant-role root root && etcdctl auth enable';
 const storeLogin = 'echo export ETCDCTL_USER=root:example >/etc/default/etcdctl';
 
 test('etcd: a replacement and a recovery that fail keep the old disks, and `finish` completes them', async () => {
-  const lab = await operatedLab('ops-etcd', 'etcd');
+  const lab = await operatedLab('members-etcd', 'etcd');
   const failOn = (node: string, words: string) =>
     lab.read(
       node,
@@ -102,7 +108,7 @@ test('etcd: a replacement and a recovery that fail keep the old disks, and `fini
 });
 
 test('etcd: an upgrade from 3.4 with authentication needs force', async () => {
-  const lab = await operatedLab('ops-auth', 'etcd', '--nodes', '1', '--set', 'version=previous');
+  const lab = await operatedLab('members-auth', 'etcd', '--nodes', '1', '--set', 'version=previous');
   await lab.read('node-1', `${enableAuth} && ${storeLogin}`);
   await lab.refuses(/does not support a rolling upgrade/, 'do', lab.name, 'upgrade', 'node-1', '--yes');
   expect(await lab.read('node-1', 'etcd --version')).toContain('3.4');

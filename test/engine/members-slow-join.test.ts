@@ -10,7 +10,7 @@ const wrap = (program: string, script: string) =>
 
 /** A third node whose `lxd init` does not return, although the daemon has joined. The quorum needs its vote, because node-2 hangs. */
 async function slowJoin() {
-  const lab = await operatedLab('ops-slow-join', 'lxd', '--nodes', '2');
+  const lab = await operatedLab('members-slow-join', 'lxd', '--nodes', '2');
   await lab.read(
     'node-1',
     wrap('lxc', '[ "$2" != add ] || until [ -e /tmp/go ]; do sleep 0.2; done; exec /usr/bin/lxc "$@"'),

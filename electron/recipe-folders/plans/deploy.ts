@@ -69,7 +69,8 @@ export function addSteps(file: RecipeFile, lab: Lab & { readonly node: string })
     return [plan.start([node]), ...plan.prepare([node], founding(all))];
   }
   // The node exists if this is a retry.
-  const own = view?.nodes.find(({ name, state }) => name === node && state !== 'created');
+  const hasRun = found.nodes.some((one) => one.node === node && one.state !== 'created');
+  const own = hasRun ? view?.nodes.find(({ name }) => name === node) : undefined;
   if (own !== undefined && own.unfinished !== true)
     return [joinedStep(`joined:${node}`, [node], { before: view, size: found.nodes.length })];
   refuseUnfinished(lab, node);
