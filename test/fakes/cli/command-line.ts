@@ -29,6 +29,7 @@ export async function commandLine(
   const given = {
     recipes,
     stdout: new PassThrough(),
+    directClient: backend.client,
     ...backend,
     stdin,
     stderr,
