@@ -14,10 +14,11 @@ import { fillBootstrap, certificate, fillJoin, password } from './fill-preseed.t
 import { healthStep, onlineStep } from './health.ts';
 import { byNode, serving } from './members.ts';
 import { apiAddress, lxdNode, type LxdNode } from './nodes.ts';
-import { uses } from './preseed.ts';
+import { joinTemplate, uses } from './preseed.ts';
 import { defaultThreshold, readSettings, type LxdSettings } from './settings.ts';
 import { refuseWithStored } from './stored.ts';
 import { bestLinked } from '../../recipes/across-cuts.ts';
+import { parentsLine, readParents } from './member-config.ts';
 
 /**
  * Forms the cluster in the order of LXD's documentation: a preseed bootstraps the first node, then each other node joins with its own preseed. They
@@ -119,7 +120,7 @@ function secretSteps(
   ];
 }
 
-/** Creates a token if the preseed uses one, then joins the node. LXD has no time limit for joins; here one that hangs is repeated once. */
+/** Creates a token if the preseed uses one, then joins the node. LXD has no time limit for joins; here one that hangs is repeated once. @param undo only for a node that is added to a running lab */
 export function joinSteps(
   dialect: Dialect,
   first: LxdNode,
@@ -129,9 +130,12 @@ export function joinSteps(
 ): readonly Step[] {
   const { node } = place;
   const api = apiAddress(place);
+  // A new cluster has only the networks of its preseed, and a custom preseed is used as it is.
+  const needsParents = dialect.kind === 'incus' && undo !== undefined && join === joinTemplate('token');
   const chain = [
+    ...(needsParents ? [readParents(dialect, first.node)] : []),
     ...(api === null ? [] : [setConfig(dialect, node, 'core.https_address', `${api}:8443`)]),
-    preseed(dialect, node, fillJoin(join, place, first)),
+    preseed(dialect, node, [...fillJoin(join, place, first), ...(needsParents ? ['  ', parentsLine] : [])]),
   ];
   return [
     ...(uses(join, 'TOKEN')

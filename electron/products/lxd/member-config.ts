@@ -1,9 +1,9 @@
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
 import { causeLine } from '../../../shared/text/cause-line.ts';
-import { procedureStep } from '../../recipes/commands.ts';
+import { on, procedureStep } from '../../recipes/commands.ts';
 import { parsed } from '../../state/state-file.ts';
-import type { Operator, StepOf } from '../../steps/step.ts';
+import type { NodeCommand, Operator, StepOf } from '../../steps/step.ts';
 import { client } from './commands.ts';
 import type { Dialect } from './dialect.ts';
 
@@ -23,13 +23,13 @@ const wildcard = /^(0\.0\.0\.0|\[::\]|)(:\d+)?$/;
 export function memberConfigStep(dialect: Dialect, peer: string, node: string): StepOf<'procedure'> {
   async function query<T>(
     operator: Operator,
-    on: string,
+    asked: string,
     path: string,
     schema: v.GenericSchema<unknown, T>,
   ): Promise<T> {
-    const read = v.safeParse(schema, parsed(await operator.read(client(dialect, on, 'query', path))));
+    const read = v.safeParse(schema, parsed(await operator.read(client(dialect, asked, 'query', path))));
     if (read.success) return read.output;
-    throw new LabError('source/unreadable', `The response of ${on} for ${path} cannot be read.`);
+    throw new LabError('source/unreadable', `The response of ${asked} for ${path} cannot be read.`);
   }
   return procedureStep(`config:${node}`, `Give ${node} the member-specific settings of ${peer}`, async (operator) => {
     const { member_config: keys, server_name: member } = await query(operator, peer, '/1.0/cluster', cluster);
@@ -53,4 +53,19 @@ export function memberConfigStep(dialect: Dialect, peer: string, node: string): 
     }
     return results.join(' ') || 'There are none.';
   });
+}
+
+/** The name of the line that {@link readParents} captures. */
+export const parentsLine = { captured: 'member-config' } as const;
+
+/** Prints the `member_config` of a preseed with the `parent` of each network of this member, or nothing. Incus refuses a join without them. */
+export function readParents({ client: program }: Dialect, peer: string): NodeCommand {
+  const script = `cluster=$(${program} query /1.0/cluster)
+jq -r '.member_config[]? | select(.entity == "network" and .key == "parent").name' <<<"$cluster" |
+xargs -r -I{} ${program} query "/1.0/networks/{}?target=$(jq -r .server_name <<<"$cluster")" |
+jq -rs 'map({entity: "network", name, key: "parent", value: (.config.parent // empty)}) | select(length > 0) | "member_config: " + tojson'`;
+  return {
+    ...on(peer, 'bash', '-eo', 'pipefail', '-c', script),
+    capture: { name: parentsLine.captured, secret: false },
+  };
 }
