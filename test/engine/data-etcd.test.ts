@@ -42,8 +42,10 @@ ${digest}
   await Promise.all([lab.cleanedUp('node-1'), lab.cleanedUp('node-2'), lab.green()]);
 });
 
-/** Scripts that unpack `$file` themselves, and that the test can hold up. */
-const ownData = `data:
+/** Scripts of another user than root, which unpack `$file` themselves, and which the test can hold up. */
+const ownData = `needs: { become-users: The data scripts run as nobody. }
+data:
+  user: nobody
   save: etcdctl get value --print-value-only | gzip >"$file"
   check: mv "$file" "$file.gz"; gunzip "$file.gz"; echo "has $(wc -l <"$file") lines"
   prepare: '[ ! -e /tmp/slow ] || { touch /tmp/preparing; sleep 1000; }'
@@ -63,6 +65,7 @@ test('a leaderless recipe saves and loads, and an interrupted load leaves nothin
   const recipe = (await readFile(join(folder, 'recipe.yaml'), 'utf8'))
     .replace('name: etcd', 'name: leaderless-data')
     .replace('forwardsWrites: true', 'leaderless: true')
+    .replaceAll('on: leader', 'on: peer')
     .replace(/^data:\n.*?\n\n/ms, () => ownData)
     .replace(/^(?:tests|troubles|upgrade|actions|causes):\n(?:[ #].*\n|\n)*/gm, '');
   await writeFile(join(folder, 'recipe.yaml'), recipe);
