@@ -84,7 +84,7 @@
       <DataFacts
         facts={[
           [text.format, `${database}, ${format}`],
-          [load.add ? text.result : text.has, countWords(has)],
+          [load.add ? text.adds : text.has, countWords(has)],
           [text.replaces, countWords(replaces)],
         ]}
         findings={load.preview}

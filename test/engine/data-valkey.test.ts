@@ -78,7 +78,7 @@ test('files are merged, and those that do not fit or are damaged change nothing'
   await lab.run('node-1', 'valkey-cli MSET own 0 a 0');
   const values = () => lab.run('node-1', 'valkey-cli MGET own a b both | xargs');
   const added = await lab.load(lab.path('a'), lab.path('b'), '--add');
-  expect([added.has[0]?.count, added.replaces[0]?.count, await values()]).toEqual([4, 1, '0 1 2 b']);
+  expect([added.has[0]?.count, added.replaces[0]?.count, await values()]).toEqual([3, 1, '0 1 2 b']);
 
   expect(await lab.refusal(lab.path('large'))).toMatch(/needs about \d+ MiB.*--memory/s);
   const sound = await readFile(lab.path('a'), 'latin1');

@@ -110,9 +110,11 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     size: "Files are streamed, so the nodes' disks and memory set the limit. Containers share the engine's disk, which needs room for the unpacked files, the scratch server, and the old and new data of every node. The replaced data also needs room in the state folder.",
     time: 'Each phase may take two hours. Checked files are discarded if the question has no answer within 30 minutes.',
     archives:
-      '7z, rar and encrypted archives must be unpacked first. Labs from before this version unpack only gzip and tar.',
+      '7z, rar and encrypted archives must be unpacked first. Nodes with older images unpack only gzip and tar.',
     cancel:
       'It takes effect at once, except during the switch itself. Quorate then waits for the switch, and restores the earlier data.',
+    'temporary files':
+      'A node removes them even if Quorate is killed. If the node itself is killed, they stay in `/var/tmp` until its next save or load.',
     undo: 'The file with the earlier data is written just before the switch. It lacks what clients write in between.',
     'Valkey, memory':
       'A node needs 32 MiB, and 1.25 times the memory of the old and the new keys together. That allows about 180 MiB in a node of 256 MiB. With `--add`, the old keys count twice. Data above `maxmemory` is refused.',

@@ -8,7 +8,7 @@ const mostHarmlessErrors = 20;
 /** What a load would do. */
 export const previewLines = (lab: string, name: string, preview: DataPreview, add: boolean): readonly string[] => [
   `${name}: ${preview.database}, ${preview.format}`,
-  ...labelled(add ? 'Result' : 'It has', [countWords(preview.has)]),
+  ...labelled(add ? 'It adds' : 'It has', [countWords(preview.has)]),
   ...labelled('Replaces', [`${countWords(preview.replaces)} in ${lab}`]),
   ...findingLines(preview),
 ];

@@ -41,7 +41,7 @@ export async function loadData(
     return loaded;
   }).finally(() => progress.clear());
   print(cli, 'data-load', { lab, file: files[0] ?? '', files, ...result }, () => [
-    `${lab}: ${add ? 'now has' : 'loaded'} ${countWords(result.has)}`,
+    `${lab}: ${add ? 'added' : 'loaded'} ${countWords(result.has)}`,
   ]);
   note(cli, 'The earlier data is kept until the next load. To bring it back:');
   note(cli, `  ${shellLine(['quorate', 'data', 'load', lab, result.earlierData])}`);
