@@ -63,6 +63,12 @@ describe('errors', () => {
   });
 });
 
+test('a statement that exceeds the memory of the node is refused, and the live server survives', async () => {
+  const { exitCode, stderr } = await lab.attempt(await script(table, `INSERT INTO t VALUES (0)${',(1)'.repeat(2e6)};`));
+  expect([exitCode, stderr]).toEqual([2, expect.stringContaining('--memory')]);
+  expect(await lab.sh('cat /var/log/postgresql/*.log')).not.toContain('signal 9');
+});
+
 describe('files', () => {
   const town = `${table}\r\nCOPY t FROM stdin;\r\nZürich\r\n\\.\r\n`;
   test.each([
@@ -195,6 +201,8 @@ describe('the result', () => {
 describe('--add', () => {
   test('loads on top, whole or not at all', async () => {
     await lab.load(await script('CREATE TABLE t (id serial PRIMARY KEY); INSERT INTO t DEFAULT VALUES;'));
+    // Large catalogs get parallel plans, whose workers cannot connect during the switch.
+    await lab.sql('ALTER DATABASE app SET debug_parallel_query = on');
     const clash = await lab.attempt(await script('INSERT INTO t VALUES (9);', 'INSERT INTO t VALUES (1);'), '--add');
     expect([clash.exitCode, clash.stderr]).toEqual([2, expect.stringContaining('duplicate key')]);
     expect(countsOf(await lab.load(await script('INSERT INTO t DEFAULT VALUES;'), '--add'))).toContain('1 row');

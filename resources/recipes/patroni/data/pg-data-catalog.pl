@@ -75,7 +75,7 @@ sub for_relations {
   my %values;
   while (my @batch = splice @names, 0, 100) {
     my $query = join ' UNION ALL ', map { 'SELECT ' . Session::literal($_) . ", $expression FROM ONLY $_" } @batch;
-    $values{ $_->[0] } = $_->[1] for $session->rows($query);
+    $values{ $_->[0] } = $_->[1] for $session->rows_releasing_locks($query);
   }
   return \%values;
 }
@@ -96,23 +96,28 @@ my $row_versions = q{count(*) || ' ' || coalesce(sum(hashtext(xmin::text)), 0)};
 
 sub flattened { my ($values) = @_; join "\n", map { "$_ $values->{$_}" } sort keys %$values }
 
-sub rows_version { flattened(for_relations($_[0], "$user_relation AND relkind = 'r'", $row_versions)) }
+sub rows_version {
+  my ($session) = @_;
+  return join "\n", flattened(for_relations($session, "$user_relation AND relkind = 'r'", $row_versions)),
+    flattened(for_relations($session, "$user_relation AND relkind = 'S'", 'last_value'));
+}
 
-# Covers the schema, sequences and large objects. The schemas for temporary tables outlast their sessions, and are no change.
+# Covers what block_writes cannot lock: the schema, sequences and large objects.
+# The schemas for temporary tables outlast their sessions, and are no change.
 sub catalog_version {
   my ($session) = @_;
   my $catalogs = "relnamespace = 'pg_catalog'::regnamespace AND relkind = 'r' AND NOT relisshared
     AND relname NOT IN ('pg_statistic', 'pg_statistic_ext_data', 'pg_namespace')";
   return join "\n", flattened(for_relations($session, $catalogs, $row_versions)),
     $session->value("SELECT $row_versions FROM pg_namespace WHERE nspname !~ '^pg_(toast_)?temp_'"),
-    flattened(for_relations($session, "$user_relation AND relkind = 'S'", q{last_value || ' ' || is_called}));
+    $session->value("SELECT array(SELECT pg_sequence_last_value(oid) FROM pg_class WHERE $user_relation AND relkind = 'S' ORDER BY oid)");
 }
 
 sub version { rows_version($_[0]) . catalog_version($_[0]) }
 
 sub block_writes {
   my ($session) = @_;
-  $session->run('BEGIN');
+  $session->begin('READ COMMITTED');
   $session->run_generated("SELECT format('LOCK ONLY %s IN SHARE MODE', oid::regclass) FROM pg_class WHERE $user_relation AND relkind = 'r'");
 }
 

@@ -50,8 +50,9 @@ sub append_statements { my $out = shift; append($out, map { "$_;\n" } @_) }
 
 sub new {
   my ($class, $server, $database, @options) = @_;
-  my $session  = Session->new($server, $database);
-  my $snapshot = $session->value('BEGIN ISOLATION LEVEL REPEATABLE READ', 'SELECT pg_export_snapshot()');
+  my $session = Session->new($server, $database);
+  $session->begin('REPEATABLE READ');
+  my $snapshot = $session->value('SELECT pg_export_snapshot()');
   my %client   = Session::client_options($server, $database);
   return bless { session => $session, snapshot => $snapshot, client => \%client, options => \@options, pins => $session->value($needs_pinning) }, $class;
 }

@@ -86,9 +86,12 @@ sub stage_database {
     push @problems, "$table has $rows of its " . Report::counted($wanted, 'row') if $rows ne $wanted;
   }
   push @problems, 'large objects are missing' if $found->{counts}{'large object'} != $expected->{counts}{'large object'};
-  Report::errors([map { +{ kind => 'loss', file => $plan->{inputs}[0]{name}, message => "in the lab's copy of $name, $_" } } @problems], {});
+  Report::errors([map { +{ kind => kind_of($_), file => $plan->{inputs}[0]{name}, message => "in the lab's copy of $name, $_" } } @problems], {});
   $session->run(rewind_grants($name)) if $plan->{live}{databases}{$name};
 }
+
+# Only a superuser can own some objects, and a role that the lab already has gets its new attributes at the switch.
+sub kind_of { $_[0] =~ /\Apermission denied to change owner/ ? 'error' : 'loss' }
 
 # The role of the standbys needs some built-in functions for pg_rewind.
 sub rewind_grants {

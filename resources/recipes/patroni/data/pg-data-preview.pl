@@ -99,6 +99,8 @@ sub describe_left_out {
   Report::left_out('Subscriptions', 'They would connect to another server.') if $has->('pg_subscription') || $failed->(qr/\ACREATE SUBSCRIPTION/);
   Report::left_out('Tablespaces', 'Their tables go into the default one.')
     if $has->('pg_tablespace WHERE oid >= 16384') || $failed->(qr/\ACREATE TABLESPACE|"default_tablespace"/);
+  Report::left_out('Memberships that another superuser has granted', 'PostgreSQL only accepts them without their GRANTED BY.')
+    if $failed->(qr/\AGRANT ROLE permission denied to grant privileges as role/);
   Report::left_out('ALTER ROLE ALL', "It would change the lab's own roles.") if $has->('pg_db_role_setting WHERE setrole = 0 AND setdatabase = 0');
   Report::left_out('The removal of ' . Report::names(@dropped), 'A load removes no database and no role.') if @dropped;
   $plan->{stand_ins}->drop_unused_schemas($session);

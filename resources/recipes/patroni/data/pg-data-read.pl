@@ -3,7 +3,6 @@ package Read;
 use strict;
 use warnings;
 use File::Basename qw(basename);
-use Time::HiRes ();
 
 my $max_attempts = 50;
 
@@ -92,13 +91,10 @@ sub read_input {
     report_progress($input, $pid);
   };
   my $status = Process::monitored($monitor, sub { Process::finish($pid) });
-  # The server logs the death of a session a moment after the client has seen it.
-  Time::HiRes::sleep(0.2) if $status != 0 && !$needs_retry;
   $log->follow;
   $log->flush;
   return 0 if $needs_retry;
-  fail_for_memory() if $status == 9 || ($log->{signal} // 0) == 9;
-  die "the scratch server has crashed with signal $log->{signal}\n" if $log->{signal};
+  die Process::failure('the reader', $status, $output), "\n" if $status & 127;
   if ($input->{is_archive}) { check_archive_end($input, $status, $output, $errors) }
   else                      { check_script_end($input, $status, $output, $errors, $log) }
   push @{ $reading->{errors} }, $errors->finish;
@@ -134,11 +130,6 @@ sub report_progress {
   my ($bytes)  = $counters =~ /^rchar: (\d+)/m;
   my $is_known = defined $bytes && $bytes < $input->{bytes};
   Report::line(progress => "Reading $input->{name}" . ($is_known ? sprintf ': %d %%', 100 * $bytes / $input->{bytes} : ''));
-}
-
-sub fail_for_memory {
-  Report::line(fix => 'Deploy a lab with more memory (`--memory`), or split the longest statements of the file.');
-  die "the process that read it was killed, probably because the node has too little memory\n";
 }
 
 sub check_archive_end {

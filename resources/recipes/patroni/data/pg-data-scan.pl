@@ -15,7 +15,6 @@ sub of {
   my ($lines, $errors) = (Operation::temporary_file(), Operation::temporary_file());
   sysseek $file, 0, 0;
   my $status = Process::finish(Process::start({ sandboxed => 1, in => $file, out => $lines, err => $errors }, 'grep', '-anoP', $pattern));
-  Read::fail_for_memory() if $status == 9;
   $status == 0 || $status == 1 << 8 or die Process::failure('grep', $status, $errors), "\n";
   my $scan = { tool => '', includes => [], references => [], map { $_ => {} } qw(open_dumps named_roles created_roles foreign_locales) };
   seek $lines, 0, 0;

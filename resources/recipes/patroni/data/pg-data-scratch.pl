@@ -9,7 +9,7 @@ my $pid;
 
 # It shares the node's memory with the live server, and its data need not survive a crash.
 my @settings = qw(
-  listen_addresses= shared_buffers=16MB wal_buffers=2MB maintenance_work_mem=32MB max_connections=20 max_locks_per_transaction=512
+  listen_addresses= shared_buffers=12MB wal_buffers=2MB maintenance_work_mem=32MB max_connections=20 max_locks_per_transaction=256
   dynamic_shared_memory_type=mmap max_parallel_workers=0 max_parallel_maintenance_workers=0 jit=off autovacuum=off
   fsync=off synchronous_commit=off full_page_writes=off wal_level=minimal max_wal_senders=0 max_wal_size=256MB wal_init_zero=off
   checkpoint_flush_after=0 bgwriter_flush_after=0 restart_after_crash=off
@@ -51,6 +51,15 @@ sub start {
     die "the scratch server has not started within $limit_seconds s\n" if time - $start > $limit_seconds;
     sleep 0.01;
   }
+}
+
+# The server logs the death of a session a moment after its client has seen it.
+sub was_killed {
+  return 0 unless defined $pid;
+  sleep 0.2;
+  open my $log, '<', log_path() or return 0;
+  seek $log, -65536, 2;
+  return grep({ /\ALOG: .* was terminated by signal 9/ } <$log>) || Process::has_ended($pid) && $? == 9;
 }
 
 # A clean shutdown keeps the rows of unlogged tables.

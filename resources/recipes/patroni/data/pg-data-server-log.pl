@@ -29,7 +29,6 @@ sub follow {
     if (!chomp $line) { seek $file, -length $line, 1; last }
     if (my @fields = $line =~ /\A@(\d+)\|(\d+)\|(\w+)\|([^|]*)\|(.*?)\|@ ([A-Z]+):  (.{0,$max_text})/o) { $self->add_entry(@fields) }
     elsif ($line =~ /\A\t/) { ${ $self->{continued} } .= "\n" . substr $line, 1, $max_text if $self->{continued} && length ${ $self->{continued} } < $max_text }
-    elsif ($line =~ /was terminated by signal (\d+)/) { $self->{signal} //= $1 }
   }
 }
 

@@ -5,12 +5,13 @@ use warnings;
 
 my ($field_end, $row_end, $result_end) = map { "\x1f$_\x1e" } qw(field row result);
 
-# These override whatever a file or a user has set for a database or a role.
+# These override whatever a file or a user has set for a database or a role. Parallel workers could not connect during a rename.
 my $settings = join ' ', map { "-c $_" } 'default_transaction_isolation=read\ committed', qw(
   role=postgres search_path=pg_catalog client_min_messages=error standard_conforming_strings=on datestyle=ISO timezone=UTC
   statement_timeout=0 transaction_timeout=0 idle_session_timeout=0 idle_in_transaction_session_timeout=0 lock_timeout=60s
   event_triggers=off jit=off synchronous_commit=local client_connection_check_interval=1s default_transaction_read_only=off
   synchronize_seqscans=off work_mem=4MB maintenance_work_mem=32MB session_preload_libraries= local_preload_libraries=
+  max_parallel_workers_per_gather=0
 );
 
 # A file can drop `postgres`. In the live server, a session in template1 would block the CREATE DATABASE of clients.
@@ -76,6 +77,18 @@ sub run    { shift->rows(@_); return }
 sub column { map { $_->[0] } shift->rows(@_) }
 sub value  { (shift->column(@_))[0] }
 sub pairs  { +{ map { @$_ } shift->rows(@_) } }
+
+sub begin {
+  my ($self, $isolation) = @_;
+  $self->run("BEGIN ISOLATION LEVEL $isolation");
+  $self->{is_in_transaction} = 1;
+}
+
+# A transaction that reads thousands of tables would fill the server's lock table.
+sub rows_releasing_locks {
+  my ($self, $query) = @_;
+  return $self->rows($self->{is_in_transaction} ? ('SAVEPOINT reading', $query, 'ROLLBACK TO reading', 'RELEASE reading') : $query);
+}
 
 # Runs the statements that a query returns.
 sub run_generated { $_[0]->run($_[0]->column($_[1])) }

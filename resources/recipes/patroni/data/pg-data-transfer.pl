@@ -5,9 +5,11 @@ use warnings;
 use Fcntl qw(F_SETPIPE_SZ);
 
 # The binary format of COPY saves formatting and parsing each value. It is only portable for built-in types that hold no OIDs.
+# pg_table_size would keep each table's description in memory.
 my $large_tables = <<'SQL';
 SELECT format('"%s"."%s"', replace(nspname, '"', '""'), replace(relname, '"', '""')) FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-WHERE c.oid >= 16384 AND relkind = 'r' AND relpersistence <> 't' AND pg_table_size(c.oid) > 8 * 2^20
+WHERE c.oid >= 16384 AND relkind = 'r' AND relpersistence <> 't'
+  AND (SELECT sum((pg_stat_file(pg_relation_filepath(part), true)).size) FROM unnest(ARRAY[c.oid, reltoastrelid]) part) > 8 * 2^20
   AND relname <> 'quorate_canary' AND getdatabaseencoding() = 'UTF8' AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = c.oid AND NOT relispartition)
   AND NOT EXISTS (SELECT FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
     WHERE attrelid = c.oid AND attnum > 0 AND typtype <> 'e' AND (t.oid >= 10000 OR typtype = 'c' OR typname ~ '^_?(reg|pg_|aclitem|xml)'))
