@@ -74,10 +74,10 @@ sub start_of {
   return $start // '';
 }
 
-# The eleventh byte of the header tells an unpacked tar archive from a directory dump.
+# An unpacked tar archive has the same header as a directory dump.
 sub archive_format {
   my ($path) = @_;
-  return start_of("$path/toc.dat") =~ /\APGDMP.{5}\x03/s ? 'tar' : 'directory' if -f "$path/toc.dat";
+  return -f "$path/restore.sql" ? 'tar' : 'directory' if -f "$path/toc.dat";
   my $start = -f $path ? start_of($path) : '';
   return $start =~ /\APGDMP/ ? 'custom' : $start =~ /\Atoc\.dat\0/ ? 'tar' : undef;
 }
