@@ -1,11 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
-import { guardLinks } from './guard-links.ts';
+import type { guardLinks } from './guard-links.ts';
 import { guardTimedLinks } from './guard-timed-links.ts';
 
-vi.mock('./guard-links.ts', () => ({ guardLinks: vi.fn() }));
-vi.mock('node:timers/promises', () => ({ setTimeout: async (ms: number) => void vi.setSystemTime(Date.now() + ms) }));
+const sleep = async (milliseconds: number) => void vi.setSystemTime(Date.now() + milliseconds);
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'], now: 0 }));
 afterEach(() => void vi.useRealTimers());
@@ -19,13 +18,13 @@ function labWithFaults(...ends: readonly number[]) {
   const find = vi.fn(async () => listing());
   const connect = vi.fn(async () => ({ labs: { find } }) as never);
   const keep = vi.fn(async () => void (links = []));
-  const guard = vi.mocked(guardLinks).mockReset();
+  const guard = vi.fn<typeof guardLinks>();
   guard.mockRejectedValue(new LabError('input/invalid', 'Writes would be lost.', { reason: 'loses-data' }));
   const failBetween = (from: number, to: number) =>
     find.mockImplementation(async () =>
       Date.now() > from && Date.now() < to ? Promise.reject(unreachable) : listing(),
     );
-  const run = () => guardTimedLinks(connect, randomUUID(), keep, new AbortController().signal);
+  const run = () => guardTimedLinks(connect, randomUUID(), keep, new AbortController().signal, { guard, sleep });
   return { connect, find, guard, keep, failBetween, run };
 }
 

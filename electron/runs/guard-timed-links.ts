@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setTimeout } from 'node:timers/promises';
 import { LabError, toWireError } from '../../shared/errors.ts';
 import { linkLimits } from '../../shared/model/link.ts';
 import { linksFound, type LinkEdit } from '../engines/links.ts';
@@ -8,6 +8,12 @@ import type { GuardDeps } from './guard-now.ts';
 
 /** In ms. `lead`: how long before an end the guard begins to look, which has to cover a node that hangs. The others are pauses. */
 const times = { lead: 20_000, near: 500, far: 2000 } as const;
+
+/** What the job judges and waits with. Tests pass their own. */
+const usualTools = {
+  guard: guardLinks,
+  sleep: (milliseconds: number, signal: AbortSignal): Promise<void> => setTimeout(milliseconds, undefined, { signal }),
+};
 
 const withoutTimed: LinkEdit = (now) => now.filter(({ until }) => until === undefined);
 
@@ -23,6 +29,7 @@ export async function guardTimedLinks(
   lab: string,
   keep: () => Promise<unknown>,
   signal: AbortSignal,
+  { guard, sleep } = usualTools,
 ): Promise<void> {
   // A process that keeps the lock for this long has seen the new faults, too.
   const release = await takeProcessLock(`timed links of ${lab}`, 2 * times.far);
@@ -38,13 +45,13 @@ export async function guardTimedLinks(
         if (ends.length === 0) return;
         lastEnd = Math.max(lastEnd ?? 0, ...ends);
         const isNear = Math.min(...ends) - Date.now() < times.lead;
-        if (isNear && (await endLosesData(deps, lab))) await keep();
-        else await sleep(isNear ? times.near : times.far, undefined, { signal });
+        if (isNear && (await endLosesData(guard, deps, lab))) await keep();
+        else await sleep(isNear ? times.near : times.far, signal);
       } catch (error) {
         // A failing engine also shows as a failed command or a timeout, so every other error is retried.
         if (toWireError(error).code === 'input/unknown' || Date.now() > (lastEnd ?? latestPossibleEnd)) throw error;
         deps = undefined;
-        await sleep(times.near, undefined, { signal });
+        await sleep(times.near, signal);
       }
     }
   } finally {
@@ -62,9 +69,9 @@ async function comingEnds({ labs }: GuardDeps, lab: string): Promise<readonly nu
   return ends;
 }
 
-async function endLosesData(deps: GuardDeps, lab: string): Promise<boolean> {
+async function endLosesData(guard: typeof guardLinks, deps: GuardDeps, lab: string): Promise<boolean> {
   try {
-    await guardLinks(deps, lab, withoutTimed, '');
+    await guard(deps, lab, withoutTimed, '');
     return false;
   } catch (error) {
     if (toWireError(error).reason === 'loses-data') return true;
