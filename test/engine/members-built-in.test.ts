@@ -34,6 +34,9 @@ test('postgres: a new standby gets the settings of the primary, and the old one 
       'cd /etc/postgresql/17/main; echo "max_connections = 150" >>postgresql.conf; echo "host all reports samenet reject" >>pg_hba.conf; systemctl restart postgresql',
     );
   await lab.read('node-1', 'psql -XAtc "SELECT state FROM pg_stat_replication" | grep streaming');
+  await lab.read('node-1', 'psql -c "ALTER SYSTEM SET max_connections = 30"');
+  await lab.refuses(/max_connections is 30 in the settings, but 150/, ...replace, '--yes');
+  await lab.read('node-1', 'psql -c "ALTER SYSTEM RESET max_connections"');
   await ok(...replace, '--yes');
   const asked = `SELECT current_setting('max_connections'), current_setting('cluster_name') FROM pg_hba_file_rules WHERE user_name = '{reports}'`;
   expect(await lab.read('node-2', `psql -XAtc "${asked}"`)).toBe('150|node-2');

@@ -27,6 +27,13 @@ export function adoptSettings(lab: Lab, primary: string, node: string): readonly
   ];
 }
 
+/** A new standby starts from the files, not from the running values, and refuses to start with lower limits than its primary. */
+const checkSettingsFiles = `for name in max_connections max_prepared_transactions max_locks_per_transaction max_wal_senders max_worker_processes; do
+  stored=$(/usr/lib/postgresql/17/bin/postgres -D ${settingsFolder} -C $name)
+  running=$(psql -XAtc "SHOW $name")
+  [ "$stored" -ge "$running" ] || { echo "$name is $stored in the settings, but $running until the primary restarts."; exit 1; }
+done`;
+
 /** Checks on the primary what `pg_basebackup` will need: a rule in pg_hba.conf, two WAL senders, and the password. */
 export function checkCopyStep(lab: Lab, primary: string, node: string): Step {
   const address = `'${hostOf(lab, node)}'::inet`;
@@ -37,18 +44,24 @@ UNION ALL SELECT 'max_wal_senders leaves fewer than two free connections.' FROM 
   WHERE client_addr IS DISTINCT FROM ${address} HAVING count(*) + 2 > current_setting('max_wal_senders')::int`;
   // A rule for the standbys need not cover the primary's own address.
   const login = `said=$(psql -Xw '${connectionTo(hostOf(lab, primary))} replication=true' -c IDENTIFY_SYSTEM 2>&1) || [[ $said == *pg_hba.conf* ]] || { echo "$said"; exit 1; }`;
+  const logIn = bash(primary, login);
   const rules = {
     ...bash(primary, 'said=$(psql -XAt -v ON_ERROR_STOP=1); echo "$said"; [ -z "$said" ]'),
     stdin: [obstacles],
   };
-  return commandsStep('check', `Check that ${node} can copy the database`, [[rules, bash(primary, login)]], {
-    isCheck: true,
-    explain: (output, _command, timedOut) =>
-      timedOut
-        ? null
-        : {
-            message: `A new ${node} could not copy the database from ${primary}: ${causeLine(output)}`,
-            fix: `Repair that on ${primary}. A new standby logs in as replicator, with the password that ~postgres/.pgpass has there.`,
-          },
-  });
+  return commandsStep(
+    'check',
+    `Check that ${node} can copy the database`,
+    [[rules, bash(primary, checkSettingsFiles), logIn]],
+    {
+      isCheck: true,
+      explain: (output, command, timedOut) =>
+        timedOut
+          ? null
+          : {
+              message: `A new ${node} could not copy the database from ${primary}: ${causeLine(output)}`,
+              fix: `Repair that on ${primary}.${command.words.includes(login) ? ' A new standby logs in as replicator, with the password that ~postgres/.pgpass has there.' : ''}`,
+            },
+    },
+  );
 }
