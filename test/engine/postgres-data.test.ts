@@ -171,6 +171,24 @@ describe('the result', () => {
     expect(await state()).toEqual(before);
   });
 
+  test('the earlier data removes the databases and roles that the load has created, which can be undone too', async () => {
+    const created = "SELECT (SELECT count(*) FROM pg_database WHERE datname = 'fresh'), to_regrole('founder')";
+    const { earlierData } = await lab.load(
+      await script('CREATE ROLE founder LOGIN;', 'CREATE DATABASE fresh OWNER founder;', '\\connect fresh', table),
+    );
+    await lab.sh(`psql -c "INSERT INTO t VALUES ('later')" fresh`);
+    const undone = await lab.load(earlierData);
+    expect(await lab.sql(created)).toBe('0|');
+    await lab.load(undone.earlierData);
+    expect([await lab.sql(created), await lab.sh("psql -Atc 'TABLE t' fresh")]).toEqual(['1|founder', 'later']);
+  });
+
+  test('a database keeps its settings if the file only fills it', async () => {
+    await lab.sql("ALTER DATABASE app SET work_mem = '3MB'");
+    await lab.load(await script(table));
+    expect(await lab.asClient('SHOW work_mem')).toBe('3MB');
+  });
+
   test("a saved file has the users' passwords and any name of a database, but not the lab's secrets", async () => {
     const name = `a "b" 'c' \\ d=é`;
     await lab.sql(`CREATE DATABASE "${name.replaceAll('"', '""')}" TEMPLATE template0 ENCODING LATIN1`);

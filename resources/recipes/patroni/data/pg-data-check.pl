@@ -75,7 +75,21 @@ sub inspect {
   my $granted = Catalog::databases($session);
   $plan->{databases}     = [map { +{ %{ $found->{$_} }, grants => $granted->{$_}{grants} } } @names];
   $plan->{grants_access} = $grants_access;
+  $plan->{removals}      = Undo::removals($plan);
+  return if $is_undo || Operation::is_adding();
+  keep_properties($plan, $_, $found->{ $_->{name} }) for @{ $plan->{databases} };
 }
+
+# As with psql, a database of the lab keeps its owner, privileges and settings if the files only fill it.
+sub keep_properties {
+  my ($plan, $database, $as_read) = @_;
+  my ($before, $present) = map { $plan->{$_}{databases}{ $database->{name} } } qw(before live);
+  return if !$before || !$present || $before->{oid} != $database->{oid} || Catalog::properties($before) ne Catalog::properties($as_read);
+  $database->{$_} = $present->{$_} for qw(owner limit is_template comment has_acl grants settings);
+}
+
+# The names of the databases whose present data the load takes away, if the lab has them.
+sub replaced_names { return (map({ $_->{name} } @{ $_[0]{databases} }), @{ $_[0]{removals}{databases} }) }
 
 # A database is loaded if the files have created or changed it, or are a dump of it.
 sub is_loaded {

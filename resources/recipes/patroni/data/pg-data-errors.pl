@@ -87,11 +87,12 @@ sub advice {
   my @errors = @_;
   my ($first) = grep { $_->{kind} eq 'loss' } @errors or return;
   return 'If the file is not UTF-8, name its encoding in its first line, for example `\encoding LATIN1`.' if $first->{state} eq '22021';
-  return 'If the file only has rows, name both files, the schema first, or use `--add` to load on top of the tables of the lab.'
+  return 'If the file only has rows, load both files with the schema first, or add it to the tables of the lab (`--add`).'
     if $first->{state} =~ /\A(?:42P01|3F000)\z/ && $first->{tag} !~ /\ADROP/ && !Operation::is_adding();
-  return "The lab already has some of these rows. Without `--add`, the file replaces them." if $first->{state} eq '23505' && Operation::is_adding();
+  return "The lab already has some of these rows. Remove them from the file or from the lab." if $first->{state} eq '23505' && Operation::is_adding();
   return 'Load the folder with the script and the files that it reads, which need relative paths and `\copy`.' if $first->{message} =~ /No such file/;
-  return 'The lab only has the extensions that come with PostgreSQL 17.' if grep { $_->{tag} eq 'CREATE EXTENSION' } @errors;
+  return 'The lab only has the extensions that come with PostgreSQL 17.'
+    if $first->{state} =~ /\A42(?:704|883)\z/ && grep { $_->{tag} eq 'CREATE EXTENSION' } @errors;
   return;
 }
 

@@ -147,7 +147,7 @@ sub describe_script {
   die "$input->{subject} is not a dump of PostgreSQL\n" if $start =~ /\0/;
   my $scan = $input->{scan} = Scan::of(Operation::open_file('<', $input->{path}));
   $input->{format}  = $scan->{tool} ? "$scan->{tool}, SQL" : 'SQL';
-  $input->{is_undo} = index($start, Save::undo_mark()) == 0;
+  $input->{is_undo} = index($start, Undo::mark()) == 0;
   restore_encoding($input) if $utf16;
 }
 

@@ -24,6 +24,7 @@ sub run {
     rename_database($switch, $observer, $database->{staged}, $name);
     $switch->run(Catalog::property_statements($database));
   }
+  Undo::retire($plan->{removals}, $switch, $observer, $present);
   $SIG{$_} = 'DEFAULT' for qw(TERM INT HUP);
   return if eval { commit($switch); 1 };
   print STDERR $@;

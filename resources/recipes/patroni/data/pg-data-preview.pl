@@ -14,6 +14,7 @@ sub describe {
   describe_contents($plan);
   describe_replaced($plan);
   describe_roles($plan);
+  Undo::describe($plan->{removals});
   describe_left_out($plan);
   for my $input (@{ $plan->{inputs} }) {
     Report::line(note => "$input->{name} lacks the closing comment of pg_dump, as old and edited dumps do. Check the counts.") if $input->{lacks_end};
@@ -58,7 +59,7 @@ sub size_of { Report::counted($_[0]{table}, 'table') . ' and ' . Report::counted
 sub describe_replaced {
   my ($plan) = @_;
   my @names = map { $_->{name} } @{ $plan->{databases} };
-  for my $database (grep { defined } map { $plan->{live}{databases}{$_} } @names) {
+  for my $database (grep { defined } map { $plan->{live}{databases}{$_} } Check::replaced_names($plan)) {
     my $name = $database->{name};
     $database->{allows_connections} or die "the lab's database $name allows no connections, so its data cannot be saved before the load\n";
     my $session = Session->new('live', $name);
@@ -102,7 +103,7 @@ sub describe_left_out {
   Report::left_out('Memberships that another superuser has granted', 'PostgreSQL only accepts them without their GRANTED BY.')
     if $failed->(qr/\AGRANT ROLE permission denied to grant privileges as role/);
   Report::left_out('ALTER ROLE ALL', "It would change the lab's own roles.") if $has->('pg_db_role_setting WHERE setrole = 0 AND setdatabase = 0');
-  Report::left_out('The removal of ' . Report::names(@dropped), 'A load removes no database and no role.') if @dropped;
+  Report::left_out('The removal of ' . Report::names(@dropped), 'A statement in a file removes no database and no role of the lab.') if @dropped;
   $plan->{stand_ins}->drop_unused_schemas($session);
   Report::left_out('The objects in template1', 'The lab keeps its own template.') if Catalog::has_objects($session);
   describe_limits($plan, $_->{name}) for @{ $plan->{databases} };

@@ -4,9 +4,6 @@ package Save;
 use strict;
 use warnings;
 
-# A load of a file that starts with this line grants nothing to the lab's client.
-sub undo_mark { "-- The data that a load of Quorate has replaced.\n" }
-
 sub run {
   my ($path) = @_;
   my $plan = Operation::stored('prepared');
@@ -15,11 +12,11 @@ sub run {
   my $session   = Session->new('live');
   my $databases = Catalog::databases($session);
   delete $databases->{template1} unless Catalog::has_objects(Session->new('live', 'template1'));
-  my @names = grep { $databases->{$_} } $plan ? map { $_->{name} } @{ $plan->{databases} } : sort keys %$databases;
+  my @names = grep { $databases->{$_} } $plan ? Check::replaced_names($plan) : sort keys %$databases;
   Report::left_out("The database $_", 'It allows no connections.') for grep { !$databases->{$_}{allows_connections} } @names;
   @names = grep { $databases->{$_}{allows_connections} } @names;
 
-  Dump::append($out, undo_mark()) if $plan;
+  Dump::append($out, Undo::header($plan, $session, $databases)) if $plan;
   my @roles    = write_roles($out, $session);
   my @contents = Process::monitored($monitor, sub { map { write_database($out, $databases->{$_}) } @names });
   Dump::append($out, "\n--\n-- PostgreSQL database cluster dump complete\n--\n\n");
