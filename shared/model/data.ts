@@ -106,8 +106,19 @@ export const errorWords = ({ file, line, message }: DataError): string =>
 export const errorCountWords = (count: number, losesData: boolean): string =>
   `${count} ${plural(count, 'error that loses', 'errors that lose')} ${losesData ? 'data' : 'no data'}`;
 
+/** The id of the step that rolls a load back. A run appends the number of the attempt. */
+export const rollbackStepId = 'put-back';
+
+interface StoppedLoad {
+  readonly lab: string;
+  readonly state: string;
+  readonly steps: readonly { readonly id: string }[];
+}
+
 /** What is certain after a load that has failed or was cancelled. */
-export const afterStoppedLoad = ({ lab, state }: { readonly lab: string; readonly state: string }): string =>
-  state === 'undone'
-    ? `${lab} has its earlier data.`
-    : `${lab} has either its earlier data or all that the file brings, never a mix.`;
+export function afterStoppedLoad({ lab, state, steps }: StoppedLoad): string {
+  if (state !== 'undone') return `${lab} has either its earlier data or all that the file brings, never a mix.`;
+  const wasRolledBack = steps.some(({ id }) => id.startsWith(`${rollbackStepId}:`));
+  const warning = ' The switch had begun, so what clients wrote after that data was saved may be lost.';
+  return `${lab} has its earlier data.${wasRolledBack ? warning : ''}`;
+}

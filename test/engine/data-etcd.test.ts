@@ -39,6 +39,10 @@ ${digest}
   expect(await lab.refusal(lab.path('cut'))).toContain('it is truncated');
   expect(await lab.refusal(lab.path('plain'), '--add')).toContain('can only replace');
   expect(await lab.run('node-1', 'etcdctl get own --print-value-only')).toBe('1');
+  for (const node of ['node-1', 'node-2', 'node-3'])
+    await lab.run(node, 'echo "export ETCDCTL_USER=root:example" >/etc/default/etcdctl');
+  await lab.run('node-1', 'etcdctl auth enable');
+  expect((await lab.load(lab.path('plain'))).notes).toEqual([expect.stringContaining('authentication is off')]);
   await Promise.all([lab.cleanedUp('node-1'), lab.cleanedUp('node-2'), lab.green()]);
 });
 
@@ -86,6 +90,7 @@ test('a leaderless recipe saves and loads, and an interrupted load leaves nothin
   await lab.run('node-1', 'rm /tmp/slow');
   const crashed = await quorate('data', 'load', lab.name, lab.path('crash'));
   expect([crashed.exitCode, await value()], crashed.stderr).toEqual([1, 'later']);
+  expect(crashed.stderr).toContain('what clients wrote after that data was saved may be lost');
 
   const killed = startQuorate(['data', 'load', lab.name, lab.path('slow')]);
   await lab.read('node-1', 'ls /tmp/loading');

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
-import { countWords, type DataCount } from '../../../shared/model/data.ts';
+import { countWords, rollbackStepId, type DataCount } from '../../../shared/model/data.ts';
 import { listed, plural } from '../../../shared/text/sentences.ts';
 import { allResults } from '../../lib/all-ended.ts';
 import type { DataWorkspace } from '../../nodes/data-workspace.ts';
@@ -82,7 +82,7 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
     return countWords(has);
   });
   const rollBack = (node: string) =>
-    step('put-back', 'Restore the earlier data', async (first) => {
+    step(rollbackStepId, 'Restore the earlier data', async (first) => {
       const what = 'The earlier data could not be loaded';
       const server = { ...first, workspace: await context.openWorkspace(node) };
       await server.workspace.receive(earlierData.read());

@@ -22,7 +22,8 @@ export const dataWords = {
     replaces: 'Replaces',
     leftOut: 'Left out',
     go: (lab: string) => `Load into ${lab}`,
-    cancelLead: (lab: string) => `${lab} gets its earlier data back.`,
+    cancelLead: (lab: string) =>
+      `${lab} gets its earlier data back. If the switch has begun, what clients have written since then is lost.`,
     puttingBack: 'Putting the earlier data back…',
     notLoaded: 'Not loaded',
     cancelGo: 'Cancel loading',

@@ -1,4 +1,4 @@
-import { countWords, type LeftOut } from '../../../../shared/model/data.ts';
+import { countWords, rollbackStepId, type LeftOut } from '../../../../shared/model/data.ts';
 import { shown } from '../../../../shared/text/printable.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import { shellLine } from '../../../../shared/text/shell-line.ts';
@@ -91,7 +91,7 @@ export function northboundData({ idleMiB, socket = '/var/run/ovn/ovnnb_db.sock',
       return countWords(countsOf(loaded));
     });
     const undo = (writer: string) =>
-      procedure('put-back', 'Put the earlier Northbound back', async (operator) => {
+      procedure(rollbackStepId, 'Put the earlier Northbound back', async (operator) => {
         if (before === null || identityOf(before) === identityOf(await backup(writer, operator)))
           return 'it was not replaced';
         await operator.run(restore(writer, 'earlier-northbound.db', before));
