@@ -112,10 +112,16 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     archives:
       '7z, rar and encrypted archives must be unpacked first. Nodes with older images unpack only gzip and tar.',
     cancel:
-      'It takes effect at once, except during the switch itself. Quorate then waits for the switch, and restores the earlier data.',
+      'It takes effect at once, except during the switch itself. Quorate then waits for the switch, and restores the earlier data. That loses what clients have written meanwhile, and the command says so.',
     'temporary files':
       'A node removes them even if Quorate is killed. If the node itself is killed, they stay in `/var/tmp` until its next save or load.',
     undo: 'The file with the earlier data is written just before the switch. It lacks what clients write in between.',
+    'PostgreSQL, size':
+      'Each node needs twice the size of the loaded databases on its disk, and the primary three times. A single statement must fit into the memory of the node.',
+    'PostgreSQL, replacing':
+      'A database with a subscription, an active replication slot or a prepared transaction cannot be replaced.',
+    'PostgreSQL, network':
+      'The scratch server has none. Constraints and materialized views are evaluated again in the primary, with dblink, foreign data wrappers and `COPY PROGRAM` disabled. That prevents accidents, but does not confine a deliberately hostile function.',
     'Valkey, memory':
       'A node needs 32 MiB, and 1.25 times the memory of the old and the new keys together. That allows about 180 MiB in a node of 256 MiB. With `--add`, the old keys count twice. Data above `maxmemory` is refused.',
     'Valkey, newer files':
