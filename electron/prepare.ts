@@ -9,6 +9,7 @@ import { Images } from './images/images.ts';
 import { slimBase } from './images/mmdebstrap.ts';
 import { makeImages, nodeImages } from './recipes/node-images.ts';
 import { packageRoot } from './package-root.ts';
+import { setStatusLine } from './lib/status-line.ts';
 
 /**
  * The last step of the setup: builds the missing node images, or those that are named, so that the first deploy does not have to. In a terminal,
@@ -67,10 +68,7 @@ function imageNamed(name: string): string {
 
 /** Replaces the progress line. Prints nothing if stderr is not a terminal, since a log only needs the results. */
 function progress(line: string): void {
-  if (process.stderr.isTTY)
-    process.stderr.write(
-      `\r\x1b[K${line === '' ? '' : `    ${line.trim().slice(0, (process.stderr.columns || 80) - 6)}`}`,
-    );
+  setStatusLine(process.stderr, line === '' ? '' : `    ${line.trim()}`);
 }
 
 try {

@@ -1,3 +1,5 @@
+import { setStatusLine } from '../lib/status-line.ts';
+
 /** The shortest time between two updates. A log gets few lines, and none for quick work. */
 const intervalMs = { terminal: 100, log: 5000 } as const;
 
@@ -18,8 +20,7 @@ export class ProgressLine {
   clear(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    // The command line escapes control characters in strings, but not in buffers.
-    if (this.#isOnScreen) this.stream.write(Buffer.from('\r\x1b[K'));
+    if (this.#isOnScreen) setStatusLine(this.stream, '');
     this.#isOnScreen = false;
   }
 
@@ -27,7 +28,8 @@ export class ProgressLine {
     this.clear();
     const { stream } = this;
     const line = `… ${this.#text}`;
-    stream.write(stream.isTTY ? line.slice(0, (stream.columns || 80) - 1) : `${line}\n`);
+    if (stream.isTTY) setStatusLine(stream, line);
+    else stream.write(`${line}\n`);
     this.#isOnScreen = stream.isTTY;
   }
 }

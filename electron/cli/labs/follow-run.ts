@@ -3,6 +3,7 @@ import type { LabEvent } from '../../../shared/model/event.ts';
 import { publicKind, type RunKind, type RunView, type StepView } from '../../../shared/model/run.ts';
 import { note, type Cli } from '../cli.ts';
 import { jsonOf } from '../json/outputs.ts';
+import { setStatusLine } from '../../lib/status-line.ts';
 
 /** Whether the run has ended. A failed run has not: the user still chooses whether to undo it. */
 const isOver = (run: RunView) => run.state !== 'running' && run.state !== 'undoing' && run.state !== 'failed';
@@ -94,9 +95,8 @@ type Reporter = (run: RunView, cause: WireError | undefined) => void;
 /** Prints a line for each step that has ended. On a terminal, also shows the current step. */
 function progress(cli: Cli): Reporter {
   const reported = new Map<string, StepView['state']>();
-  const isTerminal = cli.stderr.isTTY;
   return (run) => {
-    if (isTerminal) cli.stderr.write(Buffer.from('\r\x1b[K'));
+    setStatusLine(cli.stderr, '');
     for (const [at, step] of run.steps.entries()) {
       if (reported.get(step.id) === step.state || step.state === 'todo' || step.state === 'running') continue;
       reported.set(step.id, step.state);
@@ -104,9 +104,9 @@ function progress(cli: Cli): Reporter {
     }
     const current = run.steps.findIndex((step) => step.state === 'running');
     const step = run.steps[current];
-    if (!isTerminal || !step) return;
+    if (!step) return;
     const line = `… ${placeOf(run, current)} ${step.title}${step.note === '' ? '' : `: ${step.note}`}`;
-    cli.stderr.write(line.slice(0, (cli.stderr.columns || 80) - 1));
+    setStatusLine(cli.stderr, line);
   };
 }
 

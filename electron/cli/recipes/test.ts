@@ -13,6 +13,7 @@ import { needEngine, note, print, table, type Cli } from '../cli.ts';
 import { approve, lookAt, type ApprovalOptions } from './approve.ts';
 import { caseLines, reportLines } from './test-lines.ts';
 import { testedOf, type Tested } from '../../trials/recipe-test/tested.ts';
+import { setStatusLine } from '../../lib/status-line.ts';
 
 export interface RecipeTestOptions extends ApprovalOptions {
   readonly only: readonly string[];
@@ -167,14 +168,11 @@ class Progress {
   }
 
   #clear(): void {
-    // As bytes, since the control characters of a text are written out.
-    if (this.cli.stderr.isTTY) this.cli.stderr.write(Buffer.from('\r\x1b[K'));
+    setStatusLine(this.cli.stderr, '');
   }
 
   #show(): void {
-    const { stderr } = this.cli;
-    if (!stderr.isTTY || this.#doing.size === 0) return;
-    const line = `… ${[...this.#doing].map(([id, words]) => `${id}: ${words}`).join(' · ')}`;
-    stderr.write(line.slice(0, (stderr.columns || 80) - 1));
+    if (this.#doing.size === 0) return;
+    setStatusLine(this.cli.stderr, `… ${[...this.#doing].map(([id, words]) => `${id}: ${words}`).join(' · ')}`);
   }
 }
