@@ -4,6 +4,8 @@ import type { LabNow } from '../../recipes/lab.ts';
 import { lxd } from './lxd.ts';
 import { deploy, ids, presentOf, requestFor, subnets, three, typed } from '../../../test/fakes/products/lxd-plans.ts';
 
+const joinOfNode4 = ['nodes:node-4', 'ready:node-4', 'online', 'add:node-4', 'join:node-4', 'health', 'config:node-4'];
+
 describe('adding and removing members', () => {
   it('waits for an Online member, without which LXD creates no token', () => {
     const present = presentOf(three);
@@ -29,15 +31,7 @@ describe('adding and removing members', () => {
       ...presentOf(three),
       node: 'node-4',
     });
-    expect(ids(steps)).toEqual([
-      'nodes:node-4',
-      'ready:node-4',
-      'online',
-      'add:node-4',
-      'join:node-4',
-      'health',
-      'config:node-4',
-    ]);
+    expect(ids(steps)).toEqual(joinOfNode4);
     const undo = steps.flatMap((step) => (step.kind === 'commands' ? (step.undo ?? []) : []));
     expect(undo.map(({ words }) => words.join(' '))).toEqual([
       'lxc cluster remove node-4 --force --yes',
@@ -179,15 +173,7 @@ describe('adding and removing members', () => {
       ...byHand,
       node: 'node-4',
     });
-    expect(ids(added)).toEqual([
-      'nodes:node-4',
-      'ready:node-4',
-      'online',
-      'add:node-4',
-      'join:node-4',
-      'health',
-      'config:node-4',
-    ]);
+    expect(ids(added)).toEqual(joinOfNode4);
     const online = added.find(({ id }) => id === 'online');
     expect(online?.kind === 'wait' && online.unmet(byHand.view)).toBeNull();
   });

@@ -12,7 +12,10 @@ export const notFoundCode = 127;
 
 /** Why a command has failed, with a full stop. */
 export const failureReason = ({ exitCode, stdout, stderr }: Printed): string =>
-  (shownUpTo(causeLine(stderr) || causeLine(stdout), 600) || `exit code ${exitCode}`).replace(/\.?$/, '.');
+  (shownUpTo(causeLine(stderr) || causeLine(stdout), 600) || exitWords(exitCode)).replace(/\.?$/, '.');
+
+const exitWords = (exitCode: number): string =>
+  exitCode === 137 ? 'the program was killed, together with its node or for lack of memory' : `exit code ${exitCode}`;
 
 /** Reads what a command has found out about the user's files. @throws LabError 'input/invalid' if it has refused them */
 export function descriptionOrRefusal(printed: Printed, name: string, node: string): DataDescription {

@@ -10,7 +10,14 @@ import type { Lab } from '../lab.ts';
 import { notFoundCode, placeFiles } from './commands.ts';
 import { dataTimeoutMs, type DataLoad, type DataServer, type LoadContext } from './data.ts';
 import { readDescription } from './description.ts';
-import { attemptScript, requireSuccess, scriptFile, type DataScripts, type ScriptCall } from './scripts.ts';
+import {
+  attemptScript,
+  readsVariable,
+  requireSuccess,
+  scriptFile,
+  type DataScripts,
+  type ScriptCall,
+} from './scripts.ts';
 
 /** Files that `check` has accepted. */
 interface CheckedFiles {
@@ -87,9 +94,7 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
       const server = { ...first, workspace: await context.openWorkspace(node) };
       await server.workspace.receive(earlierData.read());
       await placeFiles(server, ['earlier-data'], { unpacks: scripts.accepts.includes('archives') });
-      // Without `accepts` or `prepare`, `load` does not depend on `check`, which could refuse what the lab itself has saved.
-      const isStaged = scripts.accepts.length > 0 || scripts.prepare !== null || /\bwork\b/.test(scripts.check);
-      if (isStaged) refuseIncomplete(await run(server, { script: 'check' }, what), what);
+      if (loadDependsOnCheck(scripts)) refuseIncomplete(await run(server, { script: 'check' }, what), what);
       if (scripts.prepare !== null) refuseIncomplete(await run(server, { script: 'prepare' }, what), what);
       await distribute(server);
       await load(server, {}, what);
@@ -124,6 +129,13 @@ function copyToMembers(
     }),
   );
 }
+
+/**
+ * Whether `check` can leave something that `load` needs. Otherwise a rollback skips `check`, which could refuse what
+ * the lab itself has saved, such as an empty database.
+ */
+const loadDependsOnCheck = ({ accepts, prepare, check }: DataScripts): boolean =>
+  accepts.length > 0 || prepare !== null || readsVariable(check, 'work');
 
 /** A rollback that loses data must not count as done, or the only complete file would be removed. */
 function refuseIncomplete(output: string, what: string): void {

@@ -35,6 +35,10 @@ export interface ScriptCall {
 export const scriptFile = ({ workspace }: DataServer, script: ScriptCall['script']): string =>
   `${workspace.folder}/own/${script}/file`;
 
+/** Whether the text of a script has `$name` or `${name}`. */
+export const readsVariable = (script: string, name: 'file' | 'work'): boolean =>
+  new RegExp(String.raw`\$\{?${name}\b`).test(script);
+
 /** Runs a script, and shows its progress. @throws LabError 'command/timeout' | 'cancelled' */
 export function attemptScript(scripts: DataScripts, server: DataServer, call: ScriptCall): Promise<Printed> {
   const { workspace, operator, lab, note } = server;
@@ -64,6 +68,6 @@ function preamble(scripts: DataScripts, server: DataServer, { script, input }: S
   const choice = input === undefined ? [] : [`set -- ${input}`];
   const file = `export file=${scriptFile(server, script)}; mkdir "\${file%/*}"`;
   if (script === 'save') return [file];
-  const needsFile = scripts.accepts.length === 0 || /\$\{?file\b/.test(scripts[script] ?? '');
+  const needsFile = scripts.accepts.length === 0 || readsVariable(scripts[script] ?? '', 'file');
   return needsFile ? [...choice, `${file}; cp -r "$1" "$file"`] : choice;
 }
