@@ -213,6 +213,7 @@ describe('the result', () => {
     const digest = `SELECT md5(string_agg(b::text, '' ORDER BY id)) FROM "Big*" b, "Bigger"`;
     await lab.load(await script(create));
     expect(await lab.sql(digest)).toBe(await lab.sql(`BEGIN; ${create} ${digest}; ROLLBACK`, 'postgres'));
+    expect(await lab.sql('SELECT count(reloptions) FROM pg_class WHERE oid >= 16384')).toBe('0');
   });
 });
 

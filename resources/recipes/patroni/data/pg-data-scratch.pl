@@ -38,22 +38,13 @@ sub create {
   sandboxed(qw(psql -Xqw -d template1 -c), 'CREATE ROLE ' . inspector() . ' SUPERUSER LOGIN');
 }
 
-# PostgreSQL builds an index in two processes from 64 MB of maintenance_work_mem on. The server then takes about 115 MiB.
-sub index_settings {
-  my $read = sub { join '', map { my $file; open($file, '<', "/sys/fs/cgroup/$_") ? <$file> : () } @_ };
-  my ($free) = $read->('memory.max', 'memory/memory.limit_in_bytes') =~ /\A(\d{1,15})$/ or return;
-  $free -= $_ for $read->('memory.stat', 'memory/memory.stat') =~ /^(?:anon|rss|shmem) (\d+)/mg;
-  return if $free < 150 * 2**20;
-  return qw(maintenance_work_mem=64MB max_parallel_workers=1 max_parallel_maintenance_workers=1 max_parallel_workers_per_gather=0);
-}
-
 sub start {
   my $postgres = Operation::programs() . '/postgres';
   unlink log_path();
   my $log = Operation::open_file('+>>', log_path());
   # Faults of the disk wrap the program, and are only meant for the live server.
   $pid = Process::start({ sandboxed => 1, err => $log, program => -e "$postgres.real" ? "$postgres.real" : $postgres },
-    $postgres, '-D', data(), '-k', Sandbox::home(), map { ('-c', $_) } @settings, index_settings(), ServerLog::settings());
+    $postgres, '-D', data(), '-k', Sandbox::home(), map { ('-c', $_) } @settings, ServerLog::settings());
   my $start = time;
   until (Process::text_of($log) =~ /ready to accept connections/) {
     die Process::failure('the scratch server', $?, $log), "\n" if Process::has_ended($pid);

@@ -11,7 +11,7 @@ my $settings = join ' ', map { "-c $_" } 'default_transaction_isolation=read\ co
   statement_timeout=0 transaction_timeout=0 idle_session_timeout=0 idle_in_transaction_session_timeout=0 lock_timeout=60s
   event_triggers=off jit=off synchronous_commit=local client_connection_check_interval=1s default_transaction_read_only=off
   synchronize_seqscans=off work_mem=4MB maintenance_work_mem=32MB session_preload_libraries= local_preload_libraries=
-  max_parallel_workers_per_gather=0
+  max_parallel_workers_per_gather=0 wal_compression=lz4
 );
 
 # A file can drop `postgres`. In the live server, a session in template1 would block the CREATE DATABASE of clients.

@@ -39,11 +39,26 @@ sub database {
     Dump::append($out, $disable_remote_access);
     $dump->write_rows($out, map { "--exclude-table-data=$_" } @large);
   };
+  my $write_end = sub {
+    my ($out) = @_;
+    with_parallel_indexes($dump->session, $out, \@large, sub { $dump->write_constraints($out) });
+    Dump::append($out, $enable_remote_access);
+  };
   return (
     feed(\@target, $write_start, '--file=-'),
     map({ table($dump, \@target, $_) } @large),
-    feed(\@target, sub { $dump->write_constraints(@_); Dump::append(@_, $enable_remote_access) }, '--file=-'),
+    feed(\@target, $write_end, '--file=-'),
   );
+}
+
+# Without `parallel_workers`, PostgreSQL needs twice the memory to build an index in two processes. A table's own value stays.
+sub with_parallel_indexes {
+  my ($session, $out, $tables, $write) = @_;
+  my @tables = $session->column('SELECT name FROM unnest(' . Session::text_array(@$tables) . ") name JOIN pg_class ON oid = name::regclass
+    WHERE coalesce(reloptions::text, '') !~ 'parallel_workers='");
+  Dump::append_statements($out, map { "ALTER TABLE $_ SET (parallel_workers = 1)" } @tables);
+  $write->();
+  Dump::append_statements($out, map { "ALTER TABLE $_ RESET (parallel_workers)" } @tables);
 }
 
 # FREEZE spares the first reader from writing each page again. It needs a table that was truncated in the same transaction.
