@@ -102,7 +102,7 @@ export const parts = [
     images: 'etcd patroni valkey postgres ovn microovn pacemaker lxd incus',
   },
   { name: 'operations', files: 'engine/operations-*', images: 'etcd patroni valkey postgres ovn ovn-previous' },
-  { name: 'data', files: 'engine/data-*', images: 'etcd valkey postgres' },
+  { name: 'data', files: 'engine/data-*', images: 'etcd valkey postgres patroni', packages: keyring },
   { name: 'etcd', files: 'endurance/recipe-test-etcd', images: 'etcd net' },
   {
     name: 'recipe-folders',

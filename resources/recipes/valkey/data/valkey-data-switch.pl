@@ -20,7 +20,7 @@ sub switch_to {
   $before->{role} eq 'master' or die "this node is no longer the primary\n";
   my @replicas = map { $before->{$_} =~ /^ip=([^,]+),port=([1-9]\d*),state=online/ ? [ '-h', $1, '-p', $2 ] : () } grep { /^slave\d+$/ } keys %$before;
   my $limit = 120 + 20 * $seconds;
-  delay_failover(10 + 5 * $seconds) if $seconds > 2;
+  delay_failover($seconds > 2 ? 10 + 5 * $seconds : 0);
 
   my $listener = IO::Socket::INET->new(LocalAddr => '127.0.0.1', Listen => 1, Timeout => 30) or die "listen: $@\n";
   write_file('port', $listener->sockport);
@@ -85,15 +85,27 @@ sub unfinished_work {
 }
 
 # A Sentinel only has a password if the user has set one, and otherwise goes on after the failed AUTH.
-sub sentinel { live('-t', 2, '-p', 26379, '-h', shift, 'SENTINEL', @_) }
+sub on_sentinel { live('-t', 2, '-p', 26379, '-h', @_) }
+sub sentinel    { on_sentinel(shift, 'SENTINEL', @_) }
+
+# If this node dies, the rollback on the new primary must find a Sentinel's earlier value. A Sentinel has no keys, so the name of a
+# disabled user holds it.
+sub marker_user { "quorate-down-after-$_[0]" }
 
 # Sentinel replaces a primary that is blocked for down-after-milliseconds, or that has been a replica for 20 s longer than that.
 sub delay_failover {
   my ($seconds) = @_;
   for my $address (split ' ', $ENV{addresses}) {
     # A Sentinel that is down starts no failover.
-    my ($before) = (eval { sentinel($address, qw(PRIMARY lab)) } // '') =~ /^down-after-milliseconds\n(\d+)/m or next;
+    my %primary = split /\n/, eval { sentinel($address, qw(PRIMARY lab)) } // next;
+    my $marker = marker_user('(\d+)');
+    my ($marked) = on_sentinel($address, qw(ACL USERS)) =~ /^$marker$/m;
+    # This node's Sentinel would keep the value if the node died, and usually cannot start a failover alone.
+    my $needs_delay = $seconds > 0 && ($address ne $primary{ip} || $primary{quorum} == 1);
+    next unless $needs_delay || defined $marked;
+    my $before = $marked // $primary{'down-after-milliseconds'};
     write_file("sentinel-$address", $before);
+    on_sentinel($address, qw(ACL SETUSER), marker_user($before), 'off');
     sentinel($address, qw(SET lab down-after-milliseconds), $before + 1000 * $seconds);
   }
 }
@@ -123,6 +135,8 @@ sub sentinel_reset {
     eval {
       wait_until(30, 0.2, sub { sentinel($address, qw(PRIMARY lab)) =~ /^role-reported\nslave/m ? "Waiting for the Sentinel $address" : '' });
       sentinel($address, qw(SET lab down-after-milliseconds), $value);
+      on_sentinel($address, qw(ACL DELUSER), marker_user($value));
+      sentinel($address, 'FLUSHCONFIG');
     } or die "the Sentinel $address still needs `SENTINEL SET lab down-after-milliseconds $value`: $@";
     unlink $record;
   };
