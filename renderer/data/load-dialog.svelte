@@ -122,6 +122,9 @@
   ol {
     margin: 0;
     padding: 0;
+    /* The preview below must stay in view. */
+    max-height: 20vh;
+    overflow-y: auto;
   }
   .listing {
     margin-top: 6px;

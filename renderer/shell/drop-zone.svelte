@@ -17,7 +17,7 @@
   let { onLabFile }: Props = $props();
   const shell = getShell();
   let isOver = $state(false);
-  let load = $state.raw<{ lab: string; sources: readonly DataSource[] } | null>(null);
+  let load = $state.raw<{ lab: string; sources: readonly DataSource[]; canAdd: boolean } | null>(null);
   const lab = $derived(shell.router.route.page === 'lab' ? shell.router.route.lab : null);
   const recipe = $derived(lab === null ? undefined : shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? ''));
   const hintInLab = $derived(recipe?.loadsData === true ? words.data.drop : words.files.dropInLab);
@@ -47,7 +47,7 @@
       ({ path, file }) => file !== null && path.split('/').length === 2 && isRecipeFile(file),
     );
     if (isRecipe) await dropRecipe(shell, folder, async () => picked);
-    else askToLoad(picked);
+    else await askToLoad(picked);
   }
 
   async function openFile(drop: DataTransfer): Promise<void> {
@@ -55,12 +55,16 @@
     if (first === undefined) return;
     if (isWalkthrough(first)) await openWalkthrough(shell, (await droppedFile(drop)) ?? { file: first, handle: null });
     else if (isRecipeFile(first)) openRecipeFile(shell, first);
-    else if (lab !== null && isDataFile(first, recipe)) askToLoad(await droppedFiles(drop, isLeftOut));
+    else if (lab !== null && isDataFile(first, recipe)) await askToLoad(await droppedFiles(drop, isLeftOut));
     else onLabFile(first);
   }
 
-  function askToLoad(picked: readonly Picked[]): void {
-    if (lab !== null) load = { lab, sources: sourcesOf(picked) };
+  async function askToLoad(picked: readonly Picked[]): Promise<void> {
+    const name = lab;
+    if (name === null) return;
+    // The list of recipes lacks a folder that was deployed but never added.
+    const card = recipe ?? (await shell.client.call('lab.recipe', { lab: name })).card;
+    load = { lab: name, sources: sourcesOf(picked), canAdd: card?.addsData === true };
   }
 </script>
 
@@ -74,7 +78,7 @@
 />
 
 {#key load}
-  {#if load !== null}<LoadDialog {...load} canAdd={recipe?.addsData === true} onClose={() => (load = null)} />{/if}
+  {#if load !== null}<LoadDialog {...load} onClose={() => (load = null)} />{/if}
 {/key}
 
 {#if isOver}<div class="zone" class:clear={lab !== null} aria-hidden="true">

@@ -1,11 +1,12 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, type Page } from '@playwright/test';
 import type { DataPreview } from '../../shared/model/data.ts';
 import { northboundPath } from '../fakes/products/northbound-files.ts';
 import { dragOver } from './drag.ts';
 import { poolRun } from './lab/action-run.ts';
 import type { Door } from './lab/door.ts';
-import { openScreen } from './lab/screen.ts';
+import { healthy, openScreen, openView } from './lab/screen.ts';
+import { labView, recipe } from './lab/views.ts';
 import { expectFits } from './layout/layout.ts';
 import { test } from './layout/test.ts';
 
@@ -28,13 +29,11 @@ const checkedAndClosed = ['data.open', 'data.write', 'data.write', 'data.preview
 const lastInput = (door: Door, call: string) => door.calls.findLast((one) => one.name === call)?.input;
 const drop = async (page: Page) => (await dragOver(page, page.getByRole('banner').first(), [file])).drop();
 
+const transfer = { 'data.open': () => ({ id: 'f' }), 'data.write': () => undefined, 'data.close': () => undefined };
+
 async function open(page: Page): Promise<Door> {
   const door = await openScreen(page);
-  Object.assign(door.answers, {
-    'data.open': () => ({ id: 'f' }),
-    'data.write': () => undefined,
-    'data.close': () => undefined,
-  });
+  Object.assign(door.answers, transfer, { 'lab.recipe': () => ({ card: recipe }) });
   return door;
 }
 
@@ -88,6 +87,22 @@ test('several files are sent in the chosen order, and errors that lose data need
   await expect(page.getByText('quorate data load microovn-1 /home/user/earlier.db')).toBeVisible();
   expect(lastInput(door, 'data.open')).toMatchObject({ inputs: [{ name }, { name: other }] });
   expect(lastInput(door, 'data.load')).toEqual({ id: 'f', ignoreErrors: true });
+});
+
+test('a lab whose recipe is not listed can add many files with long names', async ({ page }, info) => {
+  const door = await openView(page, labView(healthy), {
+    'recipe.list': () => [],
+    'lab.recipe': () => ({ card: { ...recipe, addsData: true } }),
+    'data.preview': () => preview,
+    ...transfer,
+  });
+  const files = Array.from({ length: 14 }, (_, n) => info.outputPath(`${n}_${'nightly_export_'.repeat(7)}.sql`));
+  for (const path of files) writeFileSync(path, 'SELECT 1;');
+  await (await dragOver(page, page.getByRole('banner').first(), files)).drop();
+  await page.getByRole('radio', { name: /^Add/ }).check();
+  await expect.poll(() => lastInput(door, 'data.open')).toMatchObject({ add: true });
+  await expect(page.getByRole('button', { name: 'Load into microovn-1' })).toBeEnabled();
+  await expect(page.getByText('2 switches')).toBeInViewport();
 });
 
 for (const state of ['kept', 'undone'] as const)
