@@ -1,16 +1,33 @@
 import { writeFileSync } from 'node:fs';
 import type { SerializedError } from 'vitest';
-import type { Reporter, TestModule } from 'vitest/node';
+import type { Reporter, TestCase, TestModule } from 'vitest/node';
+import { entryOf, notePassed, passedEarlier } from '../electron/setup/journal.mjs';
 
 /**
  * Writes what each test file came to, as JSON to the file that `TEST_REPORT` names: `Report` in `electron/setup/report.mjs`. Vitest's own JSON
  * has neither the time that hooks take nor what failed outside the tests.
  */
 export class FileReport implements Reporter {
+  onTestCaseResult(test: TestCase): void {
+    if (test.tags.includes('independent') && test.result().state === 'passed')
+      notePassed(entryOf(test.module.moduleId, test.fullName));
+  }
+
+  onTestModuleEnd(module: TestModule): void {
+    // A cancelled run skips the remaining tests, so a file with skipped tests is not known to be complete.
+    const { failed, skipped } = fileOf(module);
+    if (failed + skipped === 0) notePassed(entryOf(module.moduleId));
+  }
+
   onTestRunEnd(modules: readonly TestModule[], outside: readonly SerializedError[]): void {
     const failures = outside.map((error) => ({ name: 'outside the tests', text: textOf([error]) }));
     writeFileSync(process.env['TEST_REPORT'] ?? '', JSON.stringify({ files: modules.map(fileOf), outside: failures }));
   }
+}
+
+function hasPassed(test: TestCase): boolean {
+  const result = test.result();
+  return result.state === 'passed' || (result.state === 'skipped' && result.note === passedEarlier);
 }
 
 function fileOf(module: TestModule) {
@@ -26,7 +43,7 @@ function fileOf(module: TestModule) {
   });
   const skips = tests.flatMap((test) => {
     const result = test.result();
-    if (result.state === 'passed' || result.state === 'failed') return [];
+    if (hasPassed(test) || result.state === 'failed') return [];
     const note = result.state === 'skipped' ? result.note : undefined;
     return [{ name: test.fullName, reason: note ?? (around.length > 0 ? 'A hook failed, see below.' : '') }];
   });
@@ -34,7 +51,7 @@ function fileOf(module: TestModule) {
   return {
     file: module.moduleId,
     seconds: (collectDuration + duration) / 1000,
-    passed: tests.filter((test) => test.result().state === 'passed').length,
+    passed: tests.filter(hasPassed).length,
     failed: failed.length + around.length,
     skipped: skips.length,
     skips,

@@ -5,7 +5,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
  * matters, and the summary of a run lists its slowest files. The last line has unit tests, which mostly wait while the linters work.
  */
 const longest = `
-  walkthroughs rounds kill-microovn kill-lxd-upgrade kill-lxd kill-machines on-hosts faults-ovn-pacemaker faults-ovn-pacemaker-resources
+  cases-ovn-pacemaker cases-patroni cases-valkey cases-ovn-raft cases-microovn cases-etcd cases-postgres
+  walkthroughs rounds kill-microovn kill-lxd-upgrade kill-lxd kill-machines on-hosts
   recipe-ovn-pacemaker-life recipe-ovn-pacemaker-two recipe-ovn-balancer lxd-flows script labs-apart other-engines troubles
   recipe-lxd-life cli-lab-others contract recipe-ovn-pacemaker incus-contract vm-lab engines incus-flows recipe-microovn-life cli-input install
   postgres-safety hosts cli-lab openattic-database recipe-ovn-raft-life lxd-upgrade-away postgres-roles recipe-lxd recipe-incus

@@ -18,7 +18,8 @@ const ssr = { resolve: { conditions: ['node'] } };
 const onContainers = {
   env,
   execArgv: optimiseLater,
-  setupFiles: ['test/engine/tunnels-after-each.ts'],
+  setupFiles: ['test/resume.ts', 'test/engine/tunnels-after-each.ts'],
+  tags: [{ name: 'independent', description: 'It needs no earlier test of its file, so a run can resume at it.' }],
   // Longer than any limit within, which tells what was waited for.
   testTimeout: 300_000,
   hookTimeout: 120_000,
@@ -26,11 +27,14 @@ const onContainers = {
   maxWorkers: 2,
 };
 
+/** A file of a long run can take half an hour, so each test is printed when it ends. */
+const progress = process.env['TEST_JOURNAL'] === undefined ? 'default' : 'verbose';
+
 export default defineConfig({
   root: new URL('..', import.meta.url).pathname,
   test: {
     sequence: { sequencer: LongestFirst },
-    reporters: process.env['TEST_REPORT'] === undefined ? ['default'] : ['default', new FileReport()],
+    reporters: process.env['TEST_REPORT'] === undefined ? [progress] : [progress, new FileReport()],
     projects: [
       {
         ssr,

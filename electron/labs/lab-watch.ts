@@ -1,3 +1,4 @@
+import { channel } from 'node:diagnostics_channel';
 import type { WireError } from '../../shared/errors.ts';
 import type { LabView, Millis, Warning } from '../../shared/model/lab.ts';
 import type { LogicalNetwork } from '../../shared/network/network.ts';
@@ -67,6 +68,16 @@ export interface LabWatchParts {
   /** Called when the lab's entry in lists may have changed. */
   readonly onSummary: () => void;
 }
+
+/** A view, and what it was made from. */
+export interface ViewSources {
+  readonly view: LabView;
+  readonly found: Found;
+  readonly observations: Observations | null;
+}
+
+/** Publishes the {@link ViewSources} of each view, from which tests record troubles. */
+export const viewChannel = channel('quorate:view');
 
 /** Milliseconds that observers stay open without a watcher, so that switching between two pages of a lab does not restart them. */
 const linger = 5000;
@@ -210,7 +221,9 @@ export class LabWatch {
     const view = this.#healed.explain(this.#openRuns?.mark(seen) ?? seen);
     const roles = networks.map(({ role }) => role);
     const subnets = recipe?.upgrade === undefined ? null : subnetsOf(this.#found, roles);
-    return this.#completed(subnets === null ? view : withLostContainers(view, this.#found, subnets));
+    const completed = this.#completed(subnets === null ? view : withLostContainers(view, this.#found, subnets));
+    viewChannel.publish({ view: completed, found: this.#found, observations } satisfies ViewSources);
+    return completed;
   }
 
   /** Tells all watchers that the lab is gone, and closes its observers. */

@@ -1,6 +1,6 @@
 import { join, relative } from 'node:path';
 import { root } from './setup.mjs';
-import { everyCommit, filesOf, parts, wordsOf } from './test-parts.mjs';
+import { casesOf, everyCommit, filesMatching, filesOf, longParts, parts, wordsOf } from './test-parts.mjs';
 
 /** Folder for reports, screenshots and traces of the tests. */
 export const output = join(root, 'test', 'output');
@@ -17,7 +17,8 @@ export const output = join(root, 'test', 'output');
  *
  * @typedef {object} Suite
  * @property {string} name by which it is chosen. A part that needs both test runners is two suites with one name
- * @property {(label: string, again?: string) => Run} run how to run all of it, or one file once more; `label` is the name of its output
+ * @property {string[]} [files] its test files, if they are not all of its projects
+ * @property {(label: string, files?: string[], again?: string) => Run} run how to run these, or one file once more; `label` is the name of its output
  * @property {boolean} [beside] has no time limits, so it runs beside the other suites with the processor time that they leave
  * @property {boolean} [retry] files that failed run once more, since they test real containers or a real browser
  * @property {string[]} [packages] of Debian
@@ -49,23 +50,36 @@ export const testSuites = () => [
     'svelte-check --tsconfig renderer/tsconfig.json --tsgo-experimental-api --fail-on-warnings --output human',
   ),
   { name: 'screens', retry: true, packages: browser, run: playwright(['screens']) },
-  ...suitesOf(everyCommit, 'engine', 'end to end', quickly),
+  ...suitesOf(everyCommit, filesOf(everyCommit, root), {
+    backendName: 'engine',
+    browserName: 'end to end',
+    ...quickly,
+  }),
 ];
 
 /** The suites of `npm run test:all`. @returns {Suite[]} */
 export const partSuites = () => [
-  ...parts.flatMap((part) => suitesOf(part, part.name, part.name)),
+  ...parts.flatMap((part) => suitesOf(part, filesOf(part, root))),
   { name: 'layout', retry: true, packages: browser, run: playwright(['slow-screens']) },
 ];
+
+/** The suites of `npm run test:long`. @returns {Suite[]} */
+export const longSuites = () => longParts.flatMap((part) => suitesOf(part, filesMatching(part, root)));
+
+/** The cases of these recipes as one suite, so that two of them run at a time. @param {readonly string[]} names @returns {Suite[]} */
+export function recipeSuites(names) {
+  const part = casesOf(names);
+  return suitesOf({ ...part, name: 'troubles' }, filesMatching(part, root));
+}
 
 /**
  * A suite for each test runner that has files in this part.
  * @param {import('./test-parts.mjs').Part} part
- * @param {Manner} [manner]
+ * @param {string[]} files
+ * @param {Manner & { backendName?: string; browserName?: string }} [options]
  * @returns {Suite[]}
  */
-function suitesOf(part, backendName, browserName, manner = {}) {
-  const files = filesOf(part, root);
+function suitesOf(part, files, { backendName = part.name, browserName = part.name, ...manner } = {}) {
   const specs = files.filter((file) => file.endsWith('.spec.ts'));
   const tests = files.filter((file) => !specs.includes(file));
   const common = { retry: true, images: part.images === undefined ? 'all' : wordsOf(part.images) };
@@ -73,13 +87,15 @@ function suitesOf(part, backendName, browserName, manner = {}) {
     ...common,
     name: backendName,
     packages: wordsOf(part.packages),
-    run: vitest(['engine', 'endurance'], tests, manner),
+    files: tests,
+    run: vitest(['engine', 'endurance'], manner),
   };
   const pages = {
     ...common,
     name: browserName,
     packages: browser,
-    run: playwright(['browser', 'electron'], specs),
+    files: specs,
+    run: playwright(['browser', 'electron']),
   };
   return [...(tests.length > 0 ? [backend] : []), ...(specs.length > 0 ? [pages] : [])];
 }
@@ -100,22 +116,22 @@ function ownCheck(name) {
   };
 }
 
-/** @param {string[]} files all of these projects if there are none @param {Manner} [manner] @returns {Suite['run']} */
-function vitest(projects, files = [], { flags = [], environment = {} } = {}) {
+/** @param {Manner} [manner] @returns {Suite['run']} */
+function vitest(projects, { flags = [], environment = {} } = {}) {
   const line = [...split('vitest run --config test/vitest.config.ts'), ...projects.map((name) => `--project=${name}`)];
-  return (label, again) =>
+  return (label, files = [], again = undefined) =>
     again === undefined
       ? reported(label, [...line, ...flags, ...files], environment)
       : reported(label, [...line, relative(root, again)]);
 }
 
-/** @param {string[]} files all of these projects if there are none @returns {Suite['run']} */
-function playwright(projects, files = []) {
+/** @returns {Suite['run']} */
+function playwright(projects) {
   const line = [
     ...split('playwright test --config test/playwright.config.ts'),
     ...projects.map((name) => `--project=${name}`),
   ];
-  return (label, again) => {
+  return (label, files = [], again = undefined) => {
     const some = again === undefined ? files : ['--workers=1', relative(root, again)];
     // Playwright empties its output folder first, so each run gets its own.
     return reported(label, [...line, `--output=${join(output, label)}`, ...some]);

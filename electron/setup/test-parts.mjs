@@ -22,65 +22,80 @@ const qemu = 'qemu-system-x86 qemu-utils';
 export const everyCommit = {
   name: 'npm test',
   files: `
-    engine/contract engine/other-engines engine/cli-lab engine/terminals
-    engine/recipe-ovn-raft engine/recipe-microovn engine/recipe-ovn-active-backup engine/recipe-ovn-pacemaker
-    engine/recipe-lxd engine/recipe-incus engine/recipe-etcd engine/troubles
-    engine/recipe-postgres engine/postgres-safety engine/recipe-ovn-active-backup-safety engine/recipe-openattic
-    e2e/first-lab e2e/toy e2e/first-run e2e/electron`,
-  images: 'ovn microovn ovn-active-backup pacemaker lxd incus postgres openattic etcd net',
-  packages: `${podman} ${keyring}`,
+    engine/cli-lab engine/terminals engine/troubles
+    engine/recipe-ovn-raft engine/recipe-lxd engine/recipe-postgres engine/recipe-openattic engine/recipe-etcd
+    e2e/first-lab e2e/first-run e2e/electron`,
+  images: 'ovn microovn lxd postgres openattic etcd valkey net',
 };
 
+const imagesByRecipe = {
+  'ovn-raft': 'ovn ovn-previous',
+  microovn: 'ovn microovn',
+  'ovn-active-backup': 'ovn ovn-active-backup',
+  'ovn-pacemaker': 'pacemaker haproxy',
+  lxd: 'lxd',
+  incus: 'incus',
+  postgres: 'postgres',
+  openattic: 'openattic',
+  etcd: 'etcd',
+  patroni: 'patroni',
+  valkey: 'valkey',
+};
+
+/** The built-in and shipped recipes. */
+export const recipeNames = Object.keys(imagesByRecipe);
+
+/** The cases of `quorate recipe test`: troubles, operations and the life of a lab. @param {readonly string[]} recipes @returns {Part} */
+export const casesOf = (recipes) => ({
+  name: `cases-${recipes.join('-')}`,
+  files: recipes.map((recipe) => `endurance/cases-${recipe}`).join(' '),
+  images: `${recipes.map((recipe) => imagesByRecipe[recipe]).join(' ')} net`,
+});
+
 /**
- * The parts of `npm run test:all`, each for at most 30 minutes. A file belongs to the first part that matches it, and the last one
+ * The parts of `npm run test:long`. Their files also belong to {@link parts}, but here they only run a sample of what repeats (`test/sample.ts`).
+ * @type {readonly Part[]}
+ */
+export const longParts = [
+  { ...casesOf(recipeNames), name: 'cases' },
+  {
+    name: 'operations',
+    files: `engine/recipe-microovn engine/recipe-ovn-active-backup engine/recipe-ovn-pacemaker engine/recipe-incus
+      engine/postgres-safety engine/recipe-ovn-active-backup-safety engine/operations-killed engine/prove
+      endurance/kill-ovn-raft endurance/hunt e2e/toy`,
+  },
+  {
+    name: 'engines',
+    files: 'engine/contract engine/other-engines engine/incus-contract engine/vm-lab',
+    packages: `${podman} ${keyring} ${qemu}`,
+  },
+  { name: 'learning', files: 'endurance/walkthroughs endurance/challenges-*' },
+];
+
+/**
+ * The parts of `npm run test:all`, each for a machine of its own. A file belongs to the first part that matches it, and the last one
  * takes all that are left.
  * @type {readonly Part[]}
  */
 export const parts = [
   {
     name: 'ovn',
-    files: `engine/recipe-ovn-raft-* engine/recipe-microovn-* engine/recipe-ovn-active-backup-*
+    files: `engine/recipe-ovn-raft-* engine/recipe-microovn* engine/recipe-ovn-active-backup*
       engine/ovn-* engine/microovn-* engine/observe engine/drill endurance/microovn-*`,
     images: 'ovn microovn ovn-active-backup pacemaker',
   },
-  { name: 'pacemaker', files: 'engine/recipe-ovn-pacemaker-* engine/recipe-ovn-balancer', images: 'pacemaker haproxy' },
+  { name: 'pacemaker', files: 'engine/recipe-ovn-pacemaker* engine/recipe-ovn-balancer', images: 'pacemaker haproxy' },
   {
     name: 'lxd',
-    files: 'engine/recipe-lxd-* engine/recipe-incus-* engine/lxd-* engine/incus-actions engine/observe-lxd*',
+    files: 'engine/recipe-lxd-* engine/recipe-incus* engine/lxd-* engine/incus-actions engine/observe-lxd*',
     images: 'lxd incus lxd-next incus-next',
   },
   {
     name: 'postgres',
-    files: 'engine/postgres-* engine/openattic-* endurance/faults-postgres',
+    files: 'engine/postgres-* engine/openattic-*',
     images: 'postgres openattic patroni',
   },
-  { name: 'troubles-ovn-raft', files: 'endurance/troubles-ovn-raft', images: 'ovn net' },
-  { name: 'troubles-microovn', files: 'endurance/troubles-microovn', images: 'ovn microovn' },
-  { name: 'troubles-active-backup', files: 'endurance/troubles-ovn-active-backup', images: 'ovn ovn-active-backup' },
-  { name: 'troubles-pacemaker', files: 'endurance/troubles-ovn-pacemaker', images: 'pacemaker haproxy' },
-  { name: 'troubles-lxd', files: 'endurance/troubles-lxd', images: 'lxd' },
-  { name: 'troubles-incus', files: 'endurance/troubles-incus', images: 'incus' },
-  {
-    name: 'troubles-postgres',
-    files: 'endurance/troubles-postgres endurance/troubles-openattic',
-    images: 'postgres openattic',
-  },
-  {
-    name: 'faults-ovn',
-    files: 'endurance/faults-ovn-raft endurance/faults-microovn endurance/faults-ovn-active-backup',
-    images: 'ovn microovn ovn-active-backup',
-  },
-  {
-    name: 'faults-pacemaker',
-    files: 'endurance/faults-ovn-pacemaker* endurance/faults-ovn-balancer',
-    images: 'pacemaker haproxy',
-  },
-  { name: 'faults-lxd', files: 'endurance/faults-lxd endurance/faults-incus endurance/advice-*', images: 'lxd incus' },
-  {
-    name: 'faults-links',
-    files: 'endurance/faults-links-*',
-    images: 'ovn ovn-active-backup pacemaker haproxy lxd postgres net',
-  },
+  ...recipeNames.map((recipe) => casesOf([recipe])),
   { name: 'links', files: 'engine/links* endurance/links-*', images: 'ovn net', packages: `${podman} ${keyring}` },
   {
     name: 'daily-work',
@@ -88,7 +103,7 @@ export const parts = [
     images: 'ovn postgres',
     packages: `postgresql-client ovn-common ${qemu} ${keyring}`,
   },
-  { name: 'prove', files: 'engine/prove', images: 'postgres' },
+  { name: 'prove', files: 'engine/prove*', images: 'postgres ovn net' },
   { name: 'capture', files: 'engine/capture*', images: 'ovn postgres net', packages: keyring },
   { name: 'experiments', files: 'engine/experiments', images: 'postgres ovn-active-backup ovn lxd net' },
   {
@@ -103,7 +118,6 @@ export const parts = [
   },
   { name: 'operations', files: 'engine/operations-*', images: 'etcd patroni valkey postgres ovn ovn-previous' },
   { name: 'data', files: 'engine/data-*', images: 'etcd valkey postgres patroni', packages: keyring },
-  { name: 'etcd', files: 'endurance/recipe-test-etcd', images: 'etcd net' },
   {
     name: 'recipe-folders',
     files: 'engine/recipe-etcd-* engine/recipe-patroni engine/recipe-valkey engine/recipe-by-hand endurance/kill-etcd',
@@ -111,8 +125,6 @@ export const parts = [
     packages: 'curl etcd-client postgresql-client',
   },
   { name: 'guard', files: 'engine/guard-*', images: 'etcd patroni valkey postgres pacemaker ovn microovn lxd net' },
-  { name: 'patroni', files: 'endurance/recipe-test-patroni', images: 'patroni net' },
-  { name: 'valkey', files: 'endurance/recipe-test-valkey', images: 'valkey net' },
   { name: 'recipe-examples', files: 'endurance/recipe-test-examples', images: 'node net' },
   { name: 'recipe-test', files: 'engine/recipe-test', images: 'etcd patroni valkey net' },
   { name: 'hunt', files: 'endurance/hunt*' },
@@ -159,7 +171,7 @@ export const parts = [
     files: '*',
     // An exported script cannot build its image.
     images: 'ovn microovn ovn-active-backup pacemaker haproxy lxd incus postgres openattic etcd patroni valkey',
-    packages: podman,
+    packages: `${podman} ${keyring}`,
   },
 ];
 
@@ -181,16 +193,15 @@ export function containerTests(root) {
     .toSorted();
 }
 
-const patterns = [everyCommit, ...parts].map((part) => ({
-  part,
-  pattern: new RegExp(`^(${wordsOf(part.files).join('|').replaceAll('*', '.*')})$`),
-}));
+/** @param {Part} part @param {string} path */
+const isMatch = ({ files }, path) =>
+  new RegExp(`^test/(${wordsOf(files).join('|').replaceAll('*', '.*')})\\.(test|spec)\\.ts$`).test(path);
 
 /** The part that runs a file of {@link containerTests}. @param {string} path @returns {Part} */
-export function partOf(path) {
-  const name = path.replace(/^test\/|\.(test|spec)\.ts$/g, '');
-  return patterns.find(({ pattern }) => pattern.test(name)).part;
-}
+export const partOf = (path) => [everyCommit, ...parts].find((part) => isMatch(part, path));
+
+/** Also those that belong to another part. @param {Part} part @param {string} root */
+export const filesMatching = (part, root) => containerTests(root).filter((path) => isMatch(part, path));
 
 /** @param {Part} part @param {string} root */
-export const filesOf = (part, root) => containerTests(root).filter((path) => partOf(path) === part);
+export const filesOf = (part, root) => filesMatching(part, root).filter((path) => partOf(path) === part);

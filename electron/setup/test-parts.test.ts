@@ -10,11 +10,13 @@ interface Part {
   readonly images?: string;
 }
 /** Imported dynamically, since the setup scripts are JavaScript without type declarations. */
-const { everyCommit, parts, containerTests, filesOf, partOf, wordsOf } = (await import(
+const { everyCommit, parts, longParts, containerTests, filesMatching, filesOf, partOf, wordsOf } = (await import(
   join(import.meta.dirname, 'test-parts.mjs')
 )) as {
   everyCommit: Part;
   parts: readonly Part[];
+  longParts: readonly Part[];
+  filesMatching(part: Part, root: string): readonly string[];
   containerTests(root: string): readonly string[];
   filesOf(part: Part, root: string): readonly string[];
   partOf(path: string): Part;
@@ -29,9 +31,9 @@ it('runs each file in exactly one part', () => {
 });
 
 it.each([
-  ['test/engine/contract.test.ts', 'npm test'],
+  ['test/engine/cli-lab.test.ts', 'npm test'],
   ['test/engine/incus-contract.test.ts', 'on-hosts'],
-  ['test/engine/postgres-safety.test.ts', 'npm test'],
+  ['test/endurance/cases-lxd.test.ts', 'cases-lxd'],
   ['test/engine/postgres-new.test.ts', 'postgres'],
   ['test/endurance/on-podman-rootless.test.ts', 'on-podman-rootless'],
   ['test/e2e/new.spec.ts', 'browser'],
@@ -41,9 +43,19 @@ it.each([
   expect(partOf(path).name).toBe(name);
 });
 
-it.each([...recipes])('`npm test` has a lab of %s, and builds its image', (kind, { image }) => {
-  expect(filesOf(everyCommit, root)).toContain(`test/engine/recipe-${kind}.test.ts`);
-  expect(wordsOf(everyCommit.images)).toContain(image);
+it.each([...recipes.keys()])('`npm test` or `test:long` has a lab of %s', (kind) => {
+  expect([everyCommit, ...longParts].flatMap((part) => filesMatching(part, root))).toContain(
+    `test/engine/recipe-${kind}.test.ts`,
+  );
+});
+
+it('runs the cases of every recipe in `test:long`, and names no file that does not exist', () => {
+  const cases = [...recipes.keys(), ...readdirSync(join(root, 'resources', 'recipes'))].map(
+    (kind) => `endurance/cases-${kind}`,
+  );
+  const named = longParts.flatMap(({ files }) => wordsOf(files));
+  expect(named).toEqual(expect.arrayContaining(cases));
+  expect(named.filter((files) => filesMatching({ name: '', files }, root).length === 0)).toEqual([]);
 });
 
 it('builds the images of all recipes for their exported scripts, also those of folders', () => {

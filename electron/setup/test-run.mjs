@@ -10,6 +10,7 @@ import { output } from './suites.mjs';
 import { summary, countsOf, describeCounts } from './summary.mjs';
 import { choose, namesOf, needsOf } from './test-choice.mjs';
 import { readReport } from './report.mjs';
+import { entryOf, notePassed } from './journal.mjs';
 
 /** The report of a check that has no test files. It counts as one test. */
 const ofCheck = (failure, output) =>
@@ -23,7 +24,8 @@ const ofCheck = (failure, output) =>
  * @param {'suite' | 'part'} noun what they name
  */
 export async function runTests(all, words, noun) {
-  const { chosen, unknown } = choose(all, words);
+  const { chosen: named, unknown } = choose(all, words);
+  const chosen = named.filter(({ files }) => files?.length !== 0);
   if (unknown.length > 0) {
     say(`Unknown ${noun} "${unknown.join('", "')}". Available: "${namesOf(all).join('", "')}".`);
     process.exit(2);
@@ -105,7 +107,7 @@ function labs() {
  * @returns {Promise<import('./summary.mjs').Result | null>} null if it was stopped
  */
 async function runSuite(suite, label, again) {
-  const { command, environment, report } = suite.run(label.replaceAll(' ', '-'), again);
+  const { command, environment, report } = suite.run(label.replaceAll(' ', '-'), suite.files, again);
   const title = `\n— ${label} —`;
   const startedAt = Date.now();
   if (!suite.beside) say(title);
@@ -119,6 +121,8 @@ async function runSuite(suite, label, again) {
   // A check prints its output in one piece, so that it is not mixed with that of the tests.
   if (suite.beside) say(`${title}${output && '\n'}${output.trimEnd()}`);
   const result = { suite: suite.name, report: report ? readReport(report, failure) : ofCheck(failure, output) };
+  for (const { file, failed } of result.report.files)
+    if (failed === 0 && result.report.outside.length === 0) notePassed(entryOf(file));
   say(`${label}: ${describeCounts(countsOf([result]))} (${((Date.now() - startedAt) / 1000).toFixed(1)} s)`);
   return result;
 }

@@ -67,28 +67,32 @@ function learnerIn(lab: string) {
   return { seen, carelessly };
 }
 
-it.for(names)('%s can be finished with a typo before each command, run twice', { timeout: 900_000 }, async (name) => {
-  const { walkthrough } = readWalkthrough(await textOf(await pathOf(name)), recipes);
-  if (walkthrough === null) expect.fail(`${name} has mistakes.`);
-  const lab = `careless-${process.pid}-${names.indexOf(name)}`;
-  onTestFinished(async () => void (await subject.destroy(lab)), 120_000);
-  await subject.deploy({ ...walkthrough.needs, name: lab });
-  await client.call('walkthrough.start', { name, lab });
-  const { seen, carelessly } = learnerIn(lab);
-  for (const index of walkthrough.steps.keys()) {
-    await client.call('walkthrough.show', { lab, step: index });
-    const { step } = await seen(({ at, work, waiting }) => at === index && work === null && !waiting);
-    for (const { commands, checks } of tasksOf(step.blocks)) {
-      for (const command of commands) await carelessly(command);
-      await seen((view) => checks.every(({ id }) => view.checks[id]?.state === 'done'));
+it.for(names)(
+  '%s can be finished with a typo before each command, run twice',
+  { timeout: 900_000, tags: ['independent'] },
+  async (name) => {
+    const { walkthrough } = readWalkthrough(await textOf(await pathOf(name)), recipes);
+    if (walkthrough === null) expect.fail(`${name} has mistakes.`);
+    const lab = `careless-${process.pid}-${names.indexOf(name)}`;
+    onTestFinished(async () => void (await subject.destroy(lab)), 120_000);
+    await subject.deploy({ ...walkthrough.needs, name: lab });
+    await client.call('walkthrough.start', { name, lab });
+    const { seen, carelessly } = learnerIn(lab);
+    for (const index of walkthrough.steps.keys()) {
+      await client.call('walkthrough.show', { lab, step: index });
+      const { step } = await seen(({ at, work, waiting }) => at === index && work === null && !waiting);
+      for (const { commands, checks } of tasksOf(step.blocks)) {
+        for (const command of commands) await carelessly(command);
+        await seen((view) => checks.every(({ id }) => view.checks[id]?.state === 'done'));
+      }
+      for (const question of step.blocks.filter((block) => block.type === 'question'))
+        for (const choice of question.choices.keys())
+          await client.call('walkthrough.answer', { lab, question: question.id, choice });
+      await seen(({ complete }) => complete, 30_000);
+      process.stdout.write(`${name}: ${step.title}\n`);
     }
-    for (const question of step.blocks.filter((block) => block.type === 'question'))
-      for (const choice of question.choices.keys())
-        await client.call('walkthrough.answer', { lab, question: question.id, choice });
-    await seen(({ complete }) => complete, 30_000);
-    process.stdout.write(`${name}: ${step.title}\n`);
-  }
-  await client.call('walkthrough.finish', { lab });
-  const { steps } = await seen(({ end }) => end !== null);
-  expect(steps.filter(({ state }) => state !== 'done')).toEqual([]);
-});
+    await client.call('walkthrough.finish', { lab });
+    const { steps } = await seen(({ end }) => end !== null);
+    expect(steps.filter(({ state }) => state !== 'done')).toEqual([]);
+  },
+);

@@ -1,101 +1,68 @@
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { recipes } from '../../electron/products/index.ts';
-import { recipeOf } from '../../electron/recipes/catalogue.ts';
-import { worstOf } from '../../shared/model/proof.ts';
-import { trialCells } from '../../shared/text/proof-words.ts';
-import { openLab, type OpenLab } from '../engine/recipe-suite-lab.ts';
-import { broughtBack } from '../engine/tunnels.ts';
-import type { ChangeList } from './hunt/change.ts';
-import { drawChanges, namedChanges, titleOf } from './hunt/draw.ts';
-import { HuntedLab, roles, usualOptions, type HuntOptions, type HuntTrial } from './hunt/try-changes.ts';
+import { describe, test } from 'vitest';
+import { incusDialect, lxdDialect } from '../../electron/products/lxd/dialect.ts';
+import type { Move, Trouble, Who } from '../../electron/recipes/troubles/trouble.ts';
+import { troubleCases } from '../../electron/trials/recipe-test/cases/troubles.ts';
+import { worstOf } from '../../electron/trials/recipe-test/report.ts';
+import { sampled, sampleSeed, shuffled } from '../sample.ts';
+import { caseOptions, expectNoFailure, useCaseRunner } from '../troubles/live-cases.ts';
+import { subjectNamed } from '../troubles/subjects.ts';
+import { variation } from '../troubles/variations/common.ts';
+import { lxdVariations } from '../troubles/variations/lxd.ts';
+import { activeBackupVariations, microovnVariations, raftVariations } from '../troubles/variations/ovn.ts';
+import { addressVariations, pacemakerVariations } from '../troubles/variations/pacemaker.ts';
+import { postgresVariations } from '../troubles/variations/postgres.ts';
 
-/**
- * Changes labs at random, and proves each. It uses one lab, which it restores and changes again after each kill.
- * - `HUNT`: names of lists, with commas. `HUNT_COUNT`: cases for each list. The same `HUNT_SEED` and list give the same cases.
- * - `HUNT_CHANGE`: these cases instead, as parts of titles, with ` + ` in a pair and `|` between cases.
- * - `HUNT_KILL`: which nodes, by their role before the change: `leader`, `first`, `second`, `entry` (a load balancer).
- * - `HUNT_CAREFUL=no` only kills nodes that the headline says can be lost. That is faster, but finds no headline that is too careful.
- * - `HUNT_NOTICE`: seconds for which the headline must be the same after a change. `HUNT_LIMIT`: as `--limit` of a proof.
- */
-const {
-  HUNT: only = '',
-  HUNT_SEED: seed = new Date().toISOString().slice(0, 10),
-  HUNT_COUNT: count = '2',
-  HUNT_CHANGE: named,
-  HUNT_KILL: kill = roles.join(),
-  HUNT_CAREFUL: careful = 'yes',
-  HUNT_NOTICE: notice = usualOptions.notice / 1000,
-  HUNT_LIMIT: limit = usualOptions.limit,
-} = process.env;
+// Looks for verdicts that promise too much. For each kind of lab, it draws `HUNT_COUNT` variations and as many pairs
+// of troubles by `HUNT_SEED`, and kills each node that the verdict allows to lose.
+const { HUNT_SEED: seed = sampleSeed ?? new Date().toISOString().slice(0, 10), HUNT_COUNT: count = '1' } = process.env;
 
-const options: HuntOptions = {
-  kill: kill.split(',').map((word) => roles.find((role) => role === word) ?? expect.fail(`HUNT_KILL: no role ${word}`)),
-  careful: careful !== 'no',
-  notice: Number(notice) * 1000,
-  limit: Number(limit),
-};
+const labs: readonly (readonly [string, NonNullable<Trouble['settings']>, readonly Trouble[]])[] = [
+  ['ovn-raft', {}, raftVariations],
+  ['ovn-raft', { transport: 'ssl' }, raftVariations],
+  ['microovn', {}, microovnVariations],
+  ['ovn-active-backup', {}, activeBackupVariations],
+  ['ovn-pacemaker', {}, [...pacemakerVariations, ...addressVariations]],
+  ['ovn-pacemaker', { address: 'haproxy', manage_northd: true }, pacemakerVariations],
+  ['lxd', {}, lxdVariations(lxdDialect)],
+  ['incus', {}, lxdVariations(incusDialect)],
+  ['postgres', {}, postgresVariations],
+  ['postgres', { synchronous: true }, postgresVariations],
+];
 
-const files = readdirSync(join(import.meta.dirname, 'hunt')).filter((file) => /^changes-[\w-]+\.ts$/.test(file));
-const modules = await Promise.all(
-  files.map((file) => import(join(import.meta.dirname, 'hunt', file)) as Promise<{ lists: readonly ChangeList[] }>),
-);
-const hunts = modules
-  .flatMap(({ lists }) => lists)
-  .filter(({ name }) => only === '' || only.split(',').includes(name))
-  .map((list) => ({
-    ...list,
-    cases:
-      named === undefined ? drawChanges(list.changes, seed).slice(0, Number(count)) : namedChanges(list.changes, named),
-  }))
-  .filter(({ cases }) => cases.length > 0);
-if (hunts.length === 0) throw new Error('No list has a change that HUNT and HUNT_CHANGE name.');
+/** A pair has no known warning to wait for, and some probes only run every 20 s. */
+const timeToNotice: Move = { on: 'other', run: 'sleep 20' };
 
-function lineOf(trial: HuntTrial): string {
-  const { predicted, happened, seconds, judgement } = trialCells(trial);
-  const { role, node, headline, warnings, why } = trial;
-  return `${judgement}: ${role} ${node}, "${headline}" [${warnings.join()}], predicted: ${predicted}, happened: ${happened}, ${seconds}${why === null ? '' : ` (${why})`}`;
-}
+const nameOf = (troubles: readonly Trouble[]) => troubles.map(({ name }) => name).join(' + ');
+const draw = (cases: readonly (readonly Trouble[])[]) => shuffled(cases, seed, nameOf).slice(0, Number(count));
 
-describe.each(hunts)('the headline of $name promises no more than the lab does', (hunt) => {
-  const name = `hunt-${hunt.recipe}-${process.pid}`;
-  const tally = { labs: 0, trials: 0, impossible: 0, 'too-much': 0, 'too-careful': 0, right: 0 };
-  let open: OpenLab;
-  let lab: HuntedLab;
-  let release = () => {};
+describe.each(sampled('hunt', labs, JSON.stringify))(`%s %j, seed ${seed}`, (recipe, settings, variations) => {
+  const subject = subjectNamed(recipe);
+  const run = useCaseRunner(subject);
+  const fits = (trouble: Trouble) =>
+    trouble.nodes == null && Object.entries(trouble.settings ?? {}).every(([key, value]) => settings[key] === value);
+  const all = [...subject.troubles.filter(fits), ...variations];
+  const pairs = all.flatMap((first) => all.filter((second) => second !== first).map((second) => [first, second]));
+  const victims: readonly Who[] = [
+    'leader',
+    'follower',
+    'other',
+    ...('address' in settings ? (['entry'] as const) : []),
+  ];
 
-  beforeAll(async () => {
-    open = await openLab(name, recipeOf(recipes, { recipe: hunt.recipe }).image);
-    await open.done(open.runs.deploy({ recipe: hunt.recipe, name, settings: hunt.settings }));
-    await open.done(open.runs.takeSnapshot(name, 'healthy'));
-    // As in the app, the lab is watched while it is changed.
-    release = open.labs.hold(name);
-    lab = new HuntedLab(open, hunt.database, options);
-  }, 600_000);
-  afterAll(async () => {
-    console.info(
-      `${hunt.name}, seed ${seed}: tried ${tally.labs} labs in ${tally.trials} trials. Found ${tally['too-much']} that promised too much, and ${tally['too-careful']} that were too careful. ${tally.impossible} pairs were not possible.`,
-    );
-    release();
-    await open.done(open.runs.destroy(name));
-    await open.close();
-  }, 120_000);
-
-  test.for(hunt.cases.map((changes) => [titleOf(changes), changes] as const))(
-    '%s',
-    { timeout: 1_800_000 },
-    async ([title, changes], { skip }) => {
-      const trials = await lab.prove(changes, (trial) => console.info(`${title}: ${lineOf(trial)}`));
-      // The lab is left broken on purpose, so its workloads need not reach each other.
-      broughtBack.delete(name);
-      if (trials === null) tally.impossible++;
-      skip(trials === null, 'the second change is not possible after the first');
-      const made = trials ?? [];
-      tally.labs++;
-      tally.trials += made.length;
-      tally[worstOf(made) ?? 'right']++;
-      expect(made.filter((trial) => trial.judgement === 'too-much').map(lineOf)).toEqual([]);
-    },
-  );
+  for (const troubles of [...draw(variations.map((one) => [one])), ...draw(pairs)]) {
+    const combined = sampled(nameOf(troubles), victims).map((kill): Trouble => ({
+      ...variation(`${nameOf(troubles)}, without the ${kill}`, ...troubles.flatMap(({ stage }) => stage), timeToNotice),
+      settings,
+      slowdown: Math.max(...troubles.map(({ slowdown = 1 }) => slowdown)),
+      sequel: [{ kill }],
+    }));
+    for (const one of troubleCases(combined))
+      test(one.title, caseOptions, async ({ skip }) => {
+        const { ended, moments } = await run(one);
+        skip(troubles.length > 1 && moments.at(-1)?.is === 'healthy', 'the two cannot be staged together');
+        // A verdict that is too careful is no finding of the hunt.
+        const checks = ended.checks.filter(({ what }) => !what.startsWith('law 3'));
+        expectNoFailure({ ...ended, checks, result: worstOf(checks) });
+      });
+  }
 });

@@ -46,7 +46,7 @@ export function testLabsOn(place: string, labs: readonly PlacedLab[]): void {
     const lab = `${place.replace(/:.*/, '')}-${recipe}-${process.pid % 1000}`;
     test(
       `${[recipe, ...settings].join(' ')} works with ${nodes} nodes`,
-      { timeout: 1_800_000 },
+      { timeout: 1_800_000, tags: ['independent'] },
       async ({ onTestFailed }) => {
         onTestFailed(async () => void (await quorate('destroy', lab, '--yes')));
         const options = ['--on', place, '--name', lab, '--nodes', String(nodes)];

@@ -8,6 +8,7 @@ import { subjectOf } from '../../electron/challenges/subject.ts';
 import { levels } from '../../shared/model/challenge.ts';
 import type { Challenge, Inspection } from '../../shared/public/index.ts';
 import { answer, buildCli, cli, ownState, quorate } from '../engine/quorate.ts';
+import { sampled } from '../sample.ts';
 
 /** Seconds in which a challenge must not solve itself. After a restart, it is the time of a failover if that is longer. */
 const idle = 15;
@@ -39,37 +40,37 @@ export function playChallenges(name: string): void {
   const tasks = tasksOf(subject.troubles);
   const failover = subject.tested.canary!.failover;
   beforeAll(buildCli, 300_000);
-  for (const level of levels)
-    for (const [seed, task] of tasks[level].entries())
-      test(`${name}, ${level}: ${taskKey(task)}`, { timeout: 600_000 }, async () => {
-        const lab = `play-${name.slice(-9)}-${level}-${seed}`.replace('--', '-');
-        onTestFinished(() => destroy(lab), 120_000);
-        await answer('challenge', name, '--name', lab, '--level', level, '--seed', String(seed));
-        expect(await check(lab), 'at the start').toMatchObject({ exitCode: 1, state: 'running' });
-        expect(await answer<Inspection>('inspect', lab)).toMatchObject({
-          verdict: { mark: 'todo', healthy: false },
-          warnings: [{ code: 'challenge/running' }],
-          repairs: [],
-          databases: [],
-        });
-
-        if (level !== 'easy') await typeLine(`quorate restart ${lab} --force`);
-        await sleep((level === 'easy' ? idle : Math.max(idle, failover)) * 1000);
-        expect(await check(lab), level === 'easy' ? 'after waiting' : 'after a restart').toMatchObject({ exitCode: 1 });
-
-        await answer('challenge', 'hint', lab);
-        await answer('challenge', 'hint', lab);
-        const { hints, report } = await answer<Challenge>('challenge', 'hint', lab);
-        const told = [report, ...hints.flatMap(({ lines }) => lines)].join('\n');
-        if (process.env['SHOW_HINTS'] !== undefined) process.stdout.write(`${lab}\n${told}\n\n`);
-        for (const line of hints[2]!.lines) await typeLine(line);
-        const until = Date.now() + (30 + failover) * 1000;
-        let last = await check(lab);
-        while (last.exitCode !== 0 && Date.now() < until) last = await check(lab);
-        const unmet = last.goals.filter(({ isMet }) => isMet !== true);
-        if (unmet.length > 0) await quorate('challenge', 'give-up', lab);
-        expect(unmet, unmet.length === 0 ? '' : `${told}\n${(await quorate('inspect', lab)).stdout}`).toEqual([]);
-        expect(last.state).toBe('solved');
-        expect(taskKey(last.ending!.causes)).toBe(taskKey(task));
+  const all = levels.flatMap((level) => tasks[level].map((task, seed) => ({ level, seed, task })));
+  for (const { level, seed, task } of sampled(name, all, (one) => taskKey(one.task)))
+    test(`${name}, ${level}: ${taskKey(task)}`, { timeout: 600_000, tags: ['independent'] }, async () => {
+      const lab = `play-${name.slice(-9)}-${level}-${seed}`.replace('--', '-');
+      onTestFinished(() => destroy(lab), 120_000);
+      await answer('challenge', name, '--name', lab, '--level', level, '--seed', String(seed));
+      expect(await check(lab), 'at the start').toMatchObject({ exitCode: 1, state: 'running' });
+      expect(await answer<Inspection>('inspect', lab)).toMatchObject({
+        verdict: { mark: 'todo', healthy: false },
+        warnings: [{ code: 'challenge/running' }],
+        repairs: [],
+        databases: [],
       });
+
+      if (level !== 'easy') await typeLine(`quorate restart ${lab} --force`);
+      await sleep((level === 'easy' ? idle : Math.max(idle, failover)) * 1000);
+      expect(await check(lab), level === 'easy' ? 'after waiting' : 'after a restart').toMatchObject({ exitCode: 1 });
+
+      await answer('challenge', 'hint', lab);
+      await answer('challenge', 'hint', lab);
+      const { hints, report } = await answer<Challenge>('challenge', 'hint', lab);
+      const told = [report, ...hints.flatMap(({ lines }) => lines)].join('\n');
+      if (process.env['SHOW_HINTS'] !== undefined) process.stdout.write(`${lab}\n${told}\n\n`);
+      for (const line of hints[2]!.lines) await typeLine(line);
+      const until = Date.now() + (30 + failover) * 1000;
+      let last = await check(lab);
+      while (last.exitCode !== 0 && Date.now() < until) last = await check(lab);
+      const unmet = last.goals.filter(({ isMet }) => isMet !== true);
+      if (unmet.length > 0) await quorate('challenge', 'give-up', lab);
+      expect(unmet, unmet.length === 0 ? '' : `${told}\n${(await quorate('inspect', lab)).stdout}`).toEqual([]);
+      expect(last.state).toBe('solved');
+      expect(taskKey(last.ending!.causes)).toBe(taskKey(task));
+    });
 }

@@ -24,6 +24,7 @@ afterAll(async () => {
 
 it.each(names)(
   'plays %s: every check is open before its command and done after it',
+  { timeout: 1_200_000, tags: ['independent'] },
   async (name) => {
     const { walkthrough, problems } = readWalkthrough(await textOf(await pathOf(name)), recipes);
     expect(problems).toEqual([]);
@@ -39,5 +40,4 @@ it.each(names)(
     expect(reports.flatMap(({ faults }) => faults)).toEqual([]);
     expect(reports).toHaveLength(walkthrough.steps.length);
   },
-  1_200_000,
 );

@@ -1,6 +1,6 @@
 import { nodeTroubles } from '../../recipes/troubles/common.ts';
 import type { RecipeTroubles, Trouble } from '../../recipes/troubles/trouble.ts';
-import { primaryTroubles, psqlClient } from '../postgres/troubles.ts';
+import { primaryTroubles, psqlClient } from '../postgres/troubles/troubles.ts';
 import { client, databaseIni } from './commands.ts';
 
 const setting = (key: string) => `$(sed -n 's/^${key} *= *//p' ${databaseIni})`;

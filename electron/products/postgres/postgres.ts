@@ -16,7 +16,7 @@ import { startsActive } from './server-state.ts';
 import { serverLog } from './logs.ts';
 import { streaming } from './traits.ts';
 import { psql } from './psql.ts';
-import { troublesOf } from './troubles.ts';
+import { troublesOf } from './troubles/troubles.ts';
 import { postgresDisk } from './disk.ts';
 import { postgresData } from './data.ts';
 

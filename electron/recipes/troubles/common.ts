@@ -1,15 +1,17 @@
 import type { RoleWords } from '../../../shared/model/database.ts';
 import type { Trouble } from './trouble.ts';
 
+/** The ways to lose a node, each with the state that it is in then. */
+export const nodeLosses = [
+  ['kill', 'killed'],
+  ['pause', 'paused'],
+  ['cut', 'disconnected'],
+] as const;
+
 /** What the engine can do to the nodes of any recipe. @param words missing if no node leads */
 export function nodeTroubles(words: Pick<RoleWords, 'leader'> | null): readonly Trouble[] {
-  const ofLeader = [
-    ['kill', 'killed'],
-    ['pause', 'paused'],
-    ['cut', 'disconnected'],
-  ] as const;
   const on = words === null ? 'follower' : 'leader';
-  return ofLeader.map(([act, state]) => ({
+  return nodeLosses.map(([act, state]) => ({
     name: `node-${state}`,
     title: `${words === null ? 'A node' : `The ${words.leader}'s node`} is ${state}`,
     stage: [{ on, act }],
@@ -19,6 +21,9 @@ export function nodeTroubles(words: Pick<RoleWords, 'leader'> | null): readonly 
     leavesNoTrace: true,
   }));
 }
+
+/** The time limit of a client as a word of its script. @see Trouble.slowdown */
+export const clientTimeout = (seconds: number): string => `$((${seconds} * \${slowdown:-1}))`;
 
 /** A program in each node. */
 export interface Service {

@@ -2,6 +2,7 @@ import type { LinkInput } from '../../../shared/model/link.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import type { Setting } from '../../../shared/model/request.ts';
 import type { WarningCode } from '../../../shared/model/warning-codes.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 
 /** For `bash -eu -o pipefail -c` in a node. */
 type Script = string;
@@ -18,7 +19,11 @@ export type Who = 'leader' | 'follower' | 'other' | 'followers' | 'all' | 'entry
 export const cannotStage = 77;
 
 /** One thing that happens to a lab, or that its user does. */
-export type Move = { readonly on: Who } & (
+export type Move = {
+  readonly on: Who;
+  /** Quorate has to refuse it, with this in its message. */
+  readonly refused?: string;
+} & (
   | {
       /** Runs on all of its nodes at once. It gets `$node`, `$leader`, `$follower` and `$other`, and their addresses, e.g. `$leaderAddress`. */
       readonly run: Script;
@@ -30,18 +35,46 @@ export type Move = { readonly on: Who } & (
   | {
       /** An action of the recipe. One of the whole lab runs once. */
       readonly do: string;
+      /** The values `$leader`, `$follower` and `$other` become the names of these nodes. */
       readonly with?: Settings;
+      /** A step of the action has to report this. */
+      readonly reports?: string;
     }
+  | { readonly remedy: 'add-member' | 'remove-member' | 'heal'; readonly force?: true }
+  | { readonly partition: 'ring' }
   | {
       /** Makes the links to these nodes bad, in both directions. */
       readonly linkTo: Who;
-      readonly fault: Pick<LinkInput, 'delayMs' | 'loss' | 'port'>;
+      readonly fault: Pick<LinkInput, 'delayMs' | 'loss' | 'port' | 'network'>;
+      /** Only affects what is sent to them. */
+      readonly oneWay?: true;
     }
   | {
       /** Runs the steps by which a node leaves the cluster, and keeps the node. Only recipe folders can. */
       readonly leave: true;
     }
 );
+
+/** A step that puts the verdict about a trouble to the test. */
+export type SequelStep =
+  | Move
+  | {
+      /** Kills a node while a client writes. Here, `leader` is the node that leads now. */
+      readonly kill: Who;
+      /** Whether writes go on, and the verdict has said so. Without it, the verdict only must not promise too much. */
+      readonly survives?: boolean;
+    }
+  | {
+      /** The clients on these nodes can write, and find the earlier writes. */
+      readonly writeOn: readonly Who[];
+      readonly failOn?: readonly Who[];
+    };
+
+/** A statement about what Quorate shows. `claims.ts` has the usual ones. */
+export interface Claim {
+  readonly text: string;
+  holds(view: LabView, nodes: (who: Who) => readonly string[]): boolean;
+}
 
 /** A true warning. Its texts are patterns for `shared/text/matches.ts`. */
 export interface Says {
@@ -84,6 +117,16 @@ export interface Trouble {
   readonly mayHeal?: true;
   /** Missing if it depends on the product. Whatever the headline says is compared with real writes. */
   readonly expect?: Expected | null;
+  /** What else has to be shown in the end. */
+  readonly claims?: readonly Claim[];
+  /** What has to hold all the time, also before the trouble is noticed. */
+  readonly invariants?: readonly Claim[];
+  /** Once all of that is shown, it must stay so for this long. */
+  readonly stableMs?: number;
+  /** How many times as long as usual a write takes in it. The client's scripts get this as `$slowdown`. */
+  readonly slowdown?: number;
+  /** Takes the place of the repair. */
+  readonly sequel?: readonly SequelStep[];
   /** What a user does who reads the advice, where that is words instead of a button. The buttons are followed afterwards. */
   readonly mend?: readonly Move[];
   /** Its repair gives up writes, so the guard may refuse it without `force`. */

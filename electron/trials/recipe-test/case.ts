@@ -2,6 +2,7 @@ import type { RecipeFile } from '../../recipe-folders/format/recipe-file.ts';
 import type { Tested } from './tested.ts';
 import type { Bench } from './lab/bench.ts';
 import type { Check } from './report.ts';
+import type { Moment } from './moment.ts';
 
 /** What a case works with. */
 export interface Trying<R extends Tested = Tested> {
@@ -13,7 +14,10 @@ export interface Trying<R extends Tested = Tested> {
   readonly quick: boolean;
   /** The kills that any case of this run has begun, with the id of that case. */
   readonly tried: Map<string, string>;
+  /** Leaves out the second staging of a trouble, in which one more node is killed. */
+  readonly stagesOnce: boolean;
   report(check: Check): void;
+  witness(moment: Moment): void;
   /** Says what is being done. */
   note(words: string): void;
 }

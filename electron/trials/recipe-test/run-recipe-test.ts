@@ -1,11 +1,12 @@
 import { setMaxListeners } from 'node:events';
-import { LabError, toWireError, type ErrorCode } from '../../../shared/errors.ts';
+import { LabError, toWireError } from '../../../shared/errors.ts';
 import { allEnded } from '../../lib/all-ended.ts';
 import type { Case } from './case.ts';
 import { Bench, type BenchOptions } from './lab/bench.ts';
 import { removeAbandonedLabs, reserveNames } from './lab/names.ts';
 import { casesOf, type Series, type TestPlan } from './plan.ts';
-import { lastLines, secondsSince, worstOf, type CaseResult, type Check, type TestReport } from './report.ts';
+import { secondsSince, type CaseResult, type TestReport } from './report.ts';
+import { runCase } from './run-case.ts';
 
 export interface TestOptions extends Omit<BenchOptions, 'nextName'> {
   /** How many labs run at the same time. */
@@ -24,16 +25,6 @@ export interface TestOutcome {
   /** What has ended the test early and is not the recipe's fault, e.g. Ctrl-C or the engine. */
   readonly error?: unknown;
 }
-
-/** Errors that a recipe causes. They fail a case, while all others end the test. */
-const ofRecipe: readonly ErrorCode[] = [
-  'command/failed',
-  'command/timeout',
-  'step/timeout',
-  'input/invalid',
-  'source/unreadable',
-  'node/not-running',
-];
 
 /** Runs the cases of a plan on labs of their own, and removes these labs, also after a cancel. */
 export async function runRecipeTest(plan: TestPlan, options: TestOptions): Promise<TestOutcome> {
@@ -99,33 +90,16 @@ class RecipeTest {
     if (usesUpLab) await bench.discard();
   }
 
-  async #runCase(bench: Bench, { id, title, run }: Case): Promise<CaseResult['result']> {
+  async #runCase(bench: Bench, one: Case): Promise<CaseResult['result']> {
     const { recipe, quick, keep, signal, onProgress, onCase } = this.options;
     if (signal.aborted || this.#stop.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-    const began = Date.now();
-    const checks: Check[] = [];
-    let doing = 'preparing the lab';
-    const note = (words: string) => onProgress(id, (doing = words));
-    bench.note = note;
-    const end = (result: CaseResult['result']) => {
-      bench.note = () => undefined;
-      const ended = { id, title, result, seconds: secondsSince(began), checks };
-      this.results.set(id, ended);
-      if (result !== 'not-run') onCase(ended);
-    };
-    try {
-      await run({ id, recipe, bench, quick, tried: this.#tried, note, report: (check) => void checks.push(check) });
-    } catch (error) {
-      const { code, message, detail = '' } = toWireError(error);
-      if (!ofRecipe.includes(code) || signal.aborted) {
-        end(worstOf(checks) === 'failed' ? 'failed' : 'not-run');
-        throw error;
-      }
-      const details = [...lastLines(message), ...lastLines(detail).map((line) => `  ${line}`)];
-      checks.push({ what: doing, claimed: 'it works', happened: 'it fails', result: 'failed', details });
-    }
-    const result = worstOf(checks);
-    end(result);
+    const note = (words: string) => onProgress(one.id, words);
+    const context = { recipe, bench, quick, tried: this.#tried, stagesOnce: false, note, witness: () => undefined };
+    const outcome = await runCase(one, context, signal);
+    const { result } = outcome.ended;
+    this.results.set(one.id, outcome.ended);
+    if (result !== 'not-run') onCase(outcome.ended);
+    if ('error' in outcome) throw outcome.error;
     if (result === 'failed') await (keep ? this.#keep(bench) : bench.discard());
     return result;
   }

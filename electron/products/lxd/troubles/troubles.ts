@@ -1,8 +1,11 @@
 import { raftWords } from '../../../../shared/model/database.ts';
-import { nodeTroubles, serviceTroubles } from '../../../recipes/troubles/common.ts';
+import { clientTimeout, nodeTroubles, serviceTroubles } from '../../../recipes/troubles/common.ts';
 import type { ClientScripts, RecipeTroubles, Says, Trouble } from '../../../recipes/troubles/trouble.ts';
 import type { Dialect } from '../dialect.ts';
 import { breaksOf } from './breaks.ts';
+import { linkTroubles } from './links.ts';
+import { marginTroubles } from './margins.ts';
+import { advisesInWords } from '../../../recipes/troubles/claims.ts';
 
 /** For `quorate recipe test`. */
 export function troublesOf(dialect: Dialect): RecipeTroubles {
@@ -16,6 +19,9 @@ export function troublesOf(dialect: Dialect): RecipeTroubles {
       ...memberTroubles(dialect),
       ...certificateTroubles(dialect),
       ...wayTroubles(dialect),
+      ...mountTroubles(dialect),
+      ...marginTroubles(dialect),
+      ...linkTroubles(dialect),
     ],
   };
 }
@@ -25,9 +31,9 @@ const clientOf = ({ client, folder }: Dialect): ClientScripts => ({
   database: 'dqlite',
   // After the machine of a leader has vanished, a daemon keeps its connection for up to 40 s.
   failover: 60,
-  write: `timeout 8 ${client} profile create "q.$drill.$n.row"`,
+  write: `timeout ${clientTimeout(8)} ${client} profile create "q.$drill.$n.row"`,
   has: `grep -RqaF "q.$drill.$n.row" ${folder}/database/global/`,
-  list: `timeout 8 ${client} query /1.0/profiles | sed -n 's|.*/q[.]\\(.*\\)[.]\\([0-9]*\\)[.]row".*|\\1 \\2|p'`,
+  list: `timeout ${clientTimeout(8)} ${client} query /1.0/profiles | sed -n 's|.*/q[.]\\(.*\\)[.]\\([0-9]*\\)[.]row".*|\\1 \\2|p'`,
 });
 
 /** One command on a follower. @param mend what the advice says in words */
@@ -79,6 +85,24 @@ function memberTroubles(dialect: Dialect): readonly Trouble[] {
   ];
 }
 
+/** Only a lab for instances may mount file systems. */
+function mountTroubles(dialect: Dialect): readonly Trouble[] {
+  const { readOnly, writable, noInodes, freeInodes } = breaksOf(dialect);
+  return [
+    {
+      ...onFollower('folder-read-only', 'The database folder of a follower is read-only', readOnly, {}, writable),
+      claims: [advisesInWords('follower', 'Read-only file system', 'Allow writes')],
+    },
+    onFollower(
+      'no-inodes',
+      'The disk of a follower has no free inodes',
+      noInodes,
+      { texts: ['no free inodes', 'Delete files'] },
+      freeInodes,
+    ),
+  ].map((trouble) => ({ ...trouble, settings: { instances: true } }));
+}
+
 function certificateTroubles(dialect: Dialect): readonly Trouble[] {
   const breaks = breaksOf(dialect);
   const on = (name: string, title: string, run: string, text: string) =>
@@ -103,6 +127,16 @@ function certificateTroubles(dialect: Dialect): readonly Trouble[] {
       stage: [{ on: 'leader', run: breaks.allUntrusted }],
       says: { about: 'all', texts: ['does not trust the certificates of'] },
     },
+    {
+      name: 'trust-emptied-restarted',
+      title: 'All daemons have restarted with an empty trust store',
+      stage: [
+        { on: 'leader', run: breaks.allUntrusted },
+        { on: 'all', run: breaks.crash },
+      ],
+      says: { texts: ['does not trust'] },
+      expect: 'no-writes',
+    },
   ];
 }
 
@@ -110,6 +144,17 @@ function wayTroubles(dialect: Dialect): readonly Trouble[] {
   const breaks = breaksOf(dialect);
   const route = (verb: string) => `ip route ${verb} blackhole "$otherAddress"`;
   return [
+    {
+      // A daemon that had one listener for both addresses only opens that of the cluster again at its next start.
+      ...onFollower(
+        'client-port-blocked',
+        "A follower's port for clients is blocked",
+        `${breaks.clientPortBlocked} && ${breaks.crash}`,
+        {},
+        breaks.openPorts,
+      ),
+      claims: [advisesInWords('follower', 'cannot reach', 'firewall')],
+    },
     onFollower('other-address', 'A member has another address', breaks.otherAddress, {
       texts: ['does not have its cluster address'],
     }),

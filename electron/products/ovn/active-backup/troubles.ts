@@ -3,8 +3,10 @@ import type { RecipeTroubles, Says, Trouble } from '../../../recipes/troubles/tr
 import { activeBackupClient } from '../troubles/client.ts';
 import { pausedNorthd } from '../troubles/daemons.ts';
 import { control, debian, fillDisk, removeRemote, signal, writeMuch, type OvnLayout } from '../troubles/layout.ts';
+import { verdictTroubles } from './verdict-troubles.ts';
 
-const layout: OvnLayout = {
+/** Where its nodes have OVN. */
+export const layout: OvnLayout = {
   ...debian,
   remote: 'ptcp:6641:0.0.0.0',
   stop: 'ovn-ctl stop_nb_ovsdb',
@@ -116,5 +118,6 @@ export const troubles: RecipeTroubles = {
     diskFull('follower'),
     diskFull('leader'),
     ...backupTroubles,
+    ...verdictTroubles,
   ],
 };

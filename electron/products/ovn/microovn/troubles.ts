@@ -5,7 +5,8 @@ import { expiredBy, replaceCertificate, type OvnLayout } from '../troubles/layou
 import { raftTroubles } from '../troubles/raft.ts';
 import { common } from './commands.ts';
 
-const layout: OvnLayout = {
+/** Where its nodes have OVN. */
+export const layout: OvnLayout = {
   run: `${common}/run/ovn`,
   data: `${common}/data/central/db`,
   remote: 'db:OVN_Northbound,NB_Global,connections',

@@ -29,7 +29,7 @@ import { workloads } from '../client/workloads.ts';
 import { ovnPorts } from '../traffic/ports.ts';
 import { byProtocol } from '../connections.ts';
 import { pacemakerCopies } from './takeover.ts';
-import { troubles } from './troubles.ts';
+import { troubles } from './troubles/troubles.ts';
 import { recover } from './actions/recover.ts';
 import { ovsdbDisk } from '../disk.ts';
 

@@ -3,8 +3,10 @@ import { chassisClient } from '../troubles/client.ts';
 import { daemonTroubles } from '../troubles/daemons.ts';
 import { debian, expiredBy, replaceCertificate, signal, type OvnLayout } from '../troubles/layout.ts';
 import { raftTroubles } from '../troubles/raft.ts';
+import { linkTroubles } from './link-troubles.ts';
 
-const layout: OvnLayout = {
+/** Where its nodes have OVN. */
+export const layout: OvnLayout = {
   ...debian,
   remote: 'ptcp:6641:0.0.0.0',
   stop: 'sv -w 10 stop ovn-nb',
@@ -87,5 +89,5 @@ const own: readonly Trouble[] = [
 export const troubles: RecipeTroubles = {
   client: chassisClient(layout.run, 30),
   settings: { electionTimer: 3000 },
-  troubles: [...raftTroubles(layout), ...daemonTroubles(layout.run, stops), ...own],
+  troubles: [...raftTroubles(layout), ...daemonTroubles(layout.run, stops), ...own, ...linkTroubles],
 };

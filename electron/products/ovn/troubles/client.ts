@@ -1,4 +1,5 @@
 import type { ClientScripts } from '../../../recipes/troubles/trouble.ts';
+import { clientTimeout } from '../../../recipes/troubles/common.ts';
 
 const row = 'Address_Set name="q.$drill.$n"';
 
@@ -6,7 +7,7 @@ const names = "--bare --columns=name list Address_Set | sed -n 's/^q[.]\\(.*\\)[
 
 /** `--wait` alone is content with a northd whose commits fail. */
 const write = (timeout: number) =>
-  `ovn-nbctl --timeout=${timeout} --wait=sb create ${row} && [ -n "$(ovn-sbctl --timeout=${timeout} find ${row})" ]`;
+  `ovn-nbctl --timeout=${clientTimeout(timeout)} --wait=sb create ${row} && [ -n "$(ovn-sbctl --timeout=${clientTimeout(timeout)} find ${row})" ]`;
 
 /** `ovn-nbctl` as it is set up on a chassis. Its workload has to reach the others. @param run the folder with the sockets */
 export const chassisClient = (run: string, failover: number): ClientScripts => ({
@@ -14,7 +15,7 @@ export const chassisClient = (run: string, failover: number): ClientScripts => (
   failover,
   write: write(4),
   has: `[ -n "$(ovn-nbctl --db=unix:${run}/ovnnb_db.sock --no-leader-only --timeout=4 find ${row})" ]`,
-  list: `ovn-nbctl --timeout=4 ${names}`,
+  list: `ovn-nbctl --timeout=${clientTimeout(4)} ${names}`,
   works: `ovn-nbctl --timeout=6 --wait=hv sync
 for other in $addresses; do [ "$other" = "$address" ] || ping -c 1 -W 2 -I "vm\${node#node-}" "10.0.0.$((\${other##*.} - 10))"; done`,
 });

@@ -37,6 +37,15 @@ wait-for ${layout.run}/ovnnb_db.ctl
 while [[ $(${control(layout)} cluster/status OVN_Northbound 2>&1) == *'Leader: unknown'* ]]; do sleep 0.1; done
 ${fillSmallDisk}`;
 
+/** For all nodes at once: each leader hands over to any other server, until the one with this address leads. */
+export const moveLeadership = (layout: Pick<OvnLayout, 'run'>, id: Id, address: string): string => `while :; do
+  status=$(${control(layout, id)} cluster/status OVN_${id === 'nb' ? 'North' : 'South'}bound)
+  leading=$(sed -n 's/^Leader: //p' <<<"$status")
+  if grep -E "^ +$leading |[(]$leading[)]" <<<"$status" | grep -F ":${address}:"; then break; fi
+  [ "$leading" != self ] || ${control(layout, id)} cluster/failure-test transfer-leadership
+  sleep 1
+done`;
+
 /** Writes more than fits into the last block of a file. */
 export const writeMuch = 'for i in $(seq 30); do ovn-nbctl --timeout=5 ls-add "much-$i" || break; done';
 

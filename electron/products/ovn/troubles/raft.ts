@@ -2,6 +2,7 @@ import { raftWords } from '../../../../shared/model/database.ts';
 import { blockPort, freeSmallDisk, nodeTroubles, serviceTroubles } from '../../../recipes/troubles/common.ts';
 import type { Trouble } from '../../../recipes/troubles/trouble.ts';
 import { control, fillDisk, removeRemote, signal, writeMuch, type OvnLayout } from './layout.ts';
+import { marginTroubles } from './margins.ts';
 
 /** The troubles of servers that are Raft clusters. */
 export const raftTroubles = (layout: OvnLayout): readonly Trouble[] => [
@@ -9,6 +10,7 @@ export const raftTroubles = (layout: OvnLayout): readonly Trouble[] => [
   ...serviceTroubles({ name: 'northbound', stop: layout.stop, freeze: signal(layout, 'STOP') }),
   ...fileTroubles(layout),
   ...wayTroubles(layout),
+  ...marginTroubles(layout),
 ];
 
 function fileTroubles(layout: OvnLayout): readonly Trouble[] {

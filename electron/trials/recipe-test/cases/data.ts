@@ -141,7 +141,7 @@ async function stalledLab(trying: FolderTrying, shape: Shape): Promise<Stall | n
   const links = (roles.leader === null ? others : [roles.leader]).map((from) => ({ ...fault, from, to: node }));
   trying.note(`stalling ${node}`);
   try {
-    await lab.setLinks(links);
+    await lab.setLinks({ links: links });
   } catch (error) {
     if (!(error instanceof LabError) || !['input/invalid', 'engine/refused'].includes(error.code)) throw error;
     trying.report({

@@ -83,7 +83,7 @@ async function awaitExpected({ report, note }: FolderTrying, client: CanaryClien
   const claimed = expectedWords(test.expect);
   note(`waiting for the verdict: ${claimed}`);
   const limit = client.failover + grace * lab.factor;
-  const isShown = await lab.until(limit, () => lab.isSteady && isExpected(client, test.expect));
+  const isShown = await lab.until(limit, () => lab.isSteady && isExpected(client.recipe, lab.view, test.expect));
   const check = { what: 'read the verdict', claimed, happened: `"${lab.verdict.text}"` };
   report({ ...check, result: isShown ? 'passed' : 'failed', details: [`The verdict was ${headlineWords(lab)}.`] });
 }
@@ -93,7 +93,10 @@ async function tryRepair(trying: FolderTrying, test: FileTest, repair: string): 
   const client = await writtenLab(trying, shapeOf(recipe, test.nodes, test.set));
   const nodes = await strike(trying, client, test);
   const { lab } = client;
-  await lab.until(client.failover + grace * lab.factor, () => lab.isSteady && isExpected(client, test.expect));
+  await lab.until(
+    client.failover + grace * lab.factor,
+    () => lab.isSteady && isExpected(client.recipe, lab.view, test.expect),
+  );
   note(`do ${repair}`);
   await runAction(trying, client, repair, nodes, {});
   const wrong = (await bench.whyNotBack()) ?? ((await client.write()) === null ? 'no write works' : null);

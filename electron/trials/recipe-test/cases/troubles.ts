@@ -10,6 +10,8 @@ import { Moves } from '../troubles/moves.ts';
 import { User } from '../troubles/user.ts';
 import type { CanaryClient } from '../writing/canary-client.ts';
 import { tryLoss, writtenLab } from '../writing/faults.ts';
+import { runSequel } from '../troubles/sequel.ts';
+import { canWrite } from '../../../../shared/verdict/can-write.ts';
 
 /** A case for each trouble, which judges the lab by the laws in docs/headline.md. */
 export const troubleCases = (troubles: readonly Trouble[]): readonly Case[] =>
@@ -24,6 +26,12 @@ async function tryTrouble(trying: Trying, trouble: Trouble): Promise<void> {
   const first = await staged(trying, trouble);
   if (first === null) return;
   const { client, acknowledged } = first;
+  if (trouble.sequel !== undefined) {
+    // The last one has reached every copy that counts.
+    if (canWrite(client.lab.view, []).can) for (const n of acknowledged.slice(-1)) client.rows.add(n);
+    await runSequel(trying, first, first.moves);
+    return bench.discard();
+  }
   const hasVictim = victimIn(client) !== undefined;
   if (client.lab.verdict.healthy && client.lab.verdict.mark === 'ok') {
     report(checkOf('law 2: work on each node', 'it gets done', await whyNoWork(client), client.lastFailure));
@@ -40,7 +48,8 @@ async function tryTrouble(trying: Trying, trouble: Trouble): Promise<void> {
   if (lost !== null) return;
   if (trouble.leavesNoTrace !== true) await bench.discard();
   // The kill would have changed what the advice is about, so the trouble is staged again for it.
-  const second = hasVictim ? await staged(trying, trouble, true) : null;
+  const second =
+    hasVictim && !trying.stagesOnce ? await staged({ ...trying, witness: () => undefined }, trouble, true) : null;
   if (second === null) return;
   await tryAllowedLoss(trying, second.client);
   await bench.discard();
@@ -50,7 +59,9 @@ async function tryTrouble(trying: Trying, trouble: Trouble): Promise<void> {
 async function staged(trying: Trying, trouble: Trouble, isAgain = false) {
   const { recipe, bench, report, note } = trying;
   const client = await writtenLab(trying, shapeOf(recipe, trouble.nodes, trouble.settings));
-  const cast = new Cast(client.lab.view, client.roles);
+  const { leader, followers } = client.roles;
+  const cast = new Cast(client.lab.view, { leader, followers });
+  trying.witness({ is: 'healthy', view: client.lab.view, leader, followers });
   const user = await User.of(client.lab, trouble.loses);
   const moves = new Moves(user, cast, note);
   if (!(await moves.make(trouble.stage))) {
@@ -58,12 +69,13 @@ async function staged(trying: Trying, trouble: Trouble, isAgain = false) {
     await bench.discard();
     return null;
   }
+  client.slowdown = trouble.slowdown ?? 1;
   const lab: Staged = { trouble, cast, client };
   const { checks, acknowledged } = await judgeState(trying, lab);
   for (const check of checks) if (!isAgain || check.result === 'failed') report(check);
   if (worstOf(checks) === 'failed') return null;
-  if (!isAgain) report(await judgeFirstLook(lab));
-  return { client, user, moves, acknowledged };
+  if (!isAgain) report(await judgeFirstLook(trying, lab));
+  return { ...lab, user, moves, acknowledged };
 }
 
 /** A node that still works, and that the headline says the lab can lose. The leader is the hardest. */

@@ -33,10 +33,11 @@ export interface Backend {
 }
 
 /** Waits for the end of a run. @throws LabError of the run, see {@link withStep}; 'cancelled' */
-export async function finished({ client }: Backend, runId: string, signal: AbortSignal): Promise<void> {
+export async function finished({ client }: Backend, runId: string, signal: AbortSignal): Promise<readonly StepView[]> {
   let steps: readonly StepView[] = [];
   try {
     await waitForRun(client, runId, signal, (run) => (steps = run.steps));
+    return steps;
   } catch (error) {
     throw withStep(error, steps);
   }

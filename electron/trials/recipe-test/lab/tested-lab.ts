@@ -1,6 +1,6 @@
 import { fromWireError, LabError } from '../../../../shared/errors.ts';
 import type { LabView, Millis } from '../../../../shared/model/lab.ts';
-import type { LinkInput } from '../../../../shared/model/link.ts';
+import type { LinkInput, Partition } from '../../../../shared/model/link.ts';
 import type { NodeAction } from '../../../../shared/model/node-action.ts';
 import type { Verdict } from '../../../../shared/verdict/judged.ts';
 import { Changes } from '../../changes.ts';
@@ -17,6 +17,8 @@ const interval = 200;
 
 /** A lab of a test: its latest view, and the faults that are still to be ended. */
 export class TestedLab {
+  /** What the steps of the last run have reported. */
+  lastNotes: readonly string[] = [];
   readonly #changes = new Changes(interval);
   #faults: Faults;
   readonly #unwatch: () => void;
@@ -107,9 +109,12 @@ export class TestedLab {
   }
 
   /** Sets faults of links, which {@link repair} heals. */
-  setLinks(links: readonly LinkInput[]): Promise<void> {
+  setLinks(faults: { links: LinkInput[] } | { partition: Partition }): Promise<void> {
     return this.change(async () => {
-      await this.backend.client.call('links.set', { lab: this.name, links: [...links] });
+      const { client, name: lab } = this;
+      await ('links' in faults
+        ? client.call('links.set', { lab, ...faults })
+        : client.call('links.partition', { lab, ...faults }));
       // Afterwards, since an engine without faults of links cannot heal them either.
       await this.#faults.aimAtLinks([]);
     });
@@ -137,7 +142,9 @@ export class TestedLab {
   /** Starts a run, and waits for its end. @throws LabError of the run */
   async perform<T extends { readonly runId: string }>(start: (client: Backend['client']) => Promise<T>): Promise<T> {
     const started = await start(this.backend.client);
-    await this.change(() => finished(this.backend, started.runId, this.signal));
+    await this.change(async () => {
+      this.lastNotes = (await finished(this.backend, started.runId, this.signal)).map(({ note }) => note);
+    });
     return started;
   }
 

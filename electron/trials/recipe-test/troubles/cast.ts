@@ -2,6 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Who } from '../../../recipes/troubles/trouble.ts';
 import type { Roles } from '../lab/roles.ts';
+import type { Setting } from '../../../../shared/model/request.ts';
 
 /** The nodes of a trouble, by the roles that they had in the healthy lab. */
 export class Cast {
@@ -10,7 +11,7 @@ export class Cast {
 
   constructor(
     private readonly view: LabView,
-    { leader, followers }: Roles,
+    { leader, followers }: Pick<Roles, 'leader' | 'followers'>,
   ) {
     // Where no node leads, any one stands for the leader.
     this.#leader = leader ?? followers.at(-1);
@@ -36,6 +37,12 @@ export class Cast {
         ];
       }),
     );
+  }
+
+  /** Replaces values such as `$leader`. */
+  withNames(settings: Readonly<Record<string, Setting>>): Readonly<Record<string, Setting>> {
+    const names = new Map<Setting, string>(Object.entries(this.values).map(([key, value]) => [`$${key}`, value]));
+    return Object.fromEntries(Object.entries(settings).map(([key, value]) => [key, names.get(value) ?? value]));
   }
 
   #find(who: Who): readonly (string | undefined)[] {

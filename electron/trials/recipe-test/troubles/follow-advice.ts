@@ -17,7 +17,7 @@ const mostRepairs = 10;
  * @throws LabError of a repair that fails
  */
 export async function followAdvice(
-  { bench, note }: Trying,
+  { bench, note, witness }: Trying,
   user: User,
   client: CanaryClient,
   isMended: boolean,
@@ -38,6 +38,7 @@ export async function followAdvice(
     const remedy = isBack() ? undefined : next();
     if (remedy === undefined) break;
     followed.push(lineOf(remedy));
+    witness({ is: 'before repair', view: lab.view, command: lineOf(remedy) });
     // The same fault on another node has a repair of its own, and a node that was removed is replaced.
     const others = user.offered.map(lineOf);
     note(`law 5: ${lineOf(remedy)}`);
@@ -46,7 +47,9 @@ export async function followAdvice(
     isDue = (one) => one.do === 'add-member' || others.includes(lineOf(one));
   }
   const done = [...(isMended ? ['mend'] : []), ...followed.map((line) => line.replaceAll(` ${lab.name}`, ' LAB'))];
+  const { view } = lab;
   const wrong = bench.missing(lab) ?? (await whyNoWork(client));
+  if (wrong === null) witness({ is: 'repaired', view });
   const what = `law 5: ${done.join('; ') || 'follow the advice'}`;
   const happened = wrong !== null && done.length === 0 ? 'no repair is offered' : wrong;
   return checkOf(what, 'the lab is healthy, and works', happened, [...shownLines(client), ...client.lastFailure]);

@@ -1,17 +1,18 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import { verdictOf } from '../../../../shared/verdict/verdict.ts';
-import { checkOf } from '../case.ts';
+import { checkOf, type Trying } from '../case.ts';
 import type { Check } from '../report.ts';
 import { shownLines, type Staged } from './judge-state.ts';
 import { isSaid, warningLines } from './judge-warnings.ts';
 
 /** Judges what `quorate inspect` shows: unlike the test, it has not seen the trouble begin. */
-export async function judgeFirstLook({ trouble, cast, client }: Staged): Promise<Check> {
+export async function judgeFirstLook({ witness }: Trying, { trouble, cast, client }: Staged): Promise<Check> {
   const { lab } = client;
   const about = trouble.says?.about === undefined ? [] : cast.nodes(trouble.says.about);
   const before = lab.view;
   const first = await lab.client.call('lab.inspect', { lab: lab.name, usage: false, afresh: true }, lab.signal);
+  witness({ is: 'first look', view: first });
   // The lab may have changed during the look.
   const wrong = missedBy(first, before, about) && missedBy(first, lab.view, about);
   const { text, detail } = verdictOf(first, first.at);

@@ -5,6 +5,8 @@ import { cannotStage, type Move } from '../../../recipes/troubles/trouble.ts';
 import { requireSuccess } from '../lab/services.ts';
 import type { Cast } from './cast.ts';
 import type { User } from './user.ts';
+import { matches } from '../../../../shared/text/matches.ts';
+import { whyNot } from '../../changes.ts';
 
 /** Milliseconds for the script of a move. Some wait for a cluster manager. */
 const scriptTimeout = 180_000;
@@ -25,7 +27,8 @@ export class Moves {
       const nodes = this.cast.nodes(move.on);
       if ('run' in move) {
         if (!(await this.#run(move, nodes))) return false;
-      } else await this.#change(move, nodes);
+      } else if (move.refused === undefined) await this.#change(move, nodes);
+      else requireText('The refusal', await whyNot(this.#change(move, nodes)), move.refused);
     }
     return true;
   }
@@ -39,25 +42,28 @@ export class Moves {
     } else if ('do' in move) {
       note(`do ${move.do}`);
       const isOnNode = user.recipe.actions.some(({ id, on }) => id === move.do && on === 'node');
+      const settings = cast.withNames(move.with ?? {});
       for (const node of isOnNode ? nodes : [undefined])
-        await user.follow({
-          do: 'action',
-          action: move.do,
-          settings: move.with ?? {},
-          ...(node === undefined ? {} : { node }),
-        });
+        await user.follow({ do: 'action', action: move.do, settings, ...(node === undefined ? {} : { node }) });
+      if (move.reports !== undefined) requireText(`The report of ${move.do}`, lab.lastNotes.join(' '), move.reports);
+    } else if ('remedy' in move) {
+      note(move.remedy);
+      if (move.remedy !== 'remove-member') await user.follow({ do: move.remedy });
+      else for (const node of nodes) await user.follow({ do: move.remedy, node, ...(move.force && { force: true }) });
+    } else if ('partition' in move) {
+      note(`cutting the links to a ${move.partition}`);
+      await lab.setLinks({ partition: { shape: move.partition } });
     } else if ('linkTo' in move) {
       note(`making the links of ${listed(nodes)} bad`);
-      const pairs = nodes.flatMap((one) => cast.nodes(move.linkTo).map((other) => [one, other] as const));
-      const links = pairs.flatMap(([a, b]) =>
-        a === b
-          ? []
-          : [
-              { ...move.fault, from: a, to: b },
-              { ...move.fault, from: b, to: a },
-            ],
+      const peers = cast.nodes(move.linkTo);
+      const leads = (from: string, to: string) => from !== to && nodes.includes(from) && peers.includes(to);
+      const ends = [...new Set([...nodes, ...peers])];
+      const links = ends.flatMap((from) =>
+        ends
+          .filter((to) => leads(from, to) || (move.oneWay !== true && leads(to, from)))
+          .map((to) => ({ ...move.fault, from, to })),
       );
-      await lab.setLinks(links);
+      await lab.setLinks({ links });
     } else {
       note(`leave for ${listed(nodes)}`);
       for (const node of nodes) await lab.leave(node);
@@ -80,4 +86,12 @@ export class Moves {
     await lab.change(() => allEnded(nodes.map(runOn)));
     return isPossible;
   }
+}
+
+function requireText(what: string, text: string | null, pattern: string): void {
+  if (!matches(text ?? '', pattern))
+    throw new LabError(
+      'command/failed',
+      `${what} should have "${pattern}", but is ${text === null ? 'missing' : `"${text}"`}.`,
+    );
 }

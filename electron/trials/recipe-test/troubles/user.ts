@@ -6,6 +6,14 @@ import { stripRepairs } from '../../../../shared/verdict/strip-repairs.ts';
 import { allEnded } from '../../../lib/all-ended.ts';
 import { mustRun } from '../lab/services.ts';
 import type { TestedLab } from '../lab/tested-lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { headlineOf } from '../../checks/prediction.ts';
+
+/** The repairs beside the headline, the best first. A green lab only has those of its warnings. */
+export function offeredRepairs(view: LabView, recipe: RecipeInfo): readonly Remedy[] {
+  const verdict = headlineOf(view);
+  return verdict.mark === 'ok' ? repairsOf(view, recipe.actions) : stripRepairs(view, verdict, recipe);
+}
 
 /** Does with a lab what its buttons do. */
 export class User {
@@ -25,10 +33,8 @@ export class User {
     return new User(lab, card, mayForce);
   }
 
-  /** The repairs beside the headline, the best first. A green lab only has those of its warnings. */
   get offered(): readonly Remedy[] {
-    const { view, verdict } = this.lab;
-    return verdict.mark === 'ok' ? repairsOf(view, this.recipe.actions) : stripRepairs(view, verdict, this.recipe);
+    return offeredRepairs(this.lab.view, this.recipe);
   }
 
   /** @throws LabError of the command */

@@ -31,6 +31,8 @@ export class CanaryClient {
   readonly canary: ClientScripts;
   /** What the last script that failed has printed. */
   lastFailure: readonly string[] = [];
+  /** See `Trouble.slowdown`. */
+  slowdown = 1;
   #count = 0;
 
   /** @throws LabError 'input/invalid' if the recipe has no canary */
@@ -46,7 +48,7 @@ export class CanaryClient {
 
   /** Milliseconds within which writes must work again. */
   get failover(): number {
-    return this.canary.failover * 1000 * this.lab.factor;
+    return this.canary.failover * 1000 * this.lab.factor * this.slowdown;
   }
 
   /** Milliseconds for what needs no failover, e.g. for a write to reach a copy. */
@@ -68,11 +70,12 @@ export class CanaryClient {
     const text = this.canary[name] ?? null;
     if (text === null) return { exitCode: 0, stdout: '', stderr: '', timedOut: false };
     const given = {
+      ...(this.slowdown > 1 && { slowdown: String(this.slowdown) }),
       ...(['write', 'has', 'remove'].includes(name) ? { drill: this.drill } : {}),
       ...Object.fromEntries(Object.entries(values).map(([key, value]) => [key, String(value)])),
     };
     const script = { text, user: this.canary.user ?? null, kind: 'client', values: given } as const;
-    const result = await this.lab.run(node, script, scriptTimeout, signal).catch(asFailure);
+    const result = await this.lab.run(node, script, scriptTimeout * this.slowdown, signal).catch(asFailure);
     if (result.exitCode !== 0) this.lastFailure = printedBy(`canary.${name}`, node, result);
     return result;
   }
@@ -98,8 +101,8 @@ export class CanaryClient {
   }
 
   /** The stored numbers of this series. Null if no node can list them. @throws LabError 'source/unreadable' for a line of another form */
-  async list(): Promise<ReadonlySet<number> | null> {
-    const printed = await this.succeed('list');
+  async list(nodes?: readonly string[]): Promise<ReadonlySet<number> | null> {
+    const printed = await this.succeed('list', undefined, nodes);
     return printed === null ? null : (readList(printed).get(this.drill) ?? new Set());
   }
 
@@ -128,17 +131,17 @@ export class CanaryClient {
   }
 
   /** What is wrong with these acknowledged writes, in words. Null if a client finds them all. */
-  async whyNotListed(acknowledged: readonly number[]): Promise<string | null> {
-    const gone = await this.#missing(acknowledged);
+  async whyNotListed(acknowledged: readonly number[], nodes?: readonly string[]): Promise<string | null> {
+    const gone = await this.#missing(acknowledged, nodes);
     if (gone === null) return 'no node can list the writes';
     return gone.length === 0 ? null : `it has lost ${gone.length} of ${acknowledged.length} acknowledged writes`;
   }
 
-  async #missing(numbers: readonly number[]): Promise<readonly number[] | null> {
+  async #missing(numbers: readonly number[], nodes?: readonly string[]): Promise<readonly number[] | null> {
     let lost: readonly number[] | null = null;
     // A client may read from a copy that is still catching up.
     await this.#retry(async () => {
-      const found = await this.list();
+      const found = await this.list(nodes);
       lost = found === null ? null : numbers.filter((n) => !found.has(n));
       return lost === null || lost.length === 0;
     });

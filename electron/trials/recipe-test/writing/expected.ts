@@ -1,17 +1,20 @@
 import { plural } from '../../../../shared/text/sentences.ts';
 import { canWrite } from '../../../../shared/verdict/can-write.ts';
 import type { Expected } from '../../../recipes/troubles/trouble.ts';
-import type { CanaryClient } from './canary-client.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { headlineOf } from '../../checks/prediction.ts';
+import { Roles } from '../lab/roles.ts';
+import type { Tested } from '../tested.ts';
 
 /** Whether the verdict is what a test expects. */
-export function isExpected({ lab, roles }: CanaryClient, expected: Expected): boolean {
-  const now = canWrite(lab.view, []);
-  const { margin, expendable } = lab.verdict;
+export function isExpected(recipe: Tested, view: LabView, expected: Expected): boolean {
+  const now = canWrite(view, []);
+  const { margin, expendable } = headlineOf(view);
   if (expected === 'split') return !now.can && now.cause === 'split';
   if (expected === 'no-writes') return !now.can && !['split', 'unknown', 'electing'].includes(now.cause);
   if (!now.can) return false;
   if (expected !== 'followers') return margin === expected;
-  return expendable.length > 0 && !expendable.includes(roles.leader ?? '');
+  return expendable.length > 0 && !expendable.includes(new Roles(recipe, view).leader ?? '');
 }
 
 /** For the claim of a check. */

@@ -33,7 +33,10 @@ export async function writtenLab({ recipe, bench, note }: Trying, shape: Shape):
   return client;
 }
 
-/** Kills, pauses or disconnects nodes, and compares the writes with what the verdict has said about their loss. */
+/**
+ * Kills, pauses or disconnects nodes, and compares the writes with what the verdict has said about their loss.
+ * @returns whether writes have gone on, and none was lost
+ */
 export async function tryLoss(
   trying: Trying,
   client: CanaryClient,
@@ -41,10 +44,11 @@ export async function tryLoss(
   nodes: readonly string[],
   /** Whether a later kill shows if these writes last, so that it is enough to see them work. */
   isFirstStep = false,
-): Promise<void> {
+): Promise<boolean> {
   const { lab, roles } = client;
+  const { view } = lab;
   const what = `${action} ${listed(nodes.map((node) => roles.named(node)))}`;
-  const before = canWrite(lab.view, nodes);
+  const before = canWrite(view, nodes);
   const said = `The verdict was ${headlineWords(lab)}${before.can ? '' : `: ${before.why}`}.`;
   const silent = silentServers(lab);
   trying.note(what);
@@ -52,7 +56,11 @@ export async function tryLoss(
   // A new leader has needed the quorum that the old one may only not have missed yet.
   const needsNewLeader = roles.leader !== null && nodes.includes(roles.leader);
   const watched = await watchWrites(client, !needsNewLeader && !(isFirstStep && before.can));
-  await reportFault(trying, client, { what, before, said: [said], silent }, watched);
+  const lost = await reportFault(trying, client, { what, before, said: [said], silent }, watched);
+  const hasSurvived = watched.writes !== 'stop' && lost === 0;
+  trying.witness({ is: 'before kill', view, nodes, hasSurvived });
+  trying.witness({ is: 'after kill', view: watched.view, writes: watched.writes });
+  return hasSurvived;
 }
 
 /** Compares the writes with what the verdict says now, after a fault that it does not predict. */
@@ -70,6 +78,7 @@ interface Fault extends Pick<Evidence, 'before'> {
   readonly silent: readonly string[];
 }
 
+/** @returns how many earlier writes are known to be gone */
 async function reportFault(trying: Trying, client: CanaryClient, fault: Fault, watched: Watched) {
   const { what, before, said, silent } = fault;
   const { writes, pause, last, view } = watched;
@@ -79,6 +88,7 @@ async function reportFault(trying: Trying, client: CanaryClient, fault: Fault, w
   const printed = outcome.result === 'failed' ? client.lastFailure : [];
   trying.report({ what, ...outcome, details: [...said, `Afterwards it was ${headlineWords(watched)}.`, ...printed] });
   for (const check of await silentStatuses(trying.recipe, client.lab, silent)) trying.report(check);
+  return rows.rows?.lost ?? 0;
 }
 
 async function rowsAfter(client: CanaryClient, last: number, now: Writability): Promise<Rows> {

@@ -13,7 +13,7 @@ export interface State {
   /** Names what was really done, e.g. `pause`, because a status that lies shows different states as the same. Empty for a healthy lab. */
   readonly fault: string;
   /** Brings a healthy lab into this state, and reports what happens on the way. */
-  reach?(trying: Trying, client: CanaryClient): Promise<void>;
+  reach?(trying: Trying, client: CanaryClient): Promise<unknown>;
   /** Only a new lab can be brought into it again. */
   readonly lasts?: true;
 }

@@ -1,6 +1,6 @@
 import type { LabView, Millis } from '../../../../shared/model/lab.ts';
 import { canWrite } from '../../../../shared/verdict/can-write.ts';
-import { secondsWithoutWrites } from '../../checks/pauses.ts';
+import { secondsWithoutWrites, shortestPause } from '../../checks/pauses.ts';
 import { writesWork } from '../../checks/writes-work.ts';
 import type { CanaryClient } from './canary-client.ts';
 import { Writes } from './writes.ts';
@@ -53,11 +53,13 @@ export async function watchWrites(client: CanaryClient, mayStopLater: boolean): 
       failover,
       () => (!mayStopLater || Date.now() >= lastThird) && work() && agrees(true),
     );
-    const end = Date.now();
-    const inTime = isClear || acknowledged(lastThird, end).length > 0;
-    if (!isClear) await writeUntil(grace * lab.factor, () => agrees(inTime || acknowledged(end).length > 0));
+    const deadline = Date.now();
+    // Writes that have only just begun need some more time to count as working.
+    const areStarting = () => !work() && acknowledged(Date.now() - shortestPause(writes.history)).length > 0;
+    if (!isClear) await writeUntil(grace * lab.factor, () => !areStarting() && agrees(work()));
+    const hasBegunInTime = acknowledged(lastThird, deadline).length > 0;
     return {
-      writes: inTime ? 'work' : acknowledged(end).length > 0 ? 'late' : 'stop',
+      writes: isClear ? 'work' : !work() ? 'stop' : hasBegunInTime ? 'work' : 'late',
       pause: secondsWithoutWrites(writes.history, since, Date.now()),
       last: acknowledged(since).at(-1)?.n ?? null,
       view: lab.view,

@@ -60,7 +60,8 @@ export class Writes {
   }
 
   /** Starts the next write if it is due. @throws the error of an earlier one that says nothing about the lab, e.g. of the engine */
-  keepUp(pace: number): void {
+  keepUp(usualPace: number): void {
+    const pace = usualPace * this.client.slowdown;
     if (this.#errors.length > 0) throw this.#errors[0];
     const usable = writingNodes(this.client).filter((node) => node !== this.apart);
     const { history } = this;

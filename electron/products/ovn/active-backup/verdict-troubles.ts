@@ -1,0 +1,90 @@
+import type { Move, Trouble } from '../../../recipes/troubles/trouble.ts';
+import { afterPromotion, cutLinks, exactTrouble, marginTrouble } from '../../../recipes/troubles/verdict-troubles.ts';
+import { control, debian, signal } from '../troubles/layout.ts';
+import { nodeLosses } from '../../../recipes/troubles/common.ts';
+
+const promote = `${control(debian)} ovsdb-server/disconnect-active-ovsdb-server
+${control(debian, 'sb')} ovsdb-server/disconnect-active-ovsdb-server
+ovn-ctl --ovn-manage-ovsdb=no --ovn-northd-priority=0 start_northd`;
+
+const isolateActive = cutLinks('leader', 'followers');
+const split: readonly Move[] = [
+  isolateActive,
+  { on: 'follower', do: 'promote', reports: 'is beyond the cut and still active' },
+];
+const noWrites = { headline: 'Clients cannot write', expect: 'no-writes' } as const;
+
+/** Lost backups and partitions, and what a promotion does then. */
+export const verdictTroubles: readonly Trouble[] = [
+  ...nodeLosses.map(([act, state]) =>
+    marginTrouble({
+      name: `backup-node-${state}`,
+      title: `A backup's node is ${state}`,
+      stage: [{ on: 'follower', act }],
+      margin: afterPromotion(promote, 1, 'lost'),
+      // Its server still responds, and says so after some seconds.
+      also: act === 'cut' ? ['replica/not-in-sync'] : [],
+    }),
+  ),
+  exactTrouble({
+    name: 'active-isolated',
+    title: 'The active server is isolated',
+    stage: [isolateActive],
+    ...noWrites,
+    sequel: [{ writeOn: ['leader'], failOn: ['followers'] }],
+  }),
+  exactTrouble({
+    name: 'promoted-beyond-cut',
+    title: 'A backup was promoted while the active server is isolated',
+    stage: split,
+    headline: 'are split',
+    expect: 'split',
+    warnings: ['database/split', 'link/cut'],
+    sequel: [
+      { on: 'follower', do: 'mend', refused: 'their link is cut' },
+      { on: 'leader', do: 'demote', with: { source: '$follower' }, refused: 'their link is cut' },
+    ],
+  }),
+  exactTrouble({
+    name: 'split-mended',
+    title: 'Both sides of a split took writes, and the split was ended',
+    stage: [
+      ...split,
+      { on: 'leader', run: 'ovn-nbctl --timeout=20 --wait=sb ls-add old-side' },
+      { on: 'follower', run: 'ovn-nbctl --timeout=20 --wait=sb ls-add new-side' },
+      { on: 'all', remedy: 'heal' },
+      { on: 'follower', do: 'mend', reports: 'old-side' },
+    ],
+    headline: 'Can lose only',
+    warnings: [],
+  }),
+  exactTrouble({
+    name: 'promoted-beside-hang',
+    title: 'The active server hangs, and a promotion has to kill it',
+    stage: [{ on: 'leader', run: signal(debian, 'STOP') }],
+    ...noWrites,
+    warnings: ['database/active-silent'],
+    sequel: [
+      { on: 'follower', do: 'promote' },
+      { on: 'leader', run: `! ${signal(debian, 'CONT')}` },
+      { writeOn: ['followers'] },
+    ],
+  }),
+  exactTrouble({
+    name: 'backup-of-backup',
+    title: 'A backup copies from the other one',
+    stage: [{ on: 'other', do: 'repoint', with: { source: '$follower' } }],
+    headline: 'Can lose only',
+    warnings: ['replica/backup-of-backup'],
+  }),
+  exactTrouble({
+    name: 'repointed-backup-hangs',
+    title: 'A backup hangs after it was pointed at the active server again',
+    stage: [
+      ...['$follower', '$leader'].map((source): Move => ({ on: 'other', do: 'repoint', with: { source } })),
+      { on: 'other', run: signal(debian, 'STOP') },
+    ],
+    headline: 'Can lose only',
+    warnings: ['replica/stopped'],
+  }),
+];

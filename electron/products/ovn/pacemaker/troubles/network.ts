@@ -1,0 +1,88 @@
+import type { Trouble } from '../../../../recipes/troubles/trouble.ts';
+import {
+  anyNode,
+  cutLinks,
+  exactTrouble,
+  marginTrouble,
+  needs,
+  outage,
+} from '../../../../recipes/troubles/verdict-troubles.ts';
+import { control, debian } from '../../troubles/layout.ts';
+import { nodeLosses } from '../../../../recipes/troubles/common.ts';
+
+const server = `${control(debian)} ovsdb-server`;
+const settings = { address: 'haproxy' };
+
+/** Faults between the servers, and on the way from clients to the promoted one. */
+export const networkTroubles: readonly Trouble[] = [
+  marginTrouble({
+    name: 'promoted-without-remote',
+    title: 'The promoted server does not listen for clients',
+    stage: [{ on: 'leader', run: `${server}/list-remotes | grep -v ^punix | xargs -n 1 ${server}/remove-remote` }],
+    // Pacemaker must not end it by a failover either.
+    margin: { ...outage, stableMs: 30_000 },
+    warning: 'client/unreachable',
+  }),
+  exactTrouble({
+    name: 'promoted-isolated',
+    title: 'The promoted node is isolated',
+    stage: [cutLinks('leader', 'followers')],
+    headline: 'Cannot lose another node',
+    sequel: [
+      { writeOn: ['followers'], failOn: ['leader'] },
+      { on: 'leader', do: 'standby', refused: 'keep it from a quorum' },
+    ],
+  }),
+  exactTrouble({
+    name: 'backups-cut',
+    title: 'The link between the backups is cut',
+    stage: [cutLinks('follower', 'other')],
+    headline: 'Cannot lose another node',
+    sequel: [{ kill: 'leader', survives: false }],
+  }),
+  marginTrouble({
+    name: 'haproxy-healthy',
+    title: 'Nothing is broken behind HAProxy',
+    settings,
+    stage: [],
+    margin: anyNode,
+  }),
+  marginTrouble({
+    name: 'haproxy-failover',
+    title: 'The promoted node is killed behind HAProxy',
+    settings,
+    stage: [{ on: 'leader', act: 'kill' }],
+    margin: needs('followers'),
+  }),
+  ...nodeLosses.map(([act, state]) =>
+    marginTrouble({
+      name: `balancer-${state}`,
+      title: `The load balancer is ${state}`,
+      settings,
+      stage: [{ on: 'entry', act }],
+      margin: outage,
+      warning: 'balancer/away',
+    }),
+  ),
+  marginTrouble({
+    name: 'haproxy-uses-backups',
+    title: 'HAProxy also sends clients to backups, because its check only connects',
+    settings,
+    stage: [
+      // Whether a backup listens depends on the order in which the servers were started.
+      { on: 'followers', run: `${server}/add-remote ptcp:6641` },
+      { on: 'entry', run: "sed -i '/tcp-check/d' /etc/haproxy/haproxy.cfg && sv 2 haproxy" },
+    ],
+    margin: outage,
+    warning: 'balancer/several-servers',
+  }),
+  exactTrouble({
+    name: 'balancer-cut',
+    title: 'The load balancer does not reach the promoted node',
+    settings: { ...settings, manage_northd: true },
+    stage: [cutLinks('entry', 'leader')],
+    headline: 'Clients cannot write',
+    expect: 'no-writes',
+    sequel: [{ writeOn: [], failOn: ['all'] }],
+  }),
+];

@@ -1,0 +1,215 @@
+import { nodeTroubles } from '../../../../recipes/troubles/common.ts';
+import type { Expected, RecipeTroubles, Says, Trouble } from '../../../../recipes/troubles/trouble.ts';
+import { chassisClient } from '../../troubles/client.ts';
+import { control, debian, signal } from '../../troubles/layout.ts';
+import { networkTroubles } from './network.ts';
+import { nodeMargins, resourceMargins } from './margins.ts';
+import { clone, configure, resource, settle } from './scripts.ts';
+
+/** What an operator types on the promoted node. */
+const typed = (name: string, title: string, run: string, says: Says, expect: Expected | null = null): Trouble => ({
+  name,
+  title,
+  stage: [configure(run)],
+  says,
+  expect,
+});
+
+/** Pacemaker keeps its configuration over a restart. */
+const lasting = (trouble: Trouble, report: string, look: string): Trouble => ({
+  ...trouble,
+  challenge: { level: 'medium', report, look },
+});
+
+const noFailover = 'Writes work, but they would stop for good if the promoted node failed.';
+
+const blocked = (text: string): Says => ({ about: 'follower', code: 'replica/blocked', texts: [text] });
+
+/** Nothing looks wrong in `pcs status` until a node fails. */
+const failoverTroubles: readonly Trouble[] = [
+  lasting(
+    typed(
+      'no-fencing-device',
+      'Fencing is on without a device',
+      'pcs property set stonith-enabled=true',
+      { code: 'failover/blocked' },
+      'followers',
+    ),
+    noFailover,
+    'Let Pacemaker check its configuration: `crm_verify -LV`',
+  ),
+  typed(
+    'address-unmanaged',
+    'The address is unmanaged',
+    'pcs resource unmanage VirtualIP',
+    { code: 'failover/blocked', texts: ['pcs resource manage VirtualIP'] },
+    'followers',
+  ),
+  lasting(
+    typed(
+      'address-pinned',
+      'The address avoids both backups',
+      'pcs constraint location VirtualIP avoids "$follower" "$other"',
+      { ...blocked('pcs constraint delete'), about: 'followers' },
+      'followers',
+    ),
+    noFailover,
+    'See where the address may run: `pcs constraint --full`',
+  ),
+  typed(
+    'maintenance',
+    'The cluster was left in maintenance',
+    'pcs property set maintenance-mode=true',
+    { code: 'resource/unmanaged', texts: ['maintenance-mode=false'] },
+    'followers',
+  ),
+  typed(
+    'unmanaged-by-default',
+    'No resource is managed by default',
+    'pcs resource defaults update is-managed=false',
+    { code: 'resource/unmanaged', texts: ['pcs resource defaults set update'] },
+    'followers',
+  ),
+  typed(
+    'unhealthy',
+    'A backup is marked as unhealthy',
+    `pcs property set node-health-strategy=migrate-on-red && attrd_updater -N "$follower" -n '#health-disk' -U red`,
+    blocked('health'),
+    1,
+  ),
+  typed('too-few-clones', 'Only two servers may run', `pcs resource meta ${clone} clone-max=2`, {
+    code: 'replica/blocked',
+    texts: ['clone-max='],
+  }),
+  typed('standby', 'A backup was left in standby', 'pcs node standby "$follower"', blocked('pcs node unstandby'), 1),
+  typed('ban-forgotten', 'A ban of the address was forgotten', 'pcs resource ban VirtualIP "$follower"', {
+    code: 'resource/moved',
+    texts: ['pcs resource clear VirtualIP'],
+  }),
+  typed(
+    'fail-count',
+    'The backups have reached their fail count',
+    `for one in $follower $other; do crm_attribute -t status -N "$one" -n 'fail-count-${resource}#start_0' -v INFINITY; done`,
+    { about: 'followers', code: 'replica/blocked' },
+    'followers',
+  ),
+];
+
+const outages: readonly Trouble[] = [
+  lasting(
+    typed(
+      'address-disabled',
+      'The address is disabled',
+      'pcs resource disable VirtualIP',
+      { code: 'resource/disabled', texts: ['pcs resource enable VirtualIP'] },
+      'no-writes',
+    ),
+    'No client can connect to the databases.',
+    'Read the resources in `pcs status`, word by word.',
+  ),
+  typed(
+    'none-promotable',
+    'No server may be promoted',
+    `pcs resource meta ${clone} promoted-max=0`,
+    { code: 'failover/stuck', texts: ['promoted-max=0'] },
+    'no-writes',
+  ),
+  {
+    ...typed(
+      'northd-paused',
+      'The northd that Pacemaker manages is paused',
+      'ovn-appctl -t ovn-northd pause',
+      { about: 'leader', code: 'northd/not-working', texts: ['is paused'] },
+      'no-writes',
+    ),
+    settings: { manage_northd: true },
+  },
+  {
+    name: 'address-removed',
+    title: 'The address was removed from its interface',
+    // The first monitor runs after the start, and would repair it.
+    stage: [
+      {
+        on: 'leader',
+        run: `${settle}\nip address del $(ip -4 -o address show | awk '$4 ~ /[.]100[/]/ { print $4, "dev", $2 }')`,
+      },
+    ],
+    says: { about: 'leader', code: 'address/nowhere', texts: ['pcs resource refresh VirtualIP'] },
+    expect: 'no-writes',
+    leavesNoTrace: true,
+  },
+];
+
+const backupTroubles: readonly Trouble[] = [
+  {
+    name: 'pacemaker-stopped',
+    title: 'Only Pacemaker is stopped on a backup',
+    stage: [{ on: 'follower', run: 'systemctl stop pacemaker' }],
+    says: { about: 'follower', code: 'replica/offline', texts: ['still votes'] },
+    challenge: {
+      level: 'easy',
+      report: 'Corosync counts three votes, but only two database servers run.',
+      look: 'Compare `corosync-quorumtool` with `pcs status` on each node.',
+    },
+    expect: 1,
+    leavesNoTrace: true,
+  },
+  {
+    name: 'corosync-hangs',
+    title: 'Corosync hangs on a backup',
+    stage: [{ on: 'follower', run: 'pkill -STOP -x corosync' }],
+    says: { about: 'follower' },
+    expect: 0,
+  },
+  {
+    name: 'backup-killed',
+    title: 'The server of a backup was killed',
+    stage: [{ on: 'follower', run: signal(debian, 'KILL') }],
+    says: { about: 'follower', code: 'resource/failed', quote: 'not running' },
+    leavesNoTrace: true,
+  },
+  {
+    name: 'two-active',
+    title: 'A backup was made active by hand',
+    stage: [{ on: 'follower', run: `${settle}\n${control(debian)} ovsdb-server/disconnect-active-ovsdb-server` }],
+    // The next monitor finds it, or Quorate does before.
+    says: { about: 'follower', texts: ['pcs resource'] },
+  },
+];
+
+const onBalancer = (name: string, title: string, run: string, says: Says): Trouble => ({
+  name,
+  title,
+  settings: { address: 'haproxy' },
+  stage: [{ on: 'entry', run }],
+  says,
+  expect: 'no-writes',
+  leavesNoTrace: true,
+});
+
+const balancerTroubles: readonly Trouble[] = [
+  onBalancer('haproxy-stopped', 'HAProxy is stopped', 'sv down haproxy', { about: 'entry', code: 'balancer/away' }),
+  onBalancer(
+    'haproxy-server-disabled',
+    'HAProxy does not use the active server',
+    'echo "disable server nb/$leader" | socat - /var/lib/haproxy/stats.sock',
+    { about: 'leader', code: 'balancer/no-server', texts: ['enable server'] },
+  ),
+];
+
+/** For `quorate recipe test`. */
+export const troubles: RecipeTroubles = {
+  client: chassisClient(debian.run, 60),
+  // The monitor of the address is so rare that Pacemaker does not repair what is to be looked at.
+  settings: { token: 3000, monitorAddress: 600 },
+  troubles: [
+    ...nodeTroubles({ leader: 'promoted server' }),
+    ...failoverTroubles,
+    ...outages,
+    ...backupTroubles,
+    ...balancerTroubles,
+    ...nodeMargins,
+    ...resourceMargins,
+    ...networkTroubles,
+  ],
+};

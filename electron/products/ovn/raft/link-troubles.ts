@@ -1,0 +1,103 @@
+import { canLose, cannotLose } from '../../../recipes/troubles/claims.ts';
+import type { Claim, Move, Trouble } from '../../../recipes/troubles/trouble.ts';
+import { cutLinks, delayLinks, exactTrouble } from '../../../recipes/troubles/verdict-troubles.ts';
+import { debian, moveLeadership } from '../troubles/layout.ts';
+
+/** What a bridge does depends on where the Southbound's leader and the active northd are. */
+const allOnLeader: readonly Move[] = [
+  { on: 'all', run: moveLeadership(debian, 'sb', '$leaderAddress') },
+  { on: 'followers', run: 'ovn-appctl -t ovn-northd pause' },
+  { on: 'leader', run: 'until ovn-appctl -t ovn-northd status | grep active; do sleep 0.2; done' },
+  { on: 'followers', run: 'ovn-appctl -t ovn-northd resume' },
+];
+
+const oneTunnelDown: Claim = {
+  text: 'one of three tunnels is down',
+  holds: ({ tunnels }) =>
+    tunnels
+      .map(({ state }) => state)
+      .toSorted()
+      .join() === 'down,up,up',
+};
+
+/** Partitions and slow links, and what a change of members does then. */
+export const linkTroubles: readonly Trouble[] = [
+  exactTrouble({
+    name: 'raft-port-cut',
+    title: 'The Raft port is cut between the followers',
+    stage: [cutLinks('follower', 'other', { port: 6643 })],
+    headline: 'Can lose only',
+    claims: [canLose('followers')],
+    sequel: [{ kill: 'leader', survives: false }],
+  }),
+  exactTrouble({
+    name: 'follower-bridges',
+    title: 'Only one follower reaches both other servers',
+    stage: [...allOnLeader, cutLinks('leader', 'other')],
+    headline: 'Can lose only',
+    sequel: [{ kill: 'leader', survives: true }],
+  }),
+  exactTrouble({
+    name: 'leader-receives-nothing',
+    title: 'The leader receives no packets',
+    stage: [{ ...cutLinks('followers', 'leader'), oneWay: true }],
+    headline: 'Cannot lose another node',
+    sequel: [
+      { writeOn: ['followers'], failOn: ['leader'] },
+      { on: 'all', remedy: 'add-member', refused: 'while links are cut' },
+      { on: 'leader', remedy: 'remove-member', refused: 'keep it from a quorum' },
+      { on: 'leader', remedy: 'remove-member', force: true },
+      { writeOn: ['followers'] },
+    ],
+  }),
+  exactTrouble({
+    name: 'all-isolated',
+    title: 'Every node is isolated',
+    stage: [cutLinks('all', 'all')],
+    headline: 'no quorum',
+    expect: 'no-writes',
+    warnings: ['database/no-quorum', 'link/cut'],
+  }),
+  exactTrouble({
+    name: 'client-port-cut',
+    title: "The leader's port for clients is cut",
+    stage: [...allOnLeader, cutLinks('leader', 'followers', { port: 6641 })],
+    headline: 'Clients cannot write to OVN NB',
+    expect: 'no-writes',
+    sequel: [{ writeOn: ['leader'], failOn: ['followers'] }],
+  }),
+  exactTrouble({
+    name: 'tunnel-cut',
+    title: 'A tunnel is cut in one direction',
+    stage: [{ ...cutLinks('leader', 'follower', { network: 'underlay' }), oneWay: true }],
+    headline: 'Can lose any 1 node',
+    claims: [oneTunnelDown],
+    sequel: [
+      {
+        on: 'leader',
+        run: '{ ping -c 2 -W 1 -I "vm${leader#node-}" "10.0.0.${follower#node-}" || :; } | grep "100% packet loss"',
+      },
+    ],
+  }),
+  exactTrouble({
+    name: 'links-slow',
+    title: 'All links have a delay of 700 ms',
+    // In one step, the gap between two heartbeats could exceed the election timer.
+    stage: [175, 350, 525, 700].map(delayLinks),
+    headline: 'Can lose any 1 node',
+    warnings: ['link/slow'],
+    symptoms: ['replica/half-connected'],
+    stableMs: 24_000,
+    slowdown: 6,
+    sequel: [{ kill: 'leader', survives: true }],
+  }),
+  exactTrouble({
+    name: 'ring',
+    title: 'Five nodes only reach their two neighbours',
+    nodes: 5,
+    stage: [{ on: 'all', partition: 'ring' }],
+    headline: 'Can* lose',
+    claims: [cannotLose('leader')],
+    sequel: [{ kill: 'leader', survives: false }],
+  }),
+];

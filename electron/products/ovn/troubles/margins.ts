@@ -1,0 +1,32 @@
+import { blockPort } from '../../../recipes/troubles/common.ts';
+import type { Trouble } from '../../../recipes/troubles/trouble.ts';
+import { marginTrouble, needs, onlyFollowers } from '../../../recipes/troubles/verdict-troubles.ts';
+import { fillDisk, moveLeadership, writeMuch, type OvnLayout } from './layout.ts';
+
+/** States in which the verdict has to know which Raft servers could lead. */
+export const marginTroubles = (layout: OvnLayout): readonly Trouble[] => [
+  marginTrouble({
+    name: 'node-stopped',
+    title: "The leader's node is shut down",
+    stage: [{ on: 'leader', act: 'stop' }],
+    margin: needs('followers'),
+  }),
+  marginTrouble({
+    name: 'successors-port-blocked',
+    title: "The followers' port for clients is blocked",
+    stage: [{ on: 'followers', run: blockPort(6641) }],
+    margin: onlyFollowers,
+    warning: 'client/unreachable',
+  }),
+  marginTrouble({
+    name: 'leader-disk-full',
+    title: 'The disk of the leader is full',
+    stage: [
+      { on: 'follower', run: fillDisk(layout) },
+      { on: 'all', run: moveLeadership(layout, 'nb', '$followerAddress') },
+      { on: 'leader', run: writeMuch },
+    ],
+    margin: needs('leader', 'other'),
+    warning: 'replica/cannot-write',
+  }),
+];

@@ -1,0 +1,122 @@
+import { isDeepStrictEqual } from 'node:util';
+import { summaryOf } from '../../../../shared/verdict/summary.ts';
+import { canLose, cannotLose } from '../../../recipes/troubles/claims.ts';
+import type { Claim, Move, Trouble, Who } from '../../../recipes/troubles/trouble.ts';
+import { cutLinks, delayLinks, exactTrouble } from '../../../recipes/troubles/verdict-troubles.ts';
+import { sql } from './scripts.ts';
+import { matches } from '../../../../shared/text/matches.ts';
+
+const isolatePrimary = cutLinks('leader', 'followers');
+const split = { headline: 'is split', expect: 'split', warnings: ['database/split', 'link/cut'] } as const;
+const noWrites = { headline: 'Clients cannot write', expect: 'no-writes' } as const;
+const synchronous = { synchronous: true };
+const startTime = "psql -XAtc 'SELECT pg_postmaster_start_time()'";
+
+const query = (on: Who, statement: string): Move => ({ on, run: `timeout 5 ${sql(statement)}` });
+const failingQuery = (on: Who, statement: string): Move => ({ on, run: `! timeout 5 ${sql(statement)}` });
+
+const onlyNewPrimaryCommits: Claim = {
+  text: 'the old primary acknowledges no write',
+  holds: (view, nodes) =>
+    matches(
+      summaryOf(view).detail,
+      `${nodes('follower').join()} takes writes; ${nodes('leader').join()} acknowledges no write, but still answers reads`,
+    ),
+};
+
+const proposesOther: Claim = {
+  text: 'only the standby with all commits is proposed',
+  holds: ({ warnings }, nodes) =>
+    isDeepStrictEqual(warnings.find(({ code }) => code === 'database/no-active')?.remedies, [
+      { do: 'action', action: 'promote', node: nodes('other')[0] },
+    ]),
+};
+
+/** Partitions and slow links, and what the actions do then. */
+export const linkTroubles: readonly Trouble[] = [
+  exactTrouble({
+    name: 'primary-isolated',
+    title: 'The primary is isolated',
+    stage: [isolatePrimary],
+    ...noWrites,
+    sequel: [{ writeOn: ['leader'], failOn: ['followers'] }],
+  }),
+  exactTrouble({
+    name: 'promoted-beyond-cut',
+    title: 'A standby was promoted while the primary is isolated',
+    stage: [
+      { on: 'leader', run: startTime, save: 'startedAt' },
+      isolatePrimary,
+      { on: 'follower', do: 'promote', reports: 'is beyond the cut and still a primary' },
+    ],
+    ...split,
+    sequel: [
+      query('leader', 'CREATE TABLE old_side ()'),
+      query('follower', 'CREATE TABLE new_side ()'),
+      { on: 'leader', do: 'rejoin', with: { force: true }, refused: 'their link is cut' },
+      { on: 'leader', run: `[ "$(${startTime})" = "$startedAt" ]` },
+      { on: 'all', remedy: 'heal' },
+      { on: 'leader', do: 'rejoin', refused: 'Data would be lost' },
+      { on: 'leader', do: 'rejoin', with: { force: true } },
+      query('leader', 'TABLE new_side'),
+    ],
+  }),
+  exactTrouble({
+    name: 'standby-isolated',
+    title: 'A standby is isolated',
+    stage: [cutLinks('follower', 'all')],
+    headline: 'Can lose only',
+    claims: [canLose('follower'), cannotLose('leader', 'other')],
+    sequel: [
+      { on: 'follower', do: 'promote', refused: 'is cut off' },
+      { kill: 'follower', survives: true },
+    ],
+  }),
+  exactTrouble({
+    name: 'port-cut',
+    title: "Only the primary's port is cut",
+    stage: [cutLinks('leader', 'followers', { port: 5432 })],
+    ...noWrites,
+    sequel: [{ on: 'follower', do: 'promote' }, { on: 'leader', run: '! pg_isready' }, { writeOn: ['followers'] }],
+  }),
+  exactTrouble({
+    name: 'links-slow',
+    title: 'All links have a delay of 700 ms',
+    stage: [delayLinks(700), query('leader', 'CREATE TABLE slow ()')],
+    headline: 'Can lose only',
+    warnings: ['link/slow'],
+    stableMs: 24_000,
+    slowdown: 6,
+  }),
+  exactTrouble({
+    name: 'synchronous-isolated',
+    title: 'A synchronous primary is isolated',
+    settings: synchronous,
+    stage: [isolatePrimary],
+    ...noWrites,
+  }),
+  exactTrouble({
+    name: 'synchronous-split',
+    title: 'A standby was promoted while a synchronous primary is isolated',
+    settings: synchronous,
+    stage: [isolatePrimary, { on: 'follower', do: 'promote' }],
+    ...split,
+    claims: [onlyNewPrimaryCommits],
+    sequel: [failingQuery('leader', 'CREATE TABLE old_side ()'), query('follower', 'CREATE TABLE new_side ()')],
+  }),
+  exactTrouble({
+    name: 'synchronous-commit-missed',
+    title: 'The primary is lost after a standby has missed a synchronous commit',
+    settings: synchronous,
+    stage: [cutLinks('follower', 'all'), query('leader', 'CREATE TABLE kept ()'), { on: 'leader', act: 'kill' }],
+    headline: 'no primary',
+    expect: 'no-writes',
+    warnings: ['database/no-active', 'link/cut', 'node/away'],
+    claims: [proposesOther],
+    sequel: [
+      { on: 'follower', do: 'promote', refused: 'Data would be lost' },
+      { on: 'other', do: 'promote' },
+      query('other', 'TABLE kept'),
+    ],
+  }),
+];

@@ -1,0 +1,90 @@
+import { copiesInSync } from '../../../recipes/troubles/claims.ts';
+import type { Move, Trouble } from '../../../recipes/troubles/trouble.ts';
+import { afterPromotion, marginTrouble, outage } from '../../../recipes/troubles/verdict-troubles.ts';
+import { pidFile, settingsFolder } from '../commands.ts';
+import { asPostgres, set, sql } from './scripts.ts';
+import { nodeLosses } from '../../../recipes/troubles/common.ts';
+
+const promote = sql('SELECT pg_promote()');
+
+/** Writes without waiting for standbys, so that they have something to copy. */
+const writeAhead: Move = { on: 'leader', run: sql('SET synchronous_commit = local', 'CREATE TABLE ahead ()') };
+const makeSynchronous: Move = { on: 'leader', run: set("synchronous_standby_names = 'ANY 1 (*)'") };
+
+/** States in which the verdict has to know which standbys could take over. */
+export const marginTroubles: readonly Trouble[] = [
+  ...nodeLosses.map(([act, state]) =>
+    marginTrouble({
+      name: `standby-node-${state}`,
+      title: `A standby's node is ${state}`,
+      stage: [{ on: 'follower', act }],
+      margin: afterPromotion(promote, 1, 'lost'),
+      ...(act === 'cut' && { warning: 'replica/not-in-sync' }),
+    }),
+  ),
+  marginTrouble({
+    name: 'primary-hangs',
+    title: 'The server of the primary hangs',
+    stage: [{ on: 'leader', run: asPostgres('pkill -STOP -x postgres') }],
+    margin: outage,
+    warning: 'database/no-active',
+  }),
+  marginTrouble({
+    name: 'standby-killed',
+    title: 'The server of a standby was killed',
+    stage: [{ on: 'follower', run: asPostgres(`pkill -KILL -F ${pidFile}`) }, writeAhead],
+    margin: afterPromotion(promote, 1, 'running'),
+    warning: 'replica/stopped',
+  }),
+  marginTrouble({
+    name: 'tls-required',
+    title: 'The primary requires TLS',
+    stage: [
+      {
+        on: 'leader',
+        run: `sed -i 's/^host all app/hostssl all app/' ${settingsFolder}/pg_hba.conf && systemctl reload postgresql`,
+      },
+    ],
+    margin: afterPromotion(promote, 2, 'running'),
+  }),
+  marginTrouble({
+    name: 'split-loses-writes',
+    title: 'A second primary lacks the writes of the first',
+    stage: [{ on: 'follower', run: promote }, writeAhead],
+    margin: {
+      expect: 'split',
+      claims: [copiesInSync(1)],
+      sequel: [
+        { on: 'leader', act: 'kill' },
+        { on: 'follower', run: sql('CREATE TABLE ahead ()') },
+      ],
+    },
+    warning: 'database/split',
+  }),
+  marginTrouble({
+    name: 'synchronous-receivers-hang',
+    title: 'Commits wait for standbys whose receivers hang',
+    stage: [makeSynchronous, { on: 'followers', run: asPostgres('pkill -STOP -f "walreceive[r]"') }, writeAhead],
+    margin: outage,
+    warning: 'replica/behind',
+  }),
+  marginTrouble({
+    name: 'synchronous-replay-paused',
+    title: 'Commits wait until a standby has applied them, and replay is paused',
+    stage: [
+      { on: 'followers', run: sql('SELECT pg_wal_replay_pause()') },
+      { on: 'leader', run: set('synchronous_commit = remote_apply') },
+      makeSynchronous,
+    ],
+    margin: outage,
+    warning: 'replica/paused',
+  }),
+  marginTrouble({
+    name: 'local-commits',
+    title: 'The synchronous standby does not exist, but commits are local',
+    stage: [
+      { on: 'leader', run: `${set('synchronous_commit = local')} && ${set("synchronous_standby_names = 'typo'")}` },
+    ],
+    margin: afterPromotion(promote, 2, 'running'),
+  }),
+];

@@ -1,0 +1,237 @@
+import {
+  clientTimeout,
+  fillSmallDisk,
+  freeSmallDisk,
+  nodeTroubles,
+  serviceTroubles,
+} from '../../../recipes/troubles/common.ts';
+import type { ClientScripts, Expected, RecipeTroubles, Says, Trouble } from '../../../recipes/troubles/trouble.ts';
+import { dataFolder, pidFile, settingsFolder, walFolder } from '../commands.ts';
+import { linkTroubles } from './links.ts';
+import { marginTroubles } from './margins.ts';
+import { asPostgres, restart, set, sql, whileStopped } from './scripts.ts';
+
+/**
+ * A client with `psql`. Only the superuser can read the copy on its own node.
+ * @param connect a script that sets libpq's variables for the client's login
+ */
+export function psqlClient(database: string, connect: string): ClientScripts {
+  const run = (statement: string) =>
+    `${connect}\nPGCONNECT_TIMEOUT=${clientTimeout(2)} psql -XAtq -v ON_ERROR_STOP=1 -c "${statement}"`;
+  return {
+    database: 'postgres',
+    failover: 15,
+    prepare: run('CREATE TABLE IF NOT EXISTS recipe_test (drill text, n int)'),
+    write: run("INSERT INTO recipe_test VALUES ('$drill', $n)"),
+    has: `psql -XAt ${database} -c "SELECT n FROM recipe_test WHERE drill = '$drill' AND n = $n" | grep .`,
+    list: run('TABLE recipe_test'),
+  };
+}
+
+const on =
+  (who: 'leader' | 'follower', expect: Expected) =>
+  (name: string, title: string, run: string, says: Says): Trouble => ({
+    name,
+    title,
+    stage: [{ on: who, run }],
+    says: { about: who, ...says },
+    expect,
+  });
+
+const onPrimary = on('leader', 'no-writes');
+const onStandby = on('follower', 'followers');
+
+/** What can happen to the primary of any recipe with PostgreSQL. @param role of its clients */
+export const primaryTroubles = (role: string): readonly Trouble[] => [
+  {
+    ...onPrimary('primary-killed', 'The server of the primary was killed', asPostgres(`pkill -KILL -F ${pidFile}`), {}),
+    leavesNoTrace: true,
+  },
+  {
+    ...onPrimary(
+      'role-read-only',
+      'The role of clients is read-only',
+      sql(`ALTER ROLE ${role} SET default_transaction_read_only = on`),
+      {
+        code: 'client/refused',
+        quote: 'read-only transaction',
+      },
+    ),
+    challenge: {
+      level: 'medium',
+      report: 'The application can read, but every write fails.',
+      look: `Try a write as the application: \`psql -h $leaderAddress -U ${role} ${role}\`. Then see what its role brings along: \`psql -c "\\drds"\``,
+    },
+  },
+  onPrimary('password-changed', 'The password of clients was changed', sql(`ALTER ROLE ${role} PASSWORD 'other'`), {
+    code: 'client/refused',
+    quote: 'password authentication failed',
+  }),
+  onPrimary(
+    'password-expired',
+    'The password of clients has expired',
+    sql(`ALTER ROLE ${role} VALID UNTIL '2020-01-01'`),
+    {
+      texts: ['has expired'],
+    },
+  ),
+  {
+    ...onPrimary(
+      'clients-rejected',
+      'pg_hba.conf rejects the clients',
+      `sed -i '1i host ${role} ${role} all reject' ${settingsFolder}/pg_hba.conf && systemctl reload postgresql`,
+      { code: 'client/refused', quote: 'pg_hba.conf' },
+    ),
+    challenge: {
+      level: 'medium',
+      report: 'The application cannot log in, although `psql` works on the primary.',
+      look: 'Read the log of $leader, and then the rules for logins in their order: `psql -c "TABLE pg_hba_file_rules"`',
+    },
+  },
+  {
+    ...onPrimary(
+      'synchronous-typo',
+      'Commits wait for a standby that does not exist',
+      set("synchronous_standby_names = 'typo'"),
+      {
+        code: 'database/commits-wait',
+      },
+    ),
+    challenge: {
+      level: 'medium',
+      alone: true,
+      report: 'Reads work, but every write hangs.',
+      look: 'Begin a write, and see on $leader what it waits for: `psql -c "SELECT wait_event, query FROM pg_stat_activity"`',
+    },
+  },
+  {
+    ...onPrimary(
+      'config-typo',
+      'The configuration of the primary has a typo',
+      `systemctl stop postgresql && echo 'wal_level = high' >${settingsFolder}/conf.d/typo.conf && ! systemctl start postgresql`,
+      { texts: ['Correct'], quote: 'wal_level' },
+    ),
+    mend: [{ on: 'leader', run: `rm ${settingsFolder}/conf.d/typo.conf && systemctl start postgresql` }],
+  },
+];
+
+/** The files of the log may not fit into the small disk, so only new ones get there. */
+export const fillLogDisk = `${whileStopped(
+  `mv ${walFolder} ${dataFolder}.wal && mkdir /dev/shm/wal && ln -s ${dataFolder}.wal/* /dev/shm/wal/ && ln -s /dev/shm/wal ${walFolder}`,
+)}\n${fillSmallDisk}`;
+
+const standbyTroubles: readonly Trouble[] = [
+  ...serviceTroubles({
+    name: 'standby',
+    stop: 'systemctl stop postgresql',
+    freeze: asPostgres('pkill -STOP -x postgres'),
+  }),
+  {
+    ...onStandby('disk-full', 'The disk of a standby is full', fillLogDisk, { texts: ['Make room'] }),
+    stage: [
+      { on: 'follower', run: fillLogDisk },
+      { on: 'leader', run: sql('SELECT txid_current()', 'SELECT pg_switch_wal()') },
+    ],
+    mend: [{ on: 'follower', run: freeSmallDisk }],
+  },
+  {
+    ...onStandby('receiver-hangs', 'The receiver of a standby hangs', asPostgres('pkill -STOP -f "walreceive[r]"'), {
+      code: 'replica/behind',
+    }),
+    mend: [{ on: 'follower', run: asPostgres('pkill -CONT -f "walreceive[r]"') }],
+  },
+  onStandby(
+    'successor-read-only',
+    'A standby would be read-only as the primary',
+    set('default_transaction_read_only = on'),
+    {
+      code: 'replica/blocked',
+      texts: ['default_transaction_read_only'],
+    },
+  ),
+  onStandby('no-source', 'A standby follows nobody', set("primary_conninfo = ''"), {
+    code: 'replica/not-in-sync',
+    texts: ['rejoin'],
+  }),
+  {
+    ...onStandby(
+      'slot-missing',
+      'A standby asks for a slot that does not exist',
+      set("primary_slot_name = 'missing'"),
+      {
+        quote: 'replication slot "missing" does not exist',
+      },
+    ),
+    challenge: {
+      level: 'medium',
+      report: 'Writes work, but reports that are read from a standby show old data.',
+      look: 'See who is missing in `pg_stat_replication` on $leader, and read the log of that node.',
+    },
+  },
+  {
+    ...onStandby('replay-paused', 'Replay is paused on a standby', sql('SELECT pg_wal_replay_pause()'), {
+      texts: ['pg_wal_replay_resume'],
+    }),
+    challenge: {
+      level: 'easy',
+      report: 'All standbys are connected, but one of them shows old data.',
+      look: 'Write something, and compare `flush_lsn` with `replay_lsn` in `pg_stat_replication` on $leader.',
+    },
+  },
+  {
+    name: 'replication-refused',
+    title: 'The role for replication may not log in',
+    stage: [
+      {
+        on: 'leader',
+        run: sql('ALTER ROLE replicator NOLOGIN', 'SELECT pg_terminate_backend(pid) FROM pg_stat_replication'),
+      },
+    ],
+    says: { about: 'followers', code: 'replica/not-in-sync', quote: 'is not permitted to log in' },
+    challenge: {
+      level: 'medium',
+      report: 'Writes work, but no standby gets them.',
+      look: 'Read the log of a standby, and then `psql -c "\\du"` on $leader.',
+    },
+    expect: 'followers',
+  },
+  {
+    name: 'successor-limit',
+    title: 'The primary has a higher max_connections than its standbys',
+    stage: [{ on: 'leader', run: `${set('max_connections = 200')} && ${restart}` }],
+    says: { about: 'followers', texts: ['max_connections'] },
+  },
+  {
+    ...onStandby('second-primary', 'A standby was promoted beside the primary', sql('SELECT pg_promote()'), {
+      code: 'database/split',
+    }),
+    expect: 'split',
+    loses: true,
+  },
+];
+
+/** For `quorate recipe test`. libpq finds the primary among the addresses. @param role of its clients, and their database */
+export const troublesOf = (role: string): RecipeTroubles => ({
+  client: psqlClient(
+    role,
+    `export PGHOST=\${addresses// /,} PGUSER=${role} PGDATABASE=${role} PGTARGETSESSIONATTRS=primary PGLOADBALANCEHOSTS=random`,
+  ),
+  troubles: [
+    ...nodeTroubles({ leader: 'primary' }),
+    ...primaryTroubles(role),
+    {
+      ...onPrimary(
+        'listens-locally',
+        'The primary only listens on localhost',
+        `${set("listen_addresses = 'localhost'")} && ${restart}`,
+        {
+          code: 'client/unreachable',
+          texts: ['listen_addresses'],
+        },
+      ),
+    },
+    ...standbyTroubles,
+    ...marginTroubles,
+    ...linkTroubles,
+  ],
+});

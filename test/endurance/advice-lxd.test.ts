@@ -1,4 +1,0 @@
-import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
-import { lxdAdvice } from './lxd-advice.ts';
-
-lxdAdvice(lxdDialect);

@@ -1,0 +1,3 @@
+import { testCasesOf } from '../troubles/live-cases.ts';
+
+testCasesOf('valkey');

@@ -1,4 +1,0 @@
-import { incusDialect } from '../../electron/products/lxd/dialect.ts';
-import { lxdFaults } from './lxd-faults.ts';
-
-lxdFaults(incusDialect);

@@ -1,0 +1,115 @@
+import { setMaxListeners } from 'node:events';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { caseLines } from '../../electron/cli/recipes/test-lines.ts';
+import { directClient } from '../../electron/rpc/direct-client.ts';
+import type { Case } from '../../electron/trials/recipe-test/case.ts';
+import { backendOf } from '../../electron/trials/recipe-test/lab/backend-of.ts';
+import { Bench } from '../../electron/trials/recipe-test/lab/bench.ts';
+import { removeAbandonedLabs, reserveNames } from '../../electron/trials/recipe-test/lab/names.ts';
+import type { Moment } from '../../electron/trials/recipe-test/moment.ts';
+import { planBuiltIn, planTest, type Series } from '../../electron/trials/recipe-test/plan.ts';
+import type { CaseResult } from '../../electron/trials/recipe-test/report.ts';
+import { runCase } from '../../electron/trials/recipe-test/run-case.ts';
+import { createWorkbench } from '../../electron/workbench.ts';
+import { buildCli, ownState } from '../engine/quorate.ts';
+import { isOneIn, sampled, shuffled } from '../sample.ts';
+import { recordMoment } from './recorder.ts';
+import { hasRecording, writeRecording, type RecordedMoment } from './recording.ts';
+import { recipesSharing, subjectNamed, type RecipeSubject } from './subjects.ts';
+
+export const caseOptions = { timeout: 1_200_000, tags: ['independent'] };
+
+/** Runs the cases of `quorate recipe test` in this process. A lab that a case leaves intact serves the next one. */
+export function useCaseRunner({ recipe, tested, file }: RecipeSubject) {
+  const { signal } = new AbortController();
+  setMaxListeners(Infinity, signal);
+  const tried = new Map<string, string>();
+  let bench: Bench;
+  beforeAll(async () => {
+    await buildCli();
+    vi.stubEnv('XDG_STATE_HOME', ownState.XDG_STATE_HOME);
+    const workbench = createWorkbench({ scope: 'asked', keepsPast: false });
+    const backend = backendOf(file, { ...workbench, client: directClient(() => workbench.handlers) });
+    await backend.client.call('engine.look', {});
+    await removeAbandonedLabs(backend, console.info);
+    const names = await reserveNames();
+    bench = new Bench({
+      backend,
+      recipe: tested,
+      request: { recipe: recipe.info.kind },
+      nextName: () => names.next(),
+      signal,
+    });
+    return async () => {
+      await bench.discard();
+      names.release();
+      await workbench.close();
+    };
+  }, 300_000);
+  afterAll(() => void vi.unstubAllEnvs());
+
+  return async (one: Case, { stagesOnce = false, usesUpLab = false } = {}) => {
+    const moments: RecordedMoment[] = [];
+    const witness = (moment: Moment) => void moments.push(recordMoment(moment));
+    const context = { recipe: tested, bench, quick: false, tried, stagesOnce, witness, note: () => undefined };
+    const { ended, error } = await runCase(one, context, signal);
+    if (usesUpLab || ended.result === 'failed' || error !== undefined) await bench.discard();
+    if (error !== undefined) throw error;
+    return { ended, moments };
+  };
+}
+
+/** Fails with the report of `quorate recipe test`. */
+export function expectNoFailure(ended: CaseResult): void {
+  const report = caseLines(ended).join('\n');
+  // Vitest only prints failures at the end, which can be hours away.
+  if (ended.result === 'failed' || ended.result === 'warning') console.info(report);
+  if (ended.result === 'failed') expect.fail(report);
+}
+
+function seriesOf({ recipe, tested, file, troubles }: RecipeSubject): readonly Series[] {
+  const all = { only: [], quick: false };
+  const { basics, series } =
+    file === null ? planBuiltIn(tested, recipe, troubles, all) : planTest(file, (_, line) => line, all);
+  return [{ cases: basics }, ...series];
+}
+
+/** `all` renews the recording of each trouble that passes. `missing` only runs those that have none. */
+const recordMode = process.env['RECORD'];
+
+const troubleOf = (id: string) => /^troubles\/(.*)/.exec(id)?.[1];
+
+/** Defines a test for each case of `quorate recipe test`. */
+export function testCasesOf(name: string): void {
+  const subject = subjectNamed(name);
+  const run = useCaseRunner(subject);
+  const series = seriesOf(subject);
+  // The troubles already put the verdict of a folder to the test in most of these states.
+  const states = series.flatMap(({ cases }) => cases.map(({ id }) => id)).filter((id) => id.startsWith('verdict/'));
+  const isChosen = (id: string) => {
+    const trouble = troubleOf(id);
+    if (trouble === undefined)
+      return recordMode === undefined && (!states.includes(id) || sampled(name, states).includes(id));
+    const recipes = recipesSharing(name, trouble);
+    const recorded = recipes.find((recipe) => hasRecording(recipe, trouble));
+    // Siblings share one recording.
+    if (recordMode !== undefined)
+      return recorded === undefined
+        ? shuffled(recipes, `1 ${trouble}`)[0] === name
+        : recordMode === 'all' && recorded === name;
+    return sampled(trouble, recipes).includes(name);
+  };
+  if (series.every(({ cases }) => !cases.some(({ id }) => isChosen(id)))) test.skip(`${name} has all its recordings`);
+  for (const { cases, usesUpLab = false } of series)
+    for (const one of cases) {
+      const trouble = troubleOf(one.id);
+      if (!isChosen(one.id)) continue;
+      test(`${name} ${one.id}`, caseOptions, async ({ skip }) => {
+        const stagesOnce = !isOneIn(8, one.id);
+        const { ended, moments } = await run(one, { stagesOnce, usesUpLab: usesUpLab && one === cases.at(-1) });
+        expectNoFailure(ended);
+        skip(ended.result === 'skipped', ended.checks[0]?.happened ?? 'it does not apply');
+        if (recordMode !== undefined && trouble !== undefined) writeRecording(name, trouble, moments);
+      });
+    }
+}

@@ -1,0 +1,151 @@
+import { readdirSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { diagnose, unnoticed } from '../../electron/challenges/diagnose.ts';
+import type { Trouble } from '../../electron/recipes/troubles/trouble.ts';
+import { writesWork } from '../../electron/trials/checks/writes-work.ts';
+import { Cast } from '../../electron/trials/recipe-test/troubles/cast.ts';
+import { missedBy } from '../../electron/trials/recipe-test/troubles/judge-first-look.ts';
+import { warningLines, warningsSaying } from '../../electron/trials/recipe-test/troubles/judge-warnings.ts';
+import { judgeClaims, judgeView, judgeWrites } from '../../electron/trials/recipe-test/troubles/laws.ts';
+import { offeredRepairs } from '../../electron/trials/recipe-test/troubles/user.ts';
+import { faultsOf } from '../../shared/incident/faults.ts';
+import { writeEffectOf } from '../../shared/incident/write-effect.ts';
+import { canWrite } from '../../shared/verdict/can-write.ts';
+import { commandOf } from '../../shared/verdict/remedy.ts';
+import { summaryOf } from '../../shared/verdict/summary.ts';
+import { quorateRecipes } from '../fakes/quorate-recipes.ts';
+import { hasRecording, readRecording, recordingsFolder } from './recording.ts';
+import { replayView, replayWrites } from './replay.ts';
+import { recipesSharing, subjectNamed, type RecipeSubject } from './subjects.ts';
+
+// Every expectation comes from the trouble, or from what the real client got.
+
+function replay({ recipe, tested }: RecipeSubject, trouble: Trouble) {
+  const moments = readRecording(tested.name, trouble.name).map((moment) => ({
+    ...moment,
+    view: replayView(recipe, moment.observed),
+  }));
+  const [healthy, staged, firstLook] = moments;
+  if (healthy?.is !== 'healthy' || staged?.is !== 'staged' || firstLook?.is !== 'first look')
+    expect.fail('The recording is incomplete.');
+  const cast = new Cast(healthy.view, healthy);
+  return {
+    info: recipe.info,
+    tested,
+    trouble,
+    cast,
+    moments,
+    about: trouble.says?.about === undefined ? [] : cast.nodes(trouble.says.about),
+    healthy: healthy.view,
+    view: staged.view,
+    firstLook: firstLook.view,
+    writes: replayWrites(staged.writes),
+  };
+}
+
+type Replayed = ReturnType<typeof replay>;
+
+function expectVerdictAndWarnings({ healthy, view, firstLook, writes, tested, trouble, cast, about }: Replayed) {
+  expect(summaryOf(healthy).healthy, 'the lab is healthy before the trouble').toBe(true);
+  const checks = [
+    ...judgeView(view, tested, trouble, cast),
+    ...judgeClaims(view, trouble.invariants ?? [], cast),
+    judgeWrites(view, writes),
+  ];
+  expect(
+    checks.filter(({ result }) => result === 'failed'),
+    warningLines(view).join('\n'),
+  ).toEqual([]);
+  expect(missedBy(firstLook, view, about), 'a first look').toBeNull();
+}
+
+function expectKills({ moments }: Replayed) {
+  for (const moment of moments) {
+    const { view } = moment;
+    if (moment.is === 'before kill') {
+      const isExpendable = moment.nodes.every((node) => summaryOf(view).expendable.includes(node));
+      expect([canWrite(view, moment.nodes).can, isExpendable], `the promise about ${moment.nodes.join()}`).toEqual([
+        moment.hasSurvived,
+        moment.hasSurvived,
+      ]);
+    } else if (moment.is === 'after kill')
+      expect(canWrite(view, []).can, 'writes after the kill').toBe(moment.writes !== 'stop');
+  }
+}
+
+/** Only the repairs after which the client has worked again are known to be good. */
+function expectRepairs({ moments, healthy, info }: Replayed) {
+  const followed: string[] = [];
+  for (const moment of moments) {
+    const { view } = moment;
+    if (moment.is === 'before repair') {
+      const offered = offeredRepairs(view, info).map((remedy) => commandOf(view.name, remedy));
+      expect(
+        offered.find((command) => !followed.includes(command)),
+        'the next repair',
+      ).toBe(moment.command);
+      followed.push(moment.command);
+    } else if (moment.is === 'repaired') {
+      expect(summaryOf(view), 'after the repair').toMatchObject({ healthy: true, margin: summaryOf(healthy).margin });
+      expect(faultsOf(view, []).faults.length).toBeLessThanOrEqual(faultsOf(healthy, []).faults.length);
+    }
+  }
+}
+
+function expectIncidentCard({ view, writes: { history, since, now }, trouble, about }: Replayed) {
+  const effect = writeEffectOf(view);
+  if (trouble.expect === 'split') expect(effect).toBe('split');
+  else if (effect !== 'split' && effect !== 'some')
+    expect(effect === 'possible', `the card's effect on writes is "${effect}"`).toBe(writesWork(history, since, now));
+  if (trouble.says === null || (trouble.mayHeal === true && summaryOf(view).healthy)) return;
+  const { faults } = faultsOf(view, []);
+  const said = warningsSaying(view, trouble.says, about);
+  const hasLinks = trouble.stage.some((move) => 'linkTo' in move || 'partition' in move);
+  const hasLostNodes = view.nodes.some(({ state, cut }) => state !== 'running' || cut);
+  const isStaged = faults.some(
+    ({ kind, nodes, causes }) =>
+      nodes.some((node) => about.includes(node)) ||
+      causes.some((cause) => said.includes(cause)) ||
+      (kind === 'links' && hasLinks) ||
+      (kind === 'node' && hasLostNodes),
+  );
+  expect(isStaged, `the card names the trouble as a cause: ${faults.map(({ happened }) => happened).join('; ')}`).toBe(
+    true,
+  );
+}
+
+function expectHints({ view, moments, trouble, cast, info: { actions } }: Replayed) {
+  const known = unnoticed(view, trouble, cast, actions);
+  const { where, line, repair } = diagnose(view, trouble, known, actions) ?? expect.fail('There are no hints.');
+  expect(where).not.toMatch(/\$(leader|follower|other)/);
+  expect(line).not.toBe(known.line);
+  expect(line).toContain(trouble.says?.quote?.split('*')[0] ?? '');
+  const first = moments.find((moment) => moment.is === 'before repair');
+  expect(repair, 'the last hint').toContain(trouble.mend === undefined ? first?.command : known.mend[0]);
+}
+
+describe.each([...quorateRecipes.keys()])('%s', (name) => {
+  const subject = subjectNamed(name);
+  for (const trouble of subject.troubles) {
+    const recorded = recipesSharing(name, trouble.name).filter((recipe) => hasRecording(recipe, trouble.name));
+    if (recorded.length > 0 && !recorded.includes(name)) continue;
+    test(trouble.name, ({ skip }) => {
+      skip(recorded.length === 0, 'no recording: run `npm run record -- --missing`');
+      const replayed = replay(subject, trouble);
+      expectVerdictAndWarnings(replayed);
+      expectKills(replayed);
+      expectRepairs(replayed);
+      expectIncidentCard(replayed);
+      if (trouble.challenge !== undefined && replayed.moments.some(({ is }) => is === 'repaired'))
+        expectHints(replayed);
+    });
+  }
+});
+
+test('every recording belongs to a trouble', () => {
+  const orphans = readdirSync(recordingsFolder, { recursive: true, encoding: 'utf8' }).filter((path) => {
+    const [, recipe, trouble = ''] = /^(.+)[/\\]([^_].*)\.yaml$/.exec(path) ?? [];
+    return recipe !== undefined && !recipesSharing(recipe, trouble).includes(recipe);
+  });
+  expect(orphans).toEqual([]);
+});

@@ -1,0 +1,62 @@
+import { label } from '../../electron/engines/labels.ts';
+import { Endings } from '../../electron/labs/endings.ts';
+import { LabWatch } from '../../electron/labs/lab-watch.ts';
+import { Recorder } from '../../electron/labs/recorder.ts';
+import type { Observations, Observer } from '../../electron/observe/observer.ts';
+import type { Recipe } from '../../electron/recipes/recipe.ts';
+import { History } from '../../electron/trials/history.ts';
+import type { WriteWindow } from '../../electron/trials/recipe-test/troubles/laws.ts';
+import type { WriteResult } from '../../shared/model/experiment.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import { FakeEngine } from '../fakes/engines/fake-engine.ts';
+import { recordedNow, type Observed, type RecordedWrites } from './recording.ts';
+
+const mapOf = <T>(entries: Record<string, T> = {}) => new Map(Object.entries(entries));
+
+/** The view that today's backend makes of recorded observations. */
+export function replayView(recipe: Recipe, { request, nodes, networks, ...rest }: Observed): LabView {
+  const observations: Observations = {
+    ...rest,
+    services: mapOf(rest.services),
+    answers: mapOf(rest.answers),
+    versions: mapOf(rest.versions),
+    disks: mapOf(rest.disks),
+    unfinished: new Set(rest.unfinished),
+  };
+  const ignore = () => undefined;
+  const observer: Observer = { nodes: ignore, current: () => observations, settled: () => true, close: ignore };
+  // The observations already have the roles that were read from the files of stopped nodes.
+  const replayed = { ...recipe, observe: () => observer };
+  delete replayed.startsActive;
+  const now = () => recordedNow;
+  const watch = new LabWatch({
+    lab: request.name,
+    engine: new FakeEngine(),
+    recipes: new Map([[request.recipe, replayed]]),
+    endings: new Endings(),
+    recorder: new Recorder(now, false),
+    now,
+    records: {},
+    onSummary: ignore,
+  });
+  const labelled = nodes.map((node) => ({
+    ...node,
+    labels: { ...node.labels, [label.spec]: JSON.stringify({ ...request, recipeVersion: recipe.version }) },
+  }));
+  watch.setFound({ nodes: labelled, networks, missing: [] });
+  watch.add({ onView: ignore, onEnd: ignore, usage: false });
+  const view = watch.view();
+  watch.close();
+  if (view?.observed !== true) throw new Error('The recording has no lab.');
+  return view;
+}
+
+export function replayWrites({ history: lines, pace, ...rest }: RecordedWrites): WriteWindow {
+  const history = new History(pace);
+  for (const [n, line] of lines.entries()) {
+    const [sentAt, endedAt, result] = line.split(' ');
+    const end = history.send(n, Number(sentAt));
+    if (result !== 'waiting') end(result as WriteResult, Number(endedAt));
+  }
+  return { ...rest, history, now: recordedNow };
+}

@@ -1,0 +1,29 @@
+import type { Move, Trouble, Who } from '../../../electron/recipes/troubles/trouble.ts';
+import { cutLinks, delayLinks } from '../../../electron/recipes/troubles/verdict-troubles.ts';
+
+/** Something that people do to a cluster. It need not break anything, so it expects nothing but a true verdict. */
+export const variation = (title: string, ...stage: readonly Move[]): Trouble => ({
+  name: title,
+  title,
+  stage,
+  says: {},
+  mayHeal: true,
+  sequel: [],
+});
+
+export const command = (title: string, on: Who, run: string): Trouble => variation(title, { on, run });
+
+/** For every product. @param ports those that it uses */
+export const linkVariations = (...ports: readonly number[]): readonly Trouble[] => [
+  variation('the leader is isolated', cutLinks('leader', 'followers')),
+  variation('the leader receives nothing', { ...cutLinks('followers', 'leader'), oneWay: true }),
+  variation('a follower is isolated', cutLinks('follower', 'all')),
+  variation('the link between the followers is cut', cutLinks('follower', 'other')),
+  variation('a follower is a bridge', cutLinks('leader', 'other')),
+  { ...variation('all links have a delay of 300 ms', delayLinks(300)), slowdown: 10 },
+  { ...variation('the links of the leader lose 10 %', cutLinks('leader', 'followers', { loss: 10 })), slowdown: 3 },
+  ...ports.flatMap((port) => [
+    variation(`port ${port} of the leader is cut`, cutLinks('leader', 'followers', { port })),
+    variation(`port ${port} is cut between the followers`, cutLinks('follower', 'other', { port })),
+  ]),
+];

@@ -1,0 +1,39 @@
+import { clone, configure, resource } from '../../../electron/products/ovn/pacemaker/troubles/scripts.ts';
+import type { Trouble } from '../../../electron/recipes/troubles/trouble.ts';
+import { command, linkVariations, variation } from './common.ts';
+
+const configured = (title: string, script: string) => variation(title, configure(script));
+
+/** These do not depend on how clients find the promoted server. */
+export const pacemakerVariations: readonly Trouble[] = [
+  configured('the promoted node is in maintenance', 'pcs node maintenance $leader'),
+  configured('a backup is in maintenance', 'pcs node maintenance $follower'),
+  configured('the databases are unmanaged', `pcs resource unmanage ${resource}`),
+  configured('a backup is banned', `pcs resource ban ${clone} $other`),
+  configured(
+    'a rule pins the promoted role',
+    `pcs constraint location ${clone} rule role=Promoted score=-INFINITY '#uname' ne $leader`,
+  ),
+  configured('a move has left its constraint', `pcs resource move-with-constraint ${clone} $follower --promoted`),
+  configured('two servers may be promoted', `pcs resource meta ${clone} promoted-max=2`),
+  configured(
+    'the promoted role needs a resource that cannot move',
+    `pcs resource create anchor ocf:pacemaker:Dummy --disabled
+pcs constraint location anchor rule score=-INFINITY '#uname' ne $leader
+pcs resource enable anchor --wait=60
+pcs constraint colocation add Promoted ${clone} with anchor`,
+  ),
+  ...['freeze', 'ignore'].map((policy) =>
+    configured(`no-quorum-policy is ${policy}`, `pcs property set no-quorum-policy=${policy}`),
+  ),
+  command('the cluster is stopped on a backup', 'other', 'pcs cluster stop'),
+  ...linkVariations(5405, 6641),
+];
+
+export const addressVariations: readonly Trouble[] = [
+  configured('the address avoids a backup', 'pcs constraint location VirtualIP avoids $follower'),
+  configured(
+    'the colocation is deleted',
+    `pcs resource meta VirtualIP resource-stickiness=100\npcs constraint colocation delete VirtualIP ${clone}`,
+  ),
+];

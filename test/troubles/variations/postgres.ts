@@ -1,0 +1,39 @@
+import { dataFolder } from '../../../electron/products/postgres/commands.ts';
+import { set, sql, whileStopped } from '../../../electron/products/postgres/troubles/scripts.ts';
+import { fillSmallDisk } from '../../../electron/recipes/troubles/common.ts';
+import type { Trouble } from '../../../electron/recipes/troubles/trouble.ts';
+import { command, linkVariations } from './common.ts';
+
+/** Does not wait for standbys, which another trouble may have broken. */
+const local = (...statements: readonly string[]) => `${sql('SET synchronous_commit = local', ...statements)} app`;
+
+const waitFor = (whom: string, names: string) =>
+  command(`commits wait for ${whom}`, 'leader', set(`synchronous_standby_names = '${names}'`));
+
+export const postgresVariations: readonly Trouble[] = [
+  command('the primary is read-only', 'leader', set('default_transaction_read_only = on')),
+  command('clients may not create tables', 'leader', local('REVOKE CREATE ON SCHEMA public FROM pg_database_owner')),
+  command(
+    'the password of standbys has changed',
+    'leader',
+    local("ALTER ROLE replicator PASSWORD 'other'", 'SELECT pg_terminate_backend(pid) FROM pg_stat_replication'),
+  ),
+  waitFor('any standby', 'ANY 1 (*)'),
+  waitFor('both standbys', 'ANY 2 (*)'),
+  waitFor('one standby by its name', '\\"$other\\"'),
+  waitFor('the first of two standbys', 'FIRST 1 (*)'),
+  command('commits of the role are local', 'leader', local('ALTER ROLE app SET synchronous_commit = local')),
+  command(
+    'commits of the role wait for replay',
+    'leader',
+    local('ALTER ROLE app SET synchronous_commit = remote_apply'),
+  ),
+  command(
+    'the disk with the data of the primary is full',
+    'leader',
+    `${whileStopped(`mv ${dataFolder}/base /dev/shm/ && ln -s /dev/shm/base ${dataFolder}/`)}\n${fillSmallDisk}`,
+  ),
+  command('a standby cascades', 'other', set("primary_conninfo = 'host=$follower user=replicator'")),
+  command('replay is delayed on a standby', 'other', set("recovery_min_apply_delay = '1h'")),
+  ...linkVariations(5432),
+];
