@@ -5,6 +5,7 @@ import { netImage, type Images } from '../images/images.ts';
 import type { Labs } from '../labs/labs.ts';
 import { requestOf } from '../labs/request-of.ts';
 import { deferred } from '../lib/deferred.ts';
+import { withFallback, withTimeout } from '../lib/with-timeout.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import { Capture } from './capture.ts';
 import { LabLooks } from './lab-looks.ts';
@@ -65,9 +66,8 @@ export async function openCapture(
   const looks = new LabLooks({ lab, find, points, pause: deps.lookPause ?? 1000 }, found);
   const changed = async (most: number) => {
     const woken = deferred();
-    const timer = setTimeout((wake = () => woken.resolve()), most);
-    await woken.promise;
-    clearTimeout(timer);
+    wake = () => woken.resolve();
+    await withFallback(woken.promise, most, undefined);
   };
   return new Capture({ request, facts: { nodeAt: looks.nodeAt, ports }, taps, looks, changed, onNote: work.onNote });
 }
@@ -108,21 +108,11 @@ const noFilters = () =>
   });
 
 async function allListening(taps: readonly Tap[], signal: AbortSignal): Promise<void> {
-  const given = deferred<never>();
-  const cancel = () => given.reject(new LabError('cancelled', 'Cancelled.'));
-  const late = () => given.reject(new LabError('command/timeout', `tcpdump did not listen within ${startSeconds} s.`));
-  const timer = setTimeout(late, startSeconds * 1000);
-  signal.addEventListener('abort', cancel);
-  if (signal.aborted) cancel();
+  const late = () => new LabError('command/timeout', `tcpdump did not listen within ${startSeconds} s.`);
   const listen = async (tap: Tap) => {
     if (!(await tap.listening)) throw refusalOf(tap);
   };
-  try {
-    await Promise.race([given.promise, Promise.all(taps.map(listen))]);
-  } finally {
-    clearTimeout(timer);
-    signal.removeEventListener('abort', cancel);
-  }
+  await withTimeout(Promise.all(taps.map(listen)), startSeconds * 1000, late, { signal });
 }
 
 /** tcpdump opens the interface first, and names it in errors about that. All its later errors before it listens are about the filter. */

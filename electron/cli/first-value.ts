@@ -1,5 +1,7 @@
 import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
 import type { TopicInput, TopicName, TopicValue } from '../../shared/rpc/topics.ts';
+import { deferred } from '../lib/deferred.ts';
+import { withTimeout } from '../lib/with-timeout.ts';
 import type { Cli } from './cli.ts';
 
 interface Wanted<T> {
@@ -18,24 +20,14 @@ export async function firstValue<N extends TopicName>(
   input: TopicInput<N>,
   { what, timeout = 45_000, fits = () => true }: Wanted<TopicValue<N>>,
 ): Promise<TopicValue<N>> {
-  const undo: (() => void)[] = [];
-  try {
-    return await new Promise((resolve, reject) => {
-      const cancel = () => reject(new LabError('cancelled', 'Cancelled.'));
-      if (signal.aborted) return cancel();
-      signal.addEventListener('abort', cancel);
-      const late = `Timed out after ${timeout / 1000} s while waiting for ${what}.`;
-      const fix = 'Check the engine: `quorate doctor`';
-      const timer = setTimeout(() => reject(new LabError('engine/unreachable', late, { fix })), timeout);
-      const onEnd = (error: WireError | null) =>
-        reject(fromWireError(error ?? { code: 'internal', message: `The backend did not send ${what}.` }));
-      undo.push(
-        () => signal.removeEventListener('abort', cancel),
-        () => clearTimeout(timer),
-        client.subscribe(topic, input, (value) => fits(value) && resolve(value), onEnd),
-      );
+  if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
+  const first = deferred<TopicValue<N>>();
+  const onEnd = (error: WireError | null) =>
+    first.reject(fromWireError(error ?? { code: 'internal', message: `The backend did not send ${what}.` }));
+  const late = () =>
+    new LabError('engine/unreachable', `Timed out after ${timeout / 1000} s while waiting for ${what}.`, {
+      fix: 'Check the engine: `quorate doctor`',
     });
-  } finally {
-    for (const one of undo) one();
-  }
+  const unsubscribe = client.subscribe(topic, input, (value) => fits(value) && first.resolve(value), onEnd);
+  return withTimeout(first.promise, timeout, late, { signal }).finally(unsubscribe);
 }

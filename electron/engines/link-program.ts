@@ -3,6 +3,7 @@ import { LabError } from '../../shared/errors.ts';
 import { sortedLinks } from '../../shared/links/change.ts';
 import { linksIn, networkWith } from '../../shared/links/reach.ts';
 import { linkInput, type LabLink } from '../../shared/model/link.ts';
+import { withTimeout } from '../lib/with-timeout.ts';
 import type { Found } from './found.ts';
 import { label, addressesIn } from './labels.ts';
 import type { Attached } from './node-access.ts';
@@ -73,24 +74,22 @@ export function untilReady(program: Attached, node: string, links: readonly LabL
   const fix = links.some(isAtSender)
     ? 'Delays, rates and faults of an underlay need Linux 5.16; cuts and loss in the management network need 5.13.'
     : 'Cuts and loss need Linux 5.13 with nftables.';
-  return new Promise((resolve, reject) => {
-    const fail = (message: string, options = {}) => {
-      clearTimeout(timer);
-      reject(new LabError('engine/refused', message, { detail: output.trim(), ...options }));
-    };
-    const late = `The faults of ${node} did not begin within ${readyTimeout / 1000} s.`;
-    const timer = setTimeout(() => fail(late), readyTimeout);
+  const failure = (message: string, options = {}) =>
+    new LabError('engine/refused', message, { detail: output.trim(), ...options });
+  const ready = new Promise<void>((resolve, reject) => {
     const read = (bytes: Uint8Array) => {
       output += Buffer.from(bytes).toString();
       if (!/^ready\n/m.test(output)) return;
-      clearTimeout(timer);
       program.write(Buffer.from(`${Date.now()}\n`));
       resolve();
     };
     program.onData(read);
     program.onError(read);
-    program.onEnd(() => fail(`The faults of ${node} could not be applied.`, { fix }));
+    program.onEnd(() => reject(failure(`The faults of ${node} could not be applied.`, { fix })));
   });
+  return withTimeout(ready, readyTimeout, () =>
+    failure(`The faults of ${node} did not begin within ${readyTimeout / 1000} s.`),
+  );
 }
 
 /** The networks with those of their lab's faults that last, and whose nodes exist. */

@@ -3,6 +3,7 @@ import { nodeProgram } from '../engines/commands/program.ts';
 import type { LabListing } from '../engines/engine.ts';
 import type { FoundNode } from '../engines/found.ts';
 import type { Attached, NodeAccess } from '../engines/node-access.ts';
+import { withFallback } from '../lib/with-timeout.ts';
 import { lostCommand } from './running-node.ts';
 
 /** The node of a copy. */
@@ -48,11 +49,7 @@ export async function startCopyProgram(
   const stop = async () => {
     attached.endInput();
     attached.resume();
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<'late'>((done) => (timer = setTimeout(done, stopTimeout, 'late')));
-    const first = await Promise.race([exited, late]);
-    clearTimeout(timer);
-    if (first === 'late') await attached.kill();
+    if ((await withFallback(exited, stopTimeout, 'late')) === 'late') await attached.kill();
   };
   return { attached, ended, stop };
 }

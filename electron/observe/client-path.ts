@@ -1,6 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import type { Millis } from '../../shared/model/lab.ts';
 import { nodeTimers } from '../lib/node-timers.ts';
+import { withFallback } from '../lib/with-timeout.ts';
 
 /** All in milliseconds. */
 export const pathTimes = {
@@ -101,11 +102,7 @@ export class ClientPath {
     if (one === undefined) return null;
     const first = this.#tryFrom(one);
     if (other === undefined) return this.#witnessed(await first);
-    let stopWaiting = () => {};
-    const late = new Promise<null>((resolve) => {
-      stopWaiting = nodeTimers.after(pathTimes.secondClient, () => resolve(null));
-    });
-    const early = await Promise.race([first, late]).finally(stopWaiting);
+    const early = await withFallback(first, pathTimes.secondClient, null, { ref: false });
     if (early?.error === null || this.#closed) return early;
     const second = this.#tryFrom(other);
     const sooner = await Promise.race([first, second]);

@@ -1,4 +1,5 @@
 import { MessageChannelMain, utilityProcess, type UtilityProcess, type WebContents } from 'electron';
+import { withFallback } from '../lib/with-timeout.ts';
 
 /** Milliseconds that the backend has to end by itself. */
 const endTimeout = 5000;
@@ -23,21 +24,14 @@ export class BackendProcess {
   }
 
   /** Asks the backend to end, kills it if it hangs, and then resolves. This closes all terminals, but labs keep running. */
-  end(): Promise<void> {
+  async end(): Promise<void> {
     const child = this.#child;
-    if (child === null) return Promise.resolve();
-    return new Promise((resolve) => {
-      const timer = setTimeout(() => {
-        // Not `child.kill()`: it sends SIGTERM, which a hanging process may never act on.
-        if (child.pid !== undefined) process.kill(child.pid, 'SIGKILL');
-        resolve();
-      }, endTimeout);
-      child.once('exit', () => {
-        clearTimeout(timer);
-        resolve();
-      });
-      child.postMessage({ end: true });
-    });
+    if (child === null) return;
+    const exited = new Promise<true>((resolve) => child.once('exit', () => resolve(true)));
+    child.postMessage({ end: true });
+    if (await withFallback(exited, endTimeout, false)) return;
+    // Not `child.kill()`: it sends SIGTERM, which a hanging process may never act on.
+    if (child.pid !== undefined) process.kill(child.pid, 'SIGKILL');
   }
 
   #running(): UtilityProcess {

@@ -1,6 +1,7 @@
 import type { Attached } from '../../engines/node-access.ts';
 import { deferred } from '../../lib/deferred.ts';
 import { PcapReader, type Frame } from '../../lib/pcap.ts';
+import { withFallback } from '../../lib/with-timeout.ts';
 
 /** An interface of a node. */
 export interface TapPoint {
@@ -119,9 +120,7 @@ export class Tap {
   async #stop(): Promise<void> {
     if (!this.#hasEnded) this.source.endInput();
     this.#resume();
-    const late = setTimeout(() => this.#ended.resolve(), grace);
-    await this.#ended.promise;
-    clearTimeout(late);
+    await withFallback(this.#ended.promise, grace, undefined);
     try {
       if (!this.#hasEnded) await this.source.kill();
     } finally {

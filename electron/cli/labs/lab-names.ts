@@ -1,6 +1,6 @@
-import { setTimeout } from 'node:timers/promises';
 import { LabError } from '../../../shared/errors.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
+import { withFallback } from '../../lib/with-timeout.ts';
 import type { EngineCli } from '../cli.ts';
 import { draftLines, showsDrafts } from '../draft-lines.ts';
 
@@ -10,7 +10,7 @@ const limit = 500;
 /** Shows the first column of `list` on a terminal, before the backend is loaded. */
 export async function draftNames({ engine, stdout }: Pick<EngineCli, 'engine' | 'stdout'>): Promise<void> {
   if (!showsDrafts(stdout)) return;
-  const names = await Promise.race([labNames(engine), setTimeout(limit, [], { ref: false })]);
+  const names = await withFallback(labNames(engine), limit, [], { ref: false });
   if (names.length > 0) draftLines(stdout)(['NAME', ...names]);
 }
 

@@ -1,7 +1,7 @@
-import { setTimeout } from 'node:timers/promises';
 import type { EngineHealth, EngineNote, PlaceInfo } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
+import { withFallback } from '../../lib/with-timeout.ts';
 import { notReady } from '../discovery/detect.ts';
 import { hasChosenEngine } from '../discovery/sockets.ts';
 import type { Alternatives, Engine } from '../engine.ts';
@@ -234,7 +234,7 @@ export class EngineTargets {
       const connect = () => this.#connectTo(target);
       const unknown = { health: looking, engine: null, target, again: connect, close: () => Promise.resolve() };
       const connected = new ConnectedEngine(new EngineWatch(connect, unknown), this.#kept, last);
-      await Promise.race([connected.watch.keepLooking(), setTimeout(keptTimeout, undefined, { ref: false })]);
+      await withFallback(connected.watch.keepLooking(), keptTimeout, undefined, { ref: false });
       this.#use(connected);
     });
     await Promise.all(searches);

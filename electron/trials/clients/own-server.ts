@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import { deferred } from '../../lib/deferred.ts';
-import { nodeTimers } from '../../lib/node-timers.ts';
+import { withFallback } from '../../lib/with-timeout.ts';
 import { clientTimeouts, type Connection, type Remote, type TestClient } from '../../recipes/test-client.ts';
 import { ServerSession } from './server-session.ts';
 
@@ -50,7 +50,7 @@ export class OwnServer {
       if (session.open || session.ended) decided.resolve();
     });
     this.#session = session;
-    await decided.promise.finally(nodeTimers.after(clientTimeouts.greeting, decided.resolve));
+    await withFallback(decided.promise, clientTimeouts.greeting, undefined, { ref: false });
     if (session.open) return session;
     session.close();
     throw new LabError('source/silent', `No connection to ${this.remote.address}.`);

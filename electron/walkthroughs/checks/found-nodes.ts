@@ -3,6 +3,8 @@ import { followLab } from '../../../shared/rpc/follow-lab.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Client } from '../../../shared/rpc/rpc.ts';
 import type { Walkthrough, WalkthroughStep } from '../../../shared/walkthrough/walkthrough.ts';
+import { deferred } from '../../lib/deferred.ts';
+import { withTimeout } from '../../lib/with-timeout.ts';
 import { askView } from './ask-view.ts';
 import { whyNoField } from '../parsing/check-fields.ts';
 import { sentence } from './words/subjects.ts';
@@ -68,29 +70,18 @@ export async function findNodes(
   { client, lab, signal }: { client: Pick<Client, 'subscribe'>; lab: string; signal: AbortSignal },
 ): Promise<FoundNodes> {
   if (namesUsedAt(walkthrough, index).every((name) => known.has(name))) return known;
-  const ending = new AbortController();
+  if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
   let seen = 'The lab does not respond.';
-  let stop = () => {};
   const fix = 'Repair the lab, or go to the start of this step again.';
-  let timer: NodeJS.Timeout | undefined;
-  try {
-    return await new Promise<FoundNodes>((resolve, reject) => {
-      const cancel = () => reject(new LabError('cancelled', 'Cancelled.'));
-      if (signal.aborted) return cancel();
-      signal.addEventListener('abort', cancel, { signal: ending.signal });
-      timer = setTimeout(() => reject(new LabError('step/timeout', seen, { fix })), findTimeout);
-      const onView = (view: LabView) => {
-        const found = nodesIn(view, walkthrough, index, known);
-        if (typeof found === 'string') seen = found;
-        else resolve(found);
-      };
-      stop = followLab(client, lab, onView, () => (seen = `There is no lab ${lab}.`));
-    });
-  } finally {
-    clearTimeout(timer);
-    ending.abort();
-    stop();
-  }
+  const all = deferred<FoundNodes>();
+  const onView = (view: LabView) => {
+    const found = nodesIn(view, walkthrough, index, known);
+    if (typeof found === 'string') seen = found;
+    else all.resolve(found);
+  };
+  const stop = followLab(client, lab, onView, () => (seen = `There is no lab ${lab}.`));
+  const late = () => new LabError('step/timeout', seen, { fix });
+  return withTimeout(all.promise, findTimeout, late, { signal }).finally(stop);
 }
 
 /** The same in one view of the lab. Returns a sentence if a node is missing. */

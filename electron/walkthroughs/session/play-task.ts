@@ -1,7 +1,8 @@
-import { LabError } from '../../../shared/errors.ts';
 import type { Client } from '../../../shared/rpc/rpc.ts';
 import type { CheckView } from '../../../shared/walkthrough/view.ts';
 import type { Check, CommandBlock } from '../../../shared/walkthrough/walkthrough.ts';
+import { deferred } from '../../lib/deferred.ts';
+import { withFallback } from '../../lib/with-timeout.ts';
 import { isAsMeant, type CommandResult } from './command-result.ts';
 import type { LabShell } from './lab-shell.ts';
 import { LiveChecks } from './live-checks.ts';
@@ -87,23 +88,18 @@ function watchChecks(checks: readonly Check[], shell: LabShell, client: Pick<Cli
   const live = new LiveChecks({ mayRun: () => true, shell, client, checks, onChange: (views) => listener(views) });
   return {
     /** Resolves with the views once they are as wanted, or at the deadline. @throws LabError 'cancelled' */
-    until: (isWanted: (views: CheckViews) => boolean, timeout: number, signal: AbortSignal) =>
-      new Promise<CheckViews>((resolve, reject) => {
-        const finish = (act: () => void) => {
-          clearTimeout(timer);
-          signal.removeEventListener('abort', cancel);
-          listener = () => undefined;
-          act();
-        };
-        const cancel = () => finish(() => reject(new LabError('cancelled', 'Cancelled.')));
-        const timer = setTimeout(() => finish(() => resolve(live.views)), timeout);
-        listener = (views) => {
-          if (isWanted(views)) finish(() => resolve(views));
-        };
-        if (signal.aborted) cancel();
-        else signal.addEventListener('abort', cancel, { once: true });
-        listener(live.views);
-      }),
+    until: async (isWanted: (views: CheckViews) => boolean, timeout: number, signal: AbortSignal) => {
+      const wanted = deferred<CheckViews>();
+      listener = (views) => {
+        if (isWanted(views)) wanted.resolve(views);
+      };
+      listener(live.views);
+      try {
+        return (await withFallback(wanted.promise, timeout, null, { signal })) ?? live.views;
+      } finally {
+        listener = () => undefined;
+      }
+    },
     close: () => live.close(),
   };
 }

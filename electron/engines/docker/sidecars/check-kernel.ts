@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
 import { LabError } from '../../../../shared/errors.ts';
 import { kernelAbilities, type KernelCheck } from '../../../../shared/model/link.ts';
+import { withFallback } from '../../../lib/with-timeout.ts';
 import type { SidecarSpec } from '../../specs.ts';
 import type { DockerApi } from '../api.ts';
 import { startSidecar } from './run.ts';
@@ -24,10 +24,7 @@ export async function checkKernel(api: DockerApi, kind: 'docker' | 'podman', ima
     let output = '';
     attached.onData((bytes) => (output += Buffer.from(bytes).toString()));
     attached.onError((bytes) => (output += Buffer.from(bytes).toString()));
-    await Promise.race([
-      new Promise((resolve) => attached.onEnd(resolve)),
-      once(AbortSignal.timeout(checkTimeout), 'abort'),
-    ]);
+    await withFallback(new Promise((resolve) => attached.onEnd(resolve)), checkTimeout, null);
     await attached.kill();
     return output;
   };

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
+import { withTimeout } from '../../../lib/with-timeout.ts';
 
 interface Message {
   readonly id?: number;
@@ -47,15 +48,10 @@ export class Qmp {
     const id = ++this.#lastId;
     const answer = new Promise<unknown>((resolve, reject) => this.#waiting.set(id, { resolve, reject }));
     this.socket.write(`${JSON.stringify({ execute, arguments: words, id })}\n`);
-    const stop = new AbortController();
-    const late = setTimeout(answerTimeout, undefined, { signal: stop.signal, ref: false }).then(() => {
-      throw new Error(`The machine did not respond to ${execute} within ${answerTimeout / 1000} s.`);
-    });
-    late.catch(() => undefined);
+    const late = () => new Error(`The machine did not respond to ${execute} within ${answerTimeout / 1000} s.`);
     try {
-      return (await Promise.race([answer, late])) as T;
+      return (await withTimeout(answer, answerTimeout, late, { ref: false })) as T;
     } finally {
-      stop.abort();
       this.#waiting.delete(id);
     }
   }

@@ -1,8 +1,8 @@
 import type { Duplex } from 'node:stream';
 import pg from 'pg';
 import { LabError } from '../../../../shared/errors.ts';
-import { nodeTimers } from '../../../lib/node-timers.ts';
 import { unverified } from '../../../lib/unverified.ts';
+import { withTimeout } from '../../../lib/with-timeout.ts';
 
 export interface PostgresLogin {
   readonly user: string;
@@ -78,20 +78,14 @@ export class PostgresClient {
    * @throws LabError 'source/silent' if the server does not respond, 'source/unreadable' with the SQLSTATE as detail if it refused
    */
   async query(statement: string | Prepared, values: readonly unknown[], timeout: number): Promise<PostgresResult> {
-    let stop = () => {};
-    const late = new Promise<never>((_, reject) => {
-      const silent = () => reject(new LabError('source/silent', `no answer within ${timeout / 1000} s`));
-      stop = nodeTimers.after(timeout, silent);
-    });
+    const silent = () => new LabError('source/silent', `no answer within ${timeout / 1000} s`);
     try {
-      return await Promise.race([this.#run(statement, values), late]);
+      return await withTimeout(this.#run(statement, values), timeout, silent, { ref: false });
     } catch (error) {
       if (error instanceof LabError) throw error;
       const code = error instanceof pg.DatabaseError ? error.code : undefined;
       if (code === undefined) throw new LabError('source/silent', messageOf(error), { cause: error });
       throw new LabError('source/unreadable', messageOf(error), { cause: error, detail: code });
-    } finally {
-      stop();
     }
   }
 

@@ -1,5 +1,5 @@
+import { withFallback } from '../../../../lib/with-timeout.ts';
 import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
 
 /**
  * Asks our MicroOVN daemon (resources/images/microovn/src/api.ts) with one HTTP/1.0 request, whose answer ends with the connection.
@@ -7,18 +7,13 @@ import { nodeTimers } from '../../../../lib/node-timers.ts';
  * @returns the whole answer; null if there was none
  */
 export function askDaemon(sockets: NodeSockets, path: string, endpoint: string, limit: number): Promise<string | null> {
-  return new Promise((resolve) => {
-    const socket = sockets.open(path);
+  const socket = sockets.open(path);
+  const response = new Promise<string | null>((resolve) => {
     let text = '';
-    const done = (answer: string | null) => {
-      stop();
-      resolve(answer);
-      socket.close();
-    };
-    const stop = nodeTimers.after(limit, () => done(null));
     socket.onText((piece) => (text += piece));
-    socket.onAbsent(() => done(null));
-    socket.onClose(() => done(text));
+    socket.onAbsent(() => resolve(null));
+    socket.onClose(() => resolve(text));
     socket.write(`GET ${endpoint} HTTP/1.0\r\nHost: control.socket\r\n\r\n`);
   });
+  return withFallback(response, limit, null, { ref: false }).finally(() => socket.close());
 }

@@ -1,5 +1,5 @@
+import { withFallback } from '../../../../lib/with-timeout.ts';
 import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
-import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { endOfFile } from '../../../../nodes/byte-stream.ts';
 
 /** The remote end of an established connection. */
@@ -22,18 +22,13 @@ export function connectionsOf(
   pidFile: string,
   timeout: number,
 ): Promise<readonly PeerConnection[] | null> {
-  return new Promise((resolve) => {
-    const socket = sockets.open(`sockets:${pidFile}`);
+  const socket = sockets.open(`sockets:${pidFile}`);
+  const connections = new Promise<readonly PeerConnection[] | null>((resolve) => {
     let text = '';
-    const done = (answer: readonly PeerConnection[] | null) => {
-      stop();
-      resolve(answer);
-      socket.close();
-    };
-    const stop = nodeTimers.after(timeout, () => done(null));
     socket.onText((piece) => (text += piece));
-    socket.onClose((reason) => done(reason === endOfFile ? readConnections(text) : null));
+    socket.onClose((reason) => resolve(reason === endOfFile ? readConnections(text) : null));
   });
+  return withFallback(connections, timeout, null, { ref: false }).finally(() => socket.close());
 }
 
 /**
