@@ -6,7 +6,7 @@ import { NodeSockets } from './node-sockets.ts';
 export class LabSockets {
   readonly #byId = new Map<string, NodeSockets>();
 
-  constructor(private readonly engine: NodeAccess) {}
+  constructor(private readonly engine: Pick<NodeAccess, 'attach'>) {}
 
   /** @param id the engine's id of the node */
   of(id: string): NodeSockets {

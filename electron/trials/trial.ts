@@ -2,7 +2,7 @@ import type { WireError } from '../../shared/errors.ts';
 import { hasVotes } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
-import { LabSockets, openClients, type Clients } from './clients/clients.ts';
+import { openClients, TrialSockets, type Clients } from './clients/clients.ts';
 import { Rows } from './clients/rows.ts';
 import { engineLab } from './faults/engine-lab.ts';
 import { Faults } from './faults/faults.ts';
@@ -23,7 +23,7 @@ export interface Left {
 /** What a trial works with: its lab, its clients, its faults, and the record from which the lab can be put back. Creating it changes nothing. */
 export class Trial {
   readonly name: string;
-  readonly sockets: LabSockets;
+  readonly sockets: TrialSockets;
   readonly clients: Clients;
   readonly rows: Rows;
   readonly timeline = new Timeline();
@@ -40,7 +40,7 @@ export class Trial {
     readonly open: OpenTrials,
   ) {
     this.name = lab.request.name;
-    this.sockets = new LabSockets(deps.engine, lab);
+    this.sockets = new TrialSockets(deps.engine, lab);
     this.clients = openClients(deps.engine, lab, { id: record.id, nodes: record.clients }, this.sockets);
     this.rows = new Rows(this.clients);
     this.faults = new Faults(engineLab(deps, this.name, this.timeline), this);

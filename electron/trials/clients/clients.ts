@@ -1,7 +1,8 @@
 import type { NodeAccess } from '../../engines/node-access.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { linksOf, timeoutFactorOf } from '../../labs/found-links.ts';
-import { NodeSockets } from '../../nodes/node-sockets.ts';
+import { LabSockets } from '../../nodes/lab-sockets.ts';
+import type { NodeSockets } from '../../nodes/node-sockets.ts';
 import type { ClientNode, TestClient } from '../../recipes/test-client.ts';
 import { Changes, type Waiting } from '../changes.ts';
 import { usualPace } from '../history.ts';
@@ -108,26 +109,31 @@ export class Clients {
   }
 }
 
-/** One command in each node, through which all connections from that node go. */
-export class LabSockets {
-  readonly #open = new Map<string, NodeSockets>();
+/** The {@link LabSockets} of a trial by node name. They follow a node into its new container. */
+export class TrialSockets {
   /** By node: its container, if an upgrade has replaced the first one. */
   readonly replaced = new Map<string, string>();
+  readonly #byName: LabSockets;
 
   constructor(
-    private readonly engine: NodeAccess,
+    engine: NodeAccess,
     private readonly lab: Pick<TrialLab, 'found'>,
-  ) {}
+  ) {
+    this.#byName = new LabSockets({ attach: (node, ...rest) => engine.attach(this.containerOf(node), ...rest) });
+  }
 
+  /** The engine's id of the container that a node has now. */
+  containerOf(node: string): string {
+    return this.replaced.get(node) ?? foundNode(this.lab, node).id;
+  }
+
+  /** @throws LabError if the lab has no such node */
   of(node: string): NodeSockets {
-    const attach: NodeAccess['attach'] = (id, ...rest) => this.engine.attach(this.replaced.get(node) ?? id, ...rest);
-    const sockets = this.#open.get(node) ?? new NodeSockets({ attach }, foundNode(this.lab, node).id);
-    this.#open.set(node, sockets);
-    return sockets;
+    return this.#byName.of(foundNode(this.lab, node).node);
   }
 
   close(): void {
-    for (const sockets of this.#open.values()) sockets.close();
+    this.#byName.close();
   }
 }
 
@@ -136,14 +142,14 @@ export function openClients(
   engine: NodeAccess & Pick<Engine, 'traits'>,
   lab: TrialLab,
   { id, nodes }: Pick<ClientParts, 'id' | 'nodes'>,
-  sockets = new LabSockets(engine, lab),
+  sockets = new TrialSockets(engine, lab),
 ): Clients {
   const { request, subnets, canary, found } = lab;
   const timeoutFactor = timeoutFactorOf(linksOf(found), canary.linkWeight);
   const holders = [...new Set([...holdersIn(lab), ...nodes])].toSorted();
   const exec: ClientNode['exec'] = async (node, words, options) => {
     const there = foundNode(lab, node);
-    return engine.exec(sockets.replaced.get(node) ?? there.id, words, {
+    return engine.exec(sockets.containerOf(node), words, {
       ...options,
       timeout: options.timeout * (there.timeoutFactor ?? 1),
     });
