@@ -1,11 +1,10 @@
-import { access } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { LabError } from '../../shared/errors.ts';
 import type { Found } from '../engines/found.ts';
 import { isRunning, thisProcess } from '../lib/is-alive.ts';
 import { newSeries } from '../recipes/series.ts';
-import { StateFile } from '../state/state-file.ts';
+import { labRecordFiles, type LabRecords } from '../state/lab-records.ts';
 
 const names = v.pipe(v.array(v.string()), v.readonly());
 const optional = v.exactOptional(v.number());
@@ -80,12 +79,7 @@ export const newRecord = (
 });
 
 /** Where the records are: one for each lab. */
-export interface RecordFiles {
-  /** Undefined if the lab has none. */
-  read(lab: string): Promise<unknown>;
-  write(lab: string, record: TrialRecord): Promise<void>;
-  remove(lab: string): Promise<void>;
-}
+export type RecordFiles = LabRecords<TrialRecord>;
 
 /** The records of trials that have not put their labs back. The lock of a lab keeps two processes from writing one at the same time. */
 export class OpenTrials {
@@ -142,24 +136,17 @@ export const givesWay = ({ record: { kind }, runs }: OpenTrial): boolean =>
 
 /** The records as files in the state folder. Released versions had theirs in `experiments/open/`. */
 export function recordFiles(state: string): RecordFiles {
-  const fileIn = (folder: string, lab: string) =>
-    new StateFile(join(state, folder, 'open', `${encodeURIComponent(lab)}.json`));
-  const removeIfThere = async (file: StateFile) => {
-    // Removing would create its folder.
-    const isThere = await access(file.path).then(
-      () => true,
-      () => false,
-    );
-    if (isThere) await file.remove();
-  };
+  const current = labRecordFiles<TrialRecord>(join(state, 'trials', 'open'));
+  const legacy = labRecordFiles<never>(join(state, 'experiments', 'open'));
   return {
-    read: async (lab) => (await fileIn('trials', lab).readJson()) ?? fileIn('experiments', lab).readJson(),
+    read: async (lab) => (await current.read(lab)) ?? legacy.read(lab),
     write: async (lab, open) => {
-      await fileIn('trials', lab).write(JSON.stringify(open));
-      await removeIfThere(fileIn('experiments', lab));
+      await current.write(lab, open);
+      await legacy.remove(lab);
     },
     remove: async (lab) => {
-      for (const folder of ['experiments', 'trials']) await removeIfThere(fileIn(folder, lab));
+      await legacy.remove(lab);
+      await current.remove(lab);
     },
   };
 }

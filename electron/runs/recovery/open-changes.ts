@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import type { Warning } from '../../../shared/model/lab.ts';
 import { advise } from '../../../shared/verdict/remedy.ts';
 import type { Found, FoundNode } from '../../engines/found.ts';
-import { StateFile } from '../../state/state-file.ts';
+import { labRecordFiles, type LabRecords } from '../../state/lab-records.ts';
 
 const names = v.pipe(v.array(v.string()), v.readonly());
 
@@ -47,12 +47,16 @@ function isPartOf({ retained = [], rest }: OpenChange, found: FoundNode): boolea
 
 /** The changes that have not ended, as a file for each lab. The lock of a lab keeps two processes from writing one at the same time. */
 export class OpenChanges {
+  readonly #records: LabRecords<OpenChange>;
+
   /** @param state the user's state folder */
-  constructor(private readonly state: string) {}
+  constructor(state: string) {
+    this.#records = labRecordFiles(join(state, 'changes'));
+  }
 
   /** The record of a lab, whether or not it still applies. */
   async stored(lab: string): Promise<OpenChange | null> {
-    const read = v.safeParse(record, await this.#file(lab).readJson());
+    const read = v.safeParse(record, await this.#records.read(lab));
     return read.success ? read.output : null;
   }
 
@@ -73,16 +77,11 @@ export class OpenChanges {
 
   /** @throws Error of the file system */
   note(lab: string, change: OpenChange): Promise<void> {
-    return this.#file(lab).write(JSON.stringify(change));
+    return this.#records.write(lab, change);
   }
 
-  async forget(lab: string): Promise<void> {
-    // Removing would create its folder.
-    if ((await this.#file(lab).read()) !== null) await this.#file(lab).remove();
-  }
-
-  #file(lab: string): StateFile {
-    return new StateFile(join(this.state, 'changes', `${encodeURIComponent(lab)}.json`));
+  forget(lab: string): Promise<void> {
+    return this.#records.remove(lab);
   }
 }
 

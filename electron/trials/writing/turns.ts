@@ -1,20 +1,15 @@
 import { join } from 'node:path';
 import * as v from 'valibot';
 import type { RunKind } from '../../../shared/model/run.ts';
-import { StateFile } from '../../state/state-file.ts';
+import { labRecordFiles, type LabRecords } from '../../state/lab-records.ts';
 import { Changes, toTheEnd } from '../changes.ts';
-import { OpenTrials, type RecordFiles, type TrialRecord } from '../open-trials.ts';
+import { OpenTrials, type RecordFiles } from '../open-trials.ts';
 
 /** In ms. A run waits no longer for Keep writing, and a destroy hardly at all. */
 const limits = { usual: 20_000, destroy: 3000, look: 50 } as const;
 
 /** Where a run of any process tells Keep writing that it is about to change the lab. */
-export interface Notices {
-  /** Undefined if the lab has none. */
-  read(lab: string): Promise<unknown>;
-  write(lab: string, kind: RunKind): Promise<void>;
-  remove(lab: string): Promise<void>;
-}
+type Notices = LabRecords<{ readonly kind: RunKind }>;
 
 /** What the processes of a user share about Keep writing. It has records of its own, so that another trial can begin while its rows are left. */
 export class Turns {
@@ -31,7 +26,7 @@ export class Turns {
   async announce(lab: string, kind: RunKind, find: Parameters<OpenTrials['of']>[1]): Promise<void> {
     const open = await this.open.of(lab, find);
     if (open?.runs !== true) return;
-    await this.notices.write(lab, kind);
+    await this.notices.write(lab, { kind });
     const nodes = (open.record.containers ?? []).map((id) => ({ id }));
     const isReady = async () =>
       (await this.notices.read(lab)) === undefined || (await this.open.of(lab, async () => ({ nodes })))?.runs !== true;
@@ -45,21 +40,12 @@ export class Turns {
   }
 
   /** Lets that run begin. */
-  async answer(lab: string): Promise<void> {
-    if ((await this.notices.read(lab)) !== undefined) await this.notices.remove(lab);
+  answer(lab: string): Promise<void> {
+    return this.notices.remove(lab);
   }
 }
 
 /** With files in the state folder. */
 export function turnsIn(state: string): Turns {
-  const filesIn = (folder: string) => {
-    const fileOf = (lab: string) => new StateFile(join(state, 'writing', folder, `${encodeURIComponent(lab)}.json`));
-    return {
-      read: (lab: string) => fileOf(lab).readJson(),
-      write: (lab: string, value: TrialRecord | { kind: RunKind }) => fileOf(lab).write(JSON.stringify(value)),
-      remove: (lab: string) => fileOf(lab).remove(),
-    };
-  };
-  const notices = filesIn('notices');
-  return new Turns(filesIn('open'), { ...notices, write: (lab, kind) => notices.write(lab, { kind }) });
+  return new Turns(labRecordFiles(join(state, 'writing', 'open')), labRecordFiles(join(state, 'writing', 'notices')));
 }

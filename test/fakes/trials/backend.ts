@@ -31,7 +31,7 @@ export class StoresInMemory implements TrialStores {
   readonly #notices = new Map<string, unknown>();
   readonly turns = new Turns(this.writingRecords, {
     read: async (lab) => this.#notices.get(lab),
-    write: async (lab, kind) => void this.#notices.set(lab, { kind }),
+    write: async (lab, notice) => void this.#notices.set(lab, notice),
     remove: async (lab) => void this.#notices.delete(lab),
   });
   readonly drills: DrillView[] = [];
