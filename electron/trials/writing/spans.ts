@@ -1,14 +1,12 @@
 import type { Millis } from '../../../shared/model/lab.ts';
 import type { WritePause, WriteSpan } from '../../../shared/model/writing.ts';
+import { steadyTime } from '../checks/writes-work.ts';
 
 /** The older ones are forgotten. */
 const mostSpans = 200;
 
 /** In ms. Writes that are further apart get a span each. */
 const apart = 3000;
-
-/** In ms. Writes that fail again within this time have not worked in between. */
-const steady = 2000;
 
 /** Writes as spans of time. */
 export class Spans {
@@ -28,7 +26,7 @@ export class Spans {
   }
 }
 
-/** The times without an acknowledged write. */
+/** The times without an acknowledged write. A pause continues if writes fail again within {@link steadyTime}. */
 export class Pauses {
   last: WritePause | null = null;
   /** In ms. */
@@ -39,7 +37,7 @@ export class Pauses {
     const { last } = this;
     if (last?.to === null) return;
     const from = this.#acknowledgedAt ?? sentAt;
-    this.last = { from: last !== null && from - last.to < steady ? last.from : from, to: null };
+    this.last = { from: last !== null && from - last.to < steadyTime ? last.from : from, to: null };
   }
 
   acknowledged(at: Millis): void {
