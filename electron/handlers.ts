@@ -5,7 +5,7 @@ import { withBoundPorts } from '../shared/network/bound-ports.ts';
 import type { TopicValue } from '../shared/rpc/topics.ts';
 import type { Captures } from './captures/captures.ts';
 import type { Challenges } from './challenges/challenges.ts';
-import type { KeptCaptures } from './trials/kept-captures.ts';
+import type { CaptureResults } from './trials/capture-results.ts';
 import type { Incidents } from './labs/incidents.ts';
 import { labDocuments } from './labs/documents.ts';
 import type { Results } from './trials/results.ts';
@@ -57,7 +57,7 @@ export interface HandlerParts {
   readonly actions: DirectChanges;
   readonly terminals: Terminals;
   readonly captures: Captures;
-  readonly keptCaptures: KeptCaptures;
+  readonly captureResults: CaptureResults;
   /** Only the app has them. */
   readonly incidents?: Incidents;
   readonly trials: Trials;
@@ -171,7 +171,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'lab.experiment': ({ lab, ...asked }) => trials.experiment(lab, asked),
       'experiment.report': ({ id }) => results.experiment(id),
       'result.report': ({ kind, id }) => results.report(kind, id),
-      'result.file': ({ id, from }) => parts.keptCaptures.file(id, from),
+      'result.file': ({ id, from }) => parts.captureResults.file(id, from),
       'proof.preview': ({ lab, ...asked }) => trials.previewProof(lab, asked),
       'lab.prove': ({ lab, ...asked }) => trials.prove(lab, asked),
       'writing.start': ({ lab }) => parts.writings.start(lab),

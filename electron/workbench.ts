@@ -39,7 +39,7 @@ import { Results } from './trials/results.ts';
 import { RunResults } from './trials/run-results.ts';
 import { Trials } from './trials/trials.ts';
 import { turnsIn } from './trials/writing/turns.ts';
-import { KeptCaptures } from './trials/kept-captures.ts';
+import { CaptureResults } from './trials/capture-results.ts';
 import { Incidents } from './labs/incidents.ts';
 import { Writings } from './trials/writing/writings.ts';
 import { beingTaken } from './runs/snapshots/being-taken.ts';
@@ -152,9 +152,9 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     ...(options.watch === undefined ? { lockLab } : {}),
   });
   const open: OpenCapture = (...asked) => openCapture({ engine, labs, images, recipes }, ...asked);
-  const keptCaptures = new KeptCaptures(stateFolder(thisHost()), results);
+  const captureResults = new CaptureResults(stateFolder(thisHost()), results);
   const captures = new Captures(open, (lab, capture) =>
-    keptCaptures.keep(lab, capture).catch((error: unknown) => {
+    captureResults.keep(lab, capture).catch((error: unknown) => {
       // No page may be left to show it, e.g. when the backend ends.
       results.notStored(error);
       throw error;
@@ -215,7 +215,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     actions,
     terminals,
     captures,
-    keptCaptures,
+    captureResults,
     ...(options.keepsIncidents === true && { incidents }),
     writings,
     trials: new Trials(runs, { open: openTrials, results }),

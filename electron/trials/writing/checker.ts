@@ -29,7 +29,8 @@ export interface Round {
 const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped' || kind === 'frozen';
 const mayTakeWrites = (one: Replica) => !isDown(one) && (one.leads ?? one.kind === 'unknown');
 const isIn = (rows: FoundRows, { series, n }: Watched) => rows.get(series)?.has(n) === true;
-const readerNode = ({ node, place }: SideClient) => (place.serving.includes(node) ? node : (place.serving[0] ?? node));
+const readerNode = ({ node, placement }: SideClient) =>
+  placement.serving.includes(node) ? node : (placement.serving[0] ?? node);
 
 /** Where a majority decides, a side that can write has all writes. Waiting for the others would only make its list old. */
 function worthListing({ database, sides }: Round): readonly SideClient[] {

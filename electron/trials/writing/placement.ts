@@ -6,8 +6,8 @@ import { usableNodes } from '../trial-lab.ts';
 /** Each client keeps a connection to every server. */
 const mostClients = 5;
 
-/** A place for one client. */
-export interface Place {
+/** Where one client can run. */
+export interface ClientPlacement {
   /** The index of its side; 0 without a partition. */
   readonly lane: number;
   /** Null without a partition. */
@@ -18,8 +18,8 @@ export interface Place {
   readonly serving: readonly string[];
 }
 
-/** One place, or one on each side of a partition, the largest first. A side without a running member has none. */
-export function placesIn(view: LabView, database: DatabaseView): readonly Place[] {
+/** One placement, or one on each side of a partition, the largest first. A side without a running member has none. */
+export function clientPlacements(view: LabView, database: DatabaseView): readonly ClientPlacement[] {
   const members = view.nodes.filter(({ auxiliary, outside }) => auxiliary === undefined && outside !== true);
   const usable = usableNodes({ nodes: members });
   const replicaOn = (node: string) => database.replicas.find((one) => one.node === node);
@@ -28,7 +28,7 @@ export function placesIn(view: LabView, database: DatabaseView): readonly Place[
   const rank = (node: string) => (serves(node) ? Number(replicaOn(node)?.leads === true) : 2);
   const sides = overviewOf(view).sides?.groups ?? [null];
   return sides
-    .map((side, lane): Place => {
+    .map((side, lane): ClientPlacement => {
       const nodes = usable.filter((node) => side?.includes(node) ?? true).toReversed();
       return { lane, side, nodes: nodes.toSorted((a, b) => rank(a) - rank(b)), serving: nodes.filter(serves) };
     })

@@ -8,7 +8,7 @@ import { Writer } from '../clients/writer.ts';
 import type { Write } from '../history.ts';
 import { Batches } from './batches.ts';
 import { newScore, type Ledger, type Score } from './ledger.ts';
-import type { Place } from './placement.ts';
+import type { ClientPlacement } from './placement.ts';
 
 /**
  * In ms. `connect`: for a new client to reach a server, before its failures count. `doubt`: in which the engine reports that a write only
@@ -40,7 +40,7 @@ export class SideClient {
   constructor(
     private readonly clients: Clients,
     readonly node: string,
-    public place: Place,
+    public placement: ClientPlacement,
     client: TestClient,
   ) {
     const series = `${clients.parts.id}.${this.#name}`;
@@ -101,7 +101,7 @@ export class SideClient {
         const { refusal } = this.batches;
         const error = refusal !== null && refusal.n >= n ? refusal.message : write.why;
         this.last = { ...this.last, writes: 'failed', error };
-        ledger.failed(this.score, this.place.lane, sentAt);
+        ledger.failed(this.score, this.placement.lane, sentAt);
         if (isMain) ledger.pauses.failed(sentAt);
       }
     }
@@ -117,11 +117,19 @@ export class SideClient {
 
   #acknowledged(ledger: Ledger, write: Write & { endedAt: Millis }, isMain: boolean, leader: string | null): void {
     const { n, sentAt, endedAt: at } = write;
-    const { batches, score, place, writer } = this;
+    const { batches, score, placement, writer } = this;
     const known = batches.takeServer(n);
     const server = (this.needsOwnServer ? null : known) ?? leader;
     const [series, stream] = [batches.seriesOf(n), `${this.#name} ${server}`];
-    ledger.acknowledged({ series, n, at, lane: place.lane, score, stream, on: new Set(known === null ? [] : [known]) });
+    ledger.acknowledged({
+      series,
+      n,
+      at,
+      lane: placement.lane,
+      score,
+      stream,
+      on: new Set(known === null ? [] : [known]),
+    });
     this.last = { writes: 'acknowledged', error: null, server, took: Math.round(at - sentAt) };
     if (!isMain) return;
     if (at - sentAt > shortestPause(writer.history)) ledger.pauses.failed(sentAt);

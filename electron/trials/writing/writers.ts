@@ -9,7 +9,7 @@ import type { Clients } from '../clients/clients.ts';
 import { usableNodes } from '../trial-lab.ts';
 import { Checker } from './checker.ts';
 import { newScore, type Ledger } from './ledger.ts';
-import { placesIn, type Place } from './placement.ts';
+import { clientPlacements, type ClientPlacement } from './placement.ts';
 import { SideClient } from './side-client.ts';
 
 /** In ms. A count that is older is not shown as 0. */
@@ -62,13 +62,13 @@ export class Writers {
 
   /** @param known which counts of 0 can be shown */
   clients(known: Writers['known']): readonly WritingClient[] {
-    const byLane = this.#sides.toSorted((a, b) => a.place.lane - b.place.lane);
+    const byLane = this.#sides.toSorted((a, b) => a.placement.lane - b.placement.lane);
     return byLane.map((side) => {
-      const { node, place, score, last, writer } = side;
+      const { node, placement, score, last, writer } = side;
       const atRisk = this.ledger.watched.filter((write) => write.isAtRisk && write.score === score).length;
       return {
         node,
-        side: place.side,
+        side: placement.side,
         ...score,
         lost: known.lost || score.lost > 0 ? score.lost : null,
         atRisk: known.atRisk || atRisk > 0 ? atRisk : null,
@@ -84,10 +84,10 @@ export class Writers {
     this.#seen = { view, database };
     const { leaders } = tallyOf(database);
     if (leaders.length === 1) this.#leader = leaders[0] ?? null;
-    const places = placesIn(view, database);
+    const placements = clientPlacements(view, database);
     const holders = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
     // After the end of a partition, clients go to the new primary.
-    const avoided = leaders.length > 1 && places[0]?.side === null ? this.#leader : null;
+    const avoided = leaders.length > 1 && placements[0]?.side === null ? this.#leader : null;
     const shape = JSON.stringify([
       view.nodes.map(({ id }) => id),
       holders,
@@ -97,14 +97,18 @@ export class Writers {
     const isNew = shape !== this.#shape;
     const clients = isNew || this.#clients === null ? await this.open(view) : this.#clients;
     const before = this.#sides;
-    const next = places.map((place) => {
-      const kept = isNew ? undefined : before.find((side) => canStay(side, place));
-      const side = kept ?? this.#add(clients, place, avoided);
-      return { side, place, score: before.find((one) => String(one.place.side) === String(place.side))?.score };
+    const next = placements.map((placement) => {
+      const kept = isNew ? undefined : before.find((side) => canStay(side, placement));
+      const side = kept ?? this.#add(clients, placement, avoided);
+      return {
+        side,
+        placement,
+        score: before.find((one) => String(one.placement.side) === String(placement.side))?.score,
+      };
     });
     for (const side of before) if (!next.some((one) => one.side === side)) this.#end(side);
     if (isNew) this.#release();
-    for (const { side, place, score } of next) Object.assign(side, { place, score: score ?? newScore() });
+    for (const { side, placement, score } of next) Object.assign(side, { placement, score: score ?? newScore() });
     [this.#clients, this.#shape, this.#sides] = [clients, shape, next.map(({ side }) => side)];
     if (writes && next.length === 0) this.ledger.pauses.failed(Date.now());
     this.want(writes);
@@ -143,16 +147,16 @@ export class Writers {
     return this.#ending;
   }
 
-  #add(clients: Clients, place: Place, avoided: string | null): SideClient {
-    const [node = ''] = place.nodes;
+  #add(clients: Clients, placement: ClientPlacement, avoided: string | null): SideClient {
+    const [node = ''] = placement.nodes;
     const client = clients.parts.on(node);
     const remotes = client.remotes.filter((remote) => avoided === null || remote.node !== avoided);
-    return new SideClient(clients, node, place, { ...client, remotes });
+    return new SideClient(clients, node, placement, { ...client, remotes });
   }
 
   #count(side: SideClient, end?: 'runs' | 'away'): void {
     const all = this.#seen === null ? [] : tallyOf(this.#seen.database).leaders;
-    const [leader = null, another] = all.filter((node) => side.place.side?.includes(node) ?? true);
+    const [leader = null, another] = all.filter((node) => side.placement.side?.includes(node) ?? true);
     const isMain = side === this.#sides[0];
     side.count(this.ledger, { isMain, leader: another === undefined ? leader : null, ...(end && { end }) });
   }
@@ -172,6 +176,6 @@ export class Writers {
   }
 }
 
-function canStay({ node, needsOwnServer }: SideClient, { nodes, serving }: Place): boolean {
+function canStay({ node, needsOwnServer }: SideClient, { nodes, serving }: ClientPlacement): boolean {
   return nodes.includes(node) && (!needsOwnServer || serving.length === 0 || serving.includes(node));
 }

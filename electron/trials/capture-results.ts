@@ -13,7 +13,7 @@ const partSize = 2 ** 20;
 const mostConversations = 200;
 
 /** The captures in Results. Only the newest keep their packets, since each can have 50 MB. */
-export class KeptCaptures {
+export class CaptureResults {
   readonly #folder: string;
 
   /** @param state the state folder */

@@ -9,13 +9,13 @@ import { PcapReader } from '../lib/pcap.ts';
 import { Results } from './results.ts';
 import type { CaptureStore } from '../captures/capture-store.ts';
 import { Captures } from '../captures/captures.ts';
-import { KeptCaptures } from './kept-captures.ts';
+import { CaptureResults } from './capture-results.ts';
 
 it('keeps a capture that still ran when the app ended, and the packets of the newest only', async () => {
   const state = await mkdtemp(join(tmpdir(), 'quorate-captures-'));
   onTestFinished(() => rm(state, { recursive: true }));
   const [lab, results] = [await capturedLab(), new Results(state)];
-  const kept = new KeptCaptures(state, results);
+  const kept = new CaptureResults(state, results);
   const ended: CaptureStore[] = [];
   const captures = new Captures(lab.open, (name, capture) => (ended.push(capture), kept.keep(name, capture)));
   let packets = 0;
