@@ -102,6 +102,8 @@ interface StepBase {
   /** Unique in its plan, and the same in every retry, e.g. `join:node-2`. */
   readonly id: string;
   readonly title: string;
+  /** The node whose warnings can explain a failure. Not needed if it is part of `id`, or runs the step's commands. */
+  readonly node?: string;
   /** Milliseconds for the whole step. */
   readonly timeout: number;
   /** A remark next to the title, until the step reports something itself, e.g. the form of the command in older documentation. */

@@ -197,6 +197,8 @@ export interface Replica extends Observed {
   readonly impaired?: Impairment;
   /** The server responds, but refuses to report its state, e.g. without a password. */
   readonly refusesStatus?: true;
+  /** Its status script prints a JSON object that is not a valid status. `status` names the mistake. */
+  readonly hasInvalidStatus?: true;
   /** Its status script keeps failing, which says nothing about its vote. */
   readonly mayVote?: true;
   /** Why clients cannot use this server, without a full stop. It still votes or replicates, but writes fail while it leads. */

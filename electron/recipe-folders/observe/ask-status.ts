@@ -10,6 +10,8 @@ const statusTimeout = 3000;
 export interface StatusFailure {
   /** Continues "The status script…", without a full stop. */
   readonly problem: string;
+  /** It has printed a JSON object that is no status. */
+  readonly isInvalid?: true;
   /** The last line of its stderr. Can be empty. */
   readonly error: string;
   /** It ended with an exit code other than 0, so its error says why. */
@@ -35,5 +37,7 @@ export async function askStatus(shell: StatusShell, timeoutFactor: number): Prom
     return { failure: { ...failure(`did not end within ${timeout / 1000} s`), isLate: true }, isMarked };
   if (end !== 0) return { failure: { ...failure(`ended with exit code ${end}`), hasExited: true }, isMarked };
   const read = readStatusLine(stdout);
-  return 'status' in read ? { status: read.status, isMarked } : { failure: failure(read.problem), isMarked };
+  return 'status' in read
+    ? { status: read.status, isMarked }
+    : { failure: { ...failure(read.problem), ...read }, isMarked };
 }

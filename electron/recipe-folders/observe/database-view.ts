@@ -169,6 +169,7 @@ function absent(
     kind,
     status: isStopped ? `${seen.isCrashing ? 'keeps crashing' : 'stopped'}${line}` : why && `${why}${line}`,
     ...(failure?.isRefusal === true && !isStopped ? { refusesStatus: true } : {}),
+    ...(failure?.isInvalid === true && !isStopped ? { hasInvalidStatus: true } : {}),
     // A server that waits for a person can still read its position from its files.
     ...(seen.answers && last?.role === 'stopped' && database.kind === 'majority' ? { index: last.index ?? null } : {}),
     serverId: last?.id ?? null,

@@ -27,7 +27,8 @@ it.each([
   ['{"role":"leader","members":[{"votes":true}]}', 'printed an invalid line: "members.0" needs an address or an id'],
   ['{"role":"leader","needed":0}', 'printed an invalid line: "needed" must be a whole number from 1 on'],
 ])('says what is wrong with %j', (output, problem) => {
-  expect(readStatusLine(output)).toEqual({ problem });
+  const isInvalid = problem.startsWith('printed an invalid line') || undefined;
+  expect(readStatusLine(output)).toEqual({ problem, isInvalid });
 });
 
 it('leaves nothing in a text that a terminal would obey, or the app would make a button of', () => {

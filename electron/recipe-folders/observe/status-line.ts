@@ -5,9 +5,6 @@ import type { FileDatabase } from '../format/recipe-file.ts';
 /** Most characters that a status script may print. */
 export const longestStatus = 64 * 1024;
 
-/** The start of the problem with a JSON object that is no status. */
-export const invalidLine = 'printed an invalid line';
-
 export const statusRoles = ['none', 'stopped', 'joining', 'learner', 'candidate', 'follower', 'leader'] as const;
 
 const text = (longest: number) =>
@@ -69,9 +66,11 @@ export type Status = v.InferOutput<typeof schema>;
 
 /**
  * Parses the output of a status script: one JSON object, after any other lines. Null and an empty string count as missing.
- * @returns `problem` continues "The status script…", and has no full stop
+ * @returns `problem` continues "The status script…", and has no full stop. `isInvalid`: the JSON object is no status
  */
-export function readStatusLine(output: string): { readonly status: Status } | { readonly problem: string } {
+export function readStatusLine(
+  output: string,
+): { readonly status: Status } | { readonly problem: string; readonly isInvalid?: true } {
   if (output.length > longestStatus) return { problem: 'printed more than 64 KiB' };
   const start = output.search(/^[ \t]*\{/m);
   if (start < 0)
@@ -85,7 +84,9 @@ export function readStatusLine(output: string): { readonly status: Status } | { 
     return { problem: `printed something else than one JSON object: ${foreignText(output.slice(start), 100)}` };
   }
   const result = v.safeParse(schema, value, { abortEarly: true });
-  return result.success ? { status: result.output } : { problem: `${invalidLine}: ${explain(result.issues[0])}` };
+  return result.success
+    ? { status: result.output }
+    : { problem: `printed an invalid line: ${explain(result.issues[0])}`, isInvalid: true };
 }
 
 const ignored = {

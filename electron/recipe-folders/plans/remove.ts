@@ -15,7 +15,7 @@ import { refuseRemoval, isOnlyPrimary, type Removal } from './refusals.ts';
 import { removalGuard } from './guarded.ts';
 import { leaderIn, membersIn, withMember, withoutMember } from './members.ts';
 import { forms, mark, unmark } from './nodes.ts';
-import { formTimeout, missingIn, workingIn } from './waits.ts';
+import { awaitedMembers, formTimeout, missingIn } from './waits.ts';
 import { isPutOut } from '../../recipes/removal.ts';
 
 /** @throws LabError 'input/invalid' if the cluster could not go on without the node */
@@ -190,7 +190,7 @@ class Departure {
     for (const { id } of worked) {
       const now = databases.find((one) => one.id === id);
       if (now === undefined) return 'no response yet';
-      const staying = workingIn(this.#view, id).filter((node) => !this.nodes.includes(node));
+      const staying = awaitedMembers(this.#view, id).filter((node) => !this.nodes.includes(node));
       const missing = missingIn(now, staying, this.nodes);
       if (missing !== null) return missing;
     }

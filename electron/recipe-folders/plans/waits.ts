@@ -5,11 +5,11 @@ import { listed } from '../../../shared/text/sentences.ts';
 import type { WarningCode } from '../../../shared/model/warning-codes.ts';
 import { followingOf } from '../../../shared/verdict/activity.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import { workingNodes } from '../../../shared/verdict/working.ts';
 import { on } from '../../recipes/commands.ts';
 import { replicaOn } from '../../recipes/promote-by-hand.ts';
 import type { StepOf } from '../../steps/step.ts';
 import type { FileDatabase } from '../format/recipe-file.ts';
-import { invalidLine } from '../observe/status-line.ts';
 import { works } from './members.ts';
 
 /** Milliseconds for a cluster to form. Some copy all data to a new member first. */
@@ -69,6 +69,7 @@ export function roleStep(database: FileDatabase, node: string, role: 'leader' | 
     kind: 'wait',
     id: 'role',
     title: `Wait until ${node} is ${role === 'leader' ? 'the' : 'a working'} ${database.words[role]}`,
+    node,
     timeout: formTimeout,
     unmet: ({ databases }) => {
       const seen = databases.find(({ id }) => id === database.id);
@@ -81,9 +82,14 @@ export function roleStep(database: FileDatabase, node: string, role: 'leader' | 
   };
 }
 
-/** The nodes that work in a database now. A change waits for these, and not for members that were broken before. */
-export const workingIn = (view: LabView | null, id: string): readonly string[] =>
-  view?.databases.find((one) => one.id === id)?.replicas.flatMap((one) => (works(one) ? [one.node] : [])) ?? [];
+/**
+ * The members that a change waits for: those that worked before it, and already met the condition of {@link missingIn}.
+ * A member that was broken or held back on purpose might never meet it.
+ */
+export function awaitedMembers(before: Pick<LabView, 'databases'> | null, databaseId: string): readonly string[] {
+  const database = before?.databases.find(({ id }) => id === databaseId);
+  return database === undefined ? [] : workingNodes(database).filter((node) => whyNotWorking(database, node) === null);
+}
 
 /**
  * Ends a wait early if something lasts that waiting does not mend.
@@ -120,7 +126,7 @@ export function crashWatch(nodes: readonly string[], alike: readonly WarningCode
 function invalidStatus({ databases }: LabView, nodes: readonly string[]) {
   const invalid = databases
     .flatMap(({ replicas }) => replicas)
-    .find(({ node, status }) => nodes.includes(node) && status?.includes(invalidLine) === true);
+    .find(({ node, hasInvalidStatus }) => nodes.includes(node) && hasInvalidStatus === true);
   return invalid === undefined ? null : { message: `On ${invalid.node}, ${invalid.status}` };
 }
 
@@ -170,7 +176,7 @@ export function joinedStep(
       refuseCrashing(view);
       refuseBroken(view.at, notReplicating(view, old));
       for (const database of view.databases) {
-        const missing = missingIn(database, [...new Set([...nodes, ...workingIn(before, database.id)])]);
+        const missing = missingIn(database, [...new Set([...nodes, ...awaitedMembers(before, database.id)])]);
         if (missing !== null) return missing;
       }
       const unmarked = view.nodes.find(({ name, unfinished }) => nodes.includes(name) && unfinished === true);
