@@ -169,3 +169,14 @@ describe('without a forecast that explains it', () => {
     expect(databaseWith(await outlookOf('stonith'), 'node-1').predictions).toBeUndefined();
   });
 });
+
+it('leaves out a repair that another warning advises, whatever the wording of that advice', async () => {
+  const outlook = await outlookOf('stonith');
+  const command = 'pcs property set stonith-enabled=false';
+  const fixesBeside = (fix: string, commands: readonly string[]) => {
+    const others = [{ warning: { code: 'resource/failed', message: '', fix }, commands }] as const;
+    return failoverWarnings(outlook, { database: 'nb', others }, () => true).map((warning) => warning.fix);
+  };
+  expect(fixesBeside('Turn fencing off.', [command])).toEqual([]);
+  expect(fixesBeside(`Do not run ${command}.`, [])).toContain(command);
+});

@@ -8,6 +8,12 @@ import { isOwnProblem, type Outlook } from './predictions.ts';
 /** Milliseconds for which a problem without a known cause must last. It can be a step of a change. */
 const unexplained = 5000;
 
+/** A warning with the `pcs` commands that its advice contains. */
+export interface WarningWithCommands {
+  readonly warning: Warning;
+  readonly commands: readonly string[];
+}
+
 /**
  * What Pacemaker does not do, or would not do.
  * @param database id of the database that the warnings about nodes belong to
@@ -15,7 +21,7 @@ const unexplained = 5000;
  */
 export function failoverWarnings(
   { forecast, failure }: Outlook,
-  { database, others }: { readonly database: string; readonly others: readonly Warning[] },
+  { database, others }: { readonly database: string; readonly others: readonly WarningWithCommands[] },
   lasts: Lasts,
 ): readonly Warning[] {
   if (failure !== null && lasts('no forecast', unexplained)) {
@@ -23,16 +29,21 @@ export function failoverWarnings(
     return [{ code: 'failover/unknown', message, ...unknownCause(), quote: failure, node: failure.node }];
   }
   if (forecast === null) return [];
-  const warn = (warning: Warning, obstacle: Obstacle, shown: readonly Warning[]): readonly Warning[] => {
-    const { repairs } = obstacle;
-    const isSaid = repairs?.every(({ command }) => shown.some(({ fix }) => fix?.includes(command) === true));
-    return (isSaid ?? !lasts(warning.message, unexplained)) ? [] : [{ ...warning, ...adviceAgainst(obstacle) }];
+  const warn = (
+    warning: Warning,
+    obstacle: Obstacle,
+    shown: readonly WarningWithCommands[],
+  ): readonly WarningWithCommands[] => {
+    const commands = obstacle.repairs?.map(({ command }) => command);
+    const isAdvised = commands?.every((command) => shown.some((other) => other.commands.includes(command)));
+    if (isAdvised ?? !lasts(warning.message, unexplained)) return [];
+    return [{ warning: { ...warning, ...adviceAgainst(obstacle) }, commands: commands ?? [] }];
   };
   const { stuck, passedOver, losses } = forecast;
   if (stuck !== null) {
     const why = stuck.repairs === null ? '' : `: ${causesOf(stuck.repairs)}`;
     const message = `Unless something is changed, Pacemaker will ${stuck.would}${why}.`;
-    return warn({ code: 'failover/stuck', message }, stuck, others);
+    return warn({ code: 'failover/stuck', message }, stuck, others).map(({ warning }) => warning);
   }
   const nodes = passedOver
     .filter(({ obstacle }) => isOwnProblem(forecast, obstacle))
@@ -48,5 +59,5 @@ export function failoverWarnings(
     const message = `If ${node} fails, ${sentenceOf(obstacle)}.`;
     return warn({ code: 'failover/blocked', message, node }, obstacle, [...others, ...nodes]);
   });
-  return [...failovers, ...nodes];
+  return [...failovers, ...nodes].map(({ warning }) => warning);
 }

@@ -5,7 +5,7 @@ import { adviseCommand } from '../../../../../shared/verdict/remedy.ts';
 import { listed, plural } from '../../../../../shared/text/sentences.ts';
 import type { Lasts } from '../../../../observe/lasting.ts';
 import { disagreement, impairments, remedies } from '../../../../observe/quorum-remedies.ts';
-import { failoverWarnings } from '../failover/warnings.ts';
+import { failoverWarnings, type WarningWithCommands } from '../failover/warnings.ts';
 import { bestReport, reportedRoles, silentNodes } from './node-reports.ts';
 import { resourceWarnings } from './resource-warnings.ts';
 import type { WarningFacts } from './warning-facts.ts';
@@ -15,23 +15,24 @@ const delays = { differ: 6000, outsider: 5000, silent: 5000, address: 3000 };
 
 /** All warnings about the cluster. */
 export function pacemakerWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
+  const resources = resourceWarnings(facts, lasts);
   const warnings = [
     ...quorumWarning(facts),
     ...silence(facts, lasts),
     ...disagreement(facts.corosync, lasts),
     ...split(facts),
     // Causes come before their effects.
-    ...resourceWarnings(facts, lasts),
+    ...resources.map(({ warning }) => warning),
     ...nowhere(facts, lasts),
     ...differing(facts, lasts),
     ...outsiders(facts, lasts),
     ...absent(facts),
   ];
-  return [...warnings, ...failover(facts, warnings, lasts)];
+  return [...warnings, ...failover(facts, resources, lasts)];
 }
 
 /** If Pacemaker gives up for lack of a quorum, that is the cause, and it has a warning. */
-function failover({ reports, outlook, databases }: WarningFacts, others: readonly Warning[], lasts: Lasts) {
+function failover({ reports, outlook, databases }: WarningFacts, others: readonly WarningWithCommands[], lasts: Lasts) {
   const mon = bestReport(reports)?.opinion?.pacemaker;
   if (mon == null || (!mon.quorate && mon.noQuorumPolicy !== 'ignore')) return [];
   return failoverWarnings(outlook, { database: databases[0]?.id ?? '', others }, lasts);
