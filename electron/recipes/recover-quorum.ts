@@ -163,6 +163,7 @@ function aloneStep(node: string, lost: readonly string[]): Step {
     kind: 'wait',
     id: 'alone',
     title: `Wait until ${node} works without the others`,
+    node,
     timeout: 120_000,
     unmet: ({ databases }) => databases.map(missingIn).find((missing) => missing !== null) ?? null,
     script: [],

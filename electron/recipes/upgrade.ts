@@ -126,6 +126,7 @@ export function upgradedStep(
     kind: 'wait',
     id: 'upgraded',
     title: `Wait until ${node} works with ${current}`,
+    node,
     timeout: 120_000,
     unmet,
     script: [],

@@ -199,7 +199,7 @@ export class LiveRun {
   async #explained(error: LabError): Promise<LabError> {
     const { warningsOf } = this.deps;
     if (warningsOf === undefined || this.kind === 'destroy') return error;
-    return withCause(error, this.record.views(), () => warningsOf(this.lab));
+    return withCause(error, this.record.steps, () => warningsOf(this.lab));
   }
 
   async #advised(error: LabError): Promise<LabError> {

@@ -1,10 +1,14 @@
 import { expect, test } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
 import type { Warning } from '../../shared/model/lab.ts';
-import type { StepView } from '../../shared/model/run.ts';
+import type { StepRecord } from '../steps/execution-record.ts';
 import { withCause } from './with-cause.ts';
 
-const steps = [{ state: 'failed', title: 'Wait until node-2 responds' }] as StepView[];
+const failedStep = (step: object, commands: readonly object[] = []) =>
+  [
+    { state: 'failed', step: { kind: 'wait', id: 'health', title: 'Wait for node-3', ...step }, commands },
+  ] as StepRecord[];
+const steps = failedStep({ node: 'node-2' });
 const about = (node: string): Warning => ({
   code: 'replica/crashing',
   message: `db keeps crashing on ${node}.`,
@@ -31,4 +35,22 @@ test('a failed command keeps its own words first', async () => {
 test('the problem of another node, and an engine that does not respond, change nothing', async () => {
   expect(await withCause(timeout, steps, async () => [about('node-3')])).toBe(timeout);
   expect(await withCause(timeout, steps, () => Promise.reject(new LabError('engine/unreachable', '')))).toBe(timeout);
+});
+
+const commands = [
+  { on: 'node-1', state: 'done' },
+  { on: 'node-2', state: 'failed' },
+];
+
+test.each([
+  ['the id of the step', failedStep({ id: 'join:node-2' }), timeout],
+  ['the failed command', failedStep({ kind: 'commands' }, commands), timeout],
+  [
+    'the last observation',
+    failedStep({}, [{ on: 'node-1', state: 'failed' }]),
+    new LabError('step/timeout', 'db on node-2: stopped'),
+  ],
+])('finds the node by %s, and not by the title', async (_, records, error) => {
+  const explained = await withCause(error, records, async () => ['node-1', 'node-3', 'node-2'].map(about));
+  expect(explained.message).toBe('db keeps crashing on node-2. Its log: no room');
 });

@@ -50,6 +50,7 @@ export function onlineStep(dialect: Dialect, node: string): Step {
     kind: 'wait',
     id: 'online',
     title: `Wait until ${node} is Online`,
+    node,
     timeout: 60_000,
     unmet: (view) => missingOnlineStatus(view, node),
     script: [client(dialect, node, 'cluster', 'list')],

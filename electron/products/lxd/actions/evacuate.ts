@@ -31,6 +31,7 @@ export function evacuateActions(dialect: Dialect): readonly RecipeAction[] {
             kind: 'wait',
             id: 'status',
             title: `Wait until ${node} is ${done}`,
+            node,
             timeout: 60_000,
             unmet: (view) =>
               statusOf(view, node) === done ? null : `${node} is ${statusOf(view, node) ?? 'not listed'}`,

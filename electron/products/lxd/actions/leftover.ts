@@ -83,6 +83,7 @@ function leaveRaftNode(dialect: Dialect, lab: NodeActionRequest): readonly Step[
       kind: 'wait',
       id: 'forgotten',
       title: `Wait until ${node} is not in the list of members`,
+      node,
       timeout: 30_000,
       unmet: ({ members }) => (members.some(({ name }) => name === member) ? `${member} is still in the list` : null),
       script: [client(dialect, peer, 'cluster', 'list')],

@@ -85,6 +85,7 @@ function recover(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
       kind: 'wait',
       id: 'online',
       title: `Wait until ${node} leads and is Online`,
+      node,
       timeout: 60_000,
       unmet: (view) => {
         const left = counted(view, lost, lab);

@@ -137,6 +137,7 @@ function settled(lab: ActionRequest, node: string, before: readonly string[], li
     kind: 'wait',
     id: 'settled',
     title: `Wait until another member takes over the vote of ${node}`,
+    node,
     timeout: rolesTimeout,
     unmet: (now) => {
       const leader = quorumIn(now)?.leader ?? null;

@@ -106,6 +106,7 @@ export const createMirrorAction: RecipeAction = {
         kind: 'wait',
         id: 'sync',
         title: `Wait until ${second.node} has all data`,
+        node: second.node,
         timeout: 300_000,
         unmet: (view) => {
           const seen = objects(view, 'mirror').find((one) => one.name === mirror);

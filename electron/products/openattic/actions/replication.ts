@@ -53,6 +53,7 @@ export const addStandbyAction = nodeAction({
         kind: 'wait',
         id: 'settled',
         title: `Wait until ${node} replicates`,
+        node,
         timeout: 60_000,
         unmet: (view: LabView) => missingStandby(databaseOf({ view }), node),
         script: [status(primary)],

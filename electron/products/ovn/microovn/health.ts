@@ -33,6 +33,7 @@ export function joinedStep(node: string, demo: boolean): Step {
     kind: 'wait',
     id: 'health',
     title: `Wait until ${node} has its role and its services work`,
+    node,
     timeout: 90_000,
     unmet: (view) =>
       missingJoin(view, node, 'ONLINE') ??

@@ -90,6 +90,7 @@ function plan(asked: NodeActionRequest): readonly Step[] {
       kind: 'wait',
       id: 'settled',
       title: awaited.length === 0 ? `Wait until ${node} accepts writes` : `Wait until the others follow ${node}`,
+      node,
       timeout: 60_000,
       unmet: (view) => unmet(view, node, awaited),
       tells: (view) =>

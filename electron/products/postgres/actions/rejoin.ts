@@ -166,6 +166,7 @@ function plan(asked: NodeActionRequest): readonly Step[] {
       kind: 'wait',
       id: 'settled',
       title: `Wait until ${node} replicates`,
+      node,
       timeout: 60_000,
       unmet: (view) => {
         const seen = view.databases.find(({ id }) => id === database.id);

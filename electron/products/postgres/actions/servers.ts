@@ -74,6 +74,7 @@ export const replayAction = nodeAction({
         kind: 'wait',
         id: 'seen',
         title: `Wait until ${node} reports it`,
+        node,
         timeout: 20_000,
         unmet: ({ databases: [database] }) =>
           (replicaOn(database, node)?.sync?.paused === true) === paused

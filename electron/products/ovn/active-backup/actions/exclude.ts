@@ -83,6 +83,7 @@ function plan(asked: NodeActionRequest): readonly Step[] {
       kind: 'wait',
       id: 'settled',
       title: `Wait until ${node} confirms this`,
+      node,
       timeout: 20_000,
       unmet: (seen) => {
         const now = replicaOn(databaseIn(seen, database), node)?.sync?.exclude ?? [];

@@ -116,6 +116,7 @@ function plan(asked: NodeActionRequest): readonly Step[] {
       kind: 'wait',
       id: 'settled',
       title: `Wait until ${node} is active and the others have all its rows`,
+      node,
       timeout: 30_000,
       unmet: (seen: LabView) => unmet(seen, node, which, replaced),
       tells: (seen: LabView) => tell(seen, node, which, farActive),

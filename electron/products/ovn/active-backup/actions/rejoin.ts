@@ -116,6 +116,7 @@ function plan(asked: NodeActionRequest): readonly Step[] {
       kind: 'wait',
       id: 'settled',
       title: `Wait until ${node} replicates from ${from}`,
+      node,
       timeout: 30_000,
       unmet: (now) =>
         now.databases.flatMap((database) => {
@@ -140,6 +141,7 @@ const respondStep = (node: string): Step => ({
   kind: 'wait',
   id: 'responds',
   title: `Wait until the servers of ${node} respond`,
+  node,
   timeout: 30_000,
   unmet: (view) => {
     const silent = databases.find((database) => !responds(databaseIn(view, database), node));

@@ -119,6 +119,7 @@ function change(asked: NodeActionRequest, demotes: boolean): readonly Step[] {
       kind: 'wait',
       id: 'settled',
       title: `Wait until ${node} replicates from ${source.node}`,
+      node,
       timeout: 30_000,
       unmet: (seen) => unmet(seen, node, which, source.node),
       script: statusOf(node),

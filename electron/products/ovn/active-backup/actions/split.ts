@@ -65,6 +65,7 @@ function activeStep(node: string, which: readonly OvnDatabase[]): StepOf<'wait'>
     kind: 'wait',
     id: 'active',
     title: `Wait until ${node} is active`,
+    node,
     timeout: 20_000,
     unmet: (view) => {
       const passive = which.find((database) => !activeNodes(view, database).includes(node));

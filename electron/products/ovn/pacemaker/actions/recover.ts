@@ -36,6 +36,7 @@ export const recover = recoverQuorum({
         kind: 'wait',
         id: 'promoted',
         title: `Wait until Pacemaker has promoted ${node}`,
+        node,
         timeout: 120_000,
         unmet: missingPromotion,
         script: [],

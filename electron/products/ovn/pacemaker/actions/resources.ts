@@ -60,15 +60,18 @@ export const resourceActions: readonly RecipeAction[] = [
           [[pcs(by, `resource ${verb} ${clone}`, node, '--promoted', '--wait=60')]],
           { timeout: 90_000 },
         ),
-        settled(
-          by,
-          `Wait until ${node} is promoted and has the address`,
-          (now) =>
-            promotedIn(now).includes(node)
-              ? missingPromotion(now)
-              : (unmetResponse(now) ?? `promoted on ${promotedIn(now).join() || 'no node'}`),
-          () => `${node} is promoted`,
-        ),
+        {
+          node,
+          ...settled(
+            by,
+            `Wait until ${node} is promoted and has the address`,
+            (now) =>
+              promotedIn(now).includes(node)
+                ? missingPromotion(now)
+                : (unmetResponse(now) ?? `promoted on ${promotedIn(now).join() || 'no node'}`),
+            () => `${node} is promoted`,
+          ),
+        },
       ];
     },
   }),
