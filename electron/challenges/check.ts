@@ -3,16 +3,17 @@ import { plural } from '../../shared/text/sentences.ts';
 import { canWrite } from '../../shared/verdict/can-write.ts';
 import { whyUnhealthy } from '../../shared/verdict/health.ts';
 import { readList } from '../recipe-folders/client/script-client.ts';
-import type { TestedLab } from '../trials/recipe-test/lab/tested-lab.ts';
-import { whyNoWork } from '../trials/recipe-test/troubles/follow-advice.ts';
-import { CanaryClient } from '../trials/recipe-test/writing/canary-client.ts';
+import type { TestedLab } from '../trials/scripted/tested-lab.ts';
+import { whyNoWork, writesWorkAgain } from '../trials/scripted/client-works.ts';
+import { runScripted } from '../trials/scripted/run-scripted.ts';
+import { CanaryClient } from '../trials/scripted/canary-client.ts';
 import { warningsAbout } from './diagnose.ts';
 import type { SetUp, Standing } from './record.ts';
 import { whyWeaker } from './standing.ts';
 import type { Subject } from './subject.ts';
 
 /** Milliseconds for a repair that was just made to take effect. It is longer than the time for which a verdict has to be steady. */
-const patience = 5000;
+const repairGraceMs = 5000;
 
 type Finding = Pick<Goal, 'isMet' | 'seen'>;
 
@@ -35,23 +36,32 @@ export function goalsOf({ margin }: Standing, found: Partial<Record<Goal['id'], 
 /** Tries the goals in the lab as it is now, however it was repaired. @throws LabError 'cancelled' | 'engine/*' */
 export async function check(subject: Subject, lab: TestedLab, setUp: SetUp): Promise<readonly Goal[]> {
   const client = new CanaryClient(subject.tested, lab);
+  const { goals } = await runScripted(client, {
+    schedule: () => tryGoals(subject, client, setUp),
+    // It is the learner who ends the faults.
+    undo: ({ clientsWork }) => Promise.resolve(clientsWork),
+  });
+  return goals;
+}
+
+async function tryGoals(subject: Subject, client: CanaryClient, setUp: SetUp) {
+  const { lab } = client;
   const whyNot = () => whyWeaker(lab.view, setUp.before) ?? whyStillWrong(subject, lab, setUp);
   const [works] = await Promise.all([
     worksAtOnce(client),
-    lab.until(patience * lab.factor, () => lab.isSteady && whyNot() === null),
+    lab.until(repairGraceMs * lab.factor, () => lab.isSteady && whyNot() === null),
   ]);
   // A client can need a moment to find a server that has just returned.
   const isDone = works || (whyNot() === null && (await whyNoWork(client)) === null);
   const writes = canWrite(lab.view, []);
   const isSplit = !writes.can && writes.cause === 'split';
   const data = await findData(client, setUp, isDone);
-  const [first] = lab.members;
-  if (first !== undefined && isDone) await client.run('remove', first);
-  return goalsOf(setUp.before, {
+  const goals = goalsOf(setUp.before, {
     client: finding(isSplit ? 'Clients do not all write to the same copy.' : isDone ? null : 'At least one fails.'),
     margin: finding(whyNot() ?? (lab.isSteady ? null : 'The cluster has not come to rest yet.')),
     data,
   });
+  return { goals, clientsWork: isDone };
 }
 
 /** Some troubles take away a spare that no count shows, e.g. a second northd, and a node that was added can hide a broken one in the counts. */
@@ -73,7 +83,7 @@ async function worksAtOnce(client: CanaryClient): Promise<boolean> {
   const worksOn = async (node: string) =>
     (await client.run('write', node, { n: client.next() })).exitCode === 0 &&
     (await client.run('works', node)).exitCode === 0;
-  return (await Promise.all(members.map(worksOn))).every(Boolean);
+  return (await Promise.all(members.map(worksOn))).every(Boolean) && writesWorkAgain(client);
 }
 
 /** @param clientsWork if not, a list may come from a node outside the cluster, and proves no loss */

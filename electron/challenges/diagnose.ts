@@ -7,8 +7,8 @@ import { canWrite } from '../../shared/verdict/can-write.ts';
 import { commandOf, type Remedy } from '../../shared/verdict/remedy.ts';
 import { repairsOf } from '../../shared/verdict/repairs.ts';
 import type { Move, Trouble } from '../recipes/troubles/trouble.ts';
-import type { Cast } from '../trials/recipe-test/troubles/cast.ts';
-import { isSaid, warningsSaying } from '../trials/recipe-test/troubles/judge-warnings.ts';
+import type { Cast } from '../trials/scripted/cast.ts';
+import { isSaid, warningsSaying } from '../trials/scripted/judge-warnings.ts';
 import type { StagedTrouble, Standing } from './record.ts';
 import { whyWeaker } from './standing.ts';
 

@@ -1,5 +1,5 @@
-import type { TestedLab } from '../trials/recipe-test/lab/tested-lab.ts';
-import { User } from '../trials/recipe-test/troubles/user.ts';
+import type { TestedLab } from '../trials/scripted/tested-lab.ts';
+import { User } from '../trials/scripted/user.ts';
 import { diagnose, repairOf, warningsAbout } from './diagnose.ts';
 import type { SetUp } from './record.ts';
 import type { Subject } from './subject.ts';

@@ -1,12 +1,12 @@
 import type { LabView } from '../../shared/model/lab.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
-import { workingIn } from '../trials/recipe-test/lab/roles.ts';
+import { workingNodes } from '../../shared/verdict/working.ts';
 import type { Standing } from './record.ts';
 
 /** What a lab can lose now. */
 export function standingOf(view: LabView): Standing {
   const { margin, expendable } = verdictOf(view, view.at);
-  const copies = Object.fromEntries(view.databases.map((database) => [database.id, workingIn(database).length]));
+  const copies = Object.fromEntries(view.databases.map((database) => [database.id, workingNodes(database).length]));
   return { margin, expendable: expendable.length, copies };
 }
 

@@ -3,7 +3,7 @@ import type { RecipeStore } from '../recipe-folders/recipe-store.ts';
 import { troublesOf } from '../recipe-folders/troubles.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 import type { Trouble } from '../recipes/troubles/trouble.ts';
-import { testedOf, type Tested } from '../trials/recipe-test/tested.ts';
+import { testedOf, type Tested } from '../trials/scripted/tested.ts';
 
 /** A recipe as `recipe test` knows it. */
 export interface Subject {

@@ -1,13 +1,33 @@
-import { LabError, toWireError } from '../../shared/errors.ts';
+import { toWireError } from '../../shared/errors.ts';
 import type { RunKind } from '../../shared/model/run.ts';
 import type { RunsDeps } from '../runs/deps.ts';
 import type { RunPlan } from '../runs/run-plan.ts';
 import { Stage } from './stage.ts';
-import type { Left, Trial } from './trial.ts';
-import { toTheEnd, whyNot } from './changes.ts';
+import type { Left } from './trial.ts';
+import type { Waiting } from './changes.ts';
 
 /** Runs a part of putting a lab back. Its failure is added to `Trial.left`, and does not stop the later parts. @returns whether it succeeded */
 export type Attempt = (what: string, part: () => Promise<unknown>) => Promise<boolean>;
+
+/** The lab and the clients of a trial: a `Trial` in a user's lab, or those of `scripted/run-scripted.ts`. */
+export interface TrialSubject {
+  /** What putting the lab back has not achieved. */
+  readonly left: Left[];
+  /** Stores the record for `finish`. A lab that only exists for its trials has one for its whole life instead. */
+  begin?(): Promise<void>;
+  /** Waits for the last writes. @returns false if the lab is gone, together with the faults and rows */
+  stopClients(): Promise<boolean>;
+  /** @throws LabError if some may be left */
+  removeRows(task: Waiting): Promise<void>;
+  /** Removes the record, or leaves it to `finish`. */
+  end?(isBack: boolean): Promise<void>;
+  close?(): void;
+}
+
+/** Where the steps of a trial are shown. */
+export interface TrialSteps extends Pick<Stage, 'toItsEnd'> {
+  work(id: string, title: string, run: (task: Waiting) => Promise<void>): Promise<void>;
+}
 
 /** What sets a kind of trial apart. */
 export interface TrialPlan {
@@ -30,11 +50,10 @@ export interface TrialPlan {
  * could not be put back.
  * @throws LabError 'lab/busy' before anything is changed; the error of the schedule
  */
-export async function runTrial(stage: Stage, trial: Trial, plan: TrialPlan): Promise<void> {
+export async function runTrial(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan): Promise<void> {
   let isComplete = false;
   try {
-    await trial.open.begin(trial.name, trial.lab.found, trial.record);
-    trial.isBack = false;
+    await trial.begin?.();
     try {
       await plan.schedule();
       isComplete = true;
@@ -42,49 +61,28 @@ export async function runTrial(stage: Stage, trial: Trial, plan: TrialPlan): Pro
       await stage.toItsEnd(() => putBack(stage, trial, plan, isComplete));
     }
   } finally {
-    trial.clients.close();
+    trial.close?.();
   }
 }
 
-async function putBack(stage: Stage, trial: Trial, plan: TrialPlan, isComplete: boolean): Promise<void> {
-  const { clients, rows, left } = trial;
+async function putBack(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan, isComplete: boolean): Promise<void> {
   const attempt = (what: string, part: () => Promise<unknown>, more: Pick<Left, 'isRows'> = {}) =>
     part().then(
       () => true,
       (error: unknown) => {
-        left.push({ what, error: toWireError(error), ...more });
+        trial.left.push({ what, error: toWireError(error), ...more });
         return false;
       },
     );
   const removeRows = () =>
-    stage.work('remove', 'Remove the rows of the clients', async (task) => {
-      if (plan.removeRows !== undefined) return plan.removeRows();
-      const why = await rows.remove(task);
-      if (why !== null) throw new LabError('source/silent', why);
-    });
-  clients.stop();
-  if (await isGone(trial)) {
-    trial.isBack = true;
-    return trial.open.forget(trial.name, trial.record.id);
-  }
+    stage.work('remove', 'Remove the rows of the clients', (task) => plan.removeRows?.() ?? trial.removeRows(task));
   // The end of a fault could still let a waiting write succeed.
-  await whyNot(clients.finish(toTheEnd));
+  if (!(await trial.stopClients())) return trial.end?.(true);
   const hasEnded = await plan.undo(attempt, isComplete);
   if (plan.check !== undefined) await attempt('The rows could not be read', plan.check.bind(plan));
   const isClean =
     plan.hasRows?.() === false || (await attempt('Rows of the clients may be left', removeRows, { isRows: true }));
-  trial.isBack = hasEnded && (isClean || plan.mayLeaveRows?.() === true);
-  await (trial.isBack ? trial.open.forget(trial.name, trial.record.id) : trial.note({ process: null }));
-}
-
-/** Whether the lab was destroyed or restored meanwhile, together with the faults and rows. */
-async function isGone({ deps, name, lab, sockets }: Trial): Promise<boolean> {
-  const own = [...lab.found.nodes.map(({ id }) => id), ...sockets.replaced.values()];
-  try {
-    return !(await deps.labs.find(name)).nodes.some(({ id }) => own.includes(id));
-  } catch (error) {
-    return error instanceof LabError && error.code === 'input/unknown';
-  }
+  await trial.end?.(hasEnded && (isClean || plan.mayLeaveRows?.() === true));
 }
 
 /** What a run of trials has to tell. */

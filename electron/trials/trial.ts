@@ -1,4 +1,4 @@
-import type { WireError } from '../../shared/errors.ts';
+import { LabError, type WireError } from '../../shared/errors.ts';
 import { hasVotes } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
@@ -10,6 +10,7 @@ import { Timeline } from './faults/timeline.ts';
 import type { OpenTrials, TrialRecord } from './open-trials.ts';
 import type { RunsDeps } from '../runs/deps.ts';
 import { writtenIn, type TrialLab } from './trial-lab.ts';
+import { toTheEnd, whyNot, type Waiting } from './changes.ts';
 
 /** Something that is not as it was before a trial. */
 export interface Left {
@@ -46,6 +47,33 @@ export class Trial {
     this.faults = new Faults(engineLab(deps, this.name, this.timeline), this);
   }
 
+  /** This and the next four methods are for `runTrial`. @throws LabError 'lab/busy' */
+  async begin(): Promise<void> {
+    await this.open.begin(this.name, this.lab.found, this.record);
+    this.isBack = false;
+  }
+
+  async stopClients(): Promise<boolean> {
+    this.clients.stop();
+    if (await this.#isGone()) return false;
+    await whyNot(this.clients.finish(toTheEnd));
+    return true;
+  }
+
+  async removeRows(task: Waiting): Promise<void> {
+    const why = await this.rows.remove(task);
+    if (why !== null) throw new LabError('source/silent', why);
+  }
+
+  end(isBack: boolean): Promise<void> {
+    this.isBack = isBack;
+    return isBack ? this.open.forget(this.name, this.record.id) : this.note({ process: null });
+  }
+
+  close(): void {
+    this.clients.close();
+  }
+
   /** Stores a change before it is made. @throws Error of the file system */
   async note(change: Partial<TrialRecord>): Promise<void> {
     this.record = { ...this.record, ...change };
@@ -78,6 +106,16 @@ export class Trial {
     const leaders = this.leadersIn(view);
     const promoted = this.record.leaders.findLast((node) => leaders.includes(node));
     return (leaders.length === 1 ? leaders[0] : promoted) ?? null;
+  }
+
+  /** Whether the lab was destroyed or restored meanwhile. */
+  async #isGone(): Promise<boolean> {
+    const own = [...this.lab.found.nodes.map(({ id }) => id), ...this.sockets.replaced.values()];
+    try {
+      return !(await this.deps.labs.find(this.name)).nodes.some(({ id }) => own.includes(id));
+    } catch (error) {
+      return error instanceof LabError && error.code === 'input/unknown';
+    }
   }
 }
 

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { caseLines } from '../../electron/cli/recipes/test-lines.ts';
 import { directClient } from '../../electron/rpc/direct-client.ts';
 import type { Case } from '../../electron/trials/recipe-test/case.ts';
-import { backendOf } from '../../electron/trials/recipe-test/lab/backend-of.ts';
+import { backendOf } from '../../electron/trials/scripted/backend-of.ts';
 import { Bench } from '../../electron/trials/recipe-test/lab/bench.ts';
 import { removeAbandonedLabs, reserveNames } from '../../electron/trials/recipe-test/lab/names.ts';
 import type { Moment } from '../../electron/trials/recipe-test/moment.ts';

@@ -3,11 +3,11 @@ import { describe, expect, test } from 'vitest';
 import { diagnose, unnoticed } from '../../electron/challenges/diagnose.ts';
 import type { Trouble } from '../../electron/recipes/troubles/trouble.ts';
 import { writesWork } from '../../electron/trials/checks/writes-work.ts';
-import { Cast } from '../../electron/trials/recipe-test/troubles/cast.ts';
+import { Cast } from '../../electron/trials/scripted/cast.ts';
 import { missedBy } from '../../electron/trials/recipe-test/troubles/judge-first-look.ts';
-import { warningLines, warningsSaying } from '../../electron/trials/recipe-test/troubles/judge-warnings.ts';
+import { warningLines, warningsSaying } from '../../electron/trials/scripted/judge-warnings.ts';
 import { judgeClaims, judgeView, judgeWrites } from '../../electron/trials/recipe-test/troubles/laws.ts';
-import { offeredRepairs } from '../../electron/trials/recipe-test/troubles/user.ts';
+import { offeredRepairs } from '../../electron/trials/scripted/user.ts';
 import { faultsOf } from '../../shared/incident/faults.ts';
 import { writeEffectOf } from '../../shared/incident/write-effect.ts';
 import { canWrite } from '../../shared/verdict/can-write.ts';
@@ -104,7 +104,7 @@ function expectIncidentCard({ view, writes: { history, since, now }, trouble, ab
   const hasLostNodes = view.nodes.some(({ state, cut }) => state !== 'running' || cut);
   const isStaged = faults.some(
     ({ kind, nodes, causes }) =>
-      nodes.some((node) => about.includes(node)) ||
+      nodes.some((node) => about.includes(node) || said.some((warning) => warning.node === node)) ||
       causes.some((cause) => said.includes(cause)) ||
       (kind === 'links' && hasLinks) ||
       (kind === 'node' && hasLostNodes),

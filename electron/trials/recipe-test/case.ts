@@ -1,5 +1,5 @@
 import type { RecipeFile } from '../../recipe-folders/format/recipe-file.ts';
-import type { Tested } from './tested.ts';
+import type { Tested } from '../scripted/tested.ts';
 import type { Bench } from './lab/bench.ts';
 import type { Check } from './report.ts';
 import type { Moment } from './moment.ts';

@@ -14,7 +14,7 @@ import { groups, type TestReport } from './report.ts';
 import { troublesOf } from '../../recipe-folders/troubles.ts';
 import type { Trouble } from '../../recipes/troubles/trouble.ts';
 import { troubleCases } from './cases/troubles.ts';
-import type { Tested } from './tested.ts';
+import type { Tested } from '../scripted/tested.ts';
 import { toRecipe } from '../../recipe-folders/to-recipe.ts';
 import { operationCases } from './cases/operations.ts';
 

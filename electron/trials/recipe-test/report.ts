@@ -1,5 +1,4 @@
 import type { RecipeTestResult } from '../../../shared/model/recipe-folder.ts';
-import { printable } from '../../../shared/text/printable.ts';
 
 /** The groups of cases, in the order of a report. */
 export const groups = [
@@ -62,17 +61,6 @@ export function resultToKeep({ scope, passed, cases }: TestReport, endedAt: numb
   if (failed.length === 0 && !(passed && scope === 'full')) return null;
   const ran = cases.length - titles('not-run').length;
   return { passed, scope, endedAt, cases: ran, failed, warnings: titles('warning') };
-}
-
-const shown = { lines: 6, characters: 300 } as const;
-
-/** The last lines of what a script has printed, safe for a terminal. */
-export function lastLines(output: string): readonly string[] {
-  return printable(output)
-    .split('\n')
-    .filter((line) => line.trim() !== '')
-    .slice(-shown.lines)
-    .map((line) => (line.length > shown.characters ? `${line.slice(0, shown.characters)}…` : line));
 }
 
 /** Seconds with one decimal. */

@@ -1,6 +1,7 @@
 import { toWireError, type ErrorCode } from '../../../shared/errors.ts';
 import type { Case, Trying } from './case.ts';
-import { lastLines, secondsSince, worstOf, type CaseResult, type Check } from './report.ts';
+import { secondsSince, worstOf, type CaseResult, type Check } from './report.ts';
+import { lastLines } from '../scripted/last-lines.ts';
 
 /** Errors that a recipe causes. They fail a case, while all others end the test. */
 const ofRecipe: readonly ErrorCode[] = [

@@ -1,9 +1,9 @@
 import { allEnded } from '../../../lib/all-ended.ts';
 import { checkOf, type FolderCase, type FolderTrying } from '../case.ts';
-import { shapeOf } from '../lab/shape.ts';
-import { mustRun, stopServices } from '../lab/services.ts';
-import { CanaryClient, printedBy } from '../writing/canary-client.ts';
-import { putBack, writtenLab } from '../writing/faults.ts';
+import { shapeOf } from '../../scripted/shape.ts';
+import { mustRun, stopServices } from '../../scripted/services.ts';
+import { CanaryClient, printedBy } from '../../scripted/canary-client.ts';
+import { tryFaults, writtenLab } from '../writing/faults.ts';
 import { lackWords } from '../writing/judge.ts';
 
 /** The cases that prove the test client, on which all later ones rely. */
@@ -80,21 +80,24 @@ async function tryStopped(trying: FolderTrying): Promise<void> {
   const { lab } = client;
   const server = probed(client);
   const services = recipe.services.map(({ name }) => name);
-  if (services.length > 0) await stopServices(lab, lab.usable, services);
-  else await killServers(trying, client);
-  const names = (['write', 'probe', 'probeFollower'] as const).filter((name) => client.canary[name] != null);
-  const attempts = await Promise.all(
-    names.flatMap((name) =>
-      lab.usable.map(async (node) => {
-        const result = await client.run(name, node, name === 'write' ? { n: client.next() } : server);
-        const wrong = result.exitCode === 0 ? 'it succeeds' : null;
-        return checkOf(`${name} from ${node}`, 'it fails', wrong, printedBy(`canary.${name}`, node, result));
-      }),
-    ),
-  );
-  for (const check of attempts) report(check);
-  if (attempts.some(({ result }) => result === 'failed')) return;
-  await (services.length > 0 ? putBack(trying, client) : bench.discard());
+  await tryFaults(trying, client, async () => {
+    if (services.length > 0) await stopServices(lab, lab.usable, services);
+    else await killServers(trying, client);
+    const names = (['write', 'probe', 'probeFollower'] as const).filter((name) => client.canary[name] != null);
+    const attempts = await Promise.all(
+      names.flatMap((name) =>
+        lab.usable.map(async (node) => {
+          const result = await client.run(name, node, name === 'write' ? { n: client.next() } : server);
+          const wrong = result.exitCode === 0 ? 'it succeeds' : null;
+          return checkOf(`${name} from ${node}`, 'it fails', wrong, printedBy(`canary.${name}`, node, result));
+        }),
+      ),
+    );
+    for (const check of attempts) report(check);
+    if (attempts.some(({ result }) => result === 'failed')) return false;
+    if (services.length === 0) await bench.discard();
+    return true;
+  });
 }
 
 /** Without services, nothing starts a killed server again. */

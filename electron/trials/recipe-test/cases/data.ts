@@ -9,10 +9,10 @@ import {
   type RecipeFile,
 } from '../../../recipe-folders/format/recipe-file.ts';
 import { checkOf, type FolderCase, type FolderTrying } from '../case.ts';
-import { shapeOf, type Shape } from '../lab/shape.ts';
-import type { CanaryClient } from '../writing/canary-client.ts';
+import { shapeOf, type Shape } from '../../scripted/shape.ts';
+import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { writtenLab } from '../writing/faults.ts';
-import { writeDuring } from '../writing/writes.ts';
+import { writeDuring } from '../../scripted/writes.ts';
 import { holdCases } from './hold.ts';
 
 /**

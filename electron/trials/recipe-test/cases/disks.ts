@@ -1,10 +1,10 @@
 import { diskFaultsKey, diskTitle, type DiskFault } from '../../../../shared/model/disk.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { checkOf, type Case, type Trying } from '../case.ts';
-import { shapeOf } from '../lab/shape.ts';
+import { shapeOf } from '../../scripted/shape.ts';
 import { followAdvice } from '../troubles/follow-advice.ts';
-import { User } from '../troubles/user.ts';
-import type { CanaryClient } from '../writing/canary-client.ts';
+import { User } from '../../scripted/user.ts';
+import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { writtenLab } from '../writing/faults.ts';
 import { lostWords } from '../writing/judge.ts';
 

@@ -1,8 +1,9 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { scriptsOf, type RecipeScript } from '../../../recipe-folders/format/scripts-of.ts';
 import { checkOf, type FolderCase, type FolderTrying } from '../case.ts';
-import type { TestedLab } from '../lab/tested-lab.ts';
-import { lastLines, type TestReport } from '../report.ts';
+import type { TestedLab } from '../../scripted/tested-lab.ts';
+import { type TestReport } from '../report.ts';
+import { lastLines } from '../../scripted/last-lines.ts';
 
 /** The line of `recipe.yaml` for a line of a script. Both count from 1. */
 export type LineOf = (script: RecipeScript, line: number) => number;

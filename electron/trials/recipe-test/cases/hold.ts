@@ -1,7 +1,7 @@
 import { mainDatabase, type RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
 import { checkOf, type FolderCase, type FolderTrying } from '../case.ts';
-import { mustRun } from '../lab/services.ts';
-import { shapeOf } from '../lab/shape.ts';
+import { mustRun } from '../../scripted/services.ts';
+import { shapeOf } from '../../scripted/shape.ts';
 import { writtenLab } from '../writing/faults.ts';
 
 /** The guard relies on `holdWrites` while it compares and erases an old primary. */

@@ -1,11 +1,11 @@
 import { mainDatabase, type RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
 import type { FolderCase, FolderTrying } from '../case.ts';
-import { shapeOf, type Shape } from '../lab/shape.ts';
-import type { CanaryClient } from '../writing/canary-client.ts';
+import { shapeOf, type Shape } from '../../scripted/shape.ts';
+import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { writtenLab } from '../writing/faults.ts';
 import { checkChange } from '../writing/check-change.ts';
 import { tryRounds } from '../writing/rounds.ts';
-import { writeDuring } from '../writing/writes.ts';
+import { writeDuring } from '../../scripted/writes.ts';
 
 /** The default lab, or a smaller one if that cannot grow. */
 const shapeFor = (recipe: RecipeFile): Shape => shapeOf(recipe, Math.min(recipe.nodes.default, recipe.nodes.max - 1));

@@ -2,12 +2,13 @@ import { listed } from '../../../../shared/text/sentences.ts';
 import { allEnded } from '../../../lib/all-ended.ts';
 import type { FileTest, RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
 import { checkOf, type FolderCase, type FolderTrying } from '../case.ts';
-import { shapeOf } from '../lab/shape.ts';
-import { mustRun } from '../lab/services.ts';
-import type { CanaryClient } from '../writing/canary-client.ts';
+import { shapeOf } from '../../scripted/shape.ts';
+import { mustRun } from '../../scripted/services.ts';
+import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { headlineWords, tryState, writtenLab } from '../writing/faults.ts';
 import { tryRounds } from '../writing/rounds.ts';
 import { expectedWords, isExpected } from '../writing/expected.ts';
+import { writesWorkAgain } from '../../scripted/client-works.ts';
 
 /** Milliseconds, beyond `failover`, in which the verdict has to show what a test expects. */
 const grace = 10_000;
@@ -99,7 +100,7 @@ async function tryRepair(trying: FolderTrying, test: FileTest, repair: string): 
   );
   note(`do ${repair}`);
   await runAction(trying, client, repair, nodes, {});
-  const wrong = (await bench.whyNotBack()) ?? ((await client.write()) === null ? 'no write works' : null);
+  const wrong = (await bench.whyNotBack()) ?? ((await writesWorkAgain(client)) ? null : 'no write works');
   report(checkOf(`do ${repair}`, 'the lab is healthy, and writes work', wrong, client.lastFailure));
   if (wrong === null) await bench.discard();
 }

@@ -1,9 +1,9 @@
 import type { FileDatabase, RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
 import type { FolderCase, FolderTrying } from '../case.ts';
-import { shapeOf } from '../lab/shape.ts';
-import { Roles } from '../lab/roles.ts';
-import { stopServices } from '../lab/services.ts';
-import type { TestedLab } from '../lab/tested-lab.ts';
+import { shapeOf } from '../../scripted/shape.ts';
+import { Roles } from '../../scripted/roles.ts';
+import { stopServices } from '../../scripted/services.ts';
+import type { TestedLab } from '../../scripted/tested-lab.ts';
 import type { Check } from '../report.ts';
 import { runStatus, statusDetails, type StatusRun } from '../writing/status-run.ts';
 import { unformed } from './file.ts';

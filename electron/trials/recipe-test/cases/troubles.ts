@@ -1,17 +1,19 @@
 import type { Trouble } from '../../../recipes/troubles/trouble.ts';
 import { checkOf, type Case, type Trying } from '../case.ts';
-import { shapeOf } from '../lab/shape.ts';
+import { shapeOf } from '../../scripted/shape.ts';
 import { worstOf } from '../report.ts';
-import { Cast } from '../troubles/cast.ts';
-import { followAdvice, whyNoWork } from '../troubles/follow-advice.ts';
+import { Cast } from '../../scripted/cast.ts';
+import { followAdvice } from '../troubles/follow-advice.ts';
 import { judgeFirstLook } from '../troubles/judge-first-look.ts';
 import { judgeState, shownLines, type Staged } from '../troubles/judge-state.ts';
-import { Moves } from '../troubles/moves.ts';
-import { User } from '../troubles/user.ts';
-import type { CanaryClient } from '../writing/canary-client.ts';
+import { Moves } from '../../scripted/moves.ts';
+import { User } from '../../scripted/user.ts';
+import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { tryLoss, writtenLab } from '../writing/faults.ts';
 import { runSequel } from '../troubles/sequel.ts';
 import { canWrite } from '../../../../shared/verdict/can-write.ts';
+import { runScripted } from '../../scripted/run-scripted.ts';
+import { whyNoWork } from '../../scripted/client-works.ts';
 
 /** A case for each trouble, which judges the lab by the laws in docs/headline.md. */
 export const troubleCases = (troubles: readonly Trouble[]): readonly Case[] =>
@@ -21,44 +23,64 @@ export const troubleCases = (troubles: readonly Trouble[]): readonly Case[] =>
     run: (trying) => tryTrouble(trying, trouble),
   }));
 
-async function tryTrouble(trying: Trying, trouble: Trouble): Promise<void> {
-  const { bench, report } = trying;
-  const first = await staged(trying, trouble);
-  if (first === null) return;
-  const { client, acknowledged } = first;
+async function tryTrouble(given: Trying, trouble: Trouble): Promise<void> {
+  const { bench, recipe } = given;
+  let hasFailed = false;
+  const report: Trying['report'] = (check) => {
+    hasFailed ||= check.result === 'failed';
+    given.report(check);
+  };
+  const trying = { ...given, report };
+  const shape = shapeOf(recipe, trouble.nodes, trouble.settings);
+  const client = await writtenLab(trying, shape);
+  const repaired = await runScripted(client, {
+    schedule: () => stageForRepair(trying, client, trouble),
+    undo: async (lab) => {
+      if (lab === null) return false;
+      if (trouble.mend !== undefined) await lab.moves.make(trouble.mend);
+      const check = await followAdvice(trying, lab.user, client, trouble.mend !== undefined);
+      report(check);
+      client.lab.forgetFaults();
+      return check.result !== 'failed';
+    },
+    check: async (lab) => {
+      const lost = await client.whyNotListed([
+        ...client.rows,
+        ...(lab?.user.hasForced === false ? lab.acknowledged : []),
+      ]);
+      report(checkOf('law 1: list', 'all acknowledged writes are there', lost, client.lastFailure));
+    },
+  });
+  if (hasFailed) return;
+  if (repaired === null || trouble.leavesNoTrace !== true) await bench.discard();
+  if (repaired?.hasVictim !== true || trying.stagesOnce) return;
+  // The kill would have changed what the advice is about, so the trouble is staged again for it.
+  const second = await writtenLab(trying, shape);
+  if ((await stage({ ...trying, witness: () => undefined }, second, trouble, true)) !== null)
+    await tryAllowedLoss(trying, second);
+  if (!hasFailed) await bench.discard();
+}
+
+/** @returns null if there is nothing to repair: the trouble has failed, does no harm, or has a sequel */
+async function stageForRepair(trying: Trying, client: CanaryClient, trouble: Trouble) {
+  const staged = await stage(trying, client, trouble);
+  if (staged === null) return null;
+  const { view, verdict } = client.lab;
   if (trouble.sequel !== undefined) {
     // The last one has reached every copy that counts.
-    if (canWrite(client.lab.view, []).can) for (const n of acknowledged.slice(-1)) client.rows.add(n);
-    await runSequel(trying, first, first.moves);
-    return bench.discard();
+    if (canWrite(view, []).can) for (const n of staged.acknowledged.slice(-1)) client.rows.add(n);
+    await runSequel(trying, staged, staged.moves);
+    return null;
   }
-  const hasVictim = victimIn(client) !== undefined;
-  if (client.lab.verdict.healthy && client.lab.verdict.mark === 'ok') {
-    report(checkOf('law 2: work on each node', 'it gets done', await whyNoWork(client), client.lastFailure));
-    await tryAllowedLoss(trying, client);
-    return bench.discard();
-  }
-  if (trouble.mend !== undefined) await first.moves.make(trouble.mend);
-  const repaired = await followAdvice(trying, first.user, client, trouble.mend !== undefined);
-  report(repaired);
-  if (repaired.result === 'failed') return;
-  client.lab.forgetFaults();
-  const lost = await client.whyNotListed([...client.rows, ...(first.user.hasForced ? [] : acknowledged)]);
-  report(checkOf('law 1: list', 'all acknowledged writes are there', lost, client.lastFailure));
-  if (lost !== null) return;
-  if (trouble.leavesNoTrace !== true) await bench.discard();
-  // The kill would have changed what the advice is about, so the trouble is staged again for it.
-  const second =
-    hasVictim && !trying.stagesOnce ? await staged({ ...trying, witness: () => undefined }, trouble, true) : null;
-  if (second === null) return;
-  await tryAllowedLoss(trying, second.client);
-  await bench.discard();
+  if (!verdict.healthy || verdict.mark !== 'ok') return { ...staged, hasVictim: victimIn(client) !== undefined };
+  trying.report(checkOf('law 2: work on each node', 'it gets done', await whyNoWork(client), client.lastFailure));
+  await tryAllowedLoss(trying, client);
+  return null;
 }
 
 /** Stages a trouble in a healthy lab, and judges what is shown. @param isAgain only reports failures @returns null if it cannot go on */
-async function staged(trying: Trying, trouble: Trouble, isAgain = false) {
-  const { recipe, bench, report, note } = trying;
-  const client = await writtenLab(trying, shapeOf(recipe, trouble.nodes, trouble.settings));
+async function stage(trying: Trying, client: CanaryClient, trouble: Trouble, isAgain = false) {
+  const { report, note } = trying;
   const { leader, followers } = client.roles;
   const cast = new Cast(client.lab.view, { leader, followers });
   trying.witness({ is: 'healthy', view: client.lab.view, leader, followers });
@@ -66,7 +88,6 @@ async function staged(trying: Trying, trouble: Trouble, isAgain = false) {
   const moves = new Moves(user, cast, note);
   if (!(await moves.make(trouble.stage))) {
     report({ what: 'stage it', claimed: 'it can be staged', happened: 'not in this lab', result: 'skipped' });
-    await bench.discard();
     return null;
   }
   client.slowdown = trouble.slowdown ?? 1;

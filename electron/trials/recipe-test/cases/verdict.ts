@@ -1,12 +1,12 @@
 import { listed } from '../../../../shared/text/sentences.ts';
 import { mainDatabase, type RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
 import type { Case, Trying } from '../case.ts';
-import { shapeOf } from '../lab/shape.ts';
-import { stopServices } from '../lab/services.ts';
-import type { CanaryClient } from '../writing/canary-client.ts';
+import { shapeOf } from '../../scripted/shape.ts';
+import { stopServices } from '../../scripted/services.ts';
+import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { tryLoss, tryState } from '../writing/faults.ts';
 import { keyOfKill, tryRounds, type State } from '../writing/rounds.ts';
-import type { Tested } from '../tested.ts';
+import type { Tested } from '../../scripted/tested.ts';
 
 const losses = { kill: 'killed', pause: 'paused', cut: 'cut' } as const;
 

@@ -1,13 +1,13 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { checkOf, type Case, type Trying } from '../case.ts';
-import { shapeOf } from '../lab/shape.ts';
-import type { CanaryClient } from '../writing/canary-client.ts';
+import { shapeOf } from '../../scripted/shape.ts';
+import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { writtenLab } from '../writing/faults.ts';
 import { lostWords } from '../writing/judge.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { headlineOf } from '../../checks/prediction.ts';
-import type { TestedLab } from '../lab/tested-lab.ts';
-import { User } from '../troubles/user.ts';
+import type { TestedLab } from '../../scripted/tested-lab.ts';
+import { User } from '../../scripted/user.ts';
 
 /** What users do with a whole lab. */
 export const labCases: readonly Case[] = [

@@ -2,10 +2,10 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { RequestInput } from '../../../../shared/model/request.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import { whyUnhealthy } from '../../../../shared/verdict/health.ts';
-import type { Tested } from '../tested.ts';
-import type { Shape } from './shape.ts';
-import { finished, removeLab, type Backend } from './backend.ts';
-import { TestedLab } from './tested-lab.ts';
+import type { Tested } from '../../scripted/tested.ts';
+import type { Shape } from '../../scripted/shape.ts';
+import { finished, removeLab, type Backend } from '../../scripted/backend.ts';
+import { TestedLab } from '../../scripted/tested-lab.ts';
 import { newRecord } from '../../open-trials.ts';
 import { allEnded } from '../../../lib/all-ended.ts';
 

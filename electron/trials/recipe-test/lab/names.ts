@@ -2,7 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { LabError, toWireError } from '../../../../shared/errors.ts';
 import { currentOwner } from '../../../engines/owner.ts';
 import { takeProcessLock } from '../../../state/process-lock.mjs';
-import { removeLab, type Backend } from './backend.ts';
+import { removeLab, type Backend } from '../../scripted/backend.ts';
 
 // The labs of a run are named `recipe-test-OOOORRRR-N`: O stands for their owner, R for the run. The name is all that is stored, so it also
 // identifies a snapshot whose lab is gone. A run holds a lock, which the system releases when its process ends.

@@ -1,12 +1,13 @@
 import { commandOf, type Remedy } from '../../../../shared/verdict/remedy.ts';
 import { checkOf, type Trying } from '../case.ts';
 import type { Check } from '../report.ts';
-import type { CanaryClient } from '../writing/canary-client.ts';
+import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { shownLines } from './judge-state.ts';
-import type { User } from './user.ts';
+import type { User } from '../../scripted/user.ts';
+import { whyNoWork } from '../../scripted/client-works.ts';
 
 /** Milliseconds for a repair to work, before one is followed that has only been offered since. */
-const patience = 30_000;
+const repairGraceMs = 30_000;
 
 /** More repairs than one for each service of three nodes lead nowhere. */
 const mostRepairs = 10;
@@ -31,7 +32,7 @@ export async function followAdvice(
   const isBack = () => lab.isSteady && bench.missing(lab) === null;
   const isNext = () => {
     const remedy = lab.isSteady ? next() : undefined;
-    return remedy !== undefined && (isDue(remedy) || Date.now() - since > patience * lab.factor);
+    return remedy !== undefined && (isDue(remedy) || Date.now() - since > repairGraceMs * lab.factor);
   };
   while (followed.length < mostRepairs) {
     await lab.until(bench.recovery * lab.factor, () => isBack() || isNext());
@@ -53,14 +54,4 @@ export async function followAdvice(
   const what = `law 5: ${done.join('; ') || 'follow the advice'}`;
   const happened = wrong !== null && done.length === 0 ? 'no repair is offered' : wrong;
   return checkOf(what, 'the lab is healthy, and works', happened, [...shownLines(client), ...client.lastFailure]);
-}
-
-/** Why a client on some member gets no work done, without a full stop. Null if all do. */
-export async function whyNoWork(client: CanaryClient): Promise<string | null> {
-  client.lastFailure = [];
-  for (const node of client.lab.members) {
-    if ((await client.write([node])) === null) return `a client on ${node} cannot write`;
-    if ((await client.succeed('works', undefined, [node])) === null) return `the work on ${node} does not get done`;
-  }
-  return null;
 }

@@ -4,7 +4,7 @@ import { verdictOf } from '../../../../shared/verdict/verdict.ts';
 import { checkOf, type Trying } from '../case.ts';
 import type { Check } from '../report.ts';
 import { shownLines, type Staged } from './judge-state.ts';
-import { isSaid, warningLines } from './judge-warnings.ts';
+import { isSaid, warningLines } from '../../scripted/judge-warnings.ts';
 
 /** Judges what `quorate inspect` shows: unlike the test, it has not seen the trouble begin. */
 export async function judgeFirstLook({ witness }: Trying, { trouble, cast, client }: Staged): Promise<Check> {

@@ -2,12 +2,12 @@ import { canWrite } from '../../../../shared/verdict/can-write.ts';
 import type { Trouble } from '../../../recipes/troubles/trouble.ts';
 import { checkOf, type Trying } from '../case.ts';
 import { worstOf, type Check } from '../report.ts';
-import type { CanaryClient } from '../writing/canary-client.ts';
+import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { headlineWords } from '../writing/faults.ts';
 import { lackWords } from '../writing/judge.ts';
-import { Writes } from '../writing/writes.ts';
-import type { Cast } from './cast.ts';
-import { warningLines } from './judge-warnings.ts';
+import { Writes } from '../../scripted/writes.ts';
+import type { Cast } from '../../scripted/cast.ts';
+import { warningLines } from '../../scripted/judge-warnings.ts';
 import { judgeClaims, judgeView, judgeWrites, outageMs } from './laws.ts';
 import type { Moment } from '../moment.ts';
 

@@ -6,10 +6,10 @@ import { writesWork } from '../../checks/writes-work.ts';
 import type { History } from '../../history.ts';
 import { checkOf } from '../case.ts';
 import type { Check } from '../report.ts';
-import type { Tested } from '../tested.ts';
+import type { Tested } from '../../scripted/tested.ts';
 import { expectedWords, isExpected } from '../writing/expected.ts';
-import type { Cast } from './cast.ts';
-import { isSaid, saysWords, wrongQuote } from './judge-warnings.ts';
+import type { Cast } from '../../scripted/cast.ts';
+import { isSaid, saysWords, wrongQuote } from '../../scripted/judge-warnings.ts';
 
 // These checks need no lab, so they judge a recording as they judge a live trouble.
 
@@ -62,9 +62,10 @@ export function judgeWrites(view: LabView, { history, since, now, lastFailure }:
     return checkOf(what, 'split', history.acknowledged(since).length > 0 ? null : 'no write works', lastFailure);
   const from = now - outageMs * factor;
   const sent = history.writes.filter(({ sentAt }) => sentAt >= from).length;
-  const acknowledged = history.acknowledged(from).length;
+  // A slow write can be acknowledged long after it was sent.
+  const haveStopped = history.acknowledged().every(({ endedAt }) => endedAt < from);
   const isPartly = view.databases.some(({ outage }) => outage?.partly === true);
-  const fail = since <= from && (isPartly ? acknowledged < sent : acknowledged === 0);
+  const fail = since <= from && (isPartly ? history.acknowledged(from).length < sent : haveStopped);
   const { mark, text } = headlineOf(view);
   if (mark === 'danger') return checkOf(what, 'writes fail', fail ? null : 'they work');
   // No server says anything, so the outage is not certain.

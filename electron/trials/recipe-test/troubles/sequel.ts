@@ -3,7 +3,7 @@ import type { SequelStep, Who } from '../../../recipes/troubles/trouble.ts';
 import { checkOf, type Trying } from '../case.ts';
 import { tryLoss } from '../writing/faults.ts';
 import type { Staged } from './judge-state.ts';
-import type { Moves } from './moves.ts';
+import type { Moves } from '../../scripted/moves.ts';
 
 /** Runs the steps that a trouble has in place of a repair. @throws LabError of a move */
 export async function runSequel(trying: Trying, staged: Staged, moves: Moves): Promise<void> {

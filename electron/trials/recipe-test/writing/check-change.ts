@@ -1,6 +1,7 @@
 import { checkOf, type Trying } from '../case.ts';
-import type { CanaryClient } from './canary-client.ts';
+import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { lackWords, lostWords } from './judge.ts';
+import { writesWorkAgain } from '../../scripted/client-works.ts';
 
 /** Reports whether the lab works after a change, with all its earlier writes on all copies. @param meanwhile the writes that were acknowledged during the change */
 export async function checkChange(
@@ -17,6 +18,7 @@ async function whyNotWritten(client: CanaryClient): Promise<string | null> {
   client.lastFailure = [];
   const n = await client.write();
   if (n === null) return 'no write works';
+  if (!(await writesWorkAgain(client))) return 'writes keep pausing';
   const lost = await client.lostRows();
   if (lost !== 0) return lost === null ? 'no node can list the writes' : lostWords(lost);
   for (const row of [...client.rows, n]) {

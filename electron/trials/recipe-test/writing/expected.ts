@@ -3,8 +3,8 @@ import { canWrite } from '../../../../shared/verdict/can-write.ts';
 import type { Expected } from '../../../recipes/troubles/trouble.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { headlineOf } from '../../checks/prediction.ts';
-import { Roles } from '../lab/roles.ts';
-import type { Tested } from '../tested.ts';
+import { Roles } from '../../scripted/roles.ts';
+import type { Tested } from '../../scripted/tested.ts';
 
 /** Whether the verdict is what a test expects. */
 export function isExpected(recipe: Tested, view: LabView, expected: Expected): boolean {

@@ -4,13 +4,14 @@ import { canWrite, type Writability } from '../../../../shared/verdict/can-write
 import { tallyOf } from '../../../../shared/verdict/quorum.ts';
 import { headlineOf } from '../../checks/prediction.ts';
 import type { Trying } from '../case.ts';
-import type { Shape } from '../lab/shape.ts';
-import type { TestedLab } from '../lab/tested-lab.ts';
+import type { Shape } from '../../scripted/shape.ts';
+import type { TestedLab } from '../../scripted/tested-lab.ts';
 import { secondsSince } from '../report.ts';
-import { CanaryClient } from './canary-client.ts';
+import { CanaryClient } from '../../scripted/canary-client.ts';
 import { judgeFault, lackWords, lostWords, type Evidence, type Rows } from './judge.ts';
 import { silentServers, silentStatuses } from './status-run.ts';
 import { watchWrites, type Watched } from './watch-writes.ts';
+import { runScripted } from '../../scripted/run-scripted.ts';
 
 /** The headline with its second line, for the details of a check. */
 export function headlineWords({ view }: Pick<TestedLab, 'view'>): string {
@@ -107,21 +108,36 @@ async function rowsAfter(client: CanaryClient, last: number, now: Writability): 
 }
 
 /**
- * Ends all faults, and waits until the lab is healthy. A lab that stays broken is destroyed. That is only a warning, since no verdict promises
- * that nodes come back by themselves.
+ * Runs a trial, ends its faults, and waits until the lab is healthy. A lab that stays broken is destroyed. That is only a warning, since no verdict
+ * promises that nodes come back by themselves.
+ * @param schedule returns false to leave the lab as it is
  */
-export async function putBack({ bench, report, note }: Trying, client: CanaryClient): Promise<void> {
-  if (bench.lab !== client.lab || !client.lab.isBroken) return;
-  note('ending the faults');
-  const began = Date.now();
-  await client.lab.repair();
-  const why = await bench.whyNotBack();
-  const lost = why === null ? await client.lostRows() : null;
-  if (lost === 0) return;
-  const check = { what: 'end the faults', claimed: 'the lab recovers', result: 'warning' } as const;
-  if (why !== null)
-    report({ ...check, happened: `not after ${secondsSince(began).toFixed(0)} s`, details: [`${why}.`] });
-  else if (lost === null) report({ ...check, happened: 'no node can list the writes', details: client.lastFailure });
-  else report({ ...check, happened: lostWords(lost) });
-  await bench.discard();
+export async function tryFaults(
+  { bench, report, note }: Trying,
+  client: CanaryClient,
+  schedule: () => Promise<boolean>,
+): Promise<void> {
+  let isSpoiled = false;
+  const warn = (happened: string, details: readonly string[] = []) => {
+    isSpoiled = true;
+    report({ what: 'end the faults', claimed: 'the lab recovers', result: 'warning', happened, details });
+  };
+  await runScripted(client, {
+    schedule,
+    undo: async (isWanted) => {
+      if (!isWanted || bench.lab !== client.lab || !client.lab.isBroken) return false;
+      note('ending the faults');
+      const began = Date.now();
+      await client.lab.repair();
+      const why = await bench.whyNotBack();
+      if (why !== null) warn(`not after ${secondsSince(began).toFixed(0)} s`, [`${why}.`]);
+      return why === null;
+    },
+    check: async () => {
+      const lost = await client.lostRows();
+      if (lost === null) warn('no node can list the writes', client.lastFailure);
+      else if (lost > 0) warn(lostWords(lost));
+    },
+  });
+  if (isSpoiled) await bench.discard();
 }

@@ -1,11 +1,11 @@
 import { listed } from '../../../../shared/text/sentences.ts';
 import { canWrite } from '../../../../shared/verdict/can-write.ts';
 import type { Trying } from '../case.ts';
-import type { Shape } from '../lab/shape.ts';
-import type { Roles } from '../lab/roles.ts';
+import type { Shape } from '../../scripted/shape.ts';
+import type { Roles } from '../../scripted/roles.ts';
 import type { Check } from '../report.ts';
-import type { CanaryClient } from './canary-client.ts';
-import { headlineWords, putBack, tryLoss, writtenLab } from './faults.ts';
+import type { CanaryClient } from '../../scripted/canary-client.ts';
+import { headlineWords, tryFaults, tryLoss, writtenLab } from './faults.ts';
 
 /** A state of a lab in which the verdict is put to the test. */
 export interface State {
@@ -66,17 +66,20 @@ export async function tryRounds(given: Trying, state: State): Promise<void> {
   const done = new Set<string>();
   for (let isLast = false; !isLast;) {
     const client = await writtenLab(trying, state.shape);
-    await state.reach?.(done.size === 0 ? trying : again, client);
-    await awaitClaim(trying, state, client);
-    const [round, next] = openRounds(trying, state, client, done);
-    isLast = next === undefined;
-    if (round !== undefined) {
-      done.add(round.label);
-      trying.tried.set(keyOfKill(state, client, round.nodes), trying.id);
-      await tryLoss(trying, client, 'kill', round.nodes);
-    }
+    await tryFaults(trying, client, async () => {
+      await state.reach?.(done.size === 0 ? trying : again, client);
+      await awaitClaim(trying, state, client);
+      const [round, next] = openRounds(trying, state, client, done);
+      isLast = next === undefined;
+      if (round !== undefined) {
+        done.add(round.label);
+        trying.tried.set(keyOfKill(state, client, round.nodes), trying.id);
+        await tryLoss(trying, client, 'kill', round.nodes);
+      }
+      return !hasFailed && state.lasts !== true;
+    });
     if (hasFailed) return;
-    await (state.lasts ? trying.bench.discard() : putBack(trying, client));
+    if (state.lasts) await trying.bench.discard();
   }
 }
 

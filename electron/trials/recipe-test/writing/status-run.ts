@@ -1,7 +1,8 @@
-import type { Tested } from '../tested.ts';
+import type { Tested } from '../../scripted/tested.ts';
 import { ignoredFields, readStatusLine } from '../../../recipe-folders/observe/status-line.ts';
-import type { TestedLab } from '../lab/tested-lab.ts';
-import { lastLines, type Check } from '../report.ts';
+import type { TestedLab } from '../../scripted/tested-lab.ts';
+import { type Check } from '../report.ts';
+import { lastLines } from '../../scripted/last-lines.ts';
 
 /** Milliseconds after which a status counts as unknown. */
 const statusTimeout = 3000;

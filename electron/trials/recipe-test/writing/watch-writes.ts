@@ -2,8 +2,8 @@ import type { LabView, Millis } from '../../../../shared/model/lab.ts';
 import { canWrite } from '../../../../shared/verdict/can-write.ts';
 import { secondsWithoutWrites, shortestPause } from '../../checks/pauses.ts';
 import { writesWork } from '../../checks/writes-work.ts';
-import type { CanaryClient } from './canary-client.ts';
-import { Writes } from './writes.ts';
+import type { CanaryClient } from '../../scripted/canary-client.ts';
+import { Writes } from '../../scripted/writes.ts';
 
 /** Milliseconds between two writes, while they are expected to work and while they are not. */
 const paces = { expected: 500, unexpected: 1000 } as const;

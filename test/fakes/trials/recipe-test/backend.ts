@@ -6,7 +6,7 @@ import type { Found } from '../../../../electron/engines/found.ts';
 import type { ExecResult } from '../../../../electron/engines/node-access.ts';
 import { readRecipeFile } from '../../../../electron/recipe-folders/format/read-recipe-file.ts';
 import type { RecipeFile } from '../../../../electron/recipe-folders/format/recipe-file.ts';
-import type { Backend, ScriptCall } from '../../../../electron/trials/recipe-test/lab/backend.ts';
+import type { Backend, ScriptCall } from '../../../../electron/trials/scripted/backend.ts';
 import { Cluster, type Flaws } from './cluster.ts';
 import { OpenTrials } from '../../../../electron/trials/open-trials.ts';
 import { RecordsInMemory } from '../backend.ts';

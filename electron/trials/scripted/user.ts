@@ -1,13 +1,13 @@
-import { assertNever, LabError } from '../../../../shared/errors.ts';
-import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
-import { takesOut, type Remedy } from '../../../../shared/verdict/remedy.ts';
-import { repairsOf } from '../../../../shared/verdict/repairs.ts';
-import { stripRepairs } from '../../../../shared/verdict/strip-repairs.ts';
-import { allEnded } from '../../../lib/all-ended.ts';
-import { mustRun } from '../lab/services.ts';
-import type { TestedLab } from '../lab/tested-lab.ts';
-import type { LabView } from '../../../../shared/model/lab.ts';
-import { headlineOf } from '../../checks/prediction.ts';
+import { assertNever, LabError } from '../../../shared/errors.ts';
+import type { RecipeInfo } from '../../../shared/model/recipe.ts';
+import { takesOut, type Remedy } from '../../../shared/verdict/remedy.ts';
+import { repairsOf } from '../../../shared/verdict/repairs.ts';
+import { stripRepairs } from '../../../shared/verdict/strip-repairs.ts';
+import { allEnded } from '../../lib/all-ended.ts';
+import { mustRun } from './services.ts';
+import type { TestedLab } from './tested-lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { headlineOf } from '../checks/prediction.ts';
 
 /** The repairs beside the headline, the best first. A green lab only has those of its warnings. */
 export function offeredRepairs(view: LabView, recipe: RecipeInfo): readonly Remedy[] {

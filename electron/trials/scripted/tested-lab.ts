@@ -1,13 +1,13 @@
-import { fromWireError, LabError } from '../../../../shared/errors.ts';
-import type { LabView, Millis } from '../../../../shared/model/lab.ts';
-import type { LinkInput, Partition } from '../../../../shared/model/link.ts';
-import type { NodeAction } from '../../../../shared/model/node-action.ts';
-import type { Verdict } from '../../../../shared/verdict/judged.ts';
-import { Changes } from '../../changes.ts';
-import type { ExecResult } from '../../../engines/node-access.ts';
-import { headlineOf } from '../../checks/prediction.ts';
+import { fromWireError, LabError } from '../../../shared/errors.ts';
+import type { LabView, Millis } from '../../../shared/model/lab.ts';
+import type { LinkInput, Partition } from '../../../shared/model/link.ts';
+import type { NodeAction } from '../../../shared/model/node-action.ts';
+import type { Verdict } from '../../../shared/verdict/judged.ts';
+import { Changes } from '../changes.ts';
+import type { ExecResult } from '../../engines/node-access.ts';
+import { headlineOf } from '../checks/prediction.ts';
 import { finished, type Backend, type ScriptCall } from './backend.ts';
-import { Faults, type Breakable, type FaultNotes } from '../../faults/faults.ts';
+import { Faults, type Breakable, type FaultNotes } from '../faults/faults.ts';
 
 /** Milliseconds for which a verdict must stay the same to count as a claim. */
 const steadyTime = 3000;

@@ -1,12 +1,13 @@
-import { LabError } from '../../../../shared/errors.ts';
-import type { ExecResult } from '../../../engines/node-access.ts';
-import { readList } from '../../../recipe-folders/client/script-client.ts';
-import type { ClientScripts } from '../../../recipes/troubles/trouble.ts';
-import type { Tested } from '../tested.ts';
-import { Roles, workingIn } from '../lab/roles.ts';
-import type { TestedLab } from '../lab/tested-lab.ts';
-import { lastLines } from '../report.ts';
-import { newSeries } from '../../../recipes/series.ts';
+import { LabError } from '../../../shared/errors.ts';
+import type { ExecResult } from '../../engines/node-access.ts';
+import { readList } from '../../recipe-folders/client/script-client.ts';
+import type { ClientScripts } from '../../recipes/troubles/trouble.ts';
+import type { Tested } from './tested.ts';
+import { Roles } from './roles.ts';
+import type { TestedLab } from './tested-lab.ts';
+import { newSeries } from '../../recipes/series.ts';
+import { lastLines } from './last-lines.ts';
+import { workingNodes } from '../../../shared/verdict/working.ts';
 
 /** Milliseconds for one script of the canary. A drill allows less, but a slow write must not look like a refused one here. */
 const scriptTimeout = 10_000;
@@ -115,7 +116,7 @@ export class CanaryClient {
   /** Waits until all copies that the verdict counts on have a write. @returns those that lack it at the limit */
   async lacking(n: number): Promise<readonly string[]> {
     const have: string[] = [];
-    const open = () => workingIn(this.roles.database).filter((node) => !have.includes(node));
+    const open = () => workingNodes(this.roles.database).filter((node) => !have.includes(node));
     await this.#retry(async () => {
       have.push(...(await this.having(n, open())));
       return open().length === 0;

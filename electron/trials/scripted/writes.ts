@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
-import { LabError } from '../../../../shared/errors.ts';
-import { History } from '../../history.ts';
-import { allEnded } from '../../../lib/all-ended.ts';
+import { LabError } from '../../../shared/errors.ts';
+import { History } from '../history.ts';
+import { allEnded } from '../../lib/all-ended.ts';
 import type { CanaryClient } from './canary-client.ts';
 
 /** Milliseconds between two writes during a planned change. A handover can lose the writes of less than a second. */

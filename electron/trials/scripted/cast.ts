@@ -1,8 +1,8 @@
-import { LabError } from '../../../../shared/errors.ts';
-import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Who } from '../../../recipes/troubles/trouble.ts';
-import type { Roles } from '../lab/roles.ts';
-import type { Setting } from '../../../../shared/model/request.ts';
+import { LabError } from '../../../shared/errors.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Who } from '../../recipes/troubles/trouble.ts';
+import type { Roles } from './roles.ts';
+import type { Setting } from '../../../shared/model/request.ts';
 
 /** The nodes of a trouble, by the roles that they had in the healthy lab. */
 export class Cast {

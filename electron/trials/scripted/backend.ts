@@ -1,11 +1,11 @@
-import { fromWireError, LabError } from '../../../../shared/errors.ts';
-import type { LabView } from '../../../../shared/model/lab.ts';
-import type { StepView } from '../../../../shared/model/run.ts';
-import type { Client } from '../../../../shared/rpc/rpc.ts';
-import type { LabListing } from '../../../engines/engine.ts';
-import type { ExecResult } from '../../../engines/node-access.ts';
-import { waitForRun } from '../../../rpc/wait-for-run.ts';
-import type { OpenTrials } from '../../open-trials.ts';
+import { fromWireError, LabError } from '../../../shared/errors.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { StepView } from '../../../shared/model/run.ts';
+import type { Client } from '../../../shared/rpc/rpc.ts';
+import type { LabListing } from '../../engines/engine.ts';
+import type { ExecResult } from '../../engines/node-access.ts';
+import { waitForRun } from '../../rpc/wait-for-run.ts';
+import type { OpenTrials } from '../open-trials.ts';
 
 /** A script of the recipe, with the variables that it gets apart from those of its lab and node. */
 export interface ScriptCall {

@@ -1,5 +1,5 @@
-import type { Setting } from '../../../../shared/model/request.ts';
-import type { Tested } from '../tested.ts';
+import type { Setting } from '../../../shared/model/request.ts';
+import type { Tested } from './tested.ts';
 
 /** The size and settings of a lab. Cases with the same shape share one. */
 export interface Shape {

@@ -1,7 +1,7 @@
-import type { LabView, Warning } from '../../../../shared/model/lab.ts';
-import { matches } from '../../../../shared/text/matches.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import type { Says } from '../../../recipes/troubles/trouble.ts';
+import type { LabView, Warning } from '../../../shared/model/lab.ts';
+import { matches } from '../../../shared/text/matches.ts';
+import { listed } from '../../../shared/text/sentences.ts';
+import type { Says } from '../../recipes/troubles/trouble.ts';
 
 const wordsIn = (text: string): readonly string[] => text.split(/[^\w.-]+|\.(?!\d)/);
 

@@ -1,8 +1,8 @@
-import { LabError } from '../../../../shared/errors.ts';
-import { allEnded } from '../../../lib/all-ended.ts';
+import { LabError } from '../../../shared/errors.ts';
+import { allEnded } from '../../lib/all-ended.ts';
 import type { ScriptCall } from './backend.ts';
 import type { TestedLab } from './tested-lab.ts';
-import type { ExecResult } from '../../../engines/node-access.ts';
+import type { ExecResult } from '../../engines/node-access.ts';
 
 /** Milliseconds for a script that causes or ends a fault. */
 const faultTimeout = 60_000;

@@ -1,20 +1,12 @@
-import { LabError } from '../../../../shared/errors.ts';
-import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
-import type { LabView } from '../../../../shared/model/lab.ts';
-import { followers, inSync } from '../../../../shared/verdict/activity.ts';
-import { tallyOf } from '../../../../shared/verdict/quorum.ts';
-import { followersIn, resolveNode } from '../../../../shared/verdict/roles.ts';
-import { mainDatabase } from '../../../recipe-folders/format/recipe-file.ts';
-import type { Tested } from '../tested.ts';
-
-/** The nodes whose server of a database the verdict counts on. */
-export function workingIn(database: DatabaseView): readonly string[] {
-  const { voting, leaders } = tallyOf(database);
-  const copying = inSync(database).filter(
-    ({ impaired, sync }) => sync?.paused !== true && impaired?.cause !== 'behind' && impaired?.cause !== 'blocked',
-  );
-  return hasVotes(database) ? voting : [...leaders, ...copying.map(({ node }) => node)];
-}
+import { LabError } from '../../../shared/errors.ts';
+import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import { followers } from '../../../shared/verdict/activity.ts';
+import { tallyOf } from '../../../shared/verdict/quorum.ts';
+import { followersIn, resolveNode } from '../../../shared/verdict/roles.ts';
+import { mainDatabase } from '../../recipe-folders/format/recipe-file.ts';
+import type { Tested } from './tested.ts';
+import { workingNodes } from '../../../shared/verdict/working.ts';
 
 /** Who does what in a lab at one moment, according to its status lines. */
 export class Roles {
@@ -36,8 +28,8 @@ export class Roles {
     if (database === undefined) throw new LabError('internal', `${view.name} has no database ${id}.`);
     this.database = database;
     this.leader = leaderless ? null : tallyOf(database).leader;
-    this.#successors = hasVotes(database) ? workingIn(database) : followers(database);
-    this.#working = view.databases.map(workingIn);
+    this.#successors = hasVotes(database) ? workingNodes(database) : followers(database);
+    this.#working = view.databases.map(workingNodes);
     const others = view.nodes
       .filter(({ state, cut }) => state === 'running' && !cut)
       .map(({ name }) => name)

@@ -1,12 +1,12 @@
-import { LabError } from '../../../../shared/errors.ts';
-import { listed } from '../../../../shared/text/sentences.ts';
-import { allEnded } from '../../../lib/all-ended.ts';
-import { cannotStage, type Move } from '../../../recipes/troubles/trouble.ts';
-import { requireSuccess } from '../lab/services.ts';
+import { LabError } from '../../../shared/errors.ts';
+import { listed } from '../../../shared/text/sentences.ts';
+import { allEnded } from '../../lib/all-ended.ts';
+import { cannotStage, type Move } from '../../recipes/troubles/trouble.ts';
+import { requireSuccess } from './services.ts';
 import type { Cast } from './cast.ts';
 import type { User } from './user.ts';
-import { matches } from '../../../../shared/text/matches.ts';
-import { whyNot } from '../../changes.ts';
+import { matches } from '../../../shared/text/matches.ts';
+import { whyNot } from '../changes.ts';
 
 /** Milliseconds for the script of a move. Some wait for a cluster manager. */
 const scriptTimeout = 180_000;

@@ -1,13 +1,13 @@
-import { LabError } from '../../../../shared/errors.ts';
-import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Engines } from '../../../engines/engine.ts';
-import { subnetsOf } from '../../../engines/subnets.ts';
-import type { RecipeFile } from '../../../recipe-folders/format/recipe-file.ts';
-import { membersIn } from '../../../recipe-folders/plans/members.ts';
-import { leaveSteps } from '../../../recipe-folders/plans/remove.ts';
-import { memberValues, network, scriptWords } from '../../../recipe-folders/run-script.ts';
-import { execute } from '../../../steps/execute.ts';
-import { ExecutionRecord } from '../../../steps/execution-record.ts';
+import { LabError } from '../../../shared/errors.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Engines } from '../../engines/engine.ts';
+import { subnetsOf } from '../../engines/subnets.ts';
+import type { RecipeFile } from '../../recipe-folders/format/recipe-file.ts';
+import { membersIn } from '../../recipe-folders/plans/members.ts';
+import { leaveSteps } from '../../recipe-folders/plans/remove.ts';
+import { memberValues, network, scriptWords } from '../../recipe-folders/run-script.ts';
+import { execute } from '../../steps/execute.ts';
+import { ExecutionRecord } from '../../steps/execution-record.ts';
 import { withStep, type Backend, type ScriptCall } from './backend.ts';
 
 /** The backend for a test of this recipe on real engines. @param file null if it is built in */
