@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { fastForward, useFastClock } from '../../test/fakes/fast-clock.ts';
 import { readWalkthrough } from './parsing/read-walkthrough.ts';
 import { runWalkthrough } from './run-walkthrough.ts';
 import { ToyLab } from '../../test/fakes/walkthroughs/toy-lab.ts';
@@ -40,7 +41,8 @@ it('names a check that was done too early, and stops there', async () => {
 });
 
 it('names a command that fails, with its output, and the check that stays open', async () => {
-  const [report] = await played(step('Join', 'no', 'members.node-1'));
+  useFastClock();
+  const [report] = await fastForward(played(step('Join', 'no', 'members.node-1')));
   expect(report?.faults).toEqual([
     '`no` failed: no',
     'This check stayed open: members.node-1. There is no cluster yet.',

@@ -4,6 +4,7 @@ import { label } from '../../electron/engines/labels.ts';
 import { recordVolume, savedImage, savedVolume } from '../../electron/engines/snapshot-names.ts';
 import { toWireError } from '../../shared/errors.ts';
 import { commandLine } from '../fakes/cli/command-line.ts';
+import { fastForward, useFastClock } from '../fakes/fast-clock.ts';
 import { missingKeys } from './missing-keys.ts';
 import { ofAllReleases, printedFor, recorded, releases } from './recordings.ts';
 import { lab, labOf, storedLabs, useBackend, type StoredSnapshot } from './stored-lab.ts';
@@ -12,6 +13,7 @@ const backend = useBackend('stored-labs');
 const { client, load, quorate } = backend;
 
 it.each(storedLabs)('opens, reconnects and destroys a lab of $recipe from $release', async (stored) => {
+  useFastClock();
   const { recipe, networks, nodes } = stored;
   const { engine } = backend;
   await load(stored);
@@ -30,11 +32,11 @@ it.each(storedLabs)('opens, reconnects and destroys a lab of $recipe from $relea
 
   const attached = async () => (await engine.list(lab)).nodes[0]?.attached;
   const before = await attached();
-  await quorate('start', lab, 'node-1');
+  await fastForward(quorate('start', lab, 'node-1'));
   await quorate('cut', lab, 'node-1');
   expect(await attached()).toEqual([]);
   // The command would first wait for the roles of a database without votes, which fake nodes never report.
-  await client.call('node.act', { lab, node: 'node-1', action: 'reconnect' });
+  await fastForward(client.call('node.act', { lab, node: 'node-1', action: 'reconnect' }));
   expect(await attached()).toEqual(before);
 
   await quorate('destroy', lab, '--yes');

@@ -2,9 +2,10 @@ import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { label } from '../../electron/engines/labels.ts';
 import { labLinks } from '../../shared/links/reach.ts';
+import { fastForward, useFastClock } from '../fakes/fast-clock.ts';
 import { recorded, recordingPath } from './recordings.ts';
 import { lab, labOf, useBackend, type StoredLab, type StoredSnapshot } from './stored-lab.ts';
 
@@ -52,8 +53,7 @@ it('shows the command history of 19e4a0b2, with the experiment that was killed',
 });
 
 it('ends the faults of an experiment of 19e4a0b2 that was killed', async () => {
-  vi.useFakeTimers({ shouldAdvanceTime: true, toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] });
-  onTestFinished(() => void vi.useRealTimers());
+  useFastClock();
   const { engine } = backend;
   const ids = await backend.load(postgres);
   const open = JSON.parse(stateFile('experiments/open/demo.json')) as { links: { until?: number }[] };
@@ -65,7 +65,7 @@ it('ends the faults of an experiment of 19e4a0b2 that was killed', async () => {
 
   for (const id of ids) await engine.nodes.start(id);
   await engine.nodes.pause(ids[2] ?? '');
-  const { runId } = await client.call('lab.finish', { lab });
+  const { runId } = await fastForward(client.call('lab.finish', { lab }));
   const now = async () => {
     const { nodes, networks } = await engine.list(lab);
     const links = labLinks({ networks: networks.map((network) => ({ ...network, role: 'mgmt' })) });

@@ -8,6 +8,7 @@ import { OpenChanges } from '../../electron/runs/recovery/open-changes.ts';
 import { openProofOf } from '../../electron/runs/snapshots/of-proofs.ts';
 import { OpenTrials, recordFiles } from '../../electron/trials/open-trials.ts';
 import { turnsIn } from '../../electron/trials/writing/turns.ts';
+import { fastForward, useFastClock } from '../fakes/fast-clock.ts';
 import { recorded, recordingPath } from './recordings.ts';
 import { lab, labOf, useBackend, type StoredSnapshot } from './stored-lab.ts';
 
@@ -72,9 +73,10 @@ it('does not have to restore the snapshot of a proof of ea21df4a, which has note
 });
 
 it('begins to finish a killed load of ea21df4a, and keeps the data from before it', async () => {
+  useFastClock();
   await stage(all.find(({ work }) => work === 'load') ?? expect.fail('There is no recording.'));
   for (const { id } of (await backend.engine.list(lab)).nodes) await backend.engine.nodes.start(id);
-  const { runId } = await backend.client.call('lab.finish', { lab });
+  const { runId } = await fastForward(backend.client.call('lab.finish', { lab }));
   let title = '';
   backend.client.subscribe('run', { runId }, (run) => (title = run.title));
   await expect.poll(() => title, { timeout: 20_000 }).toBe('Load etcd.db into demo');
