@@ -183,3 +183,10 @@ test('when one server begins to fail, the others are asked at once, so an outage
   isBroken = true;
   expect((await after(8500)).database.outage?.why).toBe('node-1 refuses clients: the database is read-only');
 });
+
+test('one client with a wrong address gets a warning, and is no outage', async () => {
+  const attempt = ({ address }: Attempt) => (address === 'tcp:wrong' ? Promise.reject(silent) : null);
+  const configured = (from: string) => (from === 'node-3' ? 'tcp:wrong' : undefined);
+  const { database, warnings } = await probing(attempt, {}, noLinks, undefined, { configured }).after(5000);
+  expect([canWriteTo(database, []), warnings.map(({ quote }) => quote?.node)]).toEqual([{ can: true }, ['node-3']]);
+});
