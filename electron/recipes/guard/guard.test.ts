@@ -1,22 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { activeBackup, type SyncCondition } from '../../../test/fakes/shared/replicas.ts';
-import { toWireError } from '../../../shared/errors.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
-import type { Operator } from '../../steps/step.ts';
+import { loses, operator, refusalOf, staleOn } from '../../../test/fakes/guard.ts';
+import { activeBackup, type SyncCondition } from '../../../test/fakes/shared/replicas.ts';
+import { threeVoters, twoBackups } from '../../../test/fakes/shared/states.ts';
+import type { Task } from '../../steps/step.ts';
 import { noConsent } from '../losses.ts';
 import type { Change } from './changes.ts';
 import type { Copies } from './copies.ts';
-import { guard, uncompared } from './guard.ts';
-
-/** Null if the change passes, otherwise the refusal with its advice. */
-const refusalOf = (change: Change, copies: Partial<Copies>) =>
-  guard({} as Operator, { changes: [change], copies: { ...uncompared, ...copies }, consent: noConsent }).catch(
-    (error: unknown) => `${toWireError(error).message} ${toWireError(error).fix}`,
-  );
-const loses = (what: string) => async (_: Operator, __: DatabaseView, node: string) => ({
-  what: `${node} ${what}`,
-  instead: 'Save it.',
-});
+import { guard, guardSteps, uncompared } from './guard.ts';
 
 describe('a start', () => {
   const emptyOn = (...nodes: readonly string[]): Partial<Copies> => ({
@@ -190,4 +181,82 @@ describe('erasing a copy', () => {
       'node-1 has a table',
     );
   });
+});
+
+describe('the guard', () => {
+  const database = twoBackups();
+  const replace = (keeper: string): Change => ({ does: 'replace', database, source: 'node-1', keeper });
+  const asked = { changes: [replace('node-2'), replace('node-3')], copies: staleOn('node-3'), consent: noConsent };
+
+  it('says what is lost, how to keep it, and how to accept the loss', async () => {
+    await expect(guard(operator, { ...asked, consent: { force: false, howToForce: '--force' } })).rejects.toMatchObject(
+      {
+        code: 'input/invalid',
+        reason: 'loses-data',
+        message: 'Data would be lost. node-3 lacks rows of node-1.',
+        fix: 'Save them on node-1 first. To accept the loss: --force',
+      },
+    );
+  });
+
+  it('prefers the advice of the product, which can depend on the changes that lose writes', async () => {
+    await expect(guard(operator, { ...asked, instead: 'Wait.' })).rejects.toMatchObject({ fix: 'Wait.' });
+    const instead = (losing: readonly Change[]) => `Leave out ${losing.length}.`;
+    await expect(guard(operator, { ...asked, instead })).rejects.toMatchObject({ fix: 'Leave out 1.' });
+  });
+
+  it('reports the outcome in its step, and takes no replica for current that it cannot compare', async () => {
+    const forced = (copies: Copies | undefined) =>
+      guardSteps('guard', { ...asked, copies, consent: { force: true, howToForce: null } })[0]?.run(
+        operator,
+        {} as Task,
+      );
+    expect(await forced(staleOn())).toBe('No write is at risk.');
+    expect(await forced(undefined)).toMatch(
+      /^Lost by force: It is unknown whether node-2 has the writes of node-1\. It is/,
+    );
+  });
+
+  it.for<[string | undefined, Change[]]>([
+    [undefined, []],
+    ['Check that node-2 has every write', [replace('node-2'), { does: 'promote', database, heir: 'node-2' }]],
+    ['Check that each successor has every write', asked.changes],
+    ['Check that each successor has every write', [{ does: 'promote', database }]],
+    [
+      'Check what only node-2 has',
+      [
+        { does: 'erase', database, node: 'node-2' },
+        { does: 'remove', node: 'node-2' },
+      ],
+    ],
+  ])('names its step: %s', ([title, changes]) => {
+    expect(guardSteps('guard', { ...asked, changes })[0]?.title).toBe(title);
+  });
+
+  it.for<[string, Change]>([
+    ['node-1 has a table.', { does: 'demote', database, node: 'node-1' }],
+    ['node-1 has a table.', { does: 'crash', database, node: 'node-1', returnsAsItWas: false }],
+    ['node-1 has a table. node-1 saves nothing.', { does: 'crash', database, node: 'node-1', returnsAsItWas: true }],
+    ['node-1 has an instance.', { does: 'remove', node: 'node-1' }],
+  ])('counts what is not replicated: %s', async ([lost, change]) => {
+    const stored: Copies['stored'] = (_, node) => loses('has an instance')(operator, database, node);
+    const copies = { unreplicated: loses('has a table'), unsaved: loses('saves nothing'), stored };
+    expect(await refusalOf(change, copies)).toBe(`Data would be lost. ${lost} Save it.`);
+    expect(await refusalOf(change)).toBeNull();
+  });
+
+  it.for(['promote', 'erase', 'start', 'reunite', 'stop'] as const)(
+    'trusts a majority to keep the writes: %s',
+    async (does) => {
+      const copies = {
+        ...uncompared,
+        startsEmpty: async () => 'Empty',
+        takesOver: async () => ({ what: 'All', instead: '' }),
+      };
+      for (const node of ['node-1', 'node-2'])
+        expect(
+          await refusalOf({ does, database: threeVoters(), node, heir: node, nodes: [node] } as Change, copies),
+        ).toBeNull();
+    },
+  );
 });
