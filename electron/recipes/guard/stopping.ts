@@ -62,8 +62,13 @@ async function lossesWithout(
     return wasPrimary(database, own) ? [{ what, instead: `Bring ${own.node} back first.` }] : [];
   }
   const heirs = promotable(database).filter(({ node }) => !nodes.includes(node));
-  if (own.leads === true && database.promotedBy !== undefined && heirs.length > 0)
-    return lossesOfPromotion(operator, { does: 'promote', database }, copies);
+  if (own.leads === true && database.promotedBy !== undefined && heirs.length > 0) {
+    // A manager that chooses well can still only choose among the replicas that stay.
+    const replicas = database.replicas.map((one) =>
+      database.promotesInSync === true && nodes.includes(one.node) ? { ...one, passedOver: `${one.node} stops` } : one,
+    );
+    return lossesOfPromotion(operator, { does: 'promote', database: { ...database, replicas } }, copies);
+  }
   const names = keepers.map(({ node }) => node);
   const what = await lackedByAll(operator, { database, source: own.node }, names, copies);
   return what === null ? [] : [{ what, instead: 'Or repair the replication.' }];
