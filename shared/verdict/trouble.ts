@@ -88,7 +88,7 @@ function noQuorum(lab: Judged, lost: readonly StripCell[]): Lines | null {
     detail:
       (isCut ? linkFaultOf(lab, 'link/cut') : '') ||
       impairedWords([first]) ||
-      `${answering} of ${voters} ${counted}, ${needed} are needed`,
+      `${answering} of ${voters} ${counted}, ${needed} ${plural(needed, 'is', 'are')} needed`,
   };
 }
 
