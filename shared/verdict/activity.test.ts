@@ -1,10 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { followingOf } from './activity.ts';
-import type { DatabaseView, Sync } from '../model/database.ts';
+import { notReplicating, withCopies } from '../../test/fakes/shared/judged.ts';
 import { activeBackup, dqlite, type SyncCondition } from '../../test/fakes/shared/replicas.ts';
+import { frozen, hanging, impairedBy, syncFrom, twoBackups } from '../../test/fakes/shared/states.ts';
+import { corosync } from '../../test/fakes/shared/traits.ts';
+import type { DatabaseView, Replica, Sync } from '../model/database.ts';
+import { activityOf, followingOf, promotable, type Following } from './activity.ts';
 import { quorumOf } from './quorum.ts';
 import { verdictOf } from './verdict.ts';
-import { corosync } from '../../test/fakes/shared/traits.ts';
 
 const following = (database: DatabaseView, node = 'node-2') => {
   const replica = database.replicas.find((one) => one.node === node);
@@ -218,5 +220,61 @@ describe('verdictOf databases without votes', () => {
     expect(verdictOf(lab([activeBackup(['active'])], 1), 0).text).toBe('Single node, no redundancy');
     const managed = activeBackup(['active', 'backup'], 1, { promotedBy: 'Pacemaker' });
     expect(verdictOf(lab([managed], 2), 0)).toMatchObject({ text: 'Can lose any 1 node', detail: '' });
+  });
+});
+
+const withFirstTwo = (first: Partial<Replica>, second: Partial<Replica>) =>
+  withCopies(twoBackups(), { 'node-1': first, 'node-2': second });
+const cascading = syncFrom('node-3', { cascades: true });
+
+test.for<[Following['state'], why: string, primary: Partial<Replica>, own: Partial<Replica>]>([
+  ['outOfSync', 'it is disconnected', {}, { cut: true }],
+  ['outOfSync', 'it has no source', {}, syncFrom(null, { unset: true })],
+  ['outOfSync', 'its link to node-1 is cut', {}, { ...syncFrom(null), cutFrom: ['node-1'] }],
+  ['outOfSync', 'no connection to tcp:virtual', {}, syncFrom(null, { connected: false })],
+  ['outOfSync', 'no server is active', { cut: true }, syncFrom(null)],
+  ['unknown', 'waiting for node-1', { ...hanging, asking: true }, {}],
+  ['unknown', 'waiting for other servers', { ...hanging, asking: true }, syncFrom(null)],
+  ['unknown', 'its connection is unknown', {}, syncFrom('node-1', { connected: null })],
+  ['unknown', 'node-1 refuses to report its state', { ...hanging, refusesStatus: true }, {}],
+  ['outOfSync', 'no connection to node-1', { ...hanging, refusesStatus: true }, notReplicating],
+  ['outOfSync', 'node-1 does not respond', { ...hanging, refusesStatus: true, cut: true }, {}],
+  ['outOfSync', 'node-1 does not respond', { leads: null }, {}],
+  ['follows', '', {}, cascading],
+  ['outOfSync', 'its source node-3 does not replicate', hanging, cascading],
+  ['unknown', 'waiting for node-1', { ...hanging, asking: true }, cascading],
+  ['behind', '1 row behind', {}, syncFrom('node-1', { behind: 1 })],
+])('gives the reason for the state %s: %s', ([state, why, primary, own]) => {
+  const view = withFirstTwo(primary, own);
+  expect(view.replicas.map((one) => followingOf(one, view))[1]).toEqual({ state, why });
+});
+
+test.for<[Partial<Replica>, boolean]>([
+  [hanging, true],
+  [{ kind: 'joining' }, true],
+  [{ kind: 'candidate' }, true],
+  [impairedBy('behind'), true],
+  [impairedBy('cannot-write'), true],
+  [{ cutFrom: ['node-1'] }, true],
+  [{ cutFrom: ['node-1', 'node-3'] }, false],
+  [{ cut: true }, false],
+  [impairedBy('blocked'), false],
+  [{ passedOver: 'Banned' }, false],
+  [{ ...hanging, leads: true }, false],
+  [frozen, false],
+])('a backup with %j could be promoted: %s', ([own, expected]) => {
+  expect(promotable(withFirstTwo({}, own)).some(({ node }) => node === 'node-2')).toBe(expected);
+});
+
+test('does not count a server without a known role as working, nor a spare as a member', () => {
+  const view = withCopies(twoBackups(), { 'node-2': { leads: null }, 'node-3': { kind: 'spare' } });
+  expect(activityOf(view)).toMatchObject({ answering: 1, voting: ['node-1'], members: ['node-1', 'node-2'] });
+});
+
+test('blames no backup for a missing primary', () => {
+  expect(activityOf(activeBackup(['dead', 'backup']))).toMatchObject({
+    state: 'no-leader',
+    impaired: [],
+    disagreeing: [],
   });
 });

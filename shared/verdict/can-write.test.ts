@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { labOf, notReplicating, withCopies } from '../../test/fakes/shared/judged.ts';
+import { apart, between, linkedLab } from '../../test/fakes/shared/linked.ts';
 import {
   activeBackup,
   cluster,
@@ -7,10 +8,13 @@ import {
   type SyncCondition,
   type VoterCondition,
 } from '../../test/fakes/shared/replicas.ts';
+import { byPacemaker, membership, threeVoters, twoBackups } from '../../test/fakes/shared/states.ts';
 import { ovsdbRaft } from '../../test/fakes/shared/traits.ts';
+import type { DatabaseView } from '../model/database.ts';
+import type { LinkState } from '../model/link.ts';
 import { canWrite, canWriteTo } from './can-write.ts';
 import type { Judged } from './judged.ts';
-import type { DatabaseView } from '../model/database.ts';
+import type { Cause } from './needs.ts';
 import { verdictOf } from './verdict.ts';
 
 const up = (count: number) => Array<VoterCondition>(count).fill('up');
@@ -225,4 +229,65 @@ it.each([
     mark: 'danger',
     detail: `node-1 has the only copy, and is ${how}`,
   });
+});
+
+describe('a manager whose own links are cut', () => {
+  const data = activeBackup(['backup', 'backup', 'active'], 3, byPacemaker);
+  /** The manager loses the primary, while replication still works. */
+  const isolated = (manager: DatabaseView) => linkedLab([manager, data], apart([3], [1, 2], { port: 6643 }));
+
+  it('has no successor in a backup outside its quorum', () => {
+    const five = cluster(up(5), true, { id: 'corosync', short: 'Corosync', protocol: 'corosync' });
+    const without = (links: readonly LinkState[]) =>
+      canWrite(linkedLab([five, twoBackups(byPacemaker)], links), ['node-1']);
+    const third = apart([3], [1, 2, 4, 5], { port: 6643 });
+    const lab = linkedLab([five, withCopies(twoBackups(byPacemaker), { 'node-2': { passedOver: 'Banned' } })], third);
+    expect(without(third)).toEqual({ can: true });
+    expect(canWrite(lab, ['node-1'])).toMatchObject({
+      cause: 'no-successor',
+      why: 'No backup of OVN NB is in the quorum of Corosync',
+    });
+  });
+
+  it('stops a primary outside its quorum, unless it is configured otherwise', () => {
+    const writes = (facts: Partial<DatabaseView>) => canWrite(isolated(membership(facts)), []);
+    expect(writes({})).toMatchObject({ cause: 'outage', why: 'node-3 is cut off from the quorum of Corosync' });
+    expect([writes({ withoutQuorum: 'freezes' }).can, writes({ withoutQuorum: 'continues' }).can]).toEqual([
+      true,
+      true,
+    ]);
+  });
+
+  it('only needs to reach one voter of the quorum if the voters are a separate store', () => {
+    const store = threeVoters({ id: 'store', short: 'Store', traits: { ...ovsdbRaft.traits, manager: 'Pacemaker' } });
+    expect(canWrite(linkedLab([store, data], between(1, 3, { port: 6643 })), [])).toEqual({ can: true });
+    expect(canWrite(isolated(store), [])).toMatchObject({
+      why: 'node-3 is cut off from the quorum of Store',
+    });
+  });
+});
+
+it.for<[Cause, why: string, DatabaseView[], lost: string[]]>([
+  ['unknown', 'No database was observed yet', [], []],
+  ['unknown', 'The state of OVN NB is not known', [cluster(['silent'])], []],
+  ['electing', 'OVN NB has no leader', [cluster(up(3), false)], []],
+  ['split', 'OVN NB is split: node-1 and node-2 take writes', [activeBackup(['active', 'active'])], []],
+  ['no-active', 'OVN NB has no active copy', [activeBackup(['dead', 'backup'])], []],
+  ['no-quorum', 'OVN NB needs 1 of 1 vote', [cluster(up(1))], ['node-1']],
+  ['by-hand', 'node-1 is active · promotion by hand', [twoBackups()], ['node-1']],
+  ['unconfirmed', 'Commits wait for 2 backups', [twoBackups({ needsFollowers: { count: 2 } })], ['node-3']],
+  [
+    'no-successor',
+    'Pacemaker needs 2 backups of OVN NB to promote one',
+    [twoBackups({ ...byPacemaker, successorsNeeded: 2 })],
+    ['node-1', 'node-2'],
+  ],
+  [
+    'no-promotion',
+    'Corosync needs 2 of 3 votes to promote a copy',
+    [membership({ withoutQuorum: 'freezes' }), twoBackups(byPacemaker)],
+    ['node-1', 'node-2'],
+  ],
+])('explains %s: %s', ([cause, why, databases, lost]) => {
+  expect(canWrite(labOf(databases), lost)).toMatchObject({ can: false, cause, why });
 });

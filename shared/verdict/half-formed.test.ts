@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
 import { isBroken } from './half-formed.ts';
-import { verdictOf } from './verdict.ts';
 import type { Judged } from './judged.ts';
+import { verdictOf } from './verdict.ts';
 
 /** Three nodes, of which the first `members` have joined. */
 function lab(members: number, more: Partial<Judged> = {}): Judged {
@@ -47,4 +47,22 @@ test('a deploy only has a problem if a node is broken', () => {
   expect(isBroken(joining)).toBe(false);
   expect(isBroken({ ...joining, nodes: [...joining.nodes, { name: 'node-4', state: 'created' }] })).toBe(false);
   expect(isBroken({ ...joining, nodes: [...joining.nodes, { name: 'node-4', state: 'stopped' }] })).toBe(true);
+});
+
+test('only calls a lab incomplete if something is left to finish, and nothing worse is wrong', () => {
+  const warnings = [{ code: 'node/not-a-member', message: '', remedies: [{ do: 'finish' }] }] as const;
+  const judged = (more: Partial<Judged>) => verdictOf(lab(3, { state: 'incomplete', warnings, ...more }), 0);
+  expect(judged({})).toMatchObject({ mark: 'warn', ground: 'warn', detail: 'The lab is incomplete' });
+  expect(judged({ warnings: [] }).mark).toBe('ok');
+  expect(judged({ state: 'complete' }).mark).toBe('ok');
+  expect(judged({ databases: [cluster(['up', 'silent', 'silent'])] }).mark).toBe('danger');
+});
+
+test('names up to three nodes that are not members yet, and counts more', () => {
+  const detailWith = (...names: readonly string[]) => {
+    const outside = names.map((name) => ({ name, state: 'running', outside: true }) as const);
+    return verdictOf(lab(3, { nodes: [...lab(3).nodes, ...outside] }), 0).detail;
+  };
+  expect(detailWith('a', 'b', 'c')).toBe('a, b and c are not members yet');
+  expect(detailWith('a', 'b', 'c', 'd')).toBe('4 nodes are not members yet');
 });

@@ -1,8 +1,11 @@
 import { expect, it } from 'vitest';
+import { notReplicating, withCopies } from '../../test/fakes/shared/judged.ts';
 import { apart, between, linkedLab } from '../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
-import { linkForecast } from './link-forecast.ts';
+import { byPacemaker, hanging, impairedBy, membership } from '../../test/fakes/shared/states.ts';
 import type { DatabaseView } from '../model/database.ts';
+import type { LinkState } from '../model/link.ts';
+import { linkForecast } from './link-forecast.ts';
 
 const nb = cluster(['up', 'up', 'up'], true, { ports: { peers: 6643, clients: 6641 } });
 const raft = [
@@ -149,4 +152,78 @@ it('leaves no client to a server that the load balancer does not reach', () => {
   expect(linkForecast(lab, [{ from: 'balancer', to: 'node-1', delayMs: 0, loss: 100 }])).toEqual([
     'Clients no longer reach the active server, node-1, so writes to OVN NB stop',
   ]);
+});
+
+const forecastFor = (databases: readonly DatabaseView[], links: readonly LinkState[] = isolated) =>
+  linkForecast(linkedLab(databases, []), links).join('. ');
+
+it('forgets the effects of the faults that a change replaces', () => {
+  const mild = between(2, 3, { loss: 1 });
+  expect(linkForecast(linkedLab([nb], between(2, 3, { loss: 80 })), mild).join('. ')).toBe(forecastFor([nb], mild));
+  const second = apart([2], [1, 3]);
+  for (const [healthy, effects] of [
+    [nb, { ...impairedBy('blocked'), role: 'candidate', peers: [], index: 1 }],
+    [copies(), notReplicating],
+  ] as const) {
+    const lab = linkedLab(
+      [withCopies({ ...healthy, outage: { why: 'Cut' } }, { 'node-3': effects })],
+      apart([3], [1, 2]),
+    );
+    expect(linkForecast(lab, second, 'partition').join('. ')).toBe(forecastFor([healthy], second));
+  }
+});
+
+it('keeps the problems that no link has caused', () => {
+  expect(forecastFor([withCopies(nb, { 'node-3': impairedBy('cannot-write') })])).toContain(
+    'No side has the 2 of 3 votes',
+  );
+  expect(forecastFor([{ ...nb, outage: { why: 'No address' } }], between(2, 3))).not.toContain('Afterwards');
+});
+
+it('looks at the node that leads, whichever that is', () => {
+  const moved = withCopies(nb, { 'node-1': { leads: false }, 'node-2': { leads: true } });
+  expect(forecastFor([moved], apart([2], [1, 3], { port: 6641 }))).toContain(
+    'No other node reaches the leader, node-2',
+  );
+  expect(forecastFor([activeBackup(['backup', 'active', 'backup'], 2)])).toContain('node-2 goes on taking writes');
+});
+
+it('lets commits wait only if the cut takes a backup that has to confirm them', () => {
+  const synchronous = [copies({ needsFollowers: { count: 1, among: ['node-2'] } })];
+  expect(forecastFor(synchronous, between(1, 2))).toContain('Commits to OVN NB on node-1 wait');
+  expect(forecastFor(synchronous, between(1, 3))).toContain('node-1 goes on taking writes');
+  expect(forecastFor(synchronous, between(2, 3))).toContain('Replication of OVN NB goes on');
+});
+
+const allAlone = [...isolated, ...between(2, 3)];
+const silent = withCopies(membership(), { 'node-1': hanging, 'node-2': hanging, 'node-3': hanging });
+
+it.for<[string, DatabaseView[], readonly LinkState[]]>([
+  ['beyond the cut: split brain', managed({ withoutQuorum: 'freezes' }), isolated],
+  ['Pacemaker stops OVN NB on all nodes', managed(), allAlone],
+  ['votes for Corosync. node-1 goes on taking writes', managed({ withoutQuorum: 'freezes' }), allAlone],
+  ['node-3 gets no more writes. Afterwards', managed(), apart([3], [1, 2])],
+  ['Replication of OVN NB goes on', managed(), between(2, 3)],
+  [
+    'node-1 is left out. No fencing',
+    [membership(), copies({ ...byPacemaker, predictions: [{ without: ['node-1'], fails: 'No fencing' }] })],
+    isolated,
+  ],
+  ['The voters of Corosync may lose each other', managed(), between(1, 2, { loss: 5 })],
+  ['The voters of OVN NB may lose each other', [nb], between(1, 2, { loss: 60 })],
+])('foresees: %s', ([sentence, databases, links]) => {
+  expect(forecastFor(databases, links)).toContain(sentence);
+});
+
+it('says nothing about a manager that was not observed, or that has no voter on the primary', () => {
+  expect(forecastFor([silent])).toContain('there is no forecast');
+  expect(forecastFor([silent, copies(byPacemaker)])).not.toMatch(/Pacemaker|Corosync/);
+  const fourth = activeBackup(['backup', 'backup', 'backup', 'active'], 4, byPacemaker);
+  expect(forecastFor([membership(), fourth], between(1, 4))).toContain('node-4 goes on taking writes');
+});
+
+it('does not blame a cut for a voter that is down, or for clients whose port stays open', () => {
+  expect(forecastFor([cluster(['up', 'up', 'silent'])], between(2, 3))).not.toContain('Writes fail');
+  const twoPorts = copies({ ports: { peers: 7000, clients: 7001 } });
+  expect(forecastFor([twoPorts], apart([1], [2, 3], { port: 7000 }))).toContain('goes on taking writes to OVN NB. ');
 });

@@ -1,7 +1,11 @@
 import { expect, it } from 'vitest';
+import { withCopies } from '../../test/fakes/shared/judged.ts';
 import { apart, between, linkedLab } from '../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
+import { byPacemaker, membership, syncFrom, twoBackups } from '../../test/fakes/shared/states.ts';
+import type { DatabaseView } from '../model/database.ts';
 import type { Warning } from '../model/lab.ts';
+import type { LinkState } from '../model/link.ts';
 import { readRemedy } from './remedy.ts';
 import { repairsOf } from './repairs.ts';
 
@@ -49,4 +53,71 @@ it('heals a split before it gives up a side, unless a manager would choose the s
   const split = activeBackup(['active', 'active', 'backup'], 2);
   expect(repairsOf(linkedLab([split], apart([1], [2, 3]), { warnings }), [])).toEqual([{ do: 'heal' }]);
   expect(repairsOf(linkedLab([{ ...split, promotedBy: 'Pacemaker' }], apart([1], [2, 3])), [])).toEqual([]);
+});
+
+it('has a warning for each kind of fault and each port, the cuts first', () => {
+  const links = [...between(1, 2, { loss: 5 }), ...between(2, 3), ...between(1, 3, { port: 22 })];
+  expect(linkedLab([raft], links).warnings.map(({ code }) => code)).toEqual(['link/cut', 'link/cut', 'link/slow']);
+});
+
+it('says that a fault ends by itself if all of its links do', () => {
+  const timed = between(1, 2, { until: 5000 });
+  expect(linkedLab([raft], timed).warnings[0]?.fix).toMatch(/^This ends by itself/);
+  expect(linkedLab([raft], [...timed, ...between(2, 3)]).warnings[0]).toMatchObject(heal);
+});
+
+it('only warns against healing if a manager would end a split', () => {
+  const first = (view: DatabaseView) => linkedLab([view], between(1, 2)).warnings[0];
+  expect(first(twoBackups(byPacemaker))).toMatchObject(heal);
+  expect(first(activeBackup(['active', 'active'], 1, byPacemaker))?.fix).toContain(
+    'Pacemaker chooses which side loses',
+  );
+});
+
+it('puts healing before the advice for a split only if the cut is between the primaries', () => {
+  const warnings = [about('database/split', 'node-1', { fix: 'Rejoin.' })];
+  const fixWith = (links: readonly LinkState[]) =>
+    linkedLab([activeBackup(['active', 'active', 'backup'])], links, { warnings }).warnings[1]?.fix;
+  expect(fixWith(between(1, 2))).toMatch(/quorate heal demo.* Rejoin\.$/);
+  expect(fixWith(between(1, 3))).toBe('Rejoin.');
+});
+
+it('replaces the warning of a product about a quorum that the cuts have taken', () => {
+  const other = about('database/no-quorum', 'node-1', { database: 'sb' });
+  const warnings = [about('database/no-quorum', 'node-1'), other];
+  expect(linkedLab([cluster(['up', 'up', 'silent'])], between(1, 2), { warnings }).warnings.slice(1)).toMatchObject([
+    {
+      code: 'database/no-quorum',
+      database: 'nb',
+      message: expect.stringContaining('2 of 3 votes. No response from node-3.'),
+      remedies: heal.remedies,
+    },
+    other,
+  ]);
+});
+
+it.for<[string, DatabaseView, Warning]>([
+  [
+    'the source of a backup',
+    withCopies(twoBackups(), { 'node-3': syncFrom('node-2') }),
+    about('replica/not-in-sync', 'node-3'),
+  ],
+  ['a group that needs all links', membership(), about('replica/offline', 'node-3')],
+  ['a whole database', raft, { code: 'database/disagreement', message: 'A symptom.' }],
+])('a cut between followers explains a symptom about %s', ([, view, warning]) => {
+  expect(linkedLab([view], between(2, 3), { warnings: [warning] }).warnings).toHaveLength(1);
+});
+
+it.for([
+  about('replica/not-in-sync', 'node-3'),
+  about('client/unreachable', 'node-3'),
+  about('replica/half-connected', 'node-3', { peers: ['node-1'] }),
+  about('replica/unreachable', 'node-3', { peers: ['node-2'], database: 'sb' }),
+])('keeps $code beside an unrelated cut at its node, but advises healing first', (warning) => {
+  const { warnings } = linkedLab([twoBackups()], between(2, 3), { warnings: [warning] });
+  expect(warnings[1]).toEqual({
+    ...warning,
+    fix: expect.stringContaining('may be the cause'),
+    remedies: heal.remedies,
+  });
 });

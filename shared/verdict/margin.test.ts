@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest';
+import { labOf, withCopies } from '../../test/fakes/shared/judged.ts';
 import { activeBackup, cluster, type VoterCondition } from '../../test/fakes/shared/replicas.ts';
-import { verdictOf } from './verdict.ts';
+import { byPacemaker, hanging, membership, noReplica, twoBackups } from '../../test/fakes/shared/states.ts';
+import type { DatabaseView } from '../model/database.ts';
 import type { Judged } from './judged.ts';
+import { verdictOf } from './verdict.ts';
 
 /** The headline of a lab whose nodes are on these hosts. */
 function headline(hosts: readonly string[], databases: Judged['databases'], auxiliary?: number): string {
@@ -31,4 +34,40 @@ it('counts a host as needed if it has the load balancer, or all backups that cou
   const managed = [activeBackup(['active', 'backup', 'backup'], 1, { promotedBy: 'Pacemaker' })];
   expect(headline(['m1', 'm1', 'm2'], managed)).toBe('Can lose any 2 nodes or any 1 host');
   expect(headline(['m1', 'm1', 'm1', 'm2'], managed)).toBe('Can lose any 2 nodes, or host m2');
+});
+
+it('shows a single node in green, unless a warning reports a fault', () => {
+  const single = labOf(up(1));
+  const text = 'Single node, no redundancy';
+  expect(verdictOf(single, 0)).toMatchObject({ text, detail: '', mark: 'ok', margin: 0 });
+  expect(verdictOf({ ...single, warnings: [{ code: 'link/slow', message: 'Slow.' }] }, 0)).toMatchObject({
+    text,
+    detail: 'Slow',
+    mark: 'warn',
+  });
+});
+
+it('takes the only replica as needed by design, but not a failure that a manager predicts', () => {
+  const markOf = (facts: Partial<DatabaseView>) =>
+    verdictOf(labOf([withCopies(twoBackups(facts), { 'node-2': noReplica, 'node-3': noReplica })]), 0).mark;
+  expect([markOf({}), markOf({ predictions: [{ without: ['node-2'], fails: 'No fencing' }] })]).toEqual(['ok', 'warn']);
+});
+
+it.for<[string, DatabaseView[]]>([
+  [
+    'Corosync needs 2 of 3 votes to promote a copy',
+    [withCopies(membership({ withoutQuorum: 'freezes' }), { 'node-3': hanging }), twoBackups(byPacemaker)],
+  ],
+  ['Commits wait for 2 backups', [twoBackups({ ...byPacemaker, needsFollowers: { count: 2 } })]],
+  ['No backup of OVN NB can take over', [activeBackup(['active', 'dead'], 1, byPacemaker)]],
+])('says in the second line why a node is needed: %s', ([detail, databases]) => {
+  expect(verdictOf(labOf(databases), 0)).toMatchObject({ detail, margin: 0 });
+});
+
+it.for([
+  [3, 'node-2, node-3 or node-4'],
+  [4, 'node-2, node-3 or 2 others'],
+] as const)('lists %i backups as %s', ([count, names]) => {
+  const lab = labOf([activeBackup(['active', ...Array<'backup'>(count).fill('backup')])]);
+  expect(verdictOf(lab, 0).text).toBe(`Can lose only ${names}`);
 });

@@ -2,9 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { withCopies } from '../../test/fakes/shared/judged.ts';
 import { apart, between, linkedLab } from '../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
-import { canWrite } from './can-write.ts';
+import { hanging } from '../../test/fakes/shared/states.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { LabView } from '../model/lab.ts';
+import { canWrite } from './can-write.ts';
+import { KnownLinks } from './known-links.ts';
+import { clientTraffic } from './mark-links.ts';
 import { verdictOf } from './verdict.ts';
 
 const raft = cluster(['up', 'up', 'up'], true, { ports: { peers: 6643, clients: 6641 } });
@@ -162,4 +165,27 @@ describe('a cluster manager', () => {
     // After the loss of node-1, no other node would reach node-2.
     expect(verdictOf(cutOff('node-3'), 0).expendable).toEqual(['node-3']);
   });
+});
+
+it.for([
+  [49, true],
+  [50, false],
+  [80, false],
+] as const)('promises an election over a link that loses %i percent: %s', ([loss, can]) => {
+  const lab = linkedLab([raft], between(2, 3, { loss }));
+  expect([canWrite(lab, []).can, canWrite(lab, ['node-1']).can]).toEqual([true, can]);
+});
+
+it('reports no outage of a leader that has no quorum anyway, or to which the others forward writes', () => {
+  const outageOf = (view: DatabaseView) => linkedLab([view], apart([1], [2, 3], { port: 6641 })).databases[0]?.outage;
+  expect(outageOf(raft)).toBeDefined();
+  expect(outageOf(withCopies(raft, { 'node-2': hanging, 'node-3': hanging }))).toBeUndefined();
+  expect(outageOf({ ...raft, traits: { ...raft.traits, forwardsWrites: true } })).toBeUndefined();
+});
+
+it('expects clients in their own network, if the lab has that', () => {
+  const view = copies({ ports: { peers: 1, clients: 2, clientNetwork: 'public' } });
+  const networkAmong = (...roles: readonly string[]) =>
+    clientTraffic(view, new KnownLinks({ nodes: [], networks: roles.map((role) => ({ name: role, role })) })).network;
+  expect([networkAmong('mgmt', 'public'), networkAmong('mgmt')]).toEqual(['public', undefined]);
 });

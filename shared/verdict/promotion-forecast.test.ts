@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
+import { apart, between, linkedLab } from '../../test/fakes/shared/linked.ts';
 import { activeBackup } from '../../test/fakes/shared/replicas.ts';
+import { byPacemaker, hanging, noReplica, threeVoters, twoBackups } from '../../test/fakes/shared/states.ts';
 import type { DatabaseView, Replica } from '../model/database.ts';
-import { promotionForecast, type AskedPromotion } from './promotion-forecast.ts';
+import type { LinkState } from '../model/link.ts';
+import { isCutOffAlone, promotionForecast, type AskedPromotion } from './promotion-forecast.ts';
 
 const working = activeBackup(['active', 'backup', 'backup']);
 
@@ -62,4 +65,56 @@ test('announces no promotion that cannot begin', () => {
     split: null,
   });
   expect(forecast(working, { node: 'node-1' })?.lead).toBe('node-1 is already the active server.');
+});
+
+test('has no forecast where voters or a manager choose', () => {
+  expect([forecast(threeVoters()), forecast(twoBackups(byPacemaker))]).toEqual([null, null]);
+});
+
+test('announces no effects for a node without a server that responds', () => {
+  const lead = 'node-2 has no server that responds, so it cannot be promoted.';
+  for (const view of [changed({}, hanging), changed({}, noReplica), activeBackup(['active'])])
+    expect(forecast(view)).toEqual({ lead, effects: [], split: null, leftBehind: [], compared: [] });
+});
+
+test('covers all databases unless one is named, and says each effect once', () => {
+  const both = (settings: AskedPromotion['settings']) =>
+    promotionForecast([working, twoBackups({ id: 'sb', short: 'OVN SB' })], {
+      node: 'node-2',
+      promotes: { ends: ['responding'] },
+      settings,
+      far: [],
+    });
+  expect(both({})).toEqual({ ...forecast(working), lead: 'node-2 becomes the active server of OVN NB and OVN SB.' });
+  expect(both({ database: 'sb' })?.lead).toBe('node-2 becomes the active server of OVN SB.');
+});
+
+test('warns of the writes on a primary that hangs, even if only its backups name it', () => {
+  expect(forecast(working)?.leftBehind).toEqual([]);
+  expect(forecast(changed({ ...hanging, leads: null }))).toMatchObject({
+    effects: [expect.stringContaining('node-1 does not respond, and is killed first'), 'node-3 will follow node-2.'],
+    leftBehind: [expect.stringContaining('Writes that node-1 has not replicated')],
+    compared: ['node-3'],
+  });
+});
+
+test.for<Partial<Replica>>([{ cut: true }, { cutFrom: ['node-2'] }])(
+  'does not promise that a server with %j follows',
+  (cut) => {
+    expect(forecast(changed(cut))?.effects[0]).toBe('node-1 stops taking writes first, but has no link to node-2.');
+    expect(forecast(changed({}, {}, cut))?.effects.slice(1)).toEqual(['node-3 has no link to node-2.']);
+  },
+);
+
+test('promises no follower if the action leaves the other servers alone', () => {
+  expect(forecast(working, { settings: { others: false } })?.effects).toEqual(['node-3 will not follow node-2.']);
+  expect(forecast(working, { promotes: { ends: [] } })?.effects).toEqual([]);
+});
+
+test('only takes a node as cut off alone while others still work together', () => {
+  const isAlone = (view: DatabaseView, links: readonly LinkState[]) =>
+    linkedLab([view], links).databases.some((one) => isCutOffAlone(one, 'node-2'));
+  expect(isAlone(working, apart([2], [1, 3]))).toBe(true);
+  expect(isAlone(working, [...apart([2], [1, 3]), ...between(1, 3)])).toBe(false);
+  expect(isAlone(changed({}, {}, hanging), apart([2], [1, 3]))).toBe(false);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { commandOf, readRemedy, type Remedy } from './remedy.ts';
+import { commandOf, offers, readRemedy, takesOut, type Remedy } from './remedy.ts';
 
 test.each<[string, Remedy]>([
   ['quorate start a node-1', { do: 'start', nodes: ['node-1'] }],
@@ -38,4 +38,24 @@ test.each([
   'docker start a node-1',
 ])('%s gets no button', (command) => {
   expect(readRemedy(command)).toBeNull();
+});
+
+test.for<[string, Remedy]>([
+  ['quorate member replace a node-2', { do: 'replace-member', node: 'node-2' }],
+  ['quorate member replace a node-2 --force', { do: 'replace-member', node: 'node-2', force: true }],
+  ['quorate member remove a node-2', { do: 'remove-member', node: 'node-2' }],
+  ['quorate snapshot list a', { do: 'snapshots' }],
+  ['quorate resume a node-1', { do: 'resume', nodes: ['node-1'] }],
+  ['quorate restart a node-1', { do: 'restart', nodes: ['node-1'] }],
+  ['quorate kill a node-1', { do: 'kill', nodes: ['node-1'] }],
+  [`quorate exec a node-1 -- sh -c 'sv up db'`, { do: 'type', node: 'node-1', command: `sh -c 'sv up db'` }],
+  [`quorate exec a node-1 -- sh -c 'LANG=C ls'`, { do: 'type', node: 'node-1', command: 'LANG=C ls' }],
+])('reads %s, and knows whether it deletes a node', ([command, remedy]) => {
+  expect(readRemedy(command)).toEqual({ lab: 'a', remedy });
+  expect(takesOut(remedy)).toBe(command.startsWith('quorate member'));
+});
+
+test('finds an offer only as a whole command in backticks', () => {
+  const sentences = ['Try `ls`, then `quorate heal a`.', 'quorate heal a', 'Try `quorate heal ab`.'];
+  expect(sentences.map((one) => offers(one, 'a', { do: 'heal' }))).toEqual([true, false, false]);
 });

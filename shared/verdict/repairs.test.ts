@@ -1,9 +1,13 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { labOf } from '../../test/fakes/shared/judged.ts';
+import { activeBackup, cluster, dqlite, type DqliteCondition } from '../../test/fakes/shared/replicas.ts';
+import { impairedBy, twoBackups } from '../../test/fakes/shared/states.ts';
 import type { DatabaseView, Replica } from '../model/database.ts';
-import { activeBackup, cluster, dqlite } from '../../test/fakes/shared/replicas.ts';
-import { commandOf } from './remedy.ts';
-import { repairsOf } from './repairs.ts';
+import type { Warning } from '../model/lab.ts';
+import { recoverQuorumId } from '../model/recipe.ts';
 import type { Judged } from './judged.ts';
+import { actionRemedy, commandOf } from './remedy.ts';
+import { repairsOf } from './repairs.ts';
 
 type Condition = 'running' | 'stopped' | 'paused' | 'created' | 'cut' | 'removed';
 
@@ -159,4 +163,75 @@ test('the advice of a warning gets a caution if it would make a second primary',
   ]);
   const cut = lab(['cut', 'running'], activeBackup(['cut', 'backup'], 1), advising('promote', 'node-2'));
   expect(offered(cut, byHand)).toEqual(['reconnect a node-1', 'do a promote node-2?']);
+});
+
+describe('the recovery of a quorum', () => {
+  const actions = [{ id: 'other' }, { id: recoverQuorumId }];
+  const survivorOf = (...databases: readonly DatabaseView[]) =>
+    repairsOf(labOf(databases), actions).flatMap((one) => (one.do === 'action' ? one.node : []));
+
+  test('is the last resort, if the recipe has it', () => {
+    const lost = lab(['running', 'stopped'], dqlite(['up', 'gone'], false));
+    expect(offered(lost, actions)).toEqual(['start a node-2', 'do a recover-quorum node-1?']);
+    expect(offered(lost, [{ id: 'other' }])).toEqual(['start a node-2']);
+  });
+
+  test('keeps the node of a primary, or else the longest log', () => {
+    const lost = dqlite(['up', 'up', 'gone', 'gone'], false);
+    expect(survivorOf(changed(lost, { index: 5 }, { index: 9 }))).toEqual(['node-2']);
+    expect(survivorOf(changed(lost, { index: 9 }, { index: 5 }))).toEqual(['node-1']);
+    expect(survivorOf(changed(lost, { index: 9 }), activeBackup(['backup', 'active'], 2))).toEqual(['node-2']);
+  });
+
+  test.for<DqliteCondition[]>([
+    ['up', 'up', 'gone'],
+    ['up', 'cut', 'gone'],
+    ['up', 'paused', 'gone', 'gone'],
+  ])('is not offered beside voters that are %s and %s', (conditions) => {
+    expect(survivorOf(dqlite(conditions, false))).toEqual([]);
+  });
+});
+
+const warned = (code: Warning['code'], more: Partial<Warning> = {}) => ({ warnings: [{ code, message: '', ...more }] });
+
+test.for<[Partial<Judged>, string[]]>([
+  [{ concealed: true }, []],
+  [{ saving: { before: null } }, []],
+  [warned('change/running'), []],
+  [warned('experiment/running'), []],
+  [warned('proof/running'), []],
+  [warned('proof/interrupted'), ['finish a']],
+  [warned('change/interrupted'), ['finish a', 'start a node-3']],
+  [{ state: 'incomplete' }, ['start a node-3', 'finish a']],
+])('a stopped voter in a lab with %j gets %j', ([more, expected]) => {
+  expect(offered(lab(['running', 'running', 'stopped'], dqlite(['up', 'up', 'gone']), more))).toEqual(expected);
+});
+
+test('restarts a silent voter only after its own warning, and if a restart can help', () => {
+  const silent = (more: Partial<Judged>, facts: Partial<Replica> = {}) =>
+    offered({ ...labOf([changed(dqlite(['silent', 'up', 'up']), facts)]), ...more });
+  const node = 'node-1';
+  expect(silent(warned('replica/offline', { node }))).toEqual(['restart a node-1']);
+  expect([
+    ...silent(warned('replica/offline', { node: 'node-2' })),
+    ...silent(warned('replica/offline', { node, database: 'other' })),
+    ...silent(warned('replica/crashing', { node })),
+    ...silent(warned('status/ignored', { node })),
+    ...silent({}, { asking: true }),
+    ...silent({}, { cutFrom: ['node-2'] }),
+    ...silent({}, impairedBy('damaged')),
+  ]).toEqual([]);
+});
+
+test('asks before a promotion that leaves a primary beyond a cut', () => {
+  const advice = warned('replica/offline', { remedies: [actionRemedy('promote', 'node-2')] });
+  const promoting = (facts: Partial<Replica>) =>
+    offered({ ...labOf([changed(twoBackups(), {}, facts)]), ...advice }, [
+      { id: 'other' },
+      { id: 'promote', promotes: { ends: ['responding'] } },
+    ]);
+  expect([...promoting({}), ...promoting({ cutFrom: ['node-1'] })]).toEqual([
+    'do a promote node-2',
+    'do a promote node-2?',
+  ]);
 });

@@ -1,10 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { activeBackup, cluster, dqlite } from '../../test/fakes/shared/replicas.ts';
+import { impairedBy, membership, threeVoters } from '../../test/fakes/shared/states.ts';
 import { corosync } from '../../test/fakes/shared/traits.ts';
 import { LabError } from '../errors.ts';
 import type { DatabaseView, Replica } from '../model/database.ts';
 import { offeredWords } from '../model/role-words.ts';
-import { resolveNode, resolveNodes, type RoleContext, type RoledLab } from './roles.ts';
+import {
+  databaseAt,
+  followersIn,
+  resolveNode,
+  resolveNodes,
+  writingNode,
+  type RoleContext,
+  type RoledLab,
+} from './roles.ts';
 
 /** A lab whose nodes are as its first database says. */
 function labOf(...databases: readonly DatabaseView[]): RoledLab {
@@ -161,4 +170,50 @@ describe('a follower', () => {
     expect(nodesOf('follower', 'node-2')).toEqual(['node-3', 'node-2']);
     expect(() => nodesOf('follower', 'follower', 'follower')).toThrow('has no other follower');
   });
+});
+
+it('finds a database by the port of its clients', () => {
+  const lab = labOf(membership(), threeVoters({ ports: { peers: 6643, clients: 6641 } }));
+  expect([databaseAt(lab, 6641), databaseAt(lab, 6643)]).toEqual(['nb', undefined]);
+});
+
+it('counts a stand-by as a follower after the voters, while it replicates', () => {
+  const followersWith = (facts: Partial<Replica>) => {
+    const view = changed(dqlite(['up', 'up', 'up'], true, ['voter', 'stand-by']), { 2: facts });
+    return followersIn(labOf(view), view);
+  };
+  expect(followersWith({})).toEqual(['node-3', 'node-2']);
+  for (const facts of [{ answers: false }, { connected: false }, { cutFrom: ['node-1'] }, impairedBy('behind')])
+    expect(followersWith(facts)).toEqual(['node-3']);
+});
+
+it('takes a voter that does not replicate for a follower only while there is no quorum', () => {
+  expect(told(labOf(cluster(['up', 'up', 'silent', 'silent'])), 'follower')).toBe(
+    '"follower" is node-2, which is not known to replicate now.',
+  );
+  expect(told(labOf(changed(raft, { 3: impairedBy('behind') })), 'follower', { except: ['node-2'] })).toContain(
+    'has no other follower',
+  );
+});
+
+it('has a writing node only with one leader that runs and has its quorum', () => {
+  const views = [raft, cluster(['up', 'up'], false), cluster(['up', 'silent']), activeBackup(['active', 'active'])];
+  expect(views.map((view) => writingNode(labOf(view), view))).toEqual(['node-1', null, null, null]);
+  expect(writingNode({ nodes: [{ name: 'node-1', state: 'paused' }, { name: 'node-2' }] }, raft)).toBeNull();
+});
+
+it('gives no role away during a challenge', () => {
+  const hidden = { ...labOf(raft), concealed: true } as const;
+  expect(told(hidden, 'leader')).toBe('A challenge hides the roles in a. Name a node: node-1, node-2 or node-3.');
+  expect(resolveNode(hidden, 'node-2').node).toBe('node-2');
+});
+
+it('blames the argument that has the word', () => {
+  const failure = (code: string, field: string) => expect.objectContaining({ code, field });
+  const lab = labOf(cluster(['up', 'up'], false));
+  expect(() => resolveNode(lab, 'leader')).toThrow(failure('input/invalid', 'node'));
+  expect(() => resolveNode(lab, 'boss')).toThrow(failure('input/unknown', 'node'));
+  expect(() => resolveNode({ ...lab, concealed: true }, 'leader', { field: 'to' })).toThrow(
+    failure('input/invalid', 'to'),
+  );
 });

@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
 import { activeBackup, dqlite } from '../../test/fakes/shared/replicas.ts';
+import { byPacemaker, frozen, noReplica } from '../../test/fakes/shared/states.ts';
 import type { DatabaseView, Replica } from '../model/database.ts';
 import type { NodeState } from '../model/lab.ts';
-import { bringBack, secondPrimary } from './second-primary.ts';
+import { actionRemedy, type Remedy } from './remedy.ts';
+import { bringBack, secondPrimary, secondPrimaryBy } from './second-primary.ts';
 
 const actions = [{ id: 'rejoin', repairs: 'old primary' }] as const;
 
@@ -62,4 +64,79 @@ test('does not offer to follow a primary that cannot be reached, or one that a m
   expect(bringBack(lab(oneDown, failedOver, {}, { cut: true }), 'node-1', actions)).toBeNull();
   const managed = lab(['paused', 'running', 'running'], { ...failedOver, promotedBy: 'Patroni' });
   expect(secondPrimary(managed, 'resume', ['node-1'], actions)?.safe).toEqual({ do: 'kill', nodes: ['node-1'] });
+});
+
+test.for<[Partial<Replica>, boolean]>([
+  [{ kind: 'stopped' }, true],
+  [frozen, true],
+  [{ kind: 'active', answers: true, cut: true }, true],
+  [{ kind: 'active', answers: true }, false],
+  [{ leads: false }, false],
+  [{ ...noReplica, cut: true }, false],
+])('brings back a replica with %j as an old primary: %s', ([facts, expected]) => {
+  expect(bringBack(lab(oneDown, failedOver, facts), 'node-1', actions) !== null).toBe(expected);
+});
+
+test.for<[Remedy, boolean]>([
+  [{ do: 'restart', nodes: ['node-1'] }, true],
+  [actionRemedy('start-server', 'node-1'), true],
+  [actionRemedy('rejoin', 'node-1'), false],
+  [{ do: 'restart', nodes: ['node-2'] }, false],
+  [{ do: 'kill', nodes: ['node-1'] }, false],
+  [{ do: 'heal' }, false],
+])('after a failover, %j makes a second primary: %s', ([remedy, expected]) => {
+  const all = [...actions, { id: 'start-server', repairs: 'server' }] as const;
+  expect(secondPrimaryBy(lab(oneDown, failedOver), remedy, all) !== null).toBe(expected);
+});
+
+test.for([
+  { own: 1, other: 2, source: 1, isReplaced: true },
+  { own: 2, other: 1, source: 2, isReplaced: false },
+  { own: 2, other: 2, source: 1, isReplaced: false },
+  { own: 2, other: 2, source: 2, isReplaced: true },
+  { own: null, other: null, source: 2, isReplaced: true },
+  { own: null, other: null, source: 3, isReplaced: false },
+])(
+  'of two stopped primaries, goes by their terms, and then by the source of a backup: %o',
+  ({ own, other, source, isReplaced }) => {
+    const down = lab(
+      ['stopped', 'stopped', 'running'],
+      activeBackup(['dead', 'dead', 'backup'], source),
+      { term: own },
+      { term: other },
+    );
+    expect(secondPrimary(down, 'start', ['node-1'], [])?.caution ?? '').toMatch(
+      isReplaced ? 'node-2 has replaced it' : /^$/,
+    );
+  },
+);
+
+test('says who decides about the writes of a disconnected primary', () => {
+  const reconnect = (facts: Partial<DatabaseView>) =>
+    secondPrimary(lab(['running', 'running'], activeBackup(['cut', 'active'], 2, facts)), 'reconnect', ['node-1'], []);
+  expect(reconnect({})?.caution).toMatch(/^node-1 is disconnected, and still acts .* clients can write to both/);
+  expect(reconnect(byPacemaker)).toMatchObject({
+    caution: expect.stringContaining('Pacemaker then chooses'),
+    safe: null,
+  });
+});
+
+test('names a backup that can tell rival primaries apart, and sees no rivals under a manager', () => {
+  const start = (nodes: readonly string[], facts: Partial<DatabaseView> = {}) => {
+    const down = activeBackup(['dead', 'dead', 'dead'], 1, facts);
+    return secondPrimary(
+      lab(['stopped', 'stopped', 'stopped'], down, {}, {}, { startsLeading: false }),
+      'start',
+      nodes,
+      [],
+    );
+  };
+  expect(start(['node-1', 'node-2'])?.caution).toMatch(/only the one that was promoted last\.$/);
+  expect(start(['node-1', 'node-2', 'node-3'])?.caution).toContain('Once it runs, node-3 shows');
+  expect(start(['node-1', 'node-2'], byPacemaker)).toBeNull();
+});
+
+test('reconnects an old primary whose server is stopped without a question', () => {
+  const stopped = lab(['running', 'running'], activeBackup(['stopped', 'active'], 2), { cut: true });
+  expect(secondPrimary(stopped, 'reconnect', ['node-1'], actions)).toBeNull();
 });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { linkedLab } from '../../test/fakes/shared/linked.ts';
 import {
   activeBackup,
   cluster,
@@ -7,10 +8,11 @@ import {
   replica,
   type VoterCondition,
 } from '../../test/fakes/shared/replicas.ts';
+import { threeVoters } from '../../test/fakes/shared/states.ts';
+import type { Judged } from './judged.ts';
 import { quorumOf } from './quorum.ts';
 import { quorumWords, seconds } from './strip-cell.ts';
 import { verdictOf } from './verdict.ts';
-import type { Judged } from './judged.ts';
 
 const up: VoterCondition[] = ['up', 'up', 'up'];
 
@@ -266,5 +268,45 @@ describe('the verdict with a load balancer', () => {
       { name: 'node-1', state: 'stopped' as const },
     ];
     expect(verdictOf({ state: 'complete', nodes: resting, databases: [] }, 0).detail).toBe('No node is running');
+  });
+});
+
+describe('a lab that cannot be judged now', () => {
+  const working = linkedLab([threeVoters()], []);
+  const noPromise = { ground: 'none', margin: 0, expendable: [], healthy: false };
+
+  test('gives nothing away during a challenge', () => {
+    expect(verdictOf({ ...working, concealed: true }, 0)).toMatchObject({
+      ...noPromise,
+      text: 'A challenge hides the status',
+      mark: 'todo',
+      cells: [],
+    });
+  });
+
+  test('keeps its last headline during a snapshot, if it had one', () => {
+    const paused = linkedLab([dqlite(['paused', 'paused', 'paused'])], []);
+    expect(verdictOf({ ...paused, saving: { before: working } }, 0)).toMatchObject({
+      text: 'Can lose any 1 node',
+      detail: 'Taking a snapshot',
+      mark: 'ok',
+      healthy: false,
+    });
+    expect(verdictOf({ ...paused, saving: { before: null } }, 0)).toEqual({
+      ...noPromise,
+      text: 'Taking a snapshot',
+      detail: '',
+      mark: 'run',
+      cells: [],
+    });
+  });
+
+  test('is not green before all checks have ended, but shows a problem at once', () => {
+    expect(verdictOf({ ...working, unsettled: true }, 0)).toMatchObject({
+      ...noPromise,
+      text: 'Checking…',
+      mark: 'run',
+    });
+    expect(verdictOf({ ...working, databases: [cluster(['up', 'silent'])], unsettled: true }, 0).mark).toBe('danger');
   });
 });
