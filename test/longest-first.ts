@@ -11,7 +11,7 @@ const longest = `
   recipe-lxd-life cli-lab-others contract recipe-ovn-pacemaker incus-contract vm-lab engines incus-flows recipe-microovn-life cli-input install
   postgres-safety hosts cli-lab openattic-database recipe-ovn-raft-life lxd-upgrade-away postgres-roles recipe-lxd recipe-incus
   recipe-microovn recipe-ovn-raft recipe-etcd
-  shell/start-up released/stored-labs released/trials nodes/copy shell/packaging writing/writings`
+  shell/start-up released/stored-labs nodes/copy shell/packaging writing/writings`
   .trim()
   .split(/\s+/);
 

@@ -15,3 +15,11 @@ test('a proof is right while a link is cut, and leaves the links as they were', 
   expect(trials.map(({ judgement }) => judgement)).toEqual(['right', 'right', 'right']);
   expect(await links()).toEqual(before);
 });
+
+test('the test client survives the leader while all links have a delay of 700 ms', { timeout: 900_000 }, async () => {
+  const { name } = await operatedLab('prove-delay', 'ovn-raft', '--set', 'electionTimer=3000');
+  for (const node of [1, 2, 3]) await ok('link', name, `node-${node}`, `node-${(node % 3) + 1}`, '--delay', '700');
+  expect(await answer('prove', name, 'leader', '--yes')).toMatchObject({
+    trials: [{ predicted: true, happened: 'writes' }],
+  });
+});

@@ -48,10 +48,10 @@ export function useCaseRunner({ recipe, tested, file }: RecipeSubject) {
   }, 300_000);
   afterAll(() => void vi.unstubAllEnvs());
 
-  return async (one: Case, { stagesOnce = false, usesUpLab = false } = {}) => {
+  return async (one: Case, { skipsSlowKills = false, usesUpLab = false } = {}) => {
     const moments: RecordedMoment[] = [];
     const witness = (moment: Moment) => void moments.push(recordMoment(moment));
-    const context = { recipe: tested, bench, quick: false, tried, stagesOnce, witness, note: () => undefined };
+    const context = { recipe: tested, bench, quick: false, tried, skipsSlowKills, witness, note: () => undefined };
     const { ended, error } = await runCase(one, context, signal);
     if (usesUpLab || ended.result === 'failed' || error !== undefined) await bench.discard();
     if (error !== undefined) throw error;
@@ -105,8 +105,8 @@ export function testCasesOf(name: string): void {
       const trouble = troubleOf(one.id);
       if (!isChosen(one.id)) continue;
       test(`${name} ${one.id}`, caseOptions, async ({ skip }) => {
-        const stagesOnce = !isOneIn(8, one.id);
-        const { ended, moments } = await run(one, { stagesOnce, usesUpLab: usesUpLab && one === cases.at(-1) });
+        const skipsSlowKills = !isOneIn(8, one.id);
+        const { ended, moments } = await run(one, { skipsSlowKills, usesUpLab: usesUpLab && one === cases.at(-1) });
         expectNoFailure(ended);
         skip(ended.result === 'skipped', ended.checks[0]?.happened ?? 'it does not apply');
         if (recordMode !== undefined && trouble !== undefined) writeRecording(name, trouble, moments);

@@ -92,7 +92,7 @@ function expectRepairs({ moments, healthy, info }: Replayed) {
   }
 }
 
-function expectIncidentCard({ view, writes: { history, since, now }, trouble, about }: Replayed) {
+function expectIncidentCard({ view, writes: { history, since, now }, trouble, cast, about }: Replayed) {
   const effect = writeEffectOf(view);
   if (trouble.expect === 'split') expect(effect).toBe('split');
   else if (effect !== 'split' && effect !== 'some')
@@ -100,11 +100,12 @@ function expectIncidentCard({ view, writes: { history, since, now }, trouble, ab
   if (trouble.says === null || (trouble.mayHeal === true && summaryOf(view).healthy)) return;
   const { faults } = faultsOf(view, []);
   const said = warningsSaying(view, trouble.says, about);
+  const broken = about.length > 0 ? about : trouble.stage.flatMap(({ on }) => cast.nodes(on));
   const hasLinks = trouble.stage.some((move) => 'linkTo' in move || 'partition' in move);
   const hasLostNodes = view.nodes.some(({ state, cut }) => state !== 'running' || cut);
   const isStaged = faults.some(
     ({ kind, nodes, causes }) =>
-      nodes.some((node) => about.includes(node) || said.some((warning) => warning.node === node)) ||
+      nodes.some((node) => broken.includes(node)) ||
       causes.some((cause) => said.includes(cause)) ||
       (kind === 'links' && hasLinks) ||
       (kind === 'node' && hasLostNodes),

@@ -14,8 +14,8 @@ export interface Trying<R extends Tested = Tested> {
   readonly quick: boolean;
   /** The kills that any case of this run has begun, with the id of that case. */
   readonly tried: Map<string, string>;
-  /** Leaves out the second staging of a trouble, in which one more node is killed. */
-  readonly stagesOnce: boolean;
+  /** Leaves out the kills of a trouble that need a second staging, or that have to wait out a failover that never comes. */
+  readonly skipsSlowKills: boolean;
   report(check: Check): void;
   witness(moment: Moment): void;
   /** Says what is being done. */

@@ -94,7 +94,7 @@ class RecipeTest {
     const { recipe, quick, keep, signal, onProgress, onCase } = this.options;
     if (signal.aborted || this.#stop.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     const note = (words: string) => onProgress(one.id, words);
-    const context = { recipe, bench, quick, tried: this.#tried, stagesOnce: false, note, witness: () => undefined };
+    const context = { recipe, bench, quick, tried: this.#tried, skipsSlowKills: false, note, witness: () => undefined };
     const outcome = await runCase(one, context, signal);
     const { result } = outcome.ended;
     this.results.set(one.id, outcome.ended);

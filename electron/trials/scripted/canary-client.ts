@@ -15,6 +15,9 @@ const scriptTimeout = 10_000;
 /** Milliseconds between two attempts at a script that has failed. */
 const retryPause = 500;
 
+/** The time of a few writes, which a wait gains for each step of `slowdown`. */
+const slowdownGraceMs = 3000;
+
 type ScriptName = 'prepare' | 'write' | 'has' | 'list' | 'remove' | 'probe' | 'probeFollower' | 'works';
 
 type Values = { readonly n?: number; readonly server?: string };
@@ -49,7 +52,7 @@ export class CanaryClient {
 
   /** Milliseconds within which writes must work again. */
   get failover(): number {
-    return this.canary.failover * 1000 * this.lab.factor * this.slowdown;
+    return (this.canary.failover * 1000 + (this.slowdown - 1) * slowdownGraceMs) * this.lab.factor;
   }
 
   /** Milliseconds for what needs no failover, e.g. for a write to reach a copy. */

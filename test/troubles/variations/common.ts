@@ -20,7 +20,7 @@ export const linkVariations = (...ports: readonly number[]): readonly Trouble[] 
   variation('a follower is isolated', cutLinks('follower', 'all')),
   variation('the link between the followers is cut', cutLinks('follower', 'other')),
   variation('a follower is a bridge', cutLinks('leader', 'other')),
-  { ...variation('all links have a delay of 300 ms', delayLinks(300)), slowdown: 10 },
+  { ...variation('all links have a delay of 300 ms', delayLinks(300)), slowdown: 45 },
   { ...variation('the links of the leader lose 10 %', cutLinks('leader', 'followers', { loss: 10 })), slowdown: 3 },
   ...ports.flatMap((port) => [
     variation(`port ${port} of the leader is cut`, cutLinks('leader', 'followers', { port })),

@@ -42,7 +42,8 @@ export const linkTroubles = ({ client }: Dialect): readonly Trouble[] => [
     headline: 'Can lose any 1 node',
     warnings: ['link/slow'],
     stableMs: 24_000,
-    slowdown: 10,
+    // A write on a follower takes 13 s, and another one that has waited 10 s for its lock fails.
+    slowdown: 32,
     sequel: [{ writeOn: ['all'] }],
   }),
 ];

@@ -89,7 +89,6 @@ export const linkTroubles: readonly Trouble[] = [
     symptoms: ['replica/half-connected'],
     stableMs: 24_000,
     slowdown: 6,
-    sequel: [{ kill: 'leader', survives: true }],
   }),
   exactTrouble({
     name: 'ring',

@@ -38,15 +38,16 @@ const on =
     expect,
   });
 
-const onPrimary = on('leader', 'no-writes');
+/** The advice for each of these takes the change back. */
+const onPrimary = (...given: Parameters<typeof onStandby>): Trouble => ({
+  ...on('leader', 'no-writes')(...given),
+  leavesNoTrace: true,
+});
 const onStandby = on('follower', 'followers');
 
 /** What can happen to the primary of any recipe with PostgreSQL. @param role of its clients */
 export const primaryTroubles = (role: string): readonly Trouble[] => [
-  {
-    ...onPrimary('primary-killed', 'The server of the primary was killed', asPostgres(`pkill -KILL -F ${pidFile}`), {}),
-    leavesNoTrace: true,
-  },
+  onPrimary('primary-killed', 'The server of the primary was killed', asPostgres(`pkill -KILL -F ${pidFile}`), {}),
   {
     ...onPrimary(
       'role-read-only',

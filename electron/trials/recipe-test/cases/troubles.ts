@@ -53,7 +53,7 @@ async function tryTrouble(given: Trying, trouble: Trouble): Promise<void> {
   });
   if (hasFailed) return;
   if (repaired === null || trouble.leavesNoTrace !== true) await bench.discard();
-  if (repaired?.hasVictim !== true || trying.stagesOnce) return;
+  if (repaired?.hasVictim !== true || trying.skipsSlowKills) return;
   // The kill would have changed what the advice is about, so the trouble is staged again for it.
   const second = await writtenLab(trying, shape);
   if ((await stage({ ...trying, witness: () => undefined }, second, trouble, true)) !== null)

@@ -23,6 +23,10 @@ async function tryKill(
   const nodes = kill === 'leader' && roles.leader !== null ? [roles.leader] : cast.nodes(kill);
   const isPromised = canWrite(lab.view, nodes).can;
   if (survives === undefined && !(isPromised && nodes.every((node) => lab.usable.includes(node)))) return;
+  if (survives === false && !isPromised && trying.skipsSlowKills) {
+    trying.report({ what: `kill the ${kill}`, claimed: 'writes stop', happened: 'not watched', result: 'skipped' });
+    return lab.act('kill', nodes);
+  }
   const hasSurvived = await tryLoss(trying, client, 'kill', nodes);
   if (survives === undefined) return;
   const wrong =

@@ -13,6 +13,8 @@ const typed = (name: string, title: string, run: string, says: Says, expect: Exp
   stage: [configure(run)],
   says,
   expect,
+  // Its advice takes the setting back.
+  leavesNoTrace: true,
 });
 
 /** Pacemaker keeps its configuration over a restart. */
