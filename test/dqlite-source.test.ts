@@ -13,6 +13,8 @@ const pair = issueCertificate({ subject: [['CN', 'node-1']], days: 1 });
 const leader = recordedBytes('dqlite-answers.txt', 'leader');
 let server: Server;
 let connections: TLSSocket[];
+let refusesServer: boolean;
+let lastFile: string;
 let hangs: boolean;
 /** The connection that has sent a question. */
 let asked: TLSSocket | null;
@@ -22,10 +24,12 @@ let troubles: number;
 
 beforeEach(async () => {
   [connections, hangs, asked, statuses, troubles] = [[], false, null, [], 0];
+  refusesServer = false;
   server = createServer({ cert: pair.certificate, key: pair.key }, (socket) => {
     connections.push(socket);
     socket.on('error', () => undefined);
     socket.once('data', () => {
+      if (refusesServer && lastFile.endsWith('/server.key')) return void socket.write('HTTP/1.1 403 Forbidden\r\n\r\n');
       socket.write('HTTP/1.1 101 Switching Protocols\r\n\r\n');
       socket.on('data', () => {
         asked = socket;
@@ -38,6 +42,7 @@ beforeEach(async () => {
   const file = (text: string) => new PassThrough().end(text);
   const stream = (path: string): PassThrough | Socket => {
     if (path.startsWith('tcp:')) return connect(port, '127.0.0.1');
+    lastFile = path;
     return file(path.endsWith('.key') ? pair.key : pair.certificate);
   };
   source = new DqliteSource({
@@ -87,4 +92,10 @@ test('a server that ends its connection is not late, and is asked again', async 
   expect(source.isLate).toBe(false);
   await expect.poll(() => source.status?.steady, { timeout: 5000 }).toBe(true);
   expect(connections).toHaveLength(2);
+});
+
+test("asks with the cluster's certificate if that of the member is not trusted", async () => {
+  refusesServer = true;
+  await expect.poll(() => source.settled).toBe(true);
+  expect([statuses[0]?.leader, lastFile]).toEqual(['10.77.8.11:8443', `file:${lxdSources.clusterKey}`]);
 });

@@ -5,7 +5,7 @@ import { Recorder } from '../../electron/labs/recorder.ts';
 import type { Observations, Observer } from '../../electron/observe/observer.ts';
 import type { Recipe } from '../../electron/recipes/recipe.ts';
 import { History } from '../../electron/trials/history.ts';
-import type { WriteWindow } from '../../electron/trials/recipe-test/troubles/laws.ts';
+import type { WriteWindow } from '../../electron/trials/recipe-test/moment.ts';
 import type { WriteResult } from '../../shared/model/experiment.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';

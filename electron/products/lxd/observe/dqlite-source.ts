@@ -86,13 +86,15 @@ export class DqliteSource {
     if (address !== null) void this.#open(address);
   }
 
-  async #open(address: string): Promise<void> {
+  async #open(address: string, login: 'server' | 'cluster' = 'server'): Promise<void> {
     const { sockets, sources } = this.options;
     const attempt = ++this.#attempt;
     const read = (path: string) => buffer(sockets.stream(`file:${path}`));
     this.#awaitResponse();
     try {
-      const [cert, key] = await Promise.all([read(sources.certificate), read(sources.key)]);
+      const paths =
+        login === 'server' ? [sources.certificate, sources.key] : [sources.clusterCertificate, sources.clusterKey];
+      const [cert, key] = await Promise.all(paths.map(read));
       if (attempt !== this.#attempt) return;
       // The node connects to itself, so there is nobody else to mistake it for. Its certificate contains no address.
       const carrier = sockets.stream(`tcp:${address}`);
@@ -111,6 +113,12 @@ export class DqliteSource {
         }
         head += bytes.toString('latin1');
         if (!head.includes('\r\n\r\n')) return;
+        // LXD 5.0 still accepts the cluster's certificate then, and a cluster that has restarted with an empty trust store works.
+        if (head.startsWith('HTTP/1.1 403 ') && login === 'server') {
+          this.#end();
+          void this.#open(address, 'cluster');
+          return;
+        }
         if (!head.startsWith('HTTP/1.1 101 ')) {
           this.#closed(socket);
           return;

@@ -24,6 +24,7 @@ export interface LxdSources {
   readonly key: string;
   /** Path of the certificate that all members show to their clients and to each other. */
   readonly clusterCertificate: string;
+  readonly clusterKey: string;
   readonly log: LogFile;
 }
 
@@ -57,5 +58,6 @@ function pathsIn(folder: string) {
     certificate: `${folder}/server.crt`,
     key: `${folder}/server.key`,
     clusterCertificate: `${folder}/cluster.crt`,
+    clusterKey: `${folder}/cluster.key`,
   };
 }

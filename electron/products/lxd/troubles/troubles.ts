@@ -135,7 +135,6 @@ function certificateTroubles(dialect: Dialect): readonly Trouble[] {
         { on: 'all', run: breaks.crash },
       ],
       says: { texts: ['does not trust'] },
-      expect: 'no-writes',
     },
   ];
 }

@@ -1,9 +1,9 @@
-import type { LabView, Millis } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
 import { canWrite } from '../../../../shared/verdict/can-write.ts';
 import type { Claim, Trouble } from '../../../recipes/troubles/trouble.ts';
 import { headlineOf } from '../../checks/prediction.ts';
 import { writesWork } from '../../checks/writes-work.ts';
-import type { History } from '../../history.ts';
+import type { WriteWindow } from '../moment.ts';
 import { checkOf } from '../case.ts';
 import type { Check } from '../report.ts';
 import type { Tested } from '../../scripted/tested.ts';
@@ -41,15 +41,6 @@ function judgeWarnings(view: LabView, { says, mayHeal }: Trouble, cast: Cast): C
     return checkOf(what, 'the lab is healthy', healthy ? null : 'it is not');
   const about = says.about === undefined ? [] : cast.nodes(says.about);
   return checkOf(what, saysWords(says, about), isSaid(view, says, about) ? wrongQuote(view) : 'no warning says that');
-}
-
-/** What a client has got while a lab showed the same. */
-export interface WriteWindow {
-  readonly history: History;
-  readonly since: Millis;
-  readonly now: Millis;
-  /** What the last write that failed has printed. */
-  readonly lastFailure: readonly string[];
 }
 
 /** Compares the colour of the verdict with real writes. @param factor see `TestedLab.factor` */
