@@ -17,6 +17,7 @@ import { quorateRecipes } from '../fakes/quorate-recipes.ts';
 import { hasRecording, readRecording, recordingsFolder } from './recording.ts';
 import { replayView, replayWrites } from './replay.ts';
 import { recipesSharing, subjectNamed, type RecipeSubject } from './subjects.ts';
+import { isHint } from '../../shared/verdict/health.ts';
 
 // Every expectation comes from the trouble, or from what the real client got.
 
@@ -87,7 +88,9 @@ function expectRepairs({ moments, healthy, info }: Replayed) {
       followed.push(moment.command);
     } else if (moment.is === 'repaired') {
       expect(summaryOf(view), 'after the repair').toMatchObject({ healthy: true, margin: summaryOf(healthy).margin });
-      expect(faultsOf(view, []).faults.length).toBeLessThanOrEqual(faultsOf(healthy, []).faults.length);
+      expect(
+        faultsOf(view, []).faults.filter(({ kind, causes }) => kind !== 'warning' || !causes.every(isHint)),
+      ).toEqual([]);
     }
   }
 }
