@@ -81,7 +81,8 @@ export function faultsOf(lab: Lab, events: readonly LabEvent[]): Faults {
   // A repair shows that the cause is known, e.g. a server that does not listen. Its standbys do not reach it either.
   const closed = candidates.filter(({ code, remedies = [] }) => code === 'client/unreachable' && remedies.length > 0);
   // If nothing explains them, symptoms are all that is known of a fault, and else the effects are.
-  const roots = own.length + known.length > 0 ? own : suspects.length === 0 ? candidates : closed.length > 0 ? closed : suspects;
+  const roots =
+    own.length + known.length > 0 ? own : suspects.length === 0 ? candidates : closed.length > 0 ? closed : suspects;
   return {
     faults: [...known, ...warningFaults(roots, lab, past)].toSorted(
       (a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0,

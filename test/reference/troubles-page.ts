@@ -31,7 +31,13 @@ const common = table(
 
 function sectionOf(recipe: Recipe): readonly string[] {
   const repairOf = ({ says, mend, sequel }: Trouble) =>
-    says === null ? 'none needed' : sequel !== undefined ? 'not followed: it tests the verdict' : mend === undefined ? 'buttons' : 'words';
+    says === null
+      ? 'none needed'
+      : sequel !== undefined
+        ? 'not followed: it tests the verdict'
+        : mend === undefined
+          ? 'buttons'
+          : 'words';
   const rows = troublesIn(recipe).map((one) => [code(one.name), one.title, repairOf(one)]);
   return [`## ${recipe.info.kind}`, table(['trouble', 'what has happened', 'advice'], rows)];
 }

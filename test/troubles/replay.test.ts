@@ -125,7 +125,7 @@ function expectHints({ view, moments, trouble, cast, info: { actions } }: Replay
   expect(line).not.toBe(known.line);
   expect(line).toContain(trouble.says?.quote?.split('*')[0] ?? '');
   const first = moments.find((moment) => moment.is === 'before repair');
-  expect(repair, 'the last hint').toContain(trouble.mend === undefined ? first?.command : known.mend[0]);
+  expect(repair.join('\n'), 'the last hint').toContain(trouble.mend === undefined ? first?.command : known.mend[0]);
 }
 
 describe.each([...quorateRecipes.keys()])('%s', (name) => {

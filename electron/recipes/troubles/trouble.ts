@@ -65,7 +65,7 @@ export type SequelStep =
       readonly survives?: boolean;
     }
   | {
-      /** The clients on these nodes can write, and find the earlier writes. */
+      /** The clients on these nodes can write, and the first one that can list the earlier writes finds them. */
       readonly writeOn: readonly Who[];
       readonly failOn?: readonly Who[];
     };

@@ -44,6 +44,6 @@ export const linkTroubles = ({ client }: Dialect): readonly Trouble[] => [
     stableMs: 24_000,
     // A write on a follower takes 13 s, and another one that has waited 10 s for its lock fails.
     slowdown: 32,
-    sequel: [{ writeOn: ['all'] }],
+    sequel: [{ writeOn: ['leader', 'followers'] }],
   }),
 ];

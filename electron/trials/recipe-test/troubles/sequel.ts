@@ -41,10 +41,14 @@ async function tryClients(
 ): Promise<void> {
   note('writing from each node');
   const nodesOf = (roles: readonly Who[]) => roles.flatMap((who) => cast.nodes(who));
-  for (const node of nodesOf(writeOn)) {
-    const wrong =
-      (await client.write([node])) === null ? 'it fails' : await client.whyNotListed([...client.rows], [node]);
-    report(checkOf(`write on ${node}`, 'it works, and no write is lost', wrong, client.lastFailure));
+  const writers = nodesOf(writeOn);
+  for (const node of writers) {
+    const wrong = (await client.write([node])) === null ? 'it fails' : null;
+    report(checkOf(`write on ${node}`, 'it works', wrong, client.lastFailure));
+  }
+  if (writers.length > 0) {
+    const lost = await client.whyNotListed([...client.rows], writers);
+    report(checkOf('law 1: list', 'all acknowledged writes are there', lost, client.lastFailure));
   }
   const results = nodesOf(failOn).map(async (node) => {
     const { exitCode } = await client.run('write', node, { n: client.next() });
