@@ -33,6 +33,8 @@ const limits: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'That of a working server runs every 2 s. After a change, it runs up to five times a second at first, and once a second for 15 s. So a new leader can show a second late, and a stopped server 2 s. Each run is a subshell of one shell that stays in the node, so `$$` does not change.',
     'firewalls in nodes':
       "In OVN's Raft, and in recipe folders with `net-admin`, each follower sends a SYN to the other followers' port for elections every 5 s. A rule that answers with a TCP reset looks like a closed port, and is not reported.",
+    'time limits of clients':
+      'The headline does not know them. With a delay of 700 ms on all links, OVN commits and the headline stays green, but `ovn-nbctl` often fails to connect.',
     'slow links':
       "For OVSDB, a candidate is taken to wait its election timer and 500 ms. dqlite does not report its timer. Quorate's test write is small, so at a few kbit/s it succeeds while `ovn-nbctl`, which first loads the database, times out.",
     quotes:

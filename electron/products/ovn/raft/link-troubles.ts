@@ -81,9 +81,9 @@ export const linkTroubles: readonly Trouble[] = [
   }),
   exactTrouble({
     name: 'links-slow',
-    title: 'All links have a delay of 700 ms',
-    // In one step, the gap between two heartbeats could exceed the election timer.
-    stage: [175, 350, 525, 700].map(delayLinks),
+    title: 'All links have a delay of 350 ms',
+    // With 700 ms, ovn-nbctl fails to connect to other nodes, which the verdict does not show (docs/reference/limits.md).
+    stage: [delayLinks(350)],
     headline: 'Can lose any 1 node',
     warnings: ['link/slow'],
     symptoms: ['replica/half-connected'],
