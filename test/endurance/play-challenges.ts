@@ -43,7 +43,7 @@ export function playChallenges(name: string): void {
   const all = levels.flatMap((level) => tasks[level].map((task, seed) => ({ level, seed, task })));
   for (const { level, seed, task } of sampled(name, all, (one) => taskKey(one.task)))
     test(`${name}, ${level}: ${taskKey(task)}`, { timeout: 600_000, tags: ['independent'] }, async () => {
-      const lab = `play-${name.slice(-9)}-${level}-${seed}`.replace('--', '-');
+      const lab = `play-${level}-${seed}-${process.pid}`;
       onTestFinished(() => destroy(lab), 120_000);
       await answer('challenge', name, '--name', lab, '--level', level, '--seed', String(seed));
       expect(await check(lab), 'at the start').toMatchObject({ exitCode: 1, state: 'running' });

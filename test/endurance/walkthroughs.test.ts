@@ -33,7 +33,7 @@ it.each(names)(
       client,
       engine: workbench.engine,
       signal: new AbortController().signal,
-      lab: `rel-walk-${names.indexOf(name)}`,
+      lab: `walk-${names.indexOf(name)}-${process.pid}`,
       onProgress: () => undefined,
       onStep: ({ step, seconds }) => process.stdout.write(`${name}: ${step} ${seconds} s\n`),
     });

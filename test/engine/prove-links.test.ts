@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import { labLinks } from '../../shared/links/reach.ts';
 import { ok, operatedLab } from './operated-lab.ts';
-import { answer, buildCli, inspected } from './quorate.ts';
+import { answer, buildCli, inspected, startQuorate } from './quorate.ts';
 
 beforeAll(buildCli, 300_000);
 
@@ -11,7 +11,10 @@ test('a proof is right while a link is cut, and leaves the links as they were', 
   const links = async () => new Set(labLinks(await inspected(name)));
   const before = await links();
   expect(before.size).toBeGreaterThan(0);
-  const { trials } = await answer<{ trials: { judgement: string }[] }>('prove', name, '--yes');
+  // It takes longer than `answer` waits.
+  const { exitCode, stdout, stderr } = await startQuorate(['prove', name, '--limit', '20', '--yes', '--json']).ended;
+  expect(exitCode, stderr).toBe(0);
+  const { trials } = JSON.parse(stdout) as { trials: { judgement: string }[] };
   expect(trials.map(({ judgement }) => judgement)).toEqual(['right', 'right', 'right']);
   expect(await links()).toEqual(before);
 });
