@@ -105,8 +105,13 @@ export const cutLinks = (on: Who, linkTo: Who, fault: Partial<LinkMove['fault']>
 /** Delays the packets between all members. */
 export const delayLinks = (delayMs: number): Move => cutLinks('all', 'all', { delayMs, loss: 0 });
 
-/** Takes away a follower's routes to its peers. Quorate knows nothing of this, unlike of a cut link. */
-export const dropRoutes: Move = {
+const blackholeRoutes = (verb: 'add' | 'del'): Move => ({
   on: 'follower',
-  run: 'for peer in $leaderAddress $otherAddress; do ip route add blackhole "$peer"; done',
-};
+  run: `for peer in $leaderAddress $otherAddress; do ip route ${verb} blackhole "$peer"; done`,
+});
+
+/** Blocks a follower's routes to its peers. Unlike a cut link, Quorate can only learn of this by observing the lab. */
+export const dropRoutes: Move = blackholeRoutes('add');
+
+/** Undoes {@link dropRoutes}. */
+export const restoreRoutes: Move = blackholeRoutes('del');

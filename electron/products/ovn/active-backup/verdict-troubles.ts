@@ -46,7 +46,7 @@ export const verdictTroubles: readonly Trouble[] = [
     ],
   }),
   exactTrouble({
-    name: 'split-mended',
+    name: 'split-repaired',
     title: 'Both sides of a split took writes, and the split was ended',
     stage: [
       ...split,

@@ -3,6 +3,7 @@ import { blockPort, freeSmallDisk, nodeTroubles, serviceTroubles } from '../../.
 import type { Trouble } from '../../../recipes/troubles/trouble.ts';
 import { control, fillDisk, removeRemote, signal, writeMuch, type OvnLayout } from './layout.ts';
 import { marginTroubles } from './margins.ts';
+import { dropRoutes, restoreRoutes } from '../../../recipes/troubles/verdict-troubles.ts';
 
 /** The troubles of servers that are Raft clusters. */
 export const raftTroubles = (layout: OvnLayout): readonly Trouble[] => [
@@ -68,16 +69,14 @@ ovsdb-tool join-cluster ${file} OVN_Northbound "$own" "$remote"\n${start}`,
 }
 
 function wayTroubles(layout: OvnLayout): readonly Trouble[] {
-  const routes = (verb: string) =>
-    `for peer in $leaderAddress $otherAddress; do ip route ${verb} blackhole "$peer"; done`;
   return [
     {
       name: 'peers-unreachable',
       title: 'A follower has no route to the others',
-      stage: [{ on: 'follower', run: routes('add') }],
+      stage: [dropRoutes],
       says: { about: 'follower', code: 'replica/unreachable' },
       expect: 0,
-      mend: [{ on: 'follower', run: routes('del') }],
+      mend: [restoreRoutes],
       leavesNoTrace: true,
     },
     {
