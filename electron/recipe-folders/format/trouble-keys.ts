@@ -86,6 +86,11 @@ const trouble = section(
     expect: optional(expectation, null, 'The verdict in this state, as in `tests`.'),
     mend: optional(moves, null, 'What a user does who reads the advice, if that is words instead of a button.'),
     loses: optional(truth, false, 'Its repair gives up writes, so the test adds `force` if the guard refuses it.'),
+    leavesNoTrace: optional(
+      truth,
+      false,
+      'Its repair restores the lab exactly, so the next case can use that lab instead of deploying a new one.',
+    ),
     nodes: optional(nodeCount, null, 'The size of its lab. Default: that of the recipe.'),
     set: optional(values, {}, 'Settings of its lab.'),
     challenge: optional(challenge, null, 'Offers it as a challenge. If no trouble has this key, all are easy ones.'),
@@ -113,6 +118,7 @@ export const troubles = mapped(mapOf(name, trouble, 'troubles by name', { most: 
       ...(mend === null ? {} : { mend }),
       ...(written.challenge === null ? {} : { challenge: written.challenge }),
       ...(written.loses ? { loses: true } : {}),
+      ...(written.leavesNoTrace ? { leavesNoTrace: true } : {}),
     };
   }),
 );

@@ -299,6 +299,7 @@ troubles:
     says: [NOSPACE]
     expect: no-writes
     mend: [{ on: follower, run: "sed -i '/^quota/s/16$/16777216/' /etc/etcd.yaml && systemctl restart etcd" }]
+    leavesNoTrace: true
   request-limit-typo:
     title: Requests may have 10 bytes instead of 10 MiB
     challenge:
@@ -309,6 +310,7 @@ troubles:
     says: max-request-bytes
     expect: no-writes
     mend: [{ on: all, run: sed -i /max-request-bytes/d /etc/etcd.yaml && systemctl restart etcd }]
+    leavesNoTrace: true
   corrupt-alarm:
     title: The alarm CORRUPT is raised
     stage:
@@ -318,6 +320,7 @@ troubles:
     says: [CORRUPT, hashkv]
     expect: no-writes
     mend: [{ run: etcdctl alarm disarm }]
+    leavesNoTrace: true
   # The WAL alone is larger than the small disk.
   disk-full:
     title: The disk of a member is full
@@ -375,6 +378,7 @@ troubles:
     says: [keeps crashing, has a mistake]
     expect: 0
     mend: [{ on: follower, run: sed -i /heartbeat-interval/d /etc/etcd.yaml }]
+    leavesNoTrace: true
   file-read-only:
     title: The database file of a member is read-only
     stage: [{ on: follower, run: chmod 400 /var/lib/etcd/member/snap/db && systemctl restart etcd }]
@@ -382,6 +386,7 @@ troubles:
     says: [keeps crashing, owner and mode]
     expect: 0
     mend: [{ on: follower, run: chmod 600 /var/lib/etcd/member/snap/db }]
+    leavesNoTrace: true
   listens-locally:
     title: A member only listens for clients on 127.0.0.1
     stage:
@@ -390,3 +395,4 @@ troubles:
     says: listen-client-urls
     mend:
       [{ on: follower, run: "sed -i '/listen-client/s/127.0.0.1/0.0.0.0/' /etc/etcd.yaml && systemctl restart etcd" }]
+    leavesNoTrace: true

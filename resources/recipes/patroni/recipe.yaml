@@ -608,6 +608,7 @@ troubles:
     says: watchdog.mode
     expect: followers
     mend: [{ on: followers, run: sed -i /^watchdog/d /etc/patroni/config.yml && systemctl restart patroni }]
+    leavesNoTrace: true
   etcd-corrupt:
     title: etcd has raised the alarm CORRUPT
     stage:
@@ -617,6 +618,7 @@ troubles:
     says: [CORRUPT, hashkv]
     expect: followers
     mend: [{ run: etcdctl alarm disarm }]
+    leavesNoTrace: true
   left-paused:
     title: Patroni was left paused
     challenge:
@@ -626,6 +628,7 @@ troubles:
     stage: [{ do: pause }]
     says: [paused, resume]
     expect: followers
+    leavesNoTrace: true
   quorum-commit:
     title: Five nodes commit with a quorum of one
     nodes: 5
@@ -647,6 +650,7 @@ troubles:
     quotes: password authentication failed
     says: config.yml
     mend: [{ on: follower, run: 'sed -i ''s/"wrong/"/'' /etc/patroni/config.yml && systemctl restart patroni' }]
+    leavesNoTrace: true
   read-only:
     title: Transactions are read-only by default
     challenge:
@@ -669,6 +673,7 @@ troubles:
     mend:
       - on: followers
         run: psql -X -c 'ALTER SYSTEM RESET default_transaction_read_only' -c 'SELECT pg_reload_conf()'
+    leavesNoTrace: true
   successors-closed:
     title: The standbys let no client in
     stage:
@@ -688,6 +693,7 @@ troubles:
           run: sed -i s/'host other all'/'host all all'/ /etc/patroni/config.yml && patronictl reload lab "$node" --force,
         },
       ]
+    leavesNoTrace: true
   standby-misnamed:
     title: Commits wait for a standby that does not exist
     stage: [{ run: patronictl edit-config --force -p synchronous_standby_names=typo }]
@@ -706,12 +712,14 @@ troubles:
     about: follower
     says: etcd3.hosts
     mend: [{ on: follower, run: sed -i /^etcd3/s/2397/2379/g /etc/patroni/config.yml && systemctl restart patroni }]
+    leavesNoTrace: true
   config-typo:
     title: The configuration of a standby has a typo
     stage: [{ on: follower, run: "echo 'tags: {' >>/etc/patroni/config.yml && systemctl restart patroni" }]
     about: follower
     says: [keeps crashing, has a mistake]
     mend: [{ on: follower, run: "sed -i '$d' /etc/patroni/config.yml" }]
+    leavesNoTrace: true
   # The whole data directory is larger than the small disk.
   disk-full:
     title: The disk of a standby is full

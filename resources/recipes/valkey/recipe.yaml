@@ -498,12 +498,14 @@ troubles:
     says: [refuses, password]
     quotes: NOAUTH
     mend: [{ on: follower, run: REDISCLI_AUTH=example valkey-cli -e CONFIG SET requirepass '' }]
+    leavesNoTrace: true
   successors-protected:
     title: The replicas only let in local clients
     stage: [{ on: followers, run: valkey-cli -e CONFIG SET protected-mode yes }]
     about: followers
     says: protected-mode
     expect: followers
+    leavesNoTrace: true
   set-denied:
     title: Clients may not run SET
     stage: [{ run: valkey-cli -e ACL SETUSER default -set }]
@@ -511,12 +513,14 @@ troubles:
     says: ACL SETUSER
     expect: no-writes
     mend: [{ run: valkey-cli -e ACL SETUSER default +@all }]
+    leavesNoTrace: true
   writes-paused:
     title: All servers were told to pause their writes
     stage: [{ on: all, run: valkey-cli -e CLIENT PAUSE 600000 WRITE }]
     about: leader
     says: CLIENT PAUSE
     expect: no-writes
+    leavesNoTrace: true
   monitor-removed:
     title: A Sentinel was told to forget the primary
     stage: [{ on: follower, run: valkey-cli -e -p 26379 SENTINEL REMOVE lab }]
@@ -529,6 +533,7 @@ troubles:
     says: maxclients
     quotes: max number of clients
     mend: [{ on: follower, run: systemctl restart valkey }]
+    leavesNoTrace: true
   config-typo:
     title: The configuration of a replica has a typo
     challenge:
@@ -540,6 +545,7 @@ troubles:
     about: follower
     says: [keeps crashing, has a mistake]
     mend: [{ on: follower, run: sed -i /maxmemroy/d /etc/valkey/valkey.conf && systemctl restart valkey }]
+    leavesNoTrace: true
   replication-refused:
     title: A replica has a wrong password for its primary
     challenge:
@@ -551,6 +557,7 @@ troubles:
     quotes: AUTH
     expect: followers
     mend: [{ on: follower, run: valkey-cli -e CONFIG SET primaryauth '' }]
+    leavesNoTrace: true
   memory-full:
     title: The memory limit is reached
     challenge:
@@ -562,6 +569,7 @@ troubles:
     quotes: OOM
     expect: no-writes
     mend: [{ on: all, run: valkey-cli -e CONFIG SET maxmemory 0 }]
+    leavesNoTrace: true
   successor-memory:
     title: A replica has a memory limit that is too small for a primary
     stage: [{ on: follower, run: valkey-cli -e CONFIG SET maxmemory 1 }]
@@ -569,6 +577,7 @@ troubles:
     says: maxmemory
     expect: followers
     mend: [{ on: follower, run: valkey-cli -e CONFIG SET maxmemory 0 }]
+    leavesNoTrace: true
   min-replicas-raised:
     title: The primary needs more replicas than there are
     stage: [{ on: leader, run: valkey-cli -e CONFIG SET min-replicas-to-write 3 }]
@@ -577,6 +586,7 @@ troubles:
     quotes: NOREPLICAS
     expect: no-writes
     mend: [{ do: min-replicas, with: { count: 0 } }]
+    leavesNoTrace: true
   successor-min-replicas:
     title: A replica would need more replicas than are left
     stage: [{ on: follower, run: valkey-cli -e CONFIG SET min-replicas-to-write 2 }]
@@ -584,6 +594,7 @@ troubles:
     says: 2 replicas
     expect: followers
     mend: [{ do: min-replicas, with: { count: 0 } }]
+    leavesNoTrace: true
   successors-denied:
     title: Sentinel may not promote the replicas
     stage: [{ on: followers, run: valkey-cli -e ACL SETUSER default -slaveof -replicaof }]
@@ -591,6 +602,7 @@ troubles:
     says: [SLAVEOF, ACL SETUSER]
     expect: followers
     mend: [{ on: followers, run: valkey-cli -e ACL SETUSER default +@all }]
+    leavesNoTrace: true
   sentinels-slow:
     title: Two Sentinels would notice a lost primary after 50 minutes
     challenge:
@@ -602,6 +614,7 @@ troubles:
     says: down-after-milliseconds
     expect: followers
     mend: [{ on: followers, run: valkey-cli -e -p 26379 SENTINEL SET lab down-after-milliseconds 3000 }]
+    leavesNoTrace: true
   quorum-raised:
     title: Two Sentinels need all three for a failover
     stage: [{ on: followers, run: valkey-cli -e -p 26379 SENTINEL SET lab quorum 3 }]
@@ -609,6 +622,7 @@ troubles:
     says: needs all 3 votes
     expect: followers
     mend: [{ on: followers, run: valkey-cli -e -p 26379 SENTINEL SET lab quorum 2 }]
+    leavesNoTrace: true
   quorum-out-of-reach:
     title: The Sentinel of the primary needs more votes than there are
     stage: [{ on: leader, run: valkey-cli -e -p 26379 SENTINEL SET lab quorum 5 }]
@@ -616,6 +630,7 @@ troubles:
     says: SENTINEL SET
     expect: 1
     mend: [{ on: all, run: valkey-cli -e -p 26379 SENTINEL SET lab quorum 2 }]
+    leavesNoTrace: true
   save-fails:
     title: The primary cannot save its snapshot
     stage:
@@ -642,3 +657,4 @@ troubles:
     says: replica-priority
     expect: followers
     mend: [{ on: followers, do: priority }]
+    leavesNoTrace: true

@@ -191,6 +191,7 @@ function wayTroubles(dialect: Dialect): readonly Trouble[] {
         report: 'All daemons run, but the cluster has lost contact with one member.',
         look: 'Connect to port 8443 of $follower from another node, and follow the packets: `iptables -S`',
       },
+      leavesNoTrace: true,
     },
   ];
 }

@@ -140,6 +140,7 @@ const standbyTroubles: readonly Trouble[] = [
       code: 'replica/behind',
     }),
     mend: [{ on: 'follower', run: asPostgres('pkill -CONT -f "walreceive[r]"') }],
+    leavesNoTrace: true,
   },
   onStandby(
     'successor-read-only',
@@ -178,6 +179,7 @@ const standbyTroubles: readonly Trouble[] = [
       report: 'All standbys are connected, but one of them shows old data.',
       look: 'Write something, and compare `flush_lsn` with `replay_lsn` in `pg_stat_replication` on $leader.',
     },
+    leavesNoTrace: true,
   },
   {
     name: 'replication-refused',
@@ -195,6 +197,7 @@ const standbyTroubles: readonly Trouble[] = [
       look: 'Read the log of a standby, and then `psql -c "\\du"` on $leader.',
     },
     expect: 'followers',
+    leavesNoTrace: true,
   },
   {
     name: 'successor-limit',

@@ -162,6 +162,7 @@ const backupTroubles: readonly Trouble[] = [
     stage: [{ on: 'follower', run: 'pkill -STOP -x corosync' }],
     says: { about: 'follower' },
     expect: 0,
+    leavesNoTrace: true,
   },
   {
     name: 'backup-killed',
