@@ -5,10 +5,11 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
  * matters, and the summary of a run lists its slowest files. The last line has unit tests, which mostly wait while the linters work.
  */
 const longest = `
-  cases-ovn-pacemaker cases-patroni cases-valkey cases-ovn-raft cases-microovn cases-etcd cases-postgres
-  walkthroughs rounds kill-microovn kill-lxd-upgrade kill-lxd kill-machines on-hosts
-  recipe-ovn-pacemaker-life recipe-ovn-pacemaker-two recipe-ovn-balancer lxd-flows script labs-apart other-engines troubles
-  recipe-lxd-life cli-lab-others contract recipe-ovn-pacemaker incus-contract vm-lab engines incus-flows recipe-microovn-life cli-input install
+  cases-ovn-pacemaker cases-patroni cases-valkey walkthroughs cases-ovn-raft cases-postgres cases-lxd cases-microovn
+  cases-ovn-active-backup cases-etcd cases-incus kill-ovn-raft cases-openattic hunt
+  rounds kill-microovn kill-lxd-upgrade kill-lxd kill-machines on-hosts
+  recipe-ovn-pacemaker-life recipe-ovn-pacemaker-two recipe-ovn-balancer lxd-actions script labs-apart other-engines troubles
+  recipe-lxd-life cli-lab-others contract recipe-ovn-pacemaker incus-contract vm-lab engines incus-actions recipe-microovn-life cli-input install
   postgres-safety hosts cli-lab openattic-database recipe-ovn-raft-life lxd-upgrade-away postgres-roles recipe-lxd recipe-incus
   recipe-microovn recipe-ovn-raft recipe-etcd
   shell/start-up released/stored-labs nodes/copy shell/packaging writing/writings`

@@ -20,6 +20,7 @@ export const output = join(root, 'test', 'output');
  * @property {string[]} [files] its test files, if they are not all of its projects
  * @property {(label: string, files?: string[], again?: string) => Run} run how to run these, or one file once more; `label` is the name of its output
  * @property {boolean} [beside] has no time limits, so it runs beside the other suites with the processor time that they leave
+ * @property {string} [queue] the chosen suites with this name run as one, so that no worker is idle between them
  * @property {boolean} [retry] files that failed run once more, since they test real containers or a real browser
  * @property {string[]} [packages] of Debian
  * @property {string[] | 'all'} [images] folders of node images. Only set if it needs a container engine
@@ -64,7 +65,13 @@ export const partSuites = () => [
 ];
 
 /** The suites of `npm run test:long`. @returns {Suite[]} */
-export const longSuites = () => longParts.flatMap((part) => suitesOf(part, filesMatching(part, root)));
+export const longSuites = () =>
+  longParts
+    .flatMap((part) => suitesOf(part, filesMatching(part, root)))
+    .map((suite) => ({ ...suite, queue: suite.files.some(isSpec) ? 'browser' : 'labs' }));
+
+/** Playwright runs these files, and Vitest the others. @param {string} file */
+const isSpec = (file) => file.endsWith('.spec.ts');
 
 /** The cases of these recipes as one suite, so that two of them run at a time. @param {readonly string[]} names @returns {Suite[]} */
 export function recipeSuites(names) {
@@ -80,7 +87,7 @@ export function recipeSuites(names) {
  * @returns {Suite[]}
  */
 function suitesOf(part, files, { backendName = part.name, browserName = part.name, ...manner } = {}) {
-  const specs = files.filter((file) => file.endsWith('.spec.ts'));
+  const specs = files.filter(isSpec);
   const tests = files.filter((file) => !specs.includes(file));
   const common = { retry: true, images: part.images === undefined ? 'all' : wordsOf(part.images) };
   const backend = {

@@ -34,3 +34,16 @@ export function needsOf(suites) {
     makesLabs: suites.some(({ images }) => images !== undefined),
   };
 }
+
+/**
+ * Replaces the suites of each queue by one that has all their files.
+ * @param {readonly Suite[]} suites
+ * @returns {Suite[]}
+ */
+export function joinQueues(suites) {
+  return suites.flatMap((suite) => {
+    if (suite.queue === undefined) return suite;
+    const queued = suites.filter(({ queue }) => queue === suite.queue);
+    return suite === queued[0] ? { ...suite, name: suite.queue, files: queued.flatMap(({ files }) => files) } : [];
+  });
+}

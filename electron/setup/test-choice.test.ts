@@ -2,8 +2,9 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
 /** Imported dynamically, since the setup scripts are JavaScript without type declarations. */
-const { choose, needsOf } = (await import(join(import.meta.dirname, 'test-choice.mjs'))) as {
+const { choose, joinQueues, needsOf } = (await import(join(import.meta.dirname, 'test-choice.mjs'))) as {
   choose(all: readonly object[], words: readonly string[]): { chosen: readonly object[]; unknown: readonly string[] };
+  joinQueues(suites: readonly object[]): readonly object[];
   needsOf(suites: readonly object[]): object;
 };
 
@@ -26,4 +27,13 @@ it('sets up only what the chosen suites need', () => {
     makesLabs: true,
   });
   expect(needsOf(all)).toMatchObject({ packages: ['debootstrap', 'qemu-utils'], allRecipes: true });
+});
+
+it('runs the suites of a queue as one', () => {
+  const queued = (name: string, queue: string) => ({ name, queue, files: [`${name}.ts`] });
+  expect(joinQueues([queued('cases', 'labs'), lint, queued('toy', 'browser'), queued('engines', 'labs')])).toEqual([
+    { name: 'labs', queue: 'labs', files: ['cases.ts', 'engines.ts'] },
+    lint,
+    { name: 'browser', queue: 'browser', files: ['toy.ts'] },
+  ]);
 });

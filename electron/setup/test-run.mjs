@@ -8,7 +8,7 @@ import { withSecondRun } from './second-run.mjs';
 import { root, setUp, setUpImages } from './setup.mjs';
 import { output } from './suites.mjs';
 import { summary, countsOf, describeCounts } from './summary.mjs';
-import { choose, namesOf, needsOf } from './test-choice.mjs';
+import { choose, joinQueues, namesOf, needsOf } from './test-choice.mjs';
 import { readReport } from './report.mjs';
 import { entryOf, notePassed } from './journal.mjs';
 
@@ -57,7 +57,7 @@ export async function runTests(all, words, noun) {
       while (!stopped && checks.length > 0) await run(checks.shift());
     }),
   );
-  for (const suite of chosen) {
+  for (const suite of joinQueues(chosen)) {
     if (suite.beside || (suite.images !== undefined && (await imagesFailed)) || stopped) continue;
     await run(suite);
   }
