@@ -7,15 +7,15 @@ import { backendOf } from '../../electron/trials/scripted/backend-of.ts';
 import { Bench } from '../../electron/trials/recipe-test/lab/bench.ts';
 import { removeAbandonedLabs, reserveNames } from '../../electron/trials/recipe-test/lab/names.ts';
 import type { Moment } from '../../electron/trials/recipe-test/moment.ts';
-import { planBuiltIn, planTest, type Series } from '../../electron/trials/recipe-test/plan.ts';
 import type { CaseResult } from '../../electron/trials/recipe-test/report.ts';
 import { runCase } from '../../electron/trials/recipe-test/run-case.ts';
 import { createWorkbench } from '../../electron/workbench.ts';
 import { buildCli, ownState } from '../engine/quorate.ts';
-import { isOneIn, sampled, shuffled } from '../sample.ts';
+import { isOneIn, sampleSeed } from '../sample.ts';
+import { isInSample } from './case-sample.ts';
 import { recordMoment } from './recorder.ts';
 import { hasRecording, writeRecording, type RecordedMoment } from './recording.ts';
-import { recipesSharing, subjectNamed, type RecipeSubject } from './subjects.ts';
+import { caseIdsOf, recipesSharing, subjectNamed, type RecipeSubject } from './subjects.ts';
 
 export const caseOptions = { timeout: 1_200_000, tags: ['independent'] };
 
@@ -67,49 +67,40 @@ export function expectNoFailure(ended: CaseResult): void {
   if (ended.result === 'failed') expect.fail(report);
 }
 
-function seriesOf({ recipe, tested, file, troubles }: RecipeSubject): readonly Series[] {
-  const all = { only: [], quick: false };
-  const { basics, series } =
-    file === null ? planBuiltIn(tested, recipe, troubles, all) : planTest(file, (_, line) => line, all);
-  return [{ cases: basics }, ...series];
-}
-
-/** `all` renews the recording of each trouble that passes. `missing` only runs those that have none. */
+/** `npm run record` sets it. `all` renews the recording of each trouble, and `missing` only runs those that have none. */
 const recordMode = process.env['RECORD'];
+
+/** The sibling whose folder has the recording of a trouble. */
+const recordedOn = (name: string, trouble: string) =>
+  recipesSharing(name, trouble).find((recipe) => hasRecording(recipe, trouble));
 
 const troubleOf = (id: string) => /^troubles\/(.*)/.exec(id)?.[1];
 
-/** Defines a test for each case of `quorate recipe test`. */
+function isChosen(name: string, id: string): boolean {
+  if (recordMode === undefined) return sampleSeed === undefined || isInSample(name, id, sampleSeed);
+  const trouble = troubleOf(id);
+  if (trouble === undefined) return false;
+  const recorded = recordedOn(name, trouble);
+  // Any fixed seed will do: it only has to give a common trouble to one sibling.
+  return recorded === undefined ? isInSample(name, id, '1') : recordMode === 'all' && recorded === name;
+}
+
+/** Defines a test for each case of `quorate recipe test`. A trouble that passes is recorded, unless it has a recording. */
 export function testCasesOf(name: string): void {
   const subject = subjectNamed(name);
   const run = useCaseRunner(subject);
-  const series = seriesOf(subject);
-  // The troubles already put the verdict of a folder to the test in most of these states.
-  const states = series.flatMap(({ cases }) => cases.map(({ id }) => id)).filter((id) => id.startsWith('verdict/'));
-  const isChosen = (id: string) => {
-    const trouble = troubleOf(id);
-    if (trouble === undefined)
-      return recordMode === undefined && (!states.includes(id) || sampled(name, states).includes(id));
-    const recipes = recipesSharing(name, trouble);
-    const recorded = recipes.find((recipe) => hasRecording(recipe, trouble));
-    // Siblings share one recording.
-    if (recordMode !== undefined)
-      return recorded === undefined
-        ? shuffled(recipes, `1 ${trouble}`)[0] === name
-        : recordMode === 'all' && recorded === name;
-    return sampled(trouble, recipes).includes(name);
-  };
-  if (series.every(({ cases }) => !cases.some(({ id }) => isChosen(id)))) test.skip(`${name} has all its recordings`);
-  for (const { cases, usesUpLab = false } of series)
-    for (const one of cases) {
-      const trouble = troubleOf(one.id);
-      if (!isChosen(one.id)) continue;
+  if (!caseIdsOf(name).some((id) => isChosen(name, id))) test.skip(`${name} has all its recordings`);
+  for (const { cases, usesUpLab = false } of subject.series) {
+    const chosen = cases.filter(({ id }) => isChosen(name, id));
+    for (const one of chosen)
       test(`${name} ${one.id}`, caseOptions, async ({ skip }) => {
         const skipsSlowKills = !isOneIn(8, one.id);
-        const { ended, moments } = await run(one, { skipsSlowKills, usesUpLab: usesUpLab && one === cases.at(-1) });
+        const { ended, moments } = await run(one, { skipsSlowKills, usesUpLab: usesUpLab && one === chosen.at(-1) });
         expectNoFailure(ended);
         skip(ended.result === 'skipped', ended.checks[0]?.happened ?? 'it does not apply');
-        if (recordMode !== undefined && trouble !== undefined) writeRecording(name, trouble, moments);
+        const trouble = troubleOf(one.id);
+        if (trouble !== undefined && (recordMode === 'all' || recordedOn(name, trouble) === undefined))
+          writeRecording(name, trouble, moments);
       });
-    }
+  }
 }
