@@ -1,4 +1,5 @@
 import { describe, test } from 'vitest';
+import { caseLines } from '../../electron/cli/recipes/test-lines.ts';
 import { incusDialect, lxdDialect } from '../../electron/products/lxd/dialect.ts';
 import type { Move, Trouble, Who } from '../../electron/recipes/troubles/trouble.ts';
 import { troubleCases } from '../../electron/trials/recipe-test/cases/troubles.ts';
@@ -29,8 +30,16 @@ const labs: readonly (readonly [string, NonNullable<Trouble['settings']>, readon
   ['postgres', { synchronous: true }, postgresVariations],
 ];
 
-/** A pair has no known warning to wait for, and some probes only run every 20 s. */
-const timeToNotice: Move = { on: 'other', run: 'sleep 20' };
+const roles = ['leader', 'follower', 'other'] as const;
+
+/** A pair has no known warning to wait for, and some probes only run every 20 s. So it waits on a node that still runs. */
+function withTimeToNotice(moves: readonly Move[]): readonly Move[] {
+  const lost = moves.flatMap((move) => ('act' in move || 'remedy' in move ? move.on : []));
+  const isLost = (role: Who) =>
+    lost.some((on) => on === role || on === 'all' || (on === 'followers' && role !== 'leader'));
+  const running = roles.find((role) => !isLost(role));
+  return running === undefined ? moves : [...moves, { on: running, run: 'sleep 20' }];
+}
 
 const nameOf = (troubles: readonly Trouble[]) => troubles.map(({ name }) => name).join(' + ');
 const draw = (cases: readonly (readonly Trouble[])[]) => shuffled(cases, seed, nameOf).slice(0, Number(count));
@@ -42,16 +51,14 @@ describe.each(sampled('hunt', labs, JSON.stringify))(`%s %j, seed ${seed}`, (rec
     trouble.nodes == null && Object.entries(trouble.settings ?? {}).every(([key, value]) => settings[key] === value);
   const all = [...subject.troubles.filter(fits), ...variations];
   const pairs = all.flatMap((first) => all.filter((second) => second !== first).map((second) => [first, second]));
-  const victims: readonly Who[] = [
-    'leader',
-    'follower',
-    'other',
-    ...('address' in settings ? (['entry'] as const) : []),
-  ];
+  const victims: readonly Who[] = 'address' in settings ? [...roles, 'entry'] : roles;
 
   for (const troubles of [...draw(variations.map((one) => [one])), ...draw(pairs)]) {
     const combined = sampled(nameOf(troubles), victims).map((kill): Trouble => ({
-      ...variation(`${nameOf(troubles)}, without the ${kill}`, ...troubles.flatMap(({ stage }) => stage), timeToNotice),
+      ...variation(
+        `${nameOf(troubles)}, without the ${kill}`,
+        ...withTimeToNotice(troubles.flatMap(({ stage }) => stage)),
+      ),
       settings,
       slowdown: Math.max(...troubles.map(({ slowdown = 1 }) => slowdown)),
       sequel: [{ kill }],
@@ -59,10 +66,13 @@ describe.each(sampled('hunt', labs, JSON.stringify))(`%s %j, seed ${seed}`, (rec
     for (const one of troubleCases(combined))
       test(one.title, caseOptions, async ({ skip }) => {
         const { ended, moments } = await run(one);
-        skip(troubles.length > 1 && moments.at(-1)?.is === 'healthy', 'the two cannot be staged together');
-        // A verdict that is too careful is no finding of the hunt.
+        const report = caseLines(ended).join('\n');
+        // The first trouble can make a move of the second one fail. Each trouble alone is staged by its own case.
+        const isUnstaged = ended.result === 'skipped' || (troubles.length > 1 && moments.at(-1)?.is === 'healthy');
+        skip(isUnstaged, `it cannot be staged: ${report}`);
         const checks = ended.checks.filter(({ what }) => !what.startsWith('law 3'));
         expectNoFailure({ ...ended, checks, result: worstOf(checks) });
+        skip(ended.result === 'failed', `no node was killed, since the verdict is too careful: ${report}`);
       });
   }
 });
