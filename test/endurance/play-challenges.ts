@@ -2,13 +2,12 @@ import { execFile } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { allRecipes } from '../../electron/all-recipes.ts';
 import { taskKey, tasksOf } from '../../electron/challenges/choose.ts';
-import { subjectOf } from '../../electron/challenges/subject.ts';
-import { levels } from '../../shared/model/challenge.ts';
+import { levels, type Level } from '../../shared/model/challenge.ts';
 import type { Challenge, Inspection } from '../../shared/public/index.ts';
 import { answer, buildCli, cli, ownState, quorate } from '../engine/quorate.ts';
 import { sampled } from '../sample.ts';
+import { subjectNamed, subjectNames } from '../troubles/subjects.ts';
 
 /** Seconds in which a challenge must not solve itself. After a restart, it is the time of a failover if that is longer. */
 const idle = 15;
@@ -33,15 +32,25 @@ export async function destroy(lab: string): Promise<void> {
   if (!stderr.includes('There is no lab')) expect(exitCode, stderr).toBe(0);
 }
 
+const challengesOf = (recipe: string, level: Level) =>
+  tasksOf(subjectNamed(recipe).troubles)[level].map((task, seed) => ({ recipe, level, seed, task }));
+
+/** A sample has one challenge of each level. The cases stage the same troubles, and the replay checks their hints. */
+const chosenChallenges = levels.flatMap((level) =>
+  sampled(
+    level,
+    subjectNames.flatMap((recipe) => challengesOf(recipe, level)),
+    ({ recipe, task }) => `${recipe} ${taskKey(task)}`,
+  ),
+);
+
 /** A test for each challenge of a recipe. */
 export function playChallenges(name: string): void {
-  const recipes = allRecipes({});
-  const subject = subjectOf(recipes, recipes.get(name)!)!;
-  const tasks = tasksOf(subject.troubles);
-  const failover = subject.tested.canary!.failover;
+  const failover = subjectNamed(name).tested.canary!.failover;
+  const own = chosenChallenges.filter(({ recipe }) => recipe === name);
+  if (own.length === 0) return test.skip(`the sample has no challenge of ${name}`);
   beforeAll(buildCli, 300_000);
-  const all = levels.flatMap((level) => tasks[level].map((task, seed) => ({ level, seed, task })));
-  for (const { level, seed, task } of sampled(name, all, (one) => taskKey(one.task)))
+  for (const { level, seed, task } of own)
     test(`${name}, ${level}: ${taskKey(task)}`, { timeout: 600_000, tags: ['independent'] }, async () => {
       const lab = `play-${level}-${seed}-${process.pid}`;
       onTestFinished(() => destroy(lab), 120_000);

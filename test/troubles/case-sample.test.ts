@@ -15,7 +15,7 @@ test('each trouble and each operation of a product runs on exactly one sibling',
   expect(own.filter(({ recipe, id }) => countRuns(siblingsOf(recipe), id) !== 1)).toEqual([]);
 });
 
-test.each(['lab/restart', 'lab/snapshot', 'operations/disk-full', 'operations/power'])(
+test.each(['verdict/.*', 'lab/restart', 'lab/snapshot', 'operations/disk-full', 'operations/power'])(
   '%s runs on one recipe of all',
   (id) => expect(countRuns(subjectNames, id)).toBe(1),
 );
@@ -25,6 +25,6 @@ test.each(['etcd', 'lxd', 'microovn'])('one way to recover a quorum runs for %s 
 });
 
 test('other seeds reach the cases that one seed leaves out', () => {
-  const seeds = Array.from({ length: 300 }, (_, at) => String(at));
+  const seeds = Array.from({ length: 3000 }, (_, at) => String(at));
   expect(allCases.filter(({ recipe, id }) => !seeds.some((seed) => isInSample(recipe, id, seed)))).toEqual([]);
 });

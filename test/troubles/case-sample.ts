@@ -1,10 +1,13 @@
 import { shuffled } from '../sample.ts';
 import { caseIdsOf, siblingsOf, subjectNames } from './subjects.ts';
 
-/** Operations that the engine or the node's supervisor carries out, with the same code for every product. */
-const isGeneric = (id: string) => /^(lab\/|operations\/(disk-|power$))/.test(id);
+/**
+ * Cases that run on one recipe of all. The engine carries out these operations in the same way for every product, and
+ * each product's troubles already test its verdict against kills.
+ */
+const isGeneric = (id: string) => /^(verdict\/|lab\/|operations\/(disk-|power$))/.test(id);
 
-/** Cases that are variants of one operation. The troubles already cover most states of the `verdict/` cases. */
+/** The cases whose ids begin with one of these are variants of each other. */
 const variantPrefixes = ['verdict/', 'operations/recover-'];
 
 /** The name under which the cases that repeat each other are drawn, and the recipes that take part in the draw. */
