@@ -15,12 +15,19 @@ export async function writesWorkAgain(client: CanaryClient): Promise<boolean> {
   return client.lab.until(client.timeout, work).finally(() => writes.stop());
 }
 
-/** Why a client on some member gets no work done, without a full stop. Null if all do. */
-export async function whyNoWork(client: CanaryClient): Promise<string | null> {
-  client.lastFailure = [];
+async function whyNoWorkOnNodes(client: CanaryClient): Promise<string | null> {
   for (const node of client.lab.members) {
     if ((await client.write([node])) === null) return `a client on ${node} cannot write`;
     if ((await client.succeed('works', undefined, [node])) === null) return `the work on ${node} does not get done`;
   }
-  return (await writesWorkAgain(client)) ? null : 'writes keep pausing';
+  return null;
+}
+
+/** Why a client on some member gets no work done, without a full stop. Null if all do. */
+export async function whyNoWork(client: CanaryClient): Promise<string | null> {
+  client.lastFailure = [];
+  const onNodes = whyNoWorkOnNodes(client);
+  const isSteady = writesWorkAgain(client);
+  await Promise.allSettled([onNodes, isSteady]);
+  return (await onNodes) ?? ((await isSteady) ? null : 'writes keep pausing');
 }

@@ -69,6 +69,11 @@ export class TestedLab {
     return Date.now() - this.#changedAt >= steadyTime;
   }
 
+  /** When the verdict last changed, or something was last done to the lab. */
+  get changedAt(): Millis {
+    return this.#changedAt;
+  }
+
   /** The nodes that run and are connected. */
   get usable(): readonly string[] {
     return this.#view.nodes.filter(({ state, cut }) => state === 'running' && !cut).map(({ name }) => name);

@@ -66,8 +66,10 @@ export async function judgeState({ note, witness }: Trying, staged: Staged) {
 
 /** Follows what a lab shows, and what its clients get. */
 class State {
-  /** Since when the lab shows what its trouble says, with the same headline. */
+  /** Since when the lab shows what its trouble says, with a steady headline. */
   shownAt: number | null = null;
+  /** Since when it shows that, including the time in which the headline became steady. */
+  #rightSince: number | null = null;
   /** What the last call of {@link isClear} has judged. */
   moment: Moment | null = null;
   readonly #began = Date.now();
@@ -95,7 +97,9 @@ class State {
     const isRight = worstOf(shown) === 'passed';
     const hasFlickered = !isRight && this.shownAt !== null && stableMs > 0;
     this.shownAt = isRight && lab.isSteady ? (this.shownAt ?? now) : null;
-    const writes = { history: this.writes.history, since: this.shownAt ?? now - 2 * outageMs, now, lastFailure };
+    this.#rightSince = isRight ? Math.max(this.#rightSince ?? now, lab.changedAt) : null;
+    const since = (this.shownAt === null ? null : this.#rightSince) ?? now - 2 * outageMs;
+    const writes = { history: this.writes.history, since, now, lastFailure };
     const colour = judgeWrites(view, writes, lab.factor);
     this.#checks = [...shown, ...always, colour];
     this.moment = { is: 'staged', view, writes };
