@@ -48,9 +48,12 @@ type Replayed = ReturnType<typeof replay>;
 
 function expectVerdictAndWarnings({ healthy, view, firstLook, writes, tested, trouble, cast, about }: Replayed) {
   expect(summaryOf(healthy).healthy, 'the lab is healthy before the trouble').toBe(true);
+  // A client that has sent nothing would confirm any outage.
+  const minimumWrites = writeEffectOf(view) === 'possible' || writeEffectOf(view) === 'split' ? 1 : 3;
+  expect(writes.history.writes.length, 'the writes that the client has tried').toBeGreaterThanOrEqual(minimumWrites);
   const checks = [
     ...judgeView(view, tested, trouble, cast),
-    ...judgeClaims(view, trouble.invariants ?? [], cast),
+    ...[healthy, view, firstLook].flatMap((one) => judgeClaims(one, trouble.invariants ?? [], cast)),
     judgeWrites(view, writes),
   ];
   expect(
