@@ -5,8 +5,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
  * matters, and the summary of a run lists its slowest files. The last line has unit tests, which mostly wait while the linters work.
  */
 const longest = `
-  cases-ovn-pacemaker cases-patroni cases-valkey walkthroughs cases-ovn-raft cases-postgres cases-lxd cases-microovn
-  cases-ovn-active-backup cases-etcd cases-incus kill-ovn-raft cases-openattic hunt
+  cases-ovn-pacemaker cases-patroni cases-valkey cases-ovn-raft cases-postgres cases-lxd cases-microovn
+  cases-ovn-active-backup cases-etcd cases-incus cases-openattic walkthroughs kill-ovn-raft hunt
   rounds kill-microovn kill-lxd-upgrade kill-lxd kill-machines on-hosts
   recipe-ovn-pacemaker-life recipe-ovn-pacemaker-two recipe-ovn-balancer lxd-actions script labs-apart other-engines troubles
   recipe-lxd-life cli-lab-others contract recipe-ovn-pacemaker incus-contract vm-lab engines incus-actions recipe-microovn-life cli-input install

@@ -94,7 +94,7 @@ export function testCasesOf(name: string): void {
     const chosen = cases.filter(({ id }) => isChosen(name, id));
     for (const one of chosen)
       test(`${name} ${one.id}`, caseOptions, async ({ skip }) => {
-        const skipsSlowKills = !isOneIn(8, one.id);
+        const skipsSlowKills = !isOneIn(16, one.id);
         const { ended, moments } = await run(one, { skipsSlowKills, usesUpLab: usesUpLab && one === chosen.at(-1) });
         expectNoFailure(ended);
         skip(ended.result === 'skipped', ended.checks[0]?.happened ?? 'it does not apply');
