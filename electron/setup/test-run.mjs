@@ -81,7 +81,8 @@ export async function runTests(all, words, noun) {
     say(`\nLabs that were created during the tests and still exist: ${left.join(', ')}. Use \`quorate destroy NAME\`.`);
   const { text, last, isGreen } = summary(results, root);
   say(stopped ? `${text}\n\nStopped.` : text);
-  process.stdout.write(`\n${last}\n`);
+  // A suite that was stopped has no report, so the counts would leave out its tests.
+  if (!stopped) process.stdout.write(`\n${last}\n`);
   process.exitCode = isGreen && !stopped ? 0 : 1;
 }
 
