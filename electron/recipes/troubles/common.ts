@@ -52,8 +52,12 @@ export const serviceTroubles = ({ name, stop, freeze }: Service): readonly Troub
     leavesNoTrace: true,
   }));
 
-/** Fills the file system of `/dev/shm`, which has 64 MiB in every node. */
-export const fillSmallDisk = '{ head -c 70M /dev/zero >/dev/shm/fill || df --output=avail /dev/shm | grep -qx " *0"; }';
+/**
+ * Fills the file system of `/dev/shm`, which has 64 MiB in every node, and fails if it is larger. It repeats, because a
+ * server whose write has failed can free space by removing its temporary file.
+ */
+export const fillSmallDisk =
+  '{ until df --output=avail /dev/shm | grep -qx " *0"; do ! head -c 70M /dev/zero >>/dev/shm/fill || exit 1; done; }';
 
 /** Undoes {@link fillSmallDisk}. */
 export const freeSmallDisk = 'rm /dev/shm/fill';
