@@ -76,19 +76,34 @@ export function faultsOf(lab: Lab, events: readonly LabEvent[]): Faults {
     !['database/split', 'disk/fault'].includes(warning.code) &&
     (isOfAway(warning) || (known.length > 0 && isSymptom(warning)));
   const candidates = rest.filter((warning) => !followsKnown(warning));
-  const own = candidates.filter((warning) => !effects.includes(warning.code) && !isSymptom(warning));
-  const suspects = candidates.filter((warning) => !effects.includes(warning.code));
-  // A repair shows that the cause is known, e.g. a server that does not listen. Its standbys do not reach it either.
-  const closed = candidates.filter(({ code, remedies = [] }) => code === 'client/unreachable' && remedies.length > 0);
-  // If nothing explains them, symptoms are all that is known of a fault, and else the effects are.
-  const roots =
-    own.length + known.length > 0 ? own : suspects.length === 0 ? candidates : closed.length > 0 ? closed : suspects;
+  const roots = rootCauses(candidates, known.length > 0);
   return {
     faults: [...known, ...warningFaults(roots, lab, past)].toSorted(
       (a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0,
     ),
     effects: rest.filter((warning) => !roots.includes(warning)),
   };
+}
+
+/**
+ * The warnings that no other one explains.
+ * @param hasKnownFault a node is lost or a link is bad, which can explain every effect
+ */
+function rootCauses(warnings: readonly Warning[], hasKnownFault: boolean): readonly Warning[] {
+  const suspects = warnings.filter(({ code }) => !effects.includes(code));
+  const causes = suspects.filter((warning) => !isSymptom(warning));
+  if (hasKnownFault) return causes;
+  if (causes.length > 0) {
+    // A status script reports the outage of its own server only, so that of a standby does not explain why the primary refuses.
+    const areOwnOutages = causes.every(({ code }) => code === 'status/outage');
+    const isUnexplained = ({ code, node }: Warning) =>
+      areOwnOutages && code === 'client/refused' && causes.every((cause) => cause.node !== node);
+    return [...warnings.filter(isUnexplained), ...causes];
+  }
+  // A repair shows that the cause is known, e.g. a server that does not listen. Its standbys do not reach it either.
+  const closed = warnings.filter(({ code, remedies = [] }) => code === 'client/unreachable' && remedies.length > 0);
+  // If nothing explains them, symptoms are all that is known of a fault, and else the effects are.
+  return suspects.length === 0 ? warnings : closed.length > 0 ? closed : suspects;
 }
 
 /** Whether it can also be what another fault has left behind. */
