@@ -46,7 +46,8 @@ function replay({ recipe, tested }: RecipeSubject, trouble: Trouble) {
 
 type Replayed = ReturnType<typeof replay>;
 
-function expectVerdictAndWarnings({ healthy, view, firstLook, writes, tested, trouble, cast, about }: Replayed) {
+function expectVerdictAndWarnings(replayed: Replayed) {
+  const { healthy, view, firstLook, moments, writes, tested, trouble, cast, about } = replayed;
   expect(summaryOf(healthy).healthy, 'the lab is healthy before the trouble').toBe(true);
   // A client that has sent nothing would confirm any outage.
   const minimumWrites = writeEffectOf(view) === 'possible' || writeEffectOf(view) === 'split' ? 1 : 3;
@@ -60,7 +61,11 @@ function expectVerdictAndWarnings({ healthy, view, firstLook, writes, tested, tr
     checks.filter(({ result }) => result === 'failed'),
     warningLines(view).join('\n'),
   ).toEqual([]);
-  expect(missedBy(firstLook, view, about), 'a first look').toBeNull();
+  // A lab that repairs itself can do so during the first look. The next view then shows that.
+  const next = moments[3];
+  const later = trouble.mayHeal === true && (next?.is !== 'repaired' || trouble.mend === undefined) ? next : undefined;
+  const missed = missedBy(firstLook, view, about) && missedBy(firstLook, later?.view ?? view, about);
+  expect(missed, 'a first look').toBeNull();
 }
 
 function expectKills({ moments }: Replayed) {
