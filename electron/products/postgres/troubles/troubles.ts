@@ -90,7 +90,8 @@ export const primaryTroubles = (role: string): readonly Trouble[] => [
     },
   },
   {
-    ...onPrimary(
+    // Its advice can be to wait for any standby, which is not the state before.
+    ...on('leader', 'no-writes')(
       'synchronous-typo',
       'Commits wait for a standby that does not exist',
       set("synchronous_standby_names = 'typo'"),
