@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { FileReport } from './file-report.ts';
 import { LongestFirst } from './longest-first.ts';
+import { NameFilterReport } from './name-filter-report.ts';
 
 /** The files of `test/endurance/` that accept `KILL_POINT`. */
 const kills = 'kill-{ovn-raft,microovn,lxd,active-backup,pacemaker,postgres,openattic}';
@@ -34,7 +35,9 @@ export default defineConfig({
   root: new URL('..', import.meta.url).pathname,
   test: {
     sequence: { sequencer: LongestFirst },
-    reporters: process.env['TEST_REPORT'] === undefined ? [progress] : [progress, new FileReport()],
+    reporters: [progress, process.env['TEST_REPORT'] === undefined ? new NameFilterReport() : new FileReport()],
+    // With `-t` or in a resumed run, they would bury the results. The summary of `npm test` lists them with their reasons.
+    hideSkippedTests: true,
     projects: [
       {
         ssr,

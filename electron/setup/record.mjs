@@ -1,16 +1,19 @@
-/** `npm run record [--missing] [RECIPE…]`: stages troubles in real labs, and renews the recordings of those that pass. */
+/** `npm run record`: stages troubles in real labs, and renews the recordings of those that pass. */
+import { readOptions, refuse } from './options.mjs';
 import { runResumable } from './resumable-run.mjs';
-import { say } from './say.mjs';
 import { recipeSuites } from './suites.mjs';
 import { recipeNames } from './test-parts.mjs';
-import { yesFlags } from './permission.mjs';
 
-const words = process.argv.slice(2);
-const named = words.filter((word) => word !== '--missing' && !yesFlags.includes(word));
-const unknown = named.find((name) => !recipeNames.includes(name));
-if (unknown !== undefined) {
-  say(`Unknown recipe "${unknown}". Available: "${recipeNames.join('", "')}".`);
-  process.exit(2);
-}
-process.env['RECORD'] = words.includes('--missing') ? 'missing' : 'all';
-await runResumable(`record-${process.env['RECORD']}`, recipeSuites(named.length > 0 ? named : recipeNames), []);
+const usage = `Usage: npm run record -- RECIPE…              renews the recordings of these recipes
+       npm run record -- --all                renews all recordings, which takes hours
+       npm run record -- --missing [RECIPE…]  only records the troubles that have no recording
+
+To renew one recording, delete its file and use --missing.
+Recipes: ${recipeNames.join(', ')}`;
+
+const { flags, names } = readOptions(['missing', 'all'], usage);
+const unknown = names.find((name) => !recipeNames.includes(name));
+if (unknown !== undefined) refuse(`Unknown recipe "${unknown}".`, usage);
+if (flags.size + names.length === 0) refuse('Say what to record.', usage);
+process.env['RECORD'] = flags.has('missing') ? 'missing' : 'all';
+await runResumable(`record-${process.env['RECORD']}`, recipeSuites(names.length > 0 ? names : recipeNames), []);

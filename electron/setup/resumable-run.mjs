@@ -1,9 +1,27 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { entryOf, hasPassed, sourcesHash } from './journal.mjs';
+import { readOptions } from './options.mjs';
 import { say } from './say.mjs';
 import { root } from './setup.mjs';
+import { namesOf } from './test-choice.mjs';
 import { runTests } from './test-run.mjs';
+
+/**
+ * The parts that the user has named. With `--list`, prints the names of all parts as JSON and exits.
+ * @param {string} script its name in package.json
+ * @param {readonly import('./suites.mjs').Suite[]} suites
+ */
+export function readParts(script, suites) {
+  const usage = `Usage: npm run ${script} -- [PART…]  runs these parts, or all; after an interruption, it continues
+       npm run ${script} -- --list   prints the names of the parts as JSON
+
+Parts: ${namesOf(suites).join(', ')}`;
+  const { flags, names } = readOptions(['list'], usage);
+  if (!flags.has('list')) return names;
+  process.stdout.write(`${JSON.stringify(namesOf(suites))}\n`);
+  process.exit(0);
+}
 
 /**
  * Runs parts of the long tests. Until a run is green, the same command on the same sources leaves out what has passed.

@@ -1,8 +1,6 @@
-/** `npm run test:all [PART…]`: all tests that `npm test` leaves out. With `--list`, prints the names of the parts as JSON. */
+/** `npm run test:all`: all tests that `npm test` leaves out. */
+import { readParts, runResumable } from './resumable-run.mjs';
 import { partSuites } from './suites.mjs';
-import { namesOf } from './test-choice.mjs';
-import { runResumable } from './resumable-run.mjs';
 
-const words = process.argv.slice(2);
-if (words.includes('--list')) process.stdout.write(`${JSON.stringify(namesOf(partSuites()))}\n`);
-else await runResumable('all', partSuites(), words);
+const suites = partSuites();
+await runResumable('all', suites, readParts('test:all', suites));

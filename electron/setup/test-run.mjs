@@ -78,7 +78,10 @@ export async function runTests(all, words, noun) {
     results.push({ suite: 'node images', report: { files: [], outside: [{ name: 'set-up', text: error.message }] } });
   const left = (needs.makesLabs ? labs() : []).filter((lab) => !labsBefore.includes(lab));
   if (left.length > 0)
-    say(`\nLabs that were created during the tests and still exist: ${left.join(', ')}. Use \`quorate destroy NAME\`.`);
+    say(
+      `\nLabs that appeared during the tests and still exist: ${left.join(', ')}. ` +
+        'They may also be yours, or belong to another test run. If not, use `quorate destroy NAME`.',
+    );
   const { text, last, isGreen } = summary(results, root);
   say(stopped ? `${text}\n\nStopped.` : text);
   // A suite that was stopped has no report, so the counts would leave out its tests.
