@@ -72,9 +72,10 @@ export function faultsOf(lab: Lab, events: readonly LabEvent[]): Faults {
     (warning) => warning.code !== 'node/away' && !known.some(({ causes }) => causes.includes(warning)),
   );
   const isOfAway = ({ node, peers = [] }: Warning) => [node ?? '', ...peers].some((one) => away.includes(one));
+  const isStoppedByManager = ({ code }: Warning) => code === 'replica/stopped' && lab.databases.some(stopsAllServers);
   const followsKnown = (warning: Warning) =>
     !['database/split', 'disk/fault'].includes(warning.code) &&
-    (isOfAway(warning) || (known.length > 0 && isSymptom(warning)));
+    (isOfAway(warning) || (known.length > 0 && (isSymptom(warning) || isStoppedByManager(warning))));
   const candidates = rest.filter((warning) => !followsKnown(warning));
   const roots = rootCauses(candidates, known.length > 0);
   return {
@@ -84,6 +85,10 @@ export function faultsOf(lab: Lab, events: readonly LabEvent[]): Faults {
     effects: rest.filter((warning) => !roots.includes(warning)),
   };
 }
+
+/** Whether this is the group of a cluster manager that has lost its quorum, and therefore stops the servers that it runs. */
+const stopsAllServers = (group: DatabaseView): boolean =>
+  group.traits.needsAllLinks === true && group.withoutQuorum === undefined && tallyOf(group).state === 'lost';
 
 /**
  * The warnings that no other one explains.
