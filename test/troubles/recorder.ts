@@ -51,7 +51,7 @@ function recordWrites({ history, since, now, lastFailure }: WriteWindow): Record
 }
 
 /** These change with every write, and only the inspector shows them. */
-const replicaDetails = ['log', 'connections', 'notCommitted', 'notApplied'];
+const replicaDetails = ['log', 'connections', 'notCommitted', 'notApplied', 'facts'];
 
 const dayMs = 86_400_000;
 

@@ -6,6 +6,7 @@ import type { Found } from '../../electron/engines/found.ts';
 import type { Observations } from '../../electron/observe/observer.ts';
 import type { Moment } from '../../electron/trials/recipe-test/moment.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
+import { withStableIds } from './stable-ids.ts';
 
 // `test/fixtures/recordings/README.md` describes the format.
 
@@ -50,7 +51,23 @@ function baseOf(recipe: string): Observed {
   return base;
 }
 
+/** @throws an error that names the file, if it or its base is damaged */
 export function readRecording(recipe: string, trouble: string): readonly RecordedMoment[] {
+  try {
+    return readMoments(recipe, trouble);
+  } catch (error) {
+    const [cause] = String(error).split('\n');
+    throw new Error(`${pathOf(recipe, trouble)} or its _base.yaml cannot be read: ${cause}\n${howToRenew(recipe)}`, {
+      cause: error,
+    });
+  }
+}
+
+/** The advice for a recording that is damaged or incomplete. */
+export const howToRenew = (recipe: string): string =>
+  `Restore it from git, or delete it and run \`npm run record -- --missing ${recipe}\`.`;
+
+function readMoments(recipe: string, trouble: string): readonly RecordedMoment[] {
   let observed = baseOf(recipe);
   return (read(recipe, trouble) as (WithoutView<Moment> & { changes: Changes })[]).map(({ changes, ...moment }) => {
     const operations = Object.entries(changes).map(([key, value]) => {
@@ -62,7 +79,8 @@ export function readRecording(recipe: string, trouble: string): readonly Recorde
   });
 }
 
-export function writeRecording(recipe: string, trouble: string, moments: readonly RecordedMoment[]): void {
+export function writeRecording(recipe: string, trouble: string, witnessed: readonly RecordedMoment[]): void {
+  const moments = withStableIds(witnessed);
   if (!hasRecording(recipe, '_base')) write(pathOf(recipe, '_base'), moments[0]?.observed);
   const entries = moments.map(({ observed, ...moment }, at) => {
     const operations = jsonPatch.compare(moments[at - 1]?.observed ?? baseOf(recipe), observed);

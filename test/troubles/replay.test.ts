@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { diagnose, unnoticed } from '../../electron/challenges/diagnose.ts';
 import type { Trouble } from '../../electron/recipes/troubles/trouble.ts';
+import { headlineOf } from '../../electron/trials/checks/prediction.ts';
 import { writesWork } from '../../electron/trials/checks/writes-work.ts';
 import { Cast } from '../../electron/trials/scripted/cast.ts';
 import { missedBy } from '../../electron/trials/recipe-test/troubles/judge-first-look.ts';
@@ -14,7 +15,7 @@ import { canWrite } from '../../shared/verdict/can-write.ts';
 import { commandOf } from '../../shared/verdict/remedy.ts';
 import { summaryOf } from '../../shared/verdict/summary.ts';
 import { quorateRecipes } from '../fakes/quorate-recipes.ts';
-import { hasRecording, readRecording, recordingsFolder } from './recording.ts';
+import { hasRecording, howToRenew, readRecording, recordingsFolder } from './recording.ts';
 import { replayView, replayWrites } from './replay.ts';
 import { recipesSharing, subjectNamed, type RecipeSubject } from './subjects.ts';
 import { isHint } from '../../shared/verdict/health.ts';
@@ -28,7 +29,7 @@ function replay({ recipe, tested }: RecipeSubject, trouble: Trouble) {
   }));
   const [healthy, staged, firstLook] = moments;
   if (healthy?.is !== 'healthy' || staged?.is !== 'staged' || firstLook?.is !== 'first look')
-    expect.fail('The recording is incomplete.');
+    expect.fail(`The recording is incomplete. ${howToRenew(tested.name)}`);
   const cast = new Cast(healthy.view, healthy);
   return {
     info: recipe.info,
@@ -57,15 +58,26 @@ function expectVerdictAndWarnings(replayed: Replayed) {
     ...[healthy, view, firstLook].flatMap((one) => judgeClaims(one, trouble.invariants ?? [], cast)),
     judgeWrites(view, writes),
   ];
-  expect(
-    checks.filter(({ result }) => result === 'failed'),
-    warningLines(view).join('\n'),
-  ).toEqual([]);
+  const failures = checks
+    .filter(({ result }) => result === 'failed')
+    .map(({ what, claimed, happened }) => `${what}: expected ${claimed}, but got: ${happened}`);
+  if (failures.length > 0) expect.fail([...failures, '', 'The warnings are:', ...warningLines(view)].join('\n'));
+  const isWarned = trouble.says !== null && warningsSaying(view, trouble.says, about).some((one) => !isHint(one));
+  if (isWarned) expect(headlineOf(view).mark, 'the colour beside the warning of the trouble').not.toBe('ok');
   // A lab that repairs itself can do so during the first look. The next view then shows that.
   const next = moments[3];
   const later = trouble.mayHeal === true && (next?.is !== 'repaired' || trouble.mend === undefined) ? next : undefined;
   const missed = missedBy(firstLook, view, about) && missedBy(firstLook, later?.view ?? view, about);
   expect(missed, 'a first look').toBeNull();
+}
+
+/** A recording that ends early would pass without its kills and repairs. */
+function expectComplete({ moments, trouble, tested, view, firstLook }: Replayed) {
+  const isHarmed = [view, firstLook].every((one) => !summaryOf(one).healthy);
+  const hasWatchedKill = trouble.sequel?.some((step) => 'kill' in step && step.survives === true) === true;
+  const needed = hasWatchedKill ? 'after kill' : trouble.sequel === undefined && isHarmed ? 'repaired' : 'first look';
+  if (!moments.some(({ is }) => is === needed))
+    expect.fail(`The recording lacks the moment "${needed}". ${howToRenew(tested.name)}`);
 }
 
 function expectKills({ moments }: Replayed) {
@@ -107,9 +119,18 @@ function expectIncidentCard({ view, writes: { history, since, now }, trouble, ca
   const effect = writeEffectOf(view);
   if (trouble.expect === 'split') expect(effect).toBe('split');
   else if (effect !== 'split' && effect !== 'some')
-    expect(effect === 'possible', `the card's effect on writes is "${effect}"`).toBe(writesWork(history, since, now));
+    expect(
+      effect === 'possible' ? 'writes work' : 'writes fail',
+      'what the card says, against what the real client got',
+    ).toBe(writesWork(history, since, now) ? 'writes work' : 'writes fail');
   if (trouble.says === null || (trouble.mayHeal === true && summaryOf(view).healthy)) return;
   const { faults } = faultsOf(view, []);
+  const [only, ...others] = trouble.stage;
+  if (only !== undefined && 'act' in only && others.length === 0 && effect !== 'split')
+    expect(
+      faults.map(({ kind, happened }) => (kind === 'node' ? kind : happened)),
+      'a lost node is the only cause, and all warnings are its effects',
+    ).toEqual(cast.nodes(only.on).map(() => 'node'));
   const said = warningsSaying(view, trouble.says, about);
   const broken = about.length > 0 ? about : trouble.stage.flatMap(({ on }) => cast.nodes(on));
   const hasLinks = trouble.stage.some((move) => 'linkTo' in move || 'partition' in move);
@@ -141,9 +162,10 @@ describe.each([...quorateRecipes.keys()])('%s', (name) => {
   for (const trouble of subject.troubles) {
     const recorded = recipesSharing(name, trouble.name).filter((recipe) => hasRecording(recipe, trouble.name));
     if (recorded.length > 0 && !recorded.includes(name)) continue;
-    test(trouble.name, ({ skip }) => {
+    test(`troubles/${trouble.name}`, ({ skip }) => {
       skip(recorded.length === 0, 'no recording: run `npm run record -- --missing`');
       const replayed = replay(subject, trouble);
+      expectComplete(replayed);
       expectVerdictAndWarnings(replayed);
       expectKills(replayed);
       expectRepairs(replayed);
@@ -159,5 +181,5 @@ test('every recording belongs to a trouble', () => {
     const [, recipe, trouble = ''] = /^(.+)[/\\]([^_].*)\.yaml$/.exec(path) ?? [];
     return recipe !== undefined && !recipesSharing(recipe, trouble).includes(recipe);
   });
-  expect(orphans).toEqual([]);
+  expect(orphans, 'recordings of troubles that do not exist: rename or delete them').toEqual([]);
 });
