@@ -162,8 +162,8 @@ describe.each([...quorateRecipes.keys()])('%s', (name) => {
   for (const trouble of subject.troubles) {
     const recorded = recipesSharing(name, trouble.name).filter((recipe) => hasRecording(recipe, trouble.name));
     if (recorded.length > 0 && !recorded.includes(name)) continue;
-    test(`troubles/${trouble.name}`, ({ skip }) => {
-      skip(recorded.length === 0, 'no recording: run `npm run record -- --missing`');
+    test(`troubles/${trouble.name}`, () => {
+      if (recorded.length === 0) expect.fail(`It has no recording. Run \`npm run record -- --missing ${name}\`.`);
       const replayed = replay(subject, trouble);
       expectComplete(replayed);
       expectVerdictAndWarnings(replayed);
