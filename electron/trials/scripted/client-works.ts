@@ -1,3 +1,4 @@
+import { allResults } from '../../lib/all-ended.ts';
 import { writesWork } from '../checks/writes-work.ts';
 import type { CanaryClient } from './canary-client.ts';
 import { Writes } from './writes.ts';
@@ -26,8 +27,7 @@ async function whyNoWorkOnNodes(client: CanaryClient): Promise<string | null> {
 /** Why a client on some member gets no work done, without a full stop. Null if all do. */
 export async function whyNoWork(client: CanaryClient): Promise<string | null> {
   client.lastFailure = [];
-  const onNodes = whyNoWorkOnNodes(client);
-  const isSteady = writesWorkAgain(client);
-  await Promise.allSettled([onNodes, isSteady]);
-  return (await onNodes) ?? ((await isSteady) ? null : 'writes keep pausing');
+  const pauses = writesWorkAgain(client).then((work) => (work ? null : 'writes keep pausing'));
+  const failures = await allResults([whyNoWorkOnNodes(client), pauses]);
+  return failures.find((failure) => failure !== null) ?? null;
 }

@@ -17,20 +17,10 @@ const settings = { address: 'haproxy' };
  * Lets a backup replicate from the promoted node instead of the balancer. If the balancer connected it to itself, it
  * would stop replicating, and Pacemaker would restart it without a listener, which ends the trouble by chance.
  */
-const replicateDirectly = (
-  [
-    ['nb', 6641],
-    ['sb', 6642],
-  ] as const
-)
-  .flatMap(([id, port]) => {
-    const database = `${control(debian, id)} ovsdb-server`;
-    return [
-      `${database}/set-active-ovsdb-server tcp:$leaderAddress:${port}`,
-      `${database}/connect-active-ovsdb-server`,
-    ];
-  })
-  .join('\n');
+function replicateDirectly(id: 'nb' | 'sb', port: number): string {
+  const database = `${control(debian, id)} ovsdb-server`;
+  return `${database}/set-active-ovsdb-server tcp:$leaderAddress:${port}\n${database}/connect-active-ovsdb-server`;
+}
 
 /** Faults between the servers, and on the way from clients to the promoted one. */
 export const networkTroubles: readonly Trouble[] = [
@@ -88,7 +78,7 @@ export const networkTroubles: readonly Trouble[] = [
     title: 'HAProxy also sends clients to backups, because its check only connects',
     settings,
     stage: [
-      { on: 'followers', run: replicateDirectly },
+      { on: 'followers', run: `${replicateDirectly('nb', 6641)}\n${replicateDirectly('sb', 6642)}` },
       // Whether a backup listens depends on the order in which the servers were started.
       { on: 'followers', run: `${server}/add-remote ptcp:6641` },
       { on: 'entry', run: "sed -i '/tcp-check/d' /etc/haproxy/haproxy.cfg && sv 2 haproxy" },
