@@ -61,6 +61,9 @@ beforeAll(async () => {
   });
   environment = {
     ...process.env,
+    // With labs on the machine, the app would open one of them instead of Home.
+    DOCKER_HOST: `unix://${join(work, 'no-engine.sock')}`,
+    XDG_STATE_HOME: join(work, 'state'),
     DOUBLE_ROOT: join(root, 'package.json'),
     DOUBLE_PACKAGED: 'yes',
     DOUBLE_CHROMIUM: chromiumPath,
@@ -78,6 +81,7 @@ afterAll(async () => {
 });
 
 const events = (reports: readonly Report[]) => reports.map(({ event }) => event);
+const engineStatus = (page: Page) => page.getByText(/Docker is not responding|No container engine/).first();
 const alive = (pid: number) => {
   try {
     process.kill(pid, 0);
@@ -114,10 +118,7 @@ test(
     const browser = await chromium.connectOverCDP(`http://127.0.0.1:${environment['DOUBLE_PORT'] ?? ''}`);
     const page = browser.contexts()[0]?.pages()[0] as Page;
     // Only the backend knows this, so it came through the utility process, the port and the preload script.
-    await page
-      .getByText(/is ready|No container engine/)
-      .first()
-      .waitFor();
+    await engineStatus(page).waitFor();
     expect(page.url()).not.toContain('token');
 
     const second = start('quorate://deploy/ovn-raft?nodes=1');
@@ -153,20 +154,14 @@ test(
     );
     const browser = await chromium.connectOverCDP(`http://127.0.0.1:${environment['DOUBLE_PORT'] ?? ''}`);
     const page = browser.contexts()[0]?.pages()[0] as Page;
-    await page
-      .getByText(/is ready|No container engine/)
-      .first()
-      .waitFor();
+    await engineStatus(page).waitFor();
     process.kill(firstBackend, 'SIGKILL');
     const secondBackend = await until(
       () => backends()[1] ?? null,
       () => shell.reports,
       30_000,
     );
-    await page
-      .getByText(/is ready|No container engine/)
-      .first()
-      .waitFor();
+    await engineStatus(page).waitFor();
     expect(events(shell.reports)).not.toContain('deep links');
     process.kill(secondBackend, 'SIGSTOP');
     await page.close();
