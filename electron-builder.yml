@@ -1,4 +1,4 @@
-# The desktop packages: `npm run package`. test/shell/packaging.test.ts checks this file against app-builder-lib's own schema, and packs with a
+# The desktop packages: `npm run package`. test/desktop/packaging.test.ts checks this file against app-builder-lib's own schema, and packs with a
 # stand-in for Electron's binary.
 appId: io.quorate.app
 productName: Quorate

@@ -1,6 +1,6 @@
 import { toWireError } from '../shared/errors.ts';
-import { jobNames } from './start-job.ts';
-import { createWorkbench } from './workbench.ts';
+import { jobNames } from './backend/start-job.ts';
+import { createWorkbench } from './backend/workbench.ts';
 
 /** Entry of the process that `startJob` starts: `job.js JOB LAB`. */
 const [name, lab = ''] = process.argv.slice(2);

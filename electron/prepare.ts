@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { toWireError } from '../shared/errors.ts';
-import { allRecipes } from './all-recipes.ts';
+import { allRecipes } from './backend/all-recipes.ts';
 import { exitCodeOf } from './cli/process/exit-code.ts';
 import { ConnectedEngine } from './engines/routing/connected-engine.ts';
 import { EngineWatch } from './engines/routing/engine-watch.ts';
-import { Images } from './images/images.ts';
-import { slimBase } from './images/mmdebstrap.ts';
-import { makeImages, nodeImages } from './recipes/node-images.ts';
-import { packageRoot } from './package-root.ts';
+import { Images } from './engines/images/images.ts';
+import { slimBase } from './engines/images/mmdebstrap.ts';
+import { makeImages, nodeImages } from './core/recipes/node-images.ts';
+import { packageRoot } from './lib/package-root.ts';
 import { setStatusLine } from './lib/status-line.ts';
 
 /**

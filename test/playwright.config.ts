@@ -1,5 +1,5 @@
 import { defineConfig } from '@playwright/test';
-import { chromiumPath } from './chromium.ts';
+import { chromiumPath } from './runner/chromium.ts';
 import { electronBinary } from './e2e/electron-binary.ts';
 import type { Options } from './e2e/app.ts';
 
@@ -38,7 +38,7 @@ export default defineConfig<Options>({
   retries: 0,
   timeout: 180_000,
   expect: { timeout: 20_000 },
-  reporter: [['list'], ...(process.env['TEST_REPORT'] === undefined ? [] : [['./page-report.ts'] as const])],
+  reporter: [['list'], ...(process.env['TEST_REPORT'] === undefined ? [] : [['./runner/page-report.ts'] as const])],
   use: {
     viewport: { width: 1440, height: 900 },
     launchOptions: launchWith(),

@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
-import { FileReport } from './file-report.ts';
-import { LongestFirst } from './longest-first.ts';
-import { NameFilterReport } from './name-filter-report.ts';
+import { FileReport } from './runner/file-report.ts';
+import { LongestFirst } from './runner/longest-first.ts';
+import { NameFilterReport } from './runner/name-filter-report.ts';
 
 /** The files of `test/endurance/` that accept `KILL_POINT`. */
 const kills = 'kill-{ovn-raft,microovn,lxd,active-backup,pacemaker,postgres,openattic}';
@@ -19,7 +19,7 @@ const ssr = { resolve: { conditions: ['node'] } };
 const onContainers = {
   env,
   execArgv: optimiseLater,
-  setupFiles: ['test/resume.ts', 'test/engine/tunnels-after-each.ts'],
+  setupFiles: ['test/runner/resume.ts', 'test/engine/tunnels-after-each.ts'],
   tags: [{ name: 'independent', description: 'It needs no earlier test of its file, so a run can resume at it.' }],
   // Longer than any limit within, which tells what was waited for.
   testTimeout: 300_000,

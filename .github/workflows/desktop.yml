@@ -30,11 +30,11 @@ jobs:
       - if: runner.os == 'Linux'
         run: |
           sudo apt-get install --yes ./release/*.deb
-          xvfb-run --auto-servernum node test/shell/shows-home.ts /opt/Quorate/quorate-desktop
+          xvfb-run --auto-servernum node test/desktop/shows-home.ts /opt/Quorate/quorate-desktop
       - if: runner.os == 'macOS'
-        run: node test/shell/shows-home.ts release/mac-arm64/Quorate.app/Contents/MacOS/Quorate
+        run: node test/desktop/shows-home.ts release/mac-arm64/Quorate.app/Contents/MacOS/Quorate
       - if: runner.os == 'Windows'
-        run: node test/shell/shows-home.ts release/win-unpacked/Quorate.exe
+        run: node test/desktop/shows-home.ts release/win-unpacked/Quorate.exe
       - uses: actions/upload-artifact@v7
         with:
           name: release-${{ runner.os }}

@@ -1,13 +1,13 @@
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
 import type { Client } from '../../shared/rpc/rpc.ts';
-import type { OpenCapture } from '../captures/open-capture.ts';
+import type { OpenCapture } from '../features/captures/open-capture.ts';
 import type { Engines, LabListing } from '../engines/engine.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
-import type { Catalogue } from '../recipes/catalogue.ts';
+import type { Catalogue } from '../core/recipes/catalogue.ts';
 import { jsonOf, type OutputName, type ResultFor } from './json/outputs.ts';
 import { askInWindowsConsole, isInWindowsConsole } from './process/windows-console.ts';
-import type { OpenTrials } from '../trials/open-trials.ts';
+import type { OpenTrials } from '../features/trials/open-trials.ts';
 
 /** What every command of the command line can use. */
 export interface Cli {

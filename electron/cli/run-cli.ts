@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { CommanderError } from 'commander';
 import { toWireError } from '../../shared/errors.ts';
 import { interruptSignal } from '../lib/interrupt.ts';
-import { packageRoot } from '../package-root.ts';
+import { packageRoot } from '../lib/package-root.ts';
 import { errorLines } from './cli.ts';
 import { exitCodeOf } from './process/exit-code.ts';
 import { guardOutput } from './process/guard-output.ts';
@@ -46,7 +46,7 @@ export async function runCli(words: readonly string[], unread: AbortSignal): Pro
       },
       print: write,
       serve: async (port) => {
-        const { runServe } = await import('../serve/run-serve.ts');
+        const { runServe } = await import('../web/run-serve.ts');
         await runServe(port, (line) => write(`${line}\n`), signal);
       },
     },

@@ -1,7 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 import { labLinks } from '../../shared/links/reach.ts';
 import type { KernelCheck, LabLink } from '../../shared/model/link.ts';
-import { withProcessLock } from '../state/process-lock.mjs';
+import { withProcessLock } from '../lib/state/process-lock.mjs';
 import type { Found } from './found.ts';
 import { label } from './labels.ts';
 import type { Attached } from './node-access.ts';

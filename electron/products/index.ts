@@ -6,7 +6,7 @@ import { ovnPacemaker } from './ovn/pacemaker/ovn-pacemaker.ts';
 import { ovnRaft } from './ovn/raft/ovn-raft.ts';
 import { openattic } from './openattic/openattic.ts';
 import { postgres } from './postgres/postgres.ts';
-import type { Recipe } from '../recipes/recipe.ts';
+import type { Recipe } from '../core/recipes/recipe.ts';
 
 export { listingOf } from './listings.ts';
 export { Networks } from './ovn/trace/networks.ts';

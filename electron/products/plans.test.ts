@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { dockerLines } from '../engines/docker/lines.ts';
 import { hasVotes } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import { ledger } from '../steps/ledger.ts';
-import { emptyLab } from '../runs/read-lab.ts';
+import { ledger } from '../core/steps/ledger.ts';
+import { emptyLab } from '../core/runs/read-lab.ts';
 import { recipes } from './index.ts';
-import { requestedNodes } from '../recipes/lab-objects.ts';
+import { requestedNodes } from '../core/recipes/lab-objects.ts';
 import { found, labOf, names, node, requestFor, running, typed, viewOf } from '../../test/fakes/products/plans.ts';
 
 describe('requestedNodes', () => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
-import type { StepOf } from '../steps/step.ts';
+import type { StepOf } from '../core/steps/step.ts';
 import { recipes } from './index.ts';
 import { found, labOf, node, typed, viewOf } from '../../test/fakes/products/plans.ts';
-import type { Recipe } from '../recipes/recipe.ts';
+import type { Recipe } from '../core/recipes/recipe.ts';
 
 const four = ['node-1', 'node-2', 'node-3', 'node-4'];
 const kinds = ['ovn-raft', 'microovn'];

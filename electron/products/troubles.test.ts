@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { warningsOf } from '../../shared/model/warning-codes.ts';
 import { quorateRecipes } from '../../test/fakes/quorate-recipes.ts';
 import { troublesIn } from '../../test/reference/troubles-page.ts';
-import { outlineOf } from '../recipe-folders/format/bash-outline.ts';
+import { outlineOf } from '../core/recipe-folders/format/bash-outline.ts';
 
 test.each(quorateRecipes.values().map((recipe) => [recipe.info.kind, recipe] as const))(
   '%s has at least ten troubles, which only name what exists',

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { genericWarnings, warningsOf } from '../../shared/model/warning-codes.ts';
-import { packageRoot } from '../package-root.ts';
+import { packageRoot } from '../lib/package-root.ts';
 import { recipes } from './index.ts';
 
 /** The codes that the source files of a folder give to warnings. */
@@ -21,7 +21,7 @@ it('every warning of a product has a meaning, and every meaning of a product has
 });
 
 it('the code that all products share only gives generic warnings', () => {
-  const used = ['labs', 'observe'].flatMap(codesIn);
+  const used = ['core/labs', 'core/observers'].flatMap(codesIn);
   expect(used).toContain('host/away');
   expect(used.filter((code) => !(code in genericWarnings))).toEqual([]);
 });

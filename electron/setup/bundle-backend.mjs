@@ -50,14 +50,14 @@ export async function bundleBackend() {
       entryPoints: {
         job: 'electron/job.ts',
         prepare: 'electron/prepare.ts',
-        backend: 'electron/shell/backend.ts',
+        backend: 'electron/desktop/backend.ts',
       },
       ...lean,
     }),
     // One file each: the owner of the virtual machines outlives the version that started it.
     build({
       ...asModule,
-      entryPoints: { 'vm-owner': 'electron/engines/vm/owner/main.ts', main: 'electron/shell/main.ts' },
+      entryPoints: { 'vm-owner': 'electron/engines/vm/owner/main.ts', main: 'electron/desktop/main.ts' },
       plugins: [leanDockerode],
     }),
     // Node 20 can only keep the compiled code of a script, not of an ES module.
@@ -71,7 +71,7 @@ export async function bundleBackend() {
     }),
     build({ ...asModule, entryPoints: { cli: 'electron/cli.ts', serve: 'electron/serve.ts' }, plugins: [lazyModules] }),
     // A sandboxed preload script cannot be an ES module.
-    build({ ...asScript, entryPoints: { preload: 'electron/shell/preload.ts' } }),
+    build({ ...asScript, entryPoints: { preload: 'electron/desktop/preload.ts' } }),
     ...Object.keys(lazyPackages).map((name) =>
       build({
         ...common,

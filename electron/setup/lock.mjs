@@ -1,4 +1,4 @@
-import { withProcessLock } from '../state/process-lock.mjs';
+import { withProcessLock } from '../lib/state/process-lock.mjs';
 import { SetupError } from './say.mjs';
 
 /**

@@ -67,7 +67,7 @@ it('gives up after three interrupted downloads, with the error of npm', async ()
 });
 
 it.skipIf(process.getuid?.() !== 0)('tells another user in one sentence who can install and build', () => {
-  const scripts = ['setup/say', 'setup/lock', 'setup/modules', 'state/process-lock'].map((name) => `${name}.mjs`);
+  const scripts = ['setup/say', 'setup/lock', 'setup/modules', 'lib/state/process-lock'].map((name) => `${name}.mjs`);
   for (const name of scripts) cpSync(join(import.meta.dirname, '..', name), join(folder, name));
   writeFileSync(join(folder, 'package-lock.json'), '{}');
   chmodSync(folder, 0o755);

@@ -16,7 +16,7 @@ import { readFileSync } from 'node:fs';
  */
 
 /**
- * Reads the report of a suite, written by `test/file-report.ts` or `test/page-report.ts`.
+ * Reads the report of a suite, written by `test/runner/file-report.ts` or `test/runner/page-report.ts`.
  * @param {string} path
  * @param {string | null} failure how the program of the suite failed, or null. Added as a failure if the report has none
  * @returns {Report}

@@ -43,7 +43,7 @@ export const testSuites = () => [
   check('types', '../@typescript/native/bin/tsc -b'),
   check('format', 'oxfmt --check'),
   check('lint', 'oxlint --deny-warnings'),
-  check('screen lint', 'eslint renderer/**/*.svelte{,.ts} --config test/eslint.config.js --max-warnings 0'),
+  check('screen lint', 'eslint renderer/**/*.svelte{,.ts} --config test/lint/eslint.config.js --max-warnings 0'),
   ownCheck('promises'),
   { ...ownCheck('scripts'), packages: scriptCheckers },
   check(

@@ -53,7 +53,7 @@ export const casesOf = (recipes) => ({
 });
 
 /**
- * The parts of `npm run test:long`. Their files also belong to {@link parts}, but here they only run a sample of what repeats (`test/sample.ts`).
+ * The parts of `npm run test:long`. Their files also belong to {@link parts}, but here they only run a sample of what repeats (`test/runner/sample.ts`).
  * @type {readonly Part[]}
  */
 export const longParts = [

@@ -1,9 +1,9 @@
-# Writes a copy into a node, as "cp -r" does (electron/nodes/copy-in.ts). Everything is first written as a draft beside its place, and
+# Writes a copy into a node, as "cp -r" does (electron/engines/nodes/copy-in.ts). Everything is first written as a draft beside its place, and
 # only put there when all has arrived. electron/cli/nodes/copy-target.ts has the same rules for the user's computer.
 #
 # Arguments: the target; the name that the copy gets if that is a folder, or "." for the folder itself; names in it that must not exist.
 #
-# Frames from Quorate: see electron/nodes/copy-frames.ts.
+# Frames from Quorate: see electron/engines/nodes/copy-frames.ts.
 # Frames to Quorate:
 #   H  the first frame
 #   W  the answer to W: "USER GROUP MODE FOLDER" for parts of the present file; empty if it must come as frames

@@ -1,4 +1,4 @@
-# Gives Quorate access to any number of sockets in a node (electron/nodes/node-sockets.ts). One such program per node replaces a
+# Gives Quorate access to any number of sockets in a node (electron/engines/nodes/node-sockets.ts). One such program per node replaces a
 # command per socket: with Docker 20.10, starting a command takes 40 ms of processor time, more than all that it does afterwards.
 #
 # What can be opened:

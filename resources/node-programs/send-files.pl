@@ -1,7 +1,7 @@
 # Sends a file or a folder out of a node (electron/cli/nodes/copy-out.ts). Argument: its path. A link is followed there, but not inside
 # a folder. electron/cli/nodes/copy-source.ts has the same rules for the user's computer.
 #
-# Frames to Quorate: see electron/nodes/copy-frames.ts. The program ends with its input, also after the last frame: an engine can lose
+# Frames to Quorate: see electron/engines/nodes/copy-frames.ts. The program ends with its input, also after the last frame: an engine can lose
 # the output that is still on its way when a program ends.
 
 use Fcntl;

@@ -1,6 +1,6 @@
 import Docker from 'dockerode';
 import { join } from 'node:path';
-import { Images } from '../../electron/images/images.ts';
+import { Images } from '../../electron/engines/images/images.ts';
 import { compare, roundsOr, type Result } from './measure.ts';
 import { deployActiveBackup } from './reference-active-backup.ts';
 import { removeLab } from './reference-container.ts';

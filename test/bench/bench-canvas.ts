@@ -1,4 +1,4 @@
-import { chromiumPath } from '../chromium.ts';
+import { chromiumPath } from '../runner/chromium.ts';
 import { chromium } from '@playwright/test';
 import { join } from 'node:path';
 import type { LabView } from '../../shared/model/lab.ts';

@@ -1,4 +1,4 @@
-import { checkHistory, type FinalRead } from '../../electron/trials/checks/check-history.ts';
+import { checkHistory, type FinalRead } from '../../electron/features/trials/checks/check-history.ts';
 import type { ClientHistory } from '../../shared/model/experiment.ts';
 import { compare, roundsOr, type Result } from './measure.ts';
 

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { chromium } from '@playwright/test';
 import { readDatabase } from '../../electron/products/ovn/data/read-database.ts';
 import type { Trace } from '../../shared/network/trace.ts';
-import { chromiumPath } from '../chromium.ts';
+import { chromiumPath } from '../runner/chromium.ts';
 import { startDoor } from './bench-backend.ts';
 import { gesturesOf } from './bench-network.ts';
 import { cloudFile } from './cloud.ts';

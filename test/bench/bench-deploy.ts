@@ -1,6 +1,6 @@
 import Docker from 'dockerode';
 import { join } from 'node:path';
-import { Images } from '../../electron/images/images.ts';
+import { Images } from '../../electron/engines/images/images.ts';
 import { issueCertificate } from '../../resources/images/microovn/src/daemon/x509.ts';
 import { compare, roundsOr, type Contest, type Result } from './measure.ts';
 import { deployReference, removeReference, type ReferenceLab } from './reference.ts';

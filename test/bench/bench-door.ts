@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { pino } from 'pino';
 import { WebSocket } from 'ws';
-import { openBrowserDoor } from '../../electron/serve/browser-door.ts';
-import { createWorkbench } from '../../electron/workbench.ts';
+import { openBrowserDoor } from '../../electron/web/browser-door.ts';
+import { createWorkbench } from '../../electron/backend/workbench.ts';
 
 /**
  * Runs Quorate's web server in its own process, and records the highest number of bytes that were waiting in one of its WebSockets. This number

@@ -1,4 +1,4 @@
-import { chromiumPath } from '../chromium.ts';
+import { chromiumPath } from '../runner/chromium.ts';
 import { chromium, type Page } from '@playwright/test';
 import { StringDecoder } from 'node:string_decoder';
 import type { NodeAccess } from '../../electron/engines/node-access.ts';

@@ -1,6 +1,6 @@
 import Docker from 'dockerode';
 import { join } from 'node:path';
-import { Images } from '../../electron/images/images.ts';
+import { Images } from '../../electron/engines/images/images.ts';
 import { compare, roundsOr, type Result } from './measure.ts';
 import { deployLxdReference, removeLxdReference } from './reference-lxd.ts';
 import { openSubject, stepTimes, type Timed } from './subject.ts';

@@ -1,10 +1,10 @@
 import { setTimeout } from 'node:timers/promises';
 import { shellLine } from '../../shared/text/shell-line.ts';
 import { machineProcess, usageOf } from '../../electron/engines/vm/owner/machine-process.ts';
-import type { NodeCommand } from '../../electron/steps/step.ts';
+import type { NodeCommand } from '../../electron/core/steps/step.ts';
 import { ovnRaft } from '../../electron/products/ovn/raft/ovn-raft.ts';
-import { Images } from '../../electron/images/images.ts';
-import { emptyLab } from '../../electron/runs/read-lab.ts';
+import { Images } from '../../electron/engines/images/images.ts';
+import { emptyLab } from '../../electron/core/runs/read-lab.ts';
 import { frozenFor } from './bench-snapshots.ts';
 import { compare, limit, roundsOr, type Result } from './measure.ts';
 import { ended, openSubject, stepTimes, type Subject, type Timed } from './subject.ts';

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { chromium, type Browser, type Page } from '@playwright/test';
 import { allEnded } from '../../electron/lib/all-ended.ts';
-import { chromiumPath } from '../chromium.ts';
+import { chromiumPath } from '../runner/chromium.ts';
 import { startDoor } from './bench-backend.ts';
 import { frames, mean } from './frames.ts';
 import { untilIdle } from './idle-machine.ts';

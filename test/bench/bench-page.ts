@@ -1,4 +1,4 @@
-import { chromiumPath } from '../chromium.ts';
+import { chromiumPath } from '../runner/chromium.ts';
 import { chromium, type Browser } from '@playwright/test';
 import { createServer } from 'node:http';
 import { readFile } from 'node:fs/promises';

@@ -4,11 +4,11 @@ import { Demux } from '../../electron/engines/commands/demux.ts';
 import { readShowStat } from '../../electron/products/ovn/pacemaker/haproxy/show-stat.ts';
 import { readClusterStatus } from '../../electron/products/ovn/observe/raft/cluster-status.ts';
 import { readCrmMon } from '../../electron/products/ovn/pacemaker/observe/crm-mon.ts';
-import { packageRoot } from '../../electron/package-root.ts';
+import { packageRoot } from '../../electron/lib/package-root.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { bootstrapTemplate } from '../../electron/products/lxd/preseed.ts';
 import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
-import { checkFile } from '../../electron/check-file.ts';
+import { checkFile } from '../../electron/backend/check-file.ts';
 import { JsonStream } from '../../shared/ovsdb/json-stream.ts';
 import { compare, roundsOr, type Result } from './measure.ts';
 

@@ -11,7 +11,7 @@ until ovsdb-client wait unix:/var/run/ovn/ovnnb_db.sock OVN_Northbound connected
   ovsdb-client wait unix:/var/run/ovn/ovnsb_db.sock OVN_Southbound connected &&
   [ "$(ovn-appctl -t ovn-controller connection-status)" = connected ]; do sleep 0.05; done`;
 
-/** Milliseconds for which a headline must stay the same, and after a kill until a write counts. See `electron/trials/proof/`. */
+/** Milliseconds for which a headline must stay the same, and after a kill until a write counts. See `electron/features/trials/proof/`. */
 interface Waits {
   readonly steady: number;
   readonly hold: number;

@@ -1,8 +1,8 @@
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { packageRoot } from '../../electron/package-root.ts';
-import { resultsFile } from '../../electron/state/result-lines.ts';
+import { packageRoot } from '../../electron/lib/package-root.ts';
+import { resultsFile } from '../../electron/lib/state/result-lines.ts';
 import { peakOf, withLab } from './commands.ts';
 import { comparison, roundsOr, type Result } from './measure.ts';
 

@@ -1,7 +1,7 @@
 import Docker from 'dockerode';
 import { readFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Screen } from '../../electron/terminals/screen.ts';
+import { Screen } from '../../electron/features/terminals/screen.ts';
 import { compare, format, limit, percentile, roundsOr, spread, type Result } from './measure.ts';
 import { ask, engineShell, productShell, type Shell } from './shells.ts';
 import { openWatchedDoor, type WatchedDoor } from './watched-door.ts';

@@ -2,7 +2,7 @@ import type Docker from 'dockerode';
 import { text } from 'node:stream/consumers';
 import { PassThrough } from 'node:stream';
 import { finished } from 'node:stream/promises';
-import type { FileStep, RecipeFile } from '../../electron/recipe-folders/format/recipe-file.ts';
+import type { FileStep, RecipeFile } from '../../electron/core/recipe-folders/format/recipe-file.ts';
 import { createContainer, members } from './reference-container.ts';
 
 export interface RawLab {

@@ -1,6 +1,6 @@
 import { pino } from 'pino';
 import { handlersWith } from '../fakes/rpc/handlers.ts';
-import { openBrowserDoor } from '../../electron/serve/browser-door.ts';
+import { openBrowserDoor } from '../../electron/web/browser-door.ts';
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabView } from '../../shared/model/lab.ts';

@@ -2,10 +2,10 @@ import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { Client } from '../../shared/rpc/rpc.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
 import type { RunView } from '../../shared/model/run.ts';
-import { memoryTransports } from '../../electron/rpc/memory-transport.ts';
-import { serveClient } from '../../electron/rpc/rpc-server.ts';
+import { memoryTransports } from '../../electron/lib/rpc/memory-transport.ts';
+import { serveClient } from '../../electron/lib/rpc/rpc-server.ts';
 import { spread } from './measure.ts';
-import { createWorkbench, type Workbench } from '../../electron/workbench.ts';
+import { createWorkbench, type Workbench } from '../../electron/backend/workbench.ts';
 
 /** Quorate as its command line uses it: a workbench in this process, with a client. */
 export interface Subject {

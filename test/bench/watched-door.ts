@@ -2,7 +2,7 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { WebSocket } from 'ws';
-import { websocketTransport } from '../../electron/rpc/websocket-transport.ts';
+import { websocketTransport } from '../../electron/lib/rpc/websocket-transport.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import { ended } from './subject.ts';
 

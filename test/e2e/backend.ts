@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { WebSocket } from 'ws';
-import { websocketTransport } from '../../electron/rpc/websocket-transport.ts';
+import { websocketTransport } from '../../electron/lib/rpc/websocket-transport.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 
 export const root = join(import.meta.dirname, '..', '..');

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { expect, type Page } from '@playwright/test';
-import { sequenceOf } from '../../electron/captures/sequence.ts';
+import { sequenceOf } from '../../electron/features/captures/sequence.ts';
 import type { CaptureView, PacketRow } from '../../shared/model/capture.ts';
 import type { CallInput } from '../../shared/rpc/rpc.ts';
 import { decoded, electionCuts, recordedFile, recordedFrames } from '../fakes/captures/election.ts';

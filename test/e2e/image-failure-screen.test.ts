@@ -1,6 +1,6 @@
 import { expect } from '@playwright/test';
 import { test } from './shell/test.ts';
-import { withBuildFix } from '../../electron/images/build-fix.ts';
+import { withBuildFix } from '../../electron/engines/images/build-fix.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { LabError, toWireError } from '../../shared/errors.ts';
 import type { RecipeCard } from '../../shared/model/recipe-card.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@playwright/test';
-import { nextInCourse } from '../../electron/walkthroughs/storage/shipped.ts';
+import { nextInCourse } from '../../electron/features/walkthroughs/storage/shipped.ts';
 import { healthy } from './lab/screen.ts';
 import { labView } from './lab/views.ts';
 import { viewOfStep } from './lab/walkthrough.ts';

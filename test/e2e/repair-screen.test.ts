@@ -7,7 +7,7 @@ import { afterLasting } from '../fakes/products/after-lasting.ts';
 import { postgresWarnings } from '../../electron/products/postgres/observe/warnings.ts';
 import { postgres } from '../../electron/products/postgres/postgres.ts';
 import { ovnPacemaker } from '../../electron/products/ovn/pacemaker/ovn-pacemaker.ts';
-import { acceptLosses } from '../../electron/recipes/guard/accept.ts';
+import { acceptLosses } from '../../electron/core/recipes/guard/accept.ts';
 import { toWireError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { expectAccessible } from './axe.ts';

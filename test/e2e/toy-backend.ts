@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { destination, pino } from 'pino';
-import { packageRoot } from '../../electron/package-root.ts';
-import { openBrowserDoor } from '../../electron/serve/browser-door.ts';
-import { createWorkbench } from '../../electron/workbench.ts';
+import { packageRoot } from '../../electron/lib/package-root.ts';
+import { openBrowserDoor } from '../../electron/web/browser-door.ts';
+import { createWorkbench } from '../../electron/backend/workbench.ts';
 import { toy } from '../toy/toy.ts';
 
 /** The real backend, as `quorate serve` runs it, with another list of recipes and their folder of images. */

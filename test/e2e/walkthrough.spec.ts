@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readWalkthrough } from '../../electron/walkthroughs/parsing/read-walkthrough.ts';
-import { pathOf, textOf } from '../../electron/walkthroughs/storage/shipped.ts';
-import { commandsOf } from '../../electron/walkthroughs/tasks.ts';
+import { readWalkthrough } from '../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
+import { pathOf, textOf } from '../../electron/features/walkthroughs/storage/shipped.ts';
+import { commandsOf } from '../../electron/features/walkthroughs/tasks.ts';
 import { recipes } from '../../electron/products/index.ts';
 import type { CommandBlock, WalkthroughStep } from '../../shared/walkthrough/walkthrough.ts';
 import type { Page } from '@playwright/test';

@@ -6,8 +6,8 @@ import type { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import { makeProcessFolder } from '../../electron/lib/process-folder.ts';
-import { parentFolder } from '../../electron/images/bootstrap-parts.ts';
-import { mmdebstrap } from '../../electron/images/mmdebstrap.ts';
+import { parentFolder } from '../../electron/engines/images/bootstrap-parts.ts';
+import { mmdebstrap } from '../../electron/engines/images/mmdebstrap.ts';
 
 const run = promisify(execFile);
 /** What a machine needs to reach its package servers. */

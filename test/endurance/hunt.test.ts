@@ -1,10 +1,10 @@
 import { describe, test } from 'vitest';
 import { caseLines } from '../../electron/cli/recipes/test-lines.ts';
 import { incusDialect, lxdDialect } from '../../electron/products/lxd/dialect.ts';
-import type { Move, Trouble, Who } from '../../electron/recipes/troubles/trouble.ts';
-import { troubleCases } from '../../electron/trials/recipe-test/cases/troubles.ts';
-import { worstOf } from '../../electron/trials/recipe-test/report.ts';
-import { sampled, sampleSeed, shuffled } from '../sample.ts';
+import type { Move, Trouble, Who } from '../../electron/core/recipes/troubles/trouble.ts';
+import { troubleCases } from '../../electron/features/trials/recipe-test/cases/troubles.ts';
+import { worstOf } from '../../electron/features/trials/recipe-test/report.ts';
+import { sampled, sampleSeed, shuffled } from '../runner/sample.ts';
 import { caseOptions, expectNoFailure, useCaseRunner } from '../troubles/live-cases.ts';
 import { subjectNamed } from '../troubles/subjects.ts';
 import { variation } from '../troubles/variations/common.ts';

@@ -1,9 +1,9 @@
 import { expect } from 'vitest';
-import { allRecipes } from '../../electron/all-recipes.ts';
+import { allRecipes } from '../../electron/backend/all-recipes.ts';
 import { ConnectedEngine } from '../../electron/engines/routing/connected-engine.ts';
 import { EngineWatch } from '../../electron/engines/routing/engine-watch.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
-import type { Recipe } from '../../electron/recipes/recipe.ts';
+import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import type { LabSummary, LabView } from '../../shared/model/lab.ts';
 import { expectNobodyInside } from '../engine/killed-backend.ts';
 import { answer, inspected, quorate } from '../engine/quorate.ts';

@@ -1,4 +1,4 @@
-import { ShellCommands } from '../../electron/terminals/shell-commands.ts';
+import { ShellCommands } from '../../electron/features/terminals/shell-commands.ts';
 import type { Client } from '../../shared/rpc/rpc.ts';
 import { keysFor } from '../../shared/walkthrough/terminal-keys.ts';
 import { until } from '../engine/until.ts';

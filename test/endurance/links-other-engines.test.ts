@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { Images } from '../../electron/images/images.ts';
+import { Images } from '../../electron/engines/images/images.ts';
 import { testLinks } from '../engine/link-contract.ts';
 import { describeOn } from '../other-engines/describe-on.ts';
 

@@ -9,8 +9,8 @@ import { thisHost } from '../../electron/lib/host.ts';
 import { packTar } from '../../electron/lib/tar.ts';
 import { imageFolder, kitFolder, vmFolders } from '../../electron/engines/vm/folders.ts';
 import { ensureImageDisk } from '../../electron/engines/vm/image-disk.ts';
-import { Images } from '../../electron/images/images.ts';
-import { packageRoot } from '../../electron/package-root.ts';
+import { Images } from '../../electron/engines/images/images.ts';
+import { packageRoot } from '../../electron/lib/package-root.ts';
 import { openEngine } from '../engine/open-engine.ts';
 import { until } from '../engine/until.ts';
 

@@ -2,11 +2,11 @@ import { execFile } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { taskKey, tasksOf } from '../../electron/challenges/choose.ts';
+import { taskKey, tasksOf } from '../../electron/features/challenges/choose.ts';
 import { levels, type Level } from '../../shared/model/challenge.ts';
 import type { Challenge, Inspection } from '../../shared/public/index.ts';
 import { answer, buildCli, cli, ownState, quorate } from '../engine/quorate.ts';
-import { sampled } from '../sample.ts';
+import { sampled } from '../runner/sample.ts';
 import { subjectNamed, subjectNames } from '../troubles/subjects.ts';
 
 /** Seconds in which a challenge must not solve itself. After a restart, it is the time of a failover if that is longer. */

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { allRecipes } from '../../electron/all-recipes.ts';
-import { memoryTransports } from '../../electron/rpc/memory-transport.ts';
-import { serveClient } from '../../electron/rpc/rpc-server.ts';
-import { readWalkthrough } from '../../electron/walkthroughs/parsing/read-walkthrough.ts';
-import { runWalkthrough } from '../../electron/walkthroughs/run-walkthrough.ts';
-import { pathOf, shippedNames, textOf } from '../../electron/walkthroughs/storage/shipped.ts';
-import { createWorkbench } from '../../electron/workbench.ts';
+import { allRecipes } from '../../electron/backend/all-recipes.ts';
+import { memoryTransports } from '../../electron/lib/rpc/memory-transport.ts';
+import { serveClient } from '../../electron/lib/rpc/rpc-server.ts';
+import { readWalkthrough } from '../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
+import { runWalkthrough } from '../../electron/features/walkthroughs/run-walkthrough.ts';
+import { pathOf, shippedNames, textOf } from '../../electron/features/walkthroughs/storage/shipped.ts';
+import { createWorkbench } from '../../electron/backend/workbench.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 
 const names = await shippedNames();

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { actOnLab, actOnNode } from '../../electron/engines/node-actions.ts';
-import type { Recipe } from '../../electron/recipes/recipe.ts';
+import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import { followers } from '../../shared/verdict/activity.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { detectEngine } from '../../electron/engines/discovery/detect.ts';
 import { thisHost } from '../../electron/lib/host.ts';
-import { Images } from '../../electron/images/images.ts';
+import { Images } from '../../electron/engines/images/images.ts';
 import { eachSubject } from './each-subject.ts';
 import { answer, inspected, quorate } from './quorate.ts';
 import { findSubjects } from './subjects.ts';

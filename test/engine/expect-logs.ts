@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { LabLogs } from '../../electron/logs/watch-logs.ts';
+import { LabLogs } from '../../electron/features/logs/watch-logs.ts';
 import { recipes } from '../../electron/products/index.ts';
 import type { OpenLab } from './recipe-suite-lab.ts';
 

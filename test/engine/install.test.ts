@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { imageTags } from '../shell/image-tags.ts';
+import { imageTags } from '../desktop/image-tags.ts';
 
 /** Installs Quorate as users do, and deploys a lab with it. */
 const root = join(import.meta.dirname, '..', '..');

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { linksFound, type LinkEdit } from '../../electron/engines/links.ts';
 import type { NodeSpec } from '../../electron/engines/specs.ts';
-import { Images, netImage } from '../../electron/images/images.ts';
+import { Images, netImage } from '../../electron/engines/images/images.ts';
 import { withLinks } from '../../shared/links/change.ts';
 import type { LabLink } from '../../shared/model/link.ts';
 import { signal, type ContractLab } from './contract-lab.ts';

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Engine } from '../../electron/engines/engine.ts';
 import { linksFound } from '../../electron/engines/links.ts';
-import { History } from '../../electron/runs/history/history.ts';
+import { History } from '../../electron/core/runs/history/history.ts';
 import { labLinks, sidesOf } from '../../shared/links/reach.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { removeLabObjects } from './lab-objects.ts';

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect } from 'vitest';
 import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { recipes } from '../../electron/products/index.ts';
 import type { Dialect } from '../../electron/products/lxd/dialect.ts';
-import type { ActionInput } from '../../electron/requests/read-next.ts';
+import type { ActionInput } from '../../electron/core/requests/read-next.ts';
 import type { Replica } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';

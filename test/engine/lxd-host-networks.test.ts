@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { packageRoot } from '../../electron/package-root.ts';
+import { packageRoot } from '../../electron/lib/package-root.ts';
 import { LxdNodes } from './lxd-nodes.ts';
 import { until } from './until.ts';
 

@@ -5,8 +5,8 @@ import type { Engine } from '../../electron/engines/engine.ts';
 import type { ExecResult } from '../../electron/engines/node-access.ts';
 import type { Need } from '../../electron/engines/specs.ts';
 import { label } from '../../electron/engines/labels.ts';
-import { Images } from '../../electron/images/images.ts';
-import { packageRoot } from '../../electron/package-root.ts';
+import { Images } from '../../electron/engines/images/images.ts';
+import { packageRoot } from '../../electron/lib/package-root.ts';
 import { incusDialect, lxdDialect, type Dialect } from '../../electron/products/lxd/dialect.ts';
 
 /** The products whose images are tested. */

@@ -4,7 +4,7 @@ import { openEngine } from './open-engine.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
 import type { ExecResult } from '../../electron/engines/node-access.ts';
 import { label } from '../../electron/engines/labels.ts';
-import { Images } from '../../electron/images/images.ts';
+import { Images } from '../../electron/engines/images/images.ts';
 import { until } from './until.ts';
 
 /** Nodes of the microovn image on two networks, without a cluster. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Labs } from '../../electron/labs/labs.ts';
+import { Labs } from '../../electron/core/labs/labs.ts';
 import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hostOf, labelledAddresses } from '../../electron/nodes/addresses.ts';
+import { hostOf, labelledAddresses } from '../../electron/engines/nodes/addresses.ts';
 import type { RecipeTests } from './recipe-suite.ts';
 import { until } from './until.ts';
 

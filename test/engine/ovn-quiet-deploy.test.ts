@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { recipes } from '../../electron/products/index.ts';
-import { recipeOf } from '../../electron/recipes/catalogue.ts';
+import { recipeOf } from '../../electron/core/recipes/catalogue.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { openLab } from './recipe-suite-lab.ts';

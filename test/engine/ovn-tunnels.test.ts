@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { commandsStep, on } from '../../electron/recipes/commands.ts';
+import { commandsStep, on } from '../../electron/core/recipes/commands.ts';
 import { recipes } from '../../electron/products/index.ts';
-import { placeOf } from '../../electron/recipes/lab-objects.ts';
+import { placeOf } from '../../electron/core/recipes/lab-objects.ts';
 import { joinedPacketStep } from '../../electron/products/ovn/packet.ts';
-import type { Recipe } from '../../electron/recipes/recipe.ts';
+import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import { subnetsOf } from '../../electron/engines/subnets.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';

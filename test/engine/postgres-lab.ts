@@ -6,7 +6,7 @@ import type { WireError } from '../../shared/errors.ts';
 import type { Warning } from '../../shared/model/lab.ts';
 import { readRemedy, type Advice } from '../../shared/verdict/remedy.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
-import { replicaOn, responds } from '../../electron/recipes/promote-by-hand.ts';
+import { replicaOn, responds } from '../../electron/core/recipes/promote-by-hand.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
 import { failureOf } from './failure-of.ts';
 

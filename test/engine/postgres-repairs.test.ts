@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { databaseOf } from '../../electron/products/postgres/server-state.ts';
-import { responds } from '../../electron/recipes/promote-by-hand.ts';
+import { responds } from '../../electron/core/recipes/promote-by-hand.ts';
 import { failureOf } from './failure-of.ts';
 import { openPostgres, type PostgresLab } from './postgres-lab.ts';
 

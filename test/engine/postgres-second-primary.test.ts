@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { serverLog } from '../../electron/products/postgres/logs.ts';
 import { askServer } from '../../electron/products/postgres/copies/read-copy.ts';
 import { hasOnlyAnalyzed } from '../../electron/products/postgres/own-data.ts';
-import { plainOperator } from '../../electron/steps/plain-operator.ts';
+import { plainOperator } from '../../electron/core/steps/plain-operator.ts';
 import { failureOf } from './failure-of.ts';
 import { openPostgres, type PostgresLab } from './postgres-lab.ts';
 

@@ -1,6 +1,6 @@
 import type { Found } from '../../electron/engines/found.ts';
-import type { Step, StepOf } from '../../electron/steps/step.ts';
-import type { Recipe } from '../../electron/recipes/recipe.ts';
+import type { Step, StepOf } from '../../electron/core/steps/step.ts';
+import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import { subnetsOf } from '../../electron/engines/subnets.ts';
 import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { recipes } from '../../electron/products/index.ts';
-import type { Recipe } from '../../electron/recipes/recipe.ts';
+import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { NodeAction } from '../../shared/model/node-action.ts';
 import { missingByRecipe } from './recipe-health.ts';

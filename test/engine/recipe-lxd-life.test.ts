@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { Step } from '../../electron/steps/step.ts';
+import type { Step } from '../../electron/core/steps/step.ts';
 import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
 import { lxd } from '../../electron/products/lxd/lxd.ts';
 import { bootstrapTemplate, joinTemplate } from '../../electron/products/lxd/preseed.ts';
-import type { Recipe } from '../../electron/recipes/recipe.ts';
+import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { lxdSuite } from './lxd-works.ts';
 import { failures, finishes, resizes } from './recipe-life.ts';

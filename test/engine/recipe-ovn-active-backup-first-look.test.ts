@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { writeMuch } from '../../electron/products/ovn/troubles/layout.ts';
-import { fillSmallDisk } from '../../electron/recipes/troubles/common.ts';
+import { fillSmallDisk } from '../../electron/core/recipes/troubles/common.ts';
 import { kind, openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
 
 /** What Quorate shows when it first looks at a lab that is already in trouble. */

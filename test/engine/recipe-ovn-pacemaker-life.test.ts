@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, expect, it } from 'vitest';
-import { Images } from '../../electron/images/images.ts';
+import { Images } from '../../electron/engines/images/images.ts';
 import { promotedIn, missingHealth } from '../../electron/products/ovn/pacemaker/health.ts';
 import { lapOf, type Fault } from '../../shared/model/drill.ts';
 import { runDrillWithWitness } from './drill-beside.ts';

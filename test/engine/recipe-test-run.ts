@@ -2,7 +2,7 @@ import { cp, mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import type { TestReport } from '../../electron/trials/recipe-test/report.ts';
+import type { TestReport } from '../../electron/features/trials/recipe-test/report.ts';
 import type { RecipeReview } from '../../shared/model/recipe-folder.ts';
 import { answer, startQuorate } from './quorate.ts';
 

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterEach, expect, test } from 'vitest';
-import { allRecipes } from '../../electron/all-recipes.ts';
+import { allRecipes } from '../../electron/backend/all-recipes.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { followers } from '../../shared/verdict/activity.ts';
 import { hasVotes } from '../../shared/model/database.ts';

@@ -6,7 +6,7 @@ import { detectEngine } from '../../electron/engines/discovery/detect.ts';
 import { thisHost } from '../../electron/lib/host.ts';
 import { packTar } from '../../electron/lib/tar.ts';
 import { vmTarget } from '../../electron/engines/vm/target.ts';
-import { ensureBaseImage, findBaseImage } from '../../electron/images/base-image.ts';
+import { ensureBaseImage, findBaseImage } from '../../electron/engines/images/base-image.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';
 import { buildCli } from './quorate.ts';
 

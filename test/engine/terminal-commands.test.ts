@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { CommandEnd } from '../../electron/terminals/shell-commands.ts';
+import type { CommandEnd } from '../../electron/features/terminals/shell-commands.ts';
 import { keysFor } from '../../shared/walkthrough/terminal-keys.ts';
 import { untilIs, useNode } from './terminal-node.ts';
 

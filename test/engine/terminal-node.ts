@@ -3,7 +3,7 @@ import { afterAll, beforeAll, beforeEach } from 'vitest';
 import { openEngine } from './open-engine.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
 import { labLabels } from '../../electron/engines/labels.ts';
-import { Terminals } from '../../electron/terminals/terminals.ts';
+import { Terminals } from '../../electron/features/terminals/terminals.ts';
 import { until } from './until.ts';
 import { buildImage } from './subjects.ts';
 

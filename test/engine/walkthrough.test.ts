@@ -2,11 +2,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { memoryTransports } from '../../electron/rpc/memory-transport.ts';
-import { serveClient } from '../../electron/rpc/rpc-server.ts';
-import { LabShell } from '../../electron/walkthroughs/session/lab-shell.ts';
-import { commandsOf } from '../../electron/walkthroughs/tasks.ts';
-import { createWorkbench, type Workbench } from '../../electron/workbench.ts';
+import { memoryTransports } from '../../electron/lib/rpc/memory-transport.ts';
+import { serveClient } from '../../electron/lib/rpc/rpc-server.ts';
+import { LabShell } from '../../electron/features/walkthroughs/session/lab-shell.ts';
+import { commandsOf } from '../../electron/features/walkthroughs/tasks.ts';
+import { createWorkbench, type Workbench } from '../../electron/backend/workbench.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { WalkthroughView } from '../../shared/walkthrough/view.ts';
 

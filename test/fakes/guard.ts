@@ -1,8 +1,8 @@
-import type { Change } from '../../electron/recipes/guard/changes.ts';
-import type { Copies } from '../../electron/recipes/guard/copies.ts';
-import { guard, uncompared } from '../../electron/recipes/guard/guard.ts';
-import { noConsent } from '../../electron/recipes/losses.ts';
-import type { Operator } from '../../electron/steps/step.ts';
+import type { Change } from '../../electron/core/recipes/guard/changes.ts';
+import type { Copies } from '../../electron/core/recipes/guard/copies.ts';
+import { guard, uncompared } from '../../electron/core/recipes/guard/guard.ts';
+import { noConsent } from '../../electron/core/recipes/losses.ts';
+import type { Operator } from '../../electron/core/steps/step.ts';
 import { toWireError } from '../../shared/errors.ts';
 import type { DatabaseView } from '../../shared/model/database.ts';
 

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 
 const root = join(import.meta.dirname, '..', '..');
-const eslint = new ESLint({ cwd: root, overrideConfigFile: join(root, 'test', 'eslint.config.js') });
+const eslint = new ESLint({ cwd: root, overrideConfigFile: join(root, 'test', 'lint', 'eslint.config.js') });
 const imports = 'no-restricted-imports';
 
 /** A file, its text, and the rule that it breaks. */
@@ -17,13 +17,13 @@ const samples = [
   ['shared/public/c.ts', "import './a.ts'; import '../errors.ts';", null],
   ['renderer/a.ts', "import type {} from 'ws';", imports],
   ['renderer/a.test.ts', "import 'node:fs';", null],
-  ['electron/labs/a.ts', "import 'dockerode';", imports],
-  ['electron/labs/b.ts', "import 'electron';", imports],
+  ['electron/core/labs/a.ts', "import 'dockerode';", imports],
+  ['electron/core/labs/b.ts', "import 'electron';", imports],
   ['electron/engines/docker/a.ts', "import 'dockerode';", null],
   ['electron/engines/docker/b.ts', "import 'docker-modem';", imports],
-  ['electron/shell/a.ts', "import 'electron';", null],
-  ['electron/shell/b.ts', "import 'dockerode';", imports],
-  ['electron/lib/a.ts', "import '../labs/a.ts';", 'import-order'],
+  ['electron/desktop/a.ts', "import 'electron';", null],
+  ['electron/desktop/b.ts', "import 'dockerode';", imports],
+  ['electron/lib/a.ts', "import '../core/labs/a.ts';", 'import-order'],
   ['electron/lib/b.ts', "error.message.includes('not found');", 'own-words'],
   ['electron/lib/c.test.ts', "it('a', () => { if (a) return; });", 'early-return'],
   ['resources/a.ts', 'f({ ...{ a: 1 } });', 'literal-spread'],
@@ -39,8 +39,8 @@ it('Oxlint applies each rule in its folders', () => {
     'package.json',
     '.oxlintrc.json',
     'test/lint/own-rules.js',
-    'test/import-order.js',
-    'test/own-words.js',
+    'test/lint/import-order.js',
+    'test/lint/own-words.js',
   ])
     cpSync(join(root, path), join(copy, path));
   for (const [path, text] of samples) {

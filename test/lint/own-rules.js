@@ -1,5 +1,5 @@
-import { importOrder } from '../import-order.js';
-import { ownWords } from '../own-words.js';
+import { importOrder } from './import-order.js';
+import { ownWords } from './own-words.js';
 
 /** A rule that reports all code that matches a selector. @param {string} selector @param {string} message */
 const forbid = (selector, message) => ({

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import { allRecipes } from '../../electron/all-recipes.ts';
+import { allRecipes } from '../../electron/backend/all-recipes.ts';
 import { detectEngine, notReady } from '../../electron/engines/discovery/detect.ts';
 import type { DockerApi } from '../../electron/engines/docker/api.ts';
 import { hasImage } from '../../electron/engines/docker/images.ts';
@@ -12,7 +12,7 @@ import { listSnapshots, removeSnapshot } from '../../electron/engines/docker/sna
 import { removeVolume } from '../../electron/engines/docker/volumes.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
 import type { Host } from '../../electron/lib/host.ts';
-import { Images } from '../../electron/images/images.ts';
+import { Images } from '../../electron/engines/images/images.ts';
 
 const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
 

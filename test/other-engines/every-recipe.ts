@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { netImage } from '../../electron/images/images.ts';
-import { nodeImages } from '../../electron/recipes/node-images.ts';
+import { netImage } from '../../electron/engines/images/images.ts';
+import { nodeImages } from '../../electron/core/recipes/node-images.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { run } from '../endurance/place-suite.ts';
 import { quorate } from '../engine/quorate.ts';

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { allRecipes } from '../../electron/all-recipes.ts';
+import { allRecipes } from '../../electron/backend/all-recipes.ts';
 import type { LabView, NodeView } from '../../shared/model/lab.ts';
 import { expectLogsOf, run } from '../endurance/place-suite.ts';
 import { inspected, quorate } from '../engine/quorate.ts';

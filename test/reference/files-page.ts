@@ -1,7 +1,7 @@
-import { labFileShape } from '../../electron/requests/lab-keys.ts';
-import { experimentShape } from '../../electron/trials/experiment/file/read-experiment.ts';
-import { plainSteps, stepKinds } from '../../electron/trials/experiment/file/step-kinds.ts';
-import { frontMatterShape } from '../../electron/walkthroughs/parsing/front-matter-keys.ts';
+import { labFileShape } from '../../electron/core/requests/lab-keys.ts';
+import { experimentShape } from '../../electron/features/trials/experiment/file/read-experiment.ts';
+import { plainSteps, stepKinds } from '../../electron/features/trials/experiment/file/step-kinds.ts';
+import { frontMatterShape } from '../../electron/features/walkthroughs/parsing/front-matter-keys.ts';
 import { measures } from '../../shared/amounts/units.ts';
 import { keysTable, rowOf, sectionBlocks } from './keys.ts';
 import { code, page, prose, table } from './markdown.ts';

@@ -1,4 +1,4 @@
-import type { Key, Section } from '../../electron/files/shape/shape.ts';
+import type { Key, Section } from '../../electron/lib/files/shape/shape.ts';
 import { code, linkTo, prose, table } from './markdown.ts';
 
 const headingOf = ({ name }: Section) =>

@@ -1,5 +1,5 @@
 import { connectionLimit } from '../../electron/cli/nodes/port-pipe.ts';
-import { recordLimit } from '../../electron/labs/recorder.ts';
+import { recordLimit } from '../../electron/core/labs/recorder.ts';
 import { captureLimits } from '../../shared/model/capture.ts';
 import { largestFile } from '../../shared/model/checked-file.ts';
 import { drillLimit } from '../../shared/model/drill.ts';

@@ -1,4 +1,4 @@
-import { recipeShape } from '../../electron/recipe-folders/format/keys.ts';
+import { recipeShape } from '../../electron/core/recipe-folders/format/keys.ts';
 import { sectionBlocks } from './keys.ts';
 import { page } from './markdown.ts';
 

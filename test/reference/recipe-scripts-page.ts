@@ -1,7 +1,7 @@
-import { largestRecipeFile } from '../../electron/recipe-folders/format/recipe-file.ts';
-import { variablesOf, type ScriptKind } from '../../electron/recipe-folders/format/variables.ts';
-import { longestStatus, type Status } from '../../electron/recipe-folders/observe/status-line.ts';
-import { explainNeeds, needNames, type Needs } from '../../electron/recipe-folders/privileges.ts';
+import { largestRecipeFile } from '../../electron/core/recipe-folders/format/recipe-file.ts';
+import { variablesOf, type ScriptKind } from '../../electron/core/recipe-folders/format/variables.ts';
+import { longestStatus, type Status } from '../../electron/core/recipe-folders/observe/status-line.ts';
+import { explainNeeds, needNames, type Needs } from '../../electron/core/recipe-folders/privileges.ts';
 import { folderLimits, type ReviewedPrivilege } from '../../shared/model/recipe-folder.ts';
 import { code, page, size, table } from './markdown.ts';
 

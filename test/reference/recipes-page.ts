@@ -1,4 +1,4 @@
-import type { Recipe } from '../../electron/recipes/recipe.ts';
+import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import type { ActionInfo } from '../../shared/model/recipe.ts';
 import { memoryLimits, nodeLimitsOf, type Parameter } from '../../shared/model/request.ts';
 import { code, linkTo, page, prose, table } from './markdown.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { format } from 'oxfmt';
 import { expect, it } from 'vitest';
-import { packageRoot } from '../../electron/package-root.ts';
+import { packageRoot } from '../../electron/lib/package-root.ts';
 import { quorateRecipes } from '../fakes/quorate-recipes.ts';
 import { idleProgram } from '../fakes/cli/command-line.ts';
 import { causesPage } from './causes-page.ts';

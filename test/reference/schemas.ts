@@ -1,7 +1,7 @@
-import { amount } from '../../electron/files/shape/values.ts';
-import { recipeShape } from '../../electron/recipe-folders/format/keys.ts';
-import { labFileShape } from '../../electron/requests/lab-keys.ts';
-import { experimentShape } from '../../electron/trials/experiment/file/read-experiment.ts';
+import { amount } from '../../electron/lib/files/shape/values.ts';
+import { recipeShape } from '../../electron/core/recipe-folders/format/keys.ts';
+import { labFileShape } from '../../electron/core/requests/lab-keys.ts';
+import { experimentShape } from '../../electron/features/trials/experiment/file/read-experiment.ts';
 import { actionsToFollow, memberActions } from '../../shared/model/member-actions.ts';
 import type { ActionInfo, RecipeInfo } from '../../shared/model/recipe.ts';
 import { nodeLimitsOf, type Parameter } from '../../shared/model/request.ts';

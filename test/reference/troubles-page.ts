@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { packageRoot } from '../../electron/package-root.ts';
-import { readRecipeFile } from '../../electron/recipe-folders/format/read-recipe-file.ts';
-import type { RecipeFile } from '../../electron/recipe-folders/format/recipe-file.ts';
-import { troublesOf } from '../../electron/recipe-folders/troubles.ts';
-import type { Recipe } from '../../electron/recipes/recipe.ts';
-import type { Trouble } from '../../electron/recipes/troubles/trouble.ts';
+import { packageRoot } from '../../electron/lib/package-root.ts';
+import { readRecipeFile } from '../../electron/core/recipe-folders/format/read-recipe-file.ts';
+import type { RecipeFile } from '../../electron/core/recipe-folders/format/recipe-file.ts';
+import { troublesOf } from '../../electron/core/recipe-folders/troubles.ts';
+import type { Recipe } from '../../electron/core/recipes/recipe.ts';
+import type { Trouble } from '../../electron/core/recipes/troubles/trouble.ts';
 import { code, page, table } from './markdown.ts';
 
 function shippedFile(name: string): RecipeFile {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { whyNoField } from '../../electron/walkthroughs/parsing/check-fields.ts';
-import { readCondition } from '../../electron/walkthroughs/checks/conditions.ts';
+import { whyNoField } from '../../electron/features/walkthroughs/parsing/check-fields.ts';
+import { readCondition } from '../../electron/features/walkthroughs/checks/conditions.ts';
 import { quorateRecipes as recipes } from '../fakes/quorate-recipes.ts';
 import { readStep } from '../fakes/walkthroughs/read.ts';
 import { recorded, releases } from './recordings.ts';

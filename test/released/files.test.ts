@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { recipes } from '../../electron/products/index.ts';
-import { checkFile } from '../../electron/check-file.ts';
-import { readWalkthrough } from '../../electron/walkthroughs/parsing/read-walkthrough.ts';
+import { checkFile } from '../../electron/backend/check-file.ts';
+import { readWalkthrough } from '../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
 
 /** Each JSON file is what the commit 57292c8 made of the file with its name. Never write them again with a later version. */
 const fixture = (name: string) => readFileSync(new URL(`../fixtures/released/${name}`, import.meta.url), 'utf8');

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { nodeProgram } from '../../electron/engines/commands/program.ts';
-import { readFaults } from '../../electron/nodes/disk-files.ts';
+import { readFaults } from '../../electron/engines/nodes/disk-files.ts';
 import { recordingPath } from './recordings.ts';
 
 const nodeFile = (name: string) => readFileSync(recordingPath('ea21df4a', name), 'utf8');

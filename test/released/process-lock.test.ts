@@ -8,7 +8,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { recordingPath } from './recordings.ts';
 
 const modules = {
-  today: join(import.meta.dirname, '..', '..', 'electron', 'state', 'process-lock.mjs'),
+  today: join(import.meta.dirname, '..', '..', 'electron', 'lib', 'state', 'process-lock.mjs'),
   released: recordingPath('ea21df4a', 'process-lock.mjs'),
 };
 

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { label } from '../../electron/engines/labels.ts';
-import type { RecipeFile } from '../../electron/recipe-folders/format/recipe-file.ts';
-import type { ApprovalStore } from '../../electron/recipe-folders/storage/approval-store.ts';
-import { Versions } from '../../electron/recipe-folders/storage/versions.ts';
+import type { RecipeFile } from '../../electron/core/recipe-folders/format/recipe-file.ts';
+import type { ApprovalStore } from '../../electron/core/recipe-folders/storage/approval-store.ts';
+import { Versions } from '../../electron/core/recipe-folders/storage/versions.ts';
 import { recorded, recordingPath } from './recordings.ts';
 import { lab, labOf, storedLabs, useBackend, type StoredSnapshot } from './stored-lab.ts';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { Results } from '../../electron/trials/results.ts';
+import { Results } from '../../electron/features/trials/results.ts';
 import { LabStore } from '../../electron/engines/routing/lab-store.ts';
 import { recorded, recordingPath, releases } from './recordings.ts';
 

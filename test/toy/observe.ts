@@ -1,6 +1,6 @@
-import { askSocket } from '../../electron/nodes/ask-socket.ts';
-import { observeNodes } from '../../electron/observe/observe-nodes.ts';
-import { observedBy, type Seen } from '../../electron/observe/poll-nodes.ts';
+import { askSocket } from '../../electron/engines/nodes/ask-socket.ts';
+import { observeNodes } from '../../electron/core/observers/observe-nodes.ts';
+import { observedBy, type Seen } from '../../electron/core/observers/poll-nodes.ts';
 import { raftWords, replicaWith, type DatabaseInfo, type Replica } from '../../shared/model/database.ts';
 
 export const database: DatabaseInfo = {

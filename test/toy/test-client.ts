@@ -1,6 +1,6 @@
-import { askSocket } from '../../electron/nodes/ask-socket.ts';
-import { placeOf } from '../../electron/recipes/lab-objects.ts';
-import { bySeries, clientTimeouts, type ClientNode, type TestClient } from '../../electron/recipes/test-client.ts';
+import { askSocket } from '../../electron/engines/nodes/ask-socket.ts';
+import { placeOf } from '../../electron/core/recipes/lab-objects.ts';
+import { bySeries, clientTimeouts, type ClientNode, type TestClient } from '../../electron/core/recipes/test-client.ts';
 import { LabError } from '../../shared/errors.ts';
 
 /** Knows all servers. A write is the key `SERIES/N`. */

@@ -1,10 +1,10 @@
-import { on } from '../../electron/recipes/commands.ts';
-import { missingLeader } from '../../electron/recipes/database-health.ts';
-import { imageAndNetworkSteps, nodesStep, placeOf, requestedNodes } from '../../electron/recipes/lab-objects.ts';
-import type { NodeKind } from '../../electron/recipes/lab-objects.ts';
-import { defineRecipe } from '../../electron/recipes/define-recipe.ts';
-import type { Lab } from '../../electron/recipes/lab.ts';
-import type { Step } from '../../electron/steps/step.ts';
+import { on } from '../../electron/core/recipes/commands.ts';
+import { missingLeader } from '../../electron/core/recipes/database-health.ts';
+import { imageAndNetworkSteps, nodesStep, placeOf, requestedNodes } from '../../electron/core/recipes/lab-objects.ts';
+import type { NodeKind } from '../../electron/core/recipes/lab-objects.ts';
+import { defineRecipe } from '../../electron/core/recipes/define-recipe.ts';
+import type { Lab } from '../../electron/core/recipes/lab.ts';
+import type { Step } from '../../electron/core/steps/step.ts';
 import { database, observeToy } from './observe.ts';
 import { toyClient } from './test-client.ts';
 

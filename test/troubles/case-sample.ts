@@ -1,4 +1,4 @@
-import { shuffled } from '../sample.ts';
+import { shuffled } from '../runner/sample.ts';
 import { caseIdsOf, siblingsOf, subjectNames } from './subjects.ts';
 
 /**

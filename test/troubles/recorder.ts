@@ -1,6 +1,6 @@
 import { label } from '../../electron/engines/labels.ts';
-import { viewChannel, type ViewSources } from '../../electron/labs/lab-watch.ts';
-import type { Moment, WriteWindow } from '../../electron/trials/recipe-test/moment.ts';
+import { viewChannel, type ViewSources } from '../../electron/core/labs/lab-watch.ts';
+import type { Moment, WriteWindow } from '../../electron/features/trials/recipe-test/moment.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { recordedNow, type RecordedMoment, type RecordedWrites } from './recording.ts';
 

@@ -3,8 +3,8 @@ import { dirname, join } from 'node:path';
 import jsonPatch, { type Operation } from 'fast-json-patch';
 import { Document, isCollection, parse, visit } from 'yaml';
 import type { Found } from '../../electron/engines/found.ts';
-import type { Observations } from '../../electron/observe/observer.ts';
-import type { Moment } from '../../electron/trials/recipe-test/moment.ts';
+import type { Observations } from '../../electron/core/observers/observer.ts';
+import type { Moment } from '../../electron/features/trials/recipe-test/moment.ts';
 import type { LabRequest } from '../../shared/model/request.ts';
 import { withStableIds } from './stable-ids.ts';
 

@@ -1,11 +1,11 @@
 import { label } from '../../electron/engines/labels.ts';
-import { Endings } from '../../electron/labs/endings.ts';
-import { LabWatch } from '../../electron/labs/lab-watch.ts';
-import { Recorder } from '../../electron/labs/recorder.ts';
-import type { Observations, Observer } from '../../electron/observe/observer.ts';
-import type { Recipe } from '../../electron/recipes/recipe.ts';
-import { History } from '../../electron/trials/history.ts';
-import type { WriteWindow } from '../../electron/trials/recipe-test/moment.ts';
+import { Endings } from '../../electron/core/labs/endings.ts';
+import { LabWatch } from '../../electron/core/labs/lab-watch.ts';
+import { Recorder } from '../../electron/core/labs/recorder.ts';
+import type { Observations, Observer } from '../../electron/core/observers/observer.ts';
+import type { Recipe } from '../../electron/core/recipes/recipe.ts';
+import { History } from '../../electron/features/trials/history.ts';
+import type { WriteWindow } from '../../electron/features/trials/recipe-test/moment.ts';
 import type { WriteResult } from '../../shared/model/experiment.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';

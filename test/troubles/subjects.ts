@@ -1,6 +1,6 @@
-import { subjectOf, type Subject } from '../../electron/challenges/subject.ts';
-import type { Recipe } from '../../electron/recipes/recipe.ts';
-import { planBuiltIn, planTest, type Series } from '../../electron/trials/recipe-test/plan.ts';
+import { subjectOf, type Subject } from '../../electron/features/challenges/subject.ts';
+import type { Recipe } from '../../electron/core/recipes/recipe.ts';
+import { planBuiltIn, planTest, type Series } from '../../electron/features/trials/recipe-test/plan.ts';
 import { quorateRecipes } from '../fakes/quorate-recipes.ts';
 
 /** A built-in or shipped recipe, with its troubles. */

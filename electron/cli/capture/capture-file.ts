@@ -4,7 +4,7 @@ import { access, open, realpath, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isatty } from 'node:tty';
 import { LabError } from '../../../shared/errors.ts';
-import { Drafts } from '../../files/drafts.ts';
+import { Drafts } from '../../lib/files/drafts.ts';
 import { openPipe, reasonOf, type Output } from '../special-files.ts';
 
 /**

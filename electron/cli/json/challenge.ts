@@ -1,6 +1,6 @@
 import type { ChallengeView } from '../../../shared/model/challenge.ts';
 import type * as Json from '../../../shared/public/index.ts';
-import type { Keys } from '../../json/keys.ts';
+import type { Keys } from '../../core/public-json/keys.ts';
 
 /** The challenge in a lab. */
 export const challengeKeys: Keys<ChallengeView, Json.Challenge> = {

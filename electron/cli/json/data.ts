@@ -1,5 +1,5 @@
 import type * as Json from '../../../shared/public/index.ts';
-import type { Keys } from '../../json/keys.ts';
+import type { Keys } from '../../core/public-json/keys.ts';
 
 const countKeys: Keys<Json.DataCount, Json.DataCount> = { kind: 'text', count: 'number', text: 'text' };
 

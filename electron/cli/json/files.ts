@@ -2,9 +2,9 @@ import type { FolderProblem } from '../../../shared/model/recipe-folder.ts';
 import type { RequestInput } from '../../../shared/model/request.ts';
 import type * as Json from '../../../shared/public/index.ts';
 import type { LabNeeds, Problem, WalkthroughCard } from '../../../shared/walkthrough/walkthrough.ts';
-import type { Keys } from '../../json/keys.ts';
-import { nextActionKeys } from '../../json/lab.ts';
-import type { LabChanges } from '../../requests/lab-changes.ts';
+import type { Keys } from '../../core/public-json/keys.ts';
+import { nextActionKeys } from '../../core/public-json/lab.ts';
+import type { LabChanges } from '../../core/requests/lab-changes.ts';
 
 /** A file or the folder of a recipe, with its mistakes. */
 export type ValidatedFile = Pick<Json.CheckedFile, 'file' | 'kind' | 'notes'> &

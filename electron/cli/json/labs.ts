@@ -3,10 +3,10 @@ import type { RecipeVersion } from '../../../shared/model/recipe-folder.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
 import type * as Json from '../../../shared/public/index.ts';
 import type { VerdictSummary } from '../../../shared/verdict/summary.ts';
-import { remedyKeys, warningKeys } from '../../json/advice.ts';
-import { databaseKeys, observedKeys } from '../../json/database.ts';
-import { from, type Keys } from '../../json/keys.ts';
-import { entityKeys, labKeys, nextActionKeys, verdictKeys } from '../../json/lab.ts';
+import { remedyKeys, warningKeys } from '../../core/public-json/advice.ts';
+import { databaseKeys, observedKeys } from '../../core/public-json/database.ts';
+import { from, type Keys } from '../../core/public-json/keys.ts';
+import { entityKeys, labKeys, nextActionKeys, verdictKeys } from '../../core/public-json/lab.ts';
 import type { Inspection } from '../labs/inspection.ts';
 
 /** A lab with what only its nodes know. */

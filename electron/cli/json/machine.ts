@@ -3,7 +3,7 @@ import type { KernelCheck } from '../../../shared/model/link.ts';
 import type { ImageState, OldImage, RemovedImage } from '../../../shared/model/recipe.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
 import type * as Json from '../../../shared/public/index.ts';
-import type { Keys } from '../../json/keys.ts';
+import type { Keys } from '../../core/public-json/keys.ts';
 import { snapshotKeys } from './labs.ts';
 
 /** What `doctor` has found. */

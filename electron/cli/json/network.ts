@@ -8,7 +8,7 @@ import type {
 } from '../../../shared/network/network.ts';
 import type { Hop, Trace } from '../../../shared/network/trace.ts';
 import type * as Json from '../../../shared/public/index.ts';
-import type { Keys } from '../../json/keys.ts';
+import type { Keys } from '../../core/public-json/keys.ts';
 
 /** A graph with the network that it shows. */
 export type DrawnNetwork = Graph & { readonly network: LogicalNetwork };

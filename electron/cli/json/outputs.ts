@@ -22,8 +22,8 @@ import type { Trace } from '../../../shared/network/trace.ts';
 import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import type { WalkthroughCard } from '../../../shared/walkthrough/walkthrough.ts';
 import type * as Json from '../../../shared/public/index.ts';
-import { publish, type Keys } from '../../json/keys.ts';
-import { labLinkKeys, verdictKeys } from '../../json/lab.ts';
+import { publish, type Keys } from '../../core/public-json/keys.ts';
+import { labLinkKeys, verdictKeys } from '../../core/public-json/lab.ts';
 import type { Inspection } from '../labs/inspection.ts';
 import {
   checkedFileKeys,

@@ -3,8 +3,8 @@ import type { ActionInfo, Where } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
 import type * as Json from '../../../shared/public/index.ts';
 import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
-import { databaseInfoKeys } from '../../json/database.ts';
-import { from, type Keys } from '../../json/keys.ts';
+import { databaseInfoKeys } from '../../core/public-json/database.ts';
+import { from, type Keys } from '../../core/public-json/keys.ts';
 import { recipeVersionKeys } from './labs.ts';
 import { failureKeys } from './runs.ts';
 

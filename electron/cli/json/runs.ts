@@ -2,7 +2,7 @@ import type { WireError } from '../../../shared/errors.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import { publicKind, type Receipt, type RunView } from '../../../shared/model/run.ts';
 import type * as Json from '../../../shared/public/index.ts';
-import { computed, type Keys } from '../../json/keys.ts';
+import { computed, type Keys } from '../../core/public-json/keys.ts';
 
 /** An error. */
 export const failureKeys: Keys<WireError, Json.Failure> = {

@@ -9,8 +9,8 @@ import type {
 } from '../../../shared/model/experiment.ts';
 import type { ProofView } from '../../../shared/model/proof.ts';
 import type * as Json from '../../../shared/public/index.ts';
-import type { Keys } from '../../json/keys.ts';
-import type { TestReport } from '../../trials/recipe-test/report.ts';
+import type { Keys } from '../../core/public-json/keys.ts';
+import type { TestReport } from '../../features/trials/recipe-test/report.ts';
 import { problemKeys } from './files.ts';
 
 /** The report of a test, with the name and version of its recipe. */

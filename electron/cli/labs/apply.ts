@@ -5,10 +5,10 @@ import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import type { NextAction, Setting, RequestInput } from '../../../shared/model/request.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { shellLine } from '../../../shared/text/shell-line.ts';
-import { actionLine, growthBy, labChanges, type LabChanges } from '../../requests/lab-changes.ts';
-import { shorten } from '../../requests/read-settings.ts';
-import { readRequest, recipeFor, findRecipe, isRecipePath } from '../../requests/request.ts';
-import { writeApplied, type Applied } from '../../runs/recovery/applied-actions.ts';
+import { actionLine, growthBy, labChanges, type LabChanges } from '../../core/requests/lab-changes.ts';
+import { shorten } from '../../core/requests/read-settings.ts';
+import { readRequest, recipeFor, findRecipe, isRecipePath } from '../../core/requests/request.ts';
+import { writeApplied, type Applied } from '../../core/runs/recovery/applied-actions.ts';
 import { note, print, requireConsent, type Cli } from '../cli.ts';
 import { readDeployInput } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
@@ -16,7 +16,7 @@ import { readPresentLab, type ReadLab } from './present-lab.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 import { namedNode } from '../nodes/find-node.ts';
 import { AllErrors } from '../../lib/all-errors.ts';
-import { beside, recipeOf } from '../../recipes/catalogue.ts';
+import { beside, recipeOf } from '../../core/recipes/catalogue.ts';
 
 export interface ApplyOptions extends ApprovalOptions {
   readonly name?: string;

@@ -4,8 +4,8 @@ import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { quoted } from '../../../shared/verdict/remedy.ts';
 import { isWayBack, secondPrimary } from '../../../shared/verdict/second-primary.ts';
 import type { FoundNode } from '../../engines/found.ts';
-import { releasedVerb } from '../../json/advice.ts';
-import { isCut, labelledRequest } from '../../labs/lab-view.ts';
+import { releasedVerb } from '../../core/public-json/advice.ts';
+import { isCut, labelledRequest } from '../../core/labs/lab-view.ts';
 import { requireConsent, needEngine, note, print, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';
@@ -13,7 +13,7 @@ import { allEnded } from '../../lib/all-ended.ts';
 import { unknownLab } from '../../lib/unknown.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 import { namedNode } from '../nodes/find-node.ts';
-import { knownRecipeOf } from '../../recipes/catalogue.ts';
+import { knownRecipeOf } from '../../core/recipes/catalogue.ts';
 
 /** What is printed after each action. */
 const done: Readonly<Record<NodeAction, string>> = {

@@ -3,7 +3,7 @@ import { access, readdir, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import type { DataEntry, DataSource } from '../../../shared/rpc/transfer-data.ts';
-import { cannotRead } from '../../files/read-text-file.ts';
+import { cannotRead } from '../../lib/files/read-text-file.ts';
 
 /** As Base64, a part of this size is still a small object for V8, whose memory is reused at once. */
 const partBytes = 90 * 1024;

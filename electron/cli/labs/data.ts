@@ -3,7 +3,7 @@ import { LabError, toWireError } from '../../../shared/errors.ts';
 import { afterStoppedLoad, countWords, inputWords } from '../../../shared/model/data.ts';
 import { saveLabData, withCheckedFiles, type TransferContext } from '../../../shared/rpc/transfer-data.ts';
 import { shellLine } from '../../../shared/text/shell-line.ts';
-import { replaceFile } from '../../files/drafts.ts';
+import { replaceFile } from '../../lib/files/drafts.ts';
 import { errorLines, needEngine, note, print, requireConsent, type Cli } from '../cli.ts';
 import { ProgressLine } from '../progress-line.ts';
 import { reasonOf } from '../special-files.ts';

@@ -1,15 +1,15 @@
 import { dirname, resolve } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import type { RequestInput } from '../../../shared/model/request.ts';
-import { errorOf, type Mistake } from '../../files/mistakes.ts';
-import { readTextFile } from '../../files/read-text-file.ts';
+import { errorOf, type Mistake } from '../../lib/files/mistakes.ts';
+import { readTextFile } from '../../lib/files/read-text-file.ts';
 import { allOf } from '../../lib/all-errors.ts';
-import { checkLabFile, readLabFile } from '../../requests/lab-file.ts';
+import { checkLabFile, readLabFile } from '../../core/requests/lab-file.ts';
 import { note, type Cli } from '../cli.ts';
 import { lookAt } from '../recipes/approve.ts';
 import { isFolder, isPath, isRecipeFolder } from '../recipes/recipe-path.ts';
-import { beside } from '../../recipes/catalogue.ts';
-import { isRecipePath } from '../../requests/request.ts';
+import { beside } from '../../core/recipes/catalogue.ts';
+import { isRecipePath } from '../../core/requests/request.ts';
 import type { RecipeReview } from '../../../shared/model/recipe-folder.ts';
 
 /** The options of `quorate deploy` that describe the lab. */

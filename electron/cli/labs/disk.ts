@@ -1,6 +1,6 @@
 import { diskWords } from '../../../shared/model/disk.ts';
 import { listed } from '../../../shared/text/sentences.ts';
-import { diskFaultOf, type DiskFlags } from '../../requests/disk-fault.ts';
+import { diskFaultOf, type DiskFlags } from '../../core/requests/disk-fault.ts';
 import { needEngine, print, requireConsent, type Cli } from '../cli.ts';
 import { namedNodes } from '../nodes/find-node.ts';
 import { allNodes } from './change.ts';

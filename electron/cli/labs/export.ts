@@ -1,10 +1,10 @@
 import { LabError } from '../../../shared/errors.ts';
 import { unknownLab } from '../../lib/unknown.ts';
-import { readRequest } from '../../requests/request.ts';
-import { labFileOf, labFileText } from '../../requests/write-lab-file.ts';
+import { readRequest } from '../../core/requests/request.ts';
+import { labFileOf, labFileText } from '../../core/requests/write-lab-file.ts';
 import { note, print, type Cli } from '../cli.ts';
 import { readPresentLab } from './present-lab.ts';
-import { recipeOf, type Catalogue } from '../../recipes/catalogue.ts';
+import { recipeOf, type Catalogue } from '../../core/recipes/catalogue.ts';
 
 /** Prints the lab file of a lab. @throws LabError 'input/unknown' | 'engine/*' */
 export async function exportLab(cli: Cli, lab: string): Promise<void> {

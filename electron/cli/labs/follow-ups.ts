@@ -1,5 +1,5 @@
 import type { FollowUp, FollowUpState } from '../../../shared/model/request.ts';
-import { shorten } from '../../requests/read-settings.ts';
+import { shorten } from '../../core/requests/read-settings.ts';
 import { table } from '../cli.ts';
 
 const words: Readonly<Record<FollowUpState, string>> = {

@@ -20,7 +20,7 @@ import type { LabRecipe } from '../../../shared/model/recipe-card.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
 import { quoteSource } from '../../../shared/text/quote-words.ts';
 import { recipeLines } from './recipe-lines.ts';
-import { knownRecipeOf } from '../../recipes/catalogue.ts';
+import { knownRecipeOf } from '../../core/recipes/catalogue.ts';
 import { versionWords } from '../../../shared/text/version-words.ts';
 
 const logLine = (lab: string, { node, log }: Quote): string[] =>

@@ -10,7 +10,7 @@ import {
   readSeconds,
   type LinkOptions,
   type PartitionOptions,
-} from '../../links/link-input.ts';
+} from '../../core/links/link-input.ts';
 import { linkLines } from './link-lines.ts';
 import { namedNodes } from '../nodes/find-node.ts';
 

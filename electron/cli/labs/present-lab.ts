@@ -1,10 +1,10 @@
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { auxiliaryRole } from '../../engines/labels.ts';
 import type { Found } from '../../engines/found.ts';
-import { requestOf } from '../../labs/request-of.ts';
+import { requestOf } from '../../core/labs/request-of.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { PresentLab } from '../../requests/lab-changes.ts';
-import { readApplied, type Applied } from '../../runs/recovery/applied-actions.ts';
+import type { PresentLab } from '../../core/requests/lab-changes.ts';
+import { readApplied, type Applied } from '../../core/runs/recovery/applied-actions.ts';
 import { needEngine, type Cli } from '../cli.ts';
 
 export interface ReadLab extends PresentLab {

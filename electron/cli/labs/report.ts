@@ -5,7 +5,7 @@ import { reportHtml } from '../../../shared/experiment/report-html.ts';
 import { clientTable, faultTable, findings, timeWords, verdictWords } from '../../../shared/experiment/report-words.ts';
 import { experimentFigures, type ExperimentView, type StoredExperiment } from '../../../shared/model/experiment.ts';
 import { printable } from '../../../shared/text/printable.ts';
-import { replaceFile } from '../../files/drafts.ts';
+import { replaceFile } from '../../lib/files/drafts.ts';
 import { note, print, table, type Cli } from '../cli.ts';
 import { firstValue } from '../first-value.ts';
 

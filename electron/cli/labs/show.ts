@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { Parameter } from '../../../shared/model/request.ts';
-import { findRecipe } from '../../requests/request.ts';
+import { findRecipe } from '../../core/requests/request.ts';
 import { needEngine, note, print, type Cli } from '../cli.ts';
 import { testWords } from './recipe-lines.ts';
 import { lookAt } from '../recipes/approve.ts';

@@ -2,15 +2,15 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import type { CheckedFile } from '../../../shared/model/checked-file.ts';
 import { plural } from '../../../shared/text/sentences.ts';
-import { shippedExperiments } from '../../trials/experiment/file/sources.ts';
-import { readTextFile } from '../../files/read-text-file.ts';
-import { checkFile } from '../../check-file.ts';
-import { problemLines } from '../../walkthroughs/parsing/problems.ts';
-import { pathOf, shippedNames } from '../../walkthroughs/storage/shipped.ts';
+import { shippedExperiments } from '../../features/trials/experiment/file/sources.ts';
+import { readTextFile } from '../../lib/files/read-text-file.ts';
+import { checkFile } from '../../backend/check-file.ts';
+import { problemLines } from '../../features/walkthroughs/parsing/problems.ts';
+import { pathOf, shippedNames } from '../../features/walkthroughs/storage/shipped.ts';
 import { note, print, type Cli } from '../cli.ts';
 import { recipeFolderOf, validateFolder } from '../recipes/validate-folder.ts';
-import { beside } from '../../recipes/catalogue.ts';
-import { neededRecipe } from '../../walkthroughs/needed-recipe.ts';
+import { beside } from '../../core/recipes/catalogue.ts';
+import { neededRecipe } from '../../features/walkthroughs/needed-recipe.ts';
 
 /**
  * Checks a lab file, a preseed, a walkthrough, an experiment or a recipe, and prints every mistake and warning with its line. Returns 2 if there is a mistake.

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { toWireError } from '../../../shared/errors.ts';
-import { maskPasswords } from '../../secrets/mask-passwords.ts';
-import { LabShell } from '../../walkthroughs/session/lab-shell.ts';
+import { maskPasswords } from '../../lib/secrets/mask-passwords.ts';
+import { LabShell } from '../../features/walkthroughs/session/lab-shell.ts';
 import { note, type Cli } from '../cli.ts';
 import type { CommandGoal, Waiting } from './wait-goal.ts';
 

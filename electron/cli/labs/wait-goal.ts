@@ -3,15 +3,15 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { whyUnhealthy } from '../../../shared/verdict/health.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
-import { askView } from '../../walkthroughs/checks/ask-view.ts';
-import { readCondition, type Condition } from '../../walkthroughs/checks/conditions.ts';
-import { whyNoField } from '../../walkthroughs/parsing/check-fields.ts';
-import { scanShell } from '../../walkthroughs/parsing/commands/shell-text.ts';
-import { whyAlwaysTrue, whyNeverTrue, whyUnlikely } from '../../walkthroughs/parsing/field-values.ts';
-import { whyNoNodeOrRole } from '../../walkthroughs/parsing/node-names.ts';
-import type { Why } from '../../walkthroughs/parsing/problems.ts';
+import { askView } from '../../features/walkthroughs/checks/ask-view.ts';
+import { readCondition, type Condition } from '../../features/walkthroughs/checks/conditions.ts';
+import { whyNoField } from '../../features/walkthroughs/parsing/check-fields.ts';
+import { scanShell } from '../../features/walkthroughs/parsing/commands/shell-text.ts';
+import { whyAlwaysTrue, whyNeverTrue, whyUnlikely } from '../../features/walkthroughs/parsing/field-values.ts';
+import { whyNoNodeOrRole } from '../../features/walkthroughs/parsing/node-names.ts';
+import type { Why } from '../../features/walkthroughs/parsing/problems.ts';
 import { headlineText } from './headline.ts';
-import { knownRecipeOf, type Catalogue } from '../../recipes/catalogue.ts';
+import { knownRecipeOf, type Catalogue } from '../../core/recipes/catalogue.ts';
 
 /** What `--for` asks for, with its text. */
 export type Goal = (Condition | { readonly kind: 'healthy' }) & { readonly text: string };

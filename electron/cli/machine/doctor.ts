@@ -4,7 +4,7 @@ import type { EngineHealth, PlaceInfo } from '../../../shared/model/engine.ts';
 import type { OldImage } from '../../../shared/model/recipe.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
 import { thisHost } from '../../lib/host.ts';
-import { damagedFiles, damagedWords } from '../../state/damaged-files.ts';
+import { damagedFiles, damagedWords } from '../../lib/state/damaged-files.ts';
 import { stateFolder } from '../../lib/user-folders.ts';
 import { needReady, note, print, type Cli } from '../cli.ts';
 import { kernelLines, tryKernels } from './kernels.ts';

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { FrameReader } from '../../engines/commands/frames.ts';
-import { startCopyProgram, type CopyPlace } from '../../nodes/copy-program.ts';
+import { startCopyProgram, type CopyPlace } from '../../engines/nodes/copy-program.ts';
 import { notACopy, type LocalTarget } from './copy-target.ts';
 
 /** Passes a file or a folder of a node to a target, which it closes. @throws LabError, and the errors of `node:fs` */

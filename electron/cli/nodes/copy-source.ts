@@ -1,9 +1,9 @@
 import * as fs from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { inFolder } from '../../files/byte-paths.ts';
-import { hasCode, refusal } from '../../files/drafts.ts';
-import { copyFrame } from '../../nodes/copy-frames.ts';
-import type { CopyIn } from '../../nodes/copy-in.ts';
+import { inFolder } from '../../lib/files/byte-paths.ts';
+import { hasCode, refusal } from '../../lib/files/drafts.ts';
+import { copyFrame } from '../../engines/nodes/copy-frames.ts';
+import type { CopyIn } from '../../engines/nodes/copy-in.ts';
 
 /** What a copy tells besides its files. */
 export interface CopyRemarks {

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { LabError } from '../../../shared/errors.ts';
-import { inFolder, inRealFolder, realPath } from '../../files/byte-paths.ts';
-import { Drafts, hasCode, refusal, writeAt } from '../../files/drafts.ts';
+import { inFolder, inRealFolder, realPath } from '../../lib/files/byte-paths.ts';
+import { Drafts, hasCode, refusal, writeAt } from '../../lib/files/drafts.ts';
 import type { Output } from '../special-files.ts';
 import type { CopyRemarks } from './copy-source.ts';
 

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { localNode, type LocalNode } from '../../../test/fakes/engines/local-node.ts';
-import { copyFrame } from '../../nodes/copy-frames.ts';
+import { copyFrame } from '../../engines/nodes/copy-frames.ts';
 import { copy } from './copy.ts';
 
 let node: LocalNode;

@@ -1,15 +1,15 @@
 import { constants } from 'node:os';
 import { LabError } from '../../../shared/errors.ts';
 import { needReady, type EngineCli } from '../cli.ts';
-import { lostCommand } from '../../nodes/running-node.ts';
-import { passInput } from '../../nodes/pass-input.ts';
+import { lostCommand } from '../../engines/nodes/running-node.ts';
+import { passInput } from '../../engines/nodes/pass-input.ts';
 import { passOutput } from './pass-output.ts';
 import { runningNode } from './find-node.ts';
 import { shellLine } from '../../../shared/text/shell-line.ts';
-import { noteCommand } from '../../challenges/record.ts';
+import { noteCommand } from '../../features/challenges/record.ts';
 import { thisHost } from '../../lib/host.ts';
 import { stateFolder } from '../../lib/user-folders.ts';
-import { keptCommand } from '../../terminals/command-event.ts';
+import { keptCommand } from '../../features/terminals/command-event.ts';
 
 /** The exit code that shells use for a command ended by Ctrl-C. */
 const interruptedCode = 128 + constants.signals.SIGINT;

@@ -1,7 +1,7 @@
 import { isNumbered } from '../../../shared/model/role-words.ts';
 import { nodesMeant } from '../../../shared/rpc/nodes-meant.ts';
 import type { FoundNode } from '../../engines/found.ts';
-import { nodesOfLab, runningNodeOf } from '../../nodes/running-node.ts';
+import { nodesOfLab, runningNodeOf } from '../../engines/nodes/running-node.ts';
 import { needEngine, note, type Cli, type EngineCli } from '../cli.ts';
 
 /**

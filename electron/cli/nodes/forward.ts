@@ -1,7 +1,7 @@
 import { fromWireError, LabError } from '../../../shared/errors.ts';
 import type { LabSummary } from '../../../shared/model/lab.ts';
 import { isNumbered, roleOf } from '../../../shared/model/role-words.ts';
-import { nodesOfLab, runningNodeOf } from '../../nodes/running-node.ts';
+import { nodesOfLab, runningNodeOf } from '../../engines/nodes/running-node.ts';
 import { needEngine, note, table, type Cli } from '../cli.ts';
 import { followLeader, type LeaderRoute } from './forward-leader.ts';
 import { allWord, mapPorts, readPorts, type Mapping } from './forward-target.ts';

@@ -4,7 +4,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { LabSummary } from '../../../shared/model/lab.ts';
 import type { LabListing } from '../../engines/engine.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
-import { runningNodeOf } from '../../nodes/running-node.ts';
+import { runningNodeOf } from '../../engines/nodes/running-node.ts';
 import { reset } from './piped-connection.ts';
 import { pipeCommand, PortPipe } from './port-pipe.ts';
 

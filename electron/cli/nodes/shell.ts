@@ -1,10 +1,10 @@
 import { LabError } from '../../../shared/errors.ts';
-import { historyEnvironment } from '../../terminals/shell-hooks.ts';
+import { historyEnvironment } from '../../features/terminals/shell-hooks.ts';
 import { needEngine, type Cli } from '../cli.ts';
 import { passOutput } from './pass-output.ts';
 import { isInWindowsConsole } from '../process/windows-console.ts';
 import { namedNode } from './find-node.ts';
-import { runningNodeOf } from '../../nodes/running-node.ts';
+import { runningNodeOf } from '../../engines/nodes/running-node.ts';
 
 /**
  * Opens a login shell on a node in the current terminal, with the terminal's size and in raw mode, so that the

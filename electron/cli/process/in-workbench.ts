@@ -1,9 +1,9 @@
 import { RpcClient } from '../../../shared/rpc/rpc-client.ts';
 import type { EngineTargets } from '../../engines/routing/engine-targets.ts';
-import { memoryTransports } from '../../rpc/memory-transport.ts';
-import { directClient } from '../../rpc/direct-client.ts';
-import { serveClient } from '../../rpc/rpc-server.ts';
-import { createWorkbench } from '../../workbench.ts';
+import { memoryTransports } from '../../lib/rpc/memory-transport.ts';
+import { directClient } from '../../lib/rpc/direct-client.ts';
+import { serveClient } from '../../lib/rpc/rpc-server.ts';
+import { createWorkbench } from '../../backend/workbench.ts';
 import type { Cli } from '../cli.ts';
 import * as verbs from '../verbs.ts';
 

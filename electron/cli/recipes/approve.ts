@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import type { RecipeReview, RecipeSource } from '../../../shared/model/recipe-folder.ts';
-import { errorOf, mistake } from '../../files/mistakes.ts';
+import { errorOf, mistake } from '../../lib/files/mistakes.ts';
 import { canAsk, note, requireConsent, type Cli } from '../cli.ts';
 import { isFolder, isPath } from './recipe-path.ts';
 import { reviewLines } from './review-lines.ts';

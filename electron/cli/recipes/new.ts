@@ -1,6 +1,6 @@
 import { isAbsolute, relative, sep } from 'node:path';
 import { shellLine } from '../../../shared/text/shell-line.ts';
-import { writeNewRecipe } from '../../recipe-folders/format/new-recipe.ts';
+import { writeNewRecipe } from '../../core/recipe-folders/format/new-recipe.ts';
 import { print, table, type Cli } from '../cli.ts';
 
 /** Writes a recipe to start from. @param path of its folder @throws LabError 'input/invalid' */

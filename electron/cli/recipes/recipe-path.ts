@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { isRecipeFile } from '../../recipe-folders/storage/folder-files.ts';
+import { isRecipeFile } from '../../core/recipe-folders/storage/folder-files.ts';
 
 /** The names of recipes contain neither dots nor slashes. */
 export const isPath = (target: string): boolean => /[./\\]/.test(target);

@@ -1,5 +1,5 @@
 import { plural } from '../../../shared/text/sentences.ts';
-import type { CaseResult, Check, TestReport } from '../../trials/recipe-test/report.ts';
+import type { CaseResult, Check, TestReport } from '../../features/trials/recipe-test/report.ts';
 import { table } from '../cli.ts';
 
 const marks = { passed: '✓', warning: '!', failed: '✗', skipped: '–', 'not-run': ' ' } as const;

@@ -2,17 +2,17 @@ import { availableParallelism, loadavg } from 'node:os';
 import { LabError } from '../../../shared/errors.ts';
 import { shortHash, type RecipeReview } from '../../../shared/model/recipe-folder.ts';
 import { plural } from '../../../shared/text/sentences.ts';
-import { readRecipeFile } from '../../recipe-folders/format/read-recipe-file.ts';
-import { recipeFileNames, type RecipeFile } from '../../recipe-folders/format/recipe-file.ts';
-import { hasMistakes, type LineOf } from '../../trials/recipe-test/cases/file.ts';
-import { backendOf } from '../../trials/scripted/backend-of.ts';
-import { casesOf, planBuiltIn, planTest, type Choice, type TestPlan } from '../../trials/recipe-test/plan.ts';
-import { resultToKeep, type CaseResult } from '../../trials/recipe-test/report.ts';
-import { runRecipeTest } from '../../trials/recipe-test/run-recipe-test.ts';
+import { readRecipeFile } from '../../core/recipe-folders/format/read-recipe-file.ts';
+import { recipeFileNames, type RecipeFile } from '../../core/recipe-folders/format/recipe-file.ts';
+import { hasMistakes, type LineOf } from '../../features/trials/recipe-test/cases/file.ts';
+import { backendOf } from '../../features/trials/scripted/backend-of.ts';
+import { casesOf, planBuiltIn, planTest, type Choice, type TestPlan } from '../../features/trials/recipe-test/plan.ts';
+import { resultToKeep, type CaseResult } from '../../features/trials/recipe-test/report.ts';
+import { runRecipeTest } from '../../features/trials/recipe-test/run-recipe-test.ts';
 import { needEngine, note, print, table, type Cli } from '../cli.ts';
 import { approve, lookAt, type ApprovalOptions } from './approve.ts';
 import { caseLines, reportLines } from './test-lines.ts';
-import { testedOf, type Tested } from '../../trials/scripted/tested.ts';
+import { testedOf, type Tested } from '../../features/trials/scripted/tested.ts';
 import { setStatusLine } from '../../lib/status-line.ts';
 
 export interface RecipeTestOptions extends ApprovalOptions {

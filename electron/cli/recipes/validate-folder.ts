@@ -2,8 +2,8 @@ import { statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { FolderProblem } from '../../../shared/model/recipe-folder.ts';
 import { plural } from '../../../shared/text/sentences.ts';
-import { recipeFileNames } from '../../recipe-folders/format/recipe-file.ts';
-import { problemLines } from '../../walkthroughs/parsing/problems.ts';
+import { recipeFileNames } from '../../core/recipe-folders/format/recipe-file.ts';
+import { problemLines } from '../../features/walkthroughs/parsing/problems.ts';
 import { print, type Cli } from '../cli.ts';
 
 /** The folder of a recipe, if this is a folder or one of its two main files. Otherwise null. */

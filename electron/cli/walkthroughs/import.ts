@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { LabError } from '../../../shared/errors.ts';
-import { findRecipe } from '../../requests/request.ts';
-import { importKillercoda } from '../../walkthroughs/parsing/killercoda.ts';
-import { problemLines } from '../../walkthroughs/parsing/problems.ts';
-import { readWalkthrough } from '../../walkthroughs/parsing/read-walkthrough.ts';
+import { findRecipe } from '../../core/requests/request.ts';
+import { importKillercoda } from '../../features/walkthroughs/parsing/killercoda.ts';
+import { problemLines } from '../../features/walkthroughs/parsing/problems.ts';
+import { readWalkthrough } from '../../features/walkthroughs/parsing/read-walkthrough.ts';
 import { note, type Cli } from '../cli.ts';
 
 export interface ImportOptions {

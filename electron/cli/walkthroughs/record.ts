@@ -1,6 +1,6 @@
 import { fromWireError, LabError, type WireError } from '../../../shared/errors.ts';
-import { replaceFile } from '../../files/drafts.ts';
-import { Recorder } from '../../walkthroughs/record/recorder.ts';
+import { replaceFile } from '../../lib/files/drafts.ts';
+import { Recorder } from '../../features/walkthroughs/record/recorder.ts';
 import { needEngine, note, type Cli } from '../cli.ts';
 
 /**

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { recipes } from '../../products/index.ts';
-import type { Recipe } from '../../recipes/recipe.ts';
+import type { Recipe } from '../../core/recipes/recipe.ts';
 import { toyRecipe } from '../../../test/fakes/runs/toy-recipe.ts';
 import { ToyLab } from '../../../test/fakes/walkthroughs/toy-lab.ts';
 import { commandLine } from '../../../test/fakes/cli/command-line.ts';

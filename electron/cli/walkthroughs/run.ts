@@ -1,15 +1,15 @@
 import { basename, dirname, resolve } from 'node:path';
 import { plural } from '../../../shared/text/sentences.ts';
 import { askedLabs } from '../../../shared/walkthrough/rights.ts';
-import { problemLines } from '../../walkthroughs/parsing/problems.ts';
-import { notesOn, readWalkthrough } from '../../walkthroughs/parsing/read-walkthrough.ts';
-import { runWalkthrough, type StepReport } from '../../walkthroughs/run-walkthrough.ts';
-import { isFile, pathOf, textOf } from '../../walkthroughs/storage/shipped.ts';
-import { commandsIn } from '../../walkthroughs/storage/walkthrough-files.ts';
+import { problemLines } from '../../features/walkthroughs/parsing/problems.ts';
+import { notesOn, readWalkthrough } from '../../features/walkthroughs/parsing/read-walkthrough.ts';
+import { runWalkthrough, type StepReport } from '../../features/walkthroughs/run-walkthrough.ts';
+import { isFile, pathOf, textOf } from '../../features/walkthroughs/storage/shipped.ts';
+import { commandsIn } from '../../features/walkthroughs/storage/walkthrough-files.ts';
 import { needEngine, note, print, type Cli } from '../cli.ts';
 import { approveRecipes, consentToFile } from './consent.ts';
-import { beside } from '../../recipes/catalogue.ts';
-import { neededRecipe } from '../../walkthroughs/needed-recipe.ts';
+import { beside } from '../../core/recipes/catalogue.ts';
+import { neededRecipe } from '../../features/walkthroughs/needed-recipe.ts';
 import type { ApprovalOptions } from '../recipes/approve.ts';
 
 export interface RunOptions extends ApprovalOptions {

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { fromWireError } from '../../../shared/errors.ts';
-import { isFile } from '../../walkthroughs/storage/shipped.ts';
+import { isFile } from '../../features/walkthroughs/storage/shipped.ts';
 import { needEngine, note, print, table, type Cli } from '../cli.ts';
 import { firstValue } from '../first-value.ts';
 import { followRun } from '../labs/follow-run.ts';

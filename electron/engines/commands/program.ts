@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { packageRoot } from '../../package-root.ts';
+import { packageRoot } from '../../lib/package-root.ts';
 
 /** A file in `resources/node-programs/`. */
 export type NodeProgram = 'agent' | 'relay' | 'pipe' | 'receive-files' | 'send-files';

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
-import { packageRoot } from '../../package-root.ts';
+import { packageRoot } from '../../lib/package-root.ts';
 import type { EngineImages, ImageFiles } from '../engine.ts';
 import { packTar } from '../../lib/tar.ts';
 import { incusArchitecture } from './architecture.ts';

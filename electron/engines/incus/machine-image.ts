@@ -7,7 +7,7 @@ import { extract } from 'tar-stream';
 import { LabError } from '../../../shared/errors.ts';
 import { allEnded } from '../../lib/all-ended.ts';
 import { hashContext, packContext, readContext } from '../../lib/build-context.ts';
-import { packageRoot } from '../../package-root.ts';
+import { packageRoot } from '../../lib/package-root.ts';
 import type { EngineImages, ImageFiles } from '../engine.ts';
 import { filesOf, initFiles, initProgram, packUpload, type Upload } from './image-files.ts';
 

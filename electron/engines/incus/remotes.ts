@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { StateFile } from '../../state/state-file.ts';
+import { StateFile } from '../../lib/state/state-file.ts';
 import { stateFolder } from '../../lib/user-folders.ts';
 import type { Host } from '../../lib/host.ts';
 

@@ -1,7 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { StateFile } from '../../state/state-file.ts';
+import { StateFile } from '../../lib/state/state-file.ts';
 import type { Found, FoundNetwork, FoundNode } from '../found.ts';
 
 const fields = { id: v.string(), name: v.string(), lab: v.string(), labels: v.record(v.string(), v.string()) };

@@ -3,7 +3,7 @@ import { mkdir, open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { LabError } from '../../../shared/errors.ts';
-import { packageRoot } from '../../package-root.ts';
+import { packageRoot } from '../../lib/package-root.ts';
 import { accepts } from '../../lib/accepts.ts';
 import { lastingCommand } from '../../lib/lasting-command.ts';
 import { DockerApi } from '../docker/api.ts';

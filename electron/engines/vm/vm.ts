@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import { SharedWork } from '../../lib/shared-work.ts';
-import { StateFile } from '../../state/state-file.ts';
+import { StateFile } from '../../lib/state/state-file.ts';
 import { DockerApi } from '../docker/api.ts';
 import { listImages } from '../docker/images.ts';
 import { dockerLines } from '../docker/lines.ts';

@@ -1,5 +1,5 @@
-import type { NodeCommand, Word } from '../../steps/step.ts';
-import { on } from '../../recipes/commands.ts';
+import type { NodeCommand, Word } from '../../core/steps/step.ts';
+import { on } from '../../core/recipes/commands.ts';
 import type { Dialect } from './dialect.ts';
 import { clusterAddress, type LxdNode } from './nodes.ts';
 

@@ -1,11 +1,11 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import type { NodeCommand, Step, StepOf } from '../../steps/step.ts';
-import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf } from '../../recipes/lab-objects.ts';
-import type { Lab, LabNow } from '../../recipes/lab.ts';
-import { foreignVoterGuard } from '../../recipes/guard/foreign-voter.ts';
-import { commandsStep, on } from '../../recipes/commands.ts';
+import type { NodeCommand, Step, StepOf } from '../../core/steps/step.ts';
+import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf } from '../../core/recipes/lab-objects.ts';
+import type { Lab, LabNow } from '../../core/recipes/lab.ts';
+import { foreignVoterGuard } from '../../core/recipes/guard/foreign-voter.ts';
+import { commandsStep, on } from '../../core/recipes/commands.ts';
 import { retryBootstrap, joinGuard, joinTimeout, retryJoin, retryToken } from './retry.ts';
 import { addMember, client, resetNode, resetJoining, preseed, setConfig, waitReady } from './commands.ts';
 import type { Dialect } from './dialect.ts';
@@ -17,7 +17,7 @@ import { apiAddress, lxdNode, type LxdNode } from './nodes.ts';
 import { joinTemplate, uses } from './preseed.ts';
 import { defaultThreshold, readSettings, type LxdSettings } from './settings.ts';
 import { refuseWithStored } from './stored.ts';
-import { bestLinked } from '../../recipes/across-cuts.ts';
+import { bestLinked } from '../../core/recipes/across-cuts.ts';
 import { parentsLine, readParents } from './member-config.ts';
 
 /**

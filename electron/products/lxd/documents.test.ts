@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { LabRequest, Setting } from '../../../shared/model/request.ts';
 import type { Found, FoundNode } from '../../engines/found.ts';
 import { label } from '../../engines/labels.ts';
-import { readRequest } from '../../requests/request.ts';
-import type { Recipe } from '../../recipes/recipe.ts';
+import { readRequest } from '../../core/requests/request.ts';
+import type { Recipe } from '../../core/recipes/recipe.ts';
 import { incus } from './incus.ts';
 import { lxd } from './lxd.ts';
 

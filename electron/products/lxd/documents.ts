@@ -1,8 +1,8 @@
 import type { LabDocument } from '../../../shared/model/recipe.ts';
 import { label } from '../../engines/labels.ts';
-import { ended } from '../../steps/here-document.ts';
-import { placeOf } from '../../recipes/lab-objects.ts';
-import type { Lab } from '../../recipes/lab.ts';
+import { ended } from '../../core/steps/here-document.ts';
+import { placeOf } from '../../core/recipes/lab-objects.ts';
+import type { Lab } from '../../core/recipes/lab.ts';
 import type { Dialect } from './dialect.ts';
 import { fillBootstrap, fillJoin, templateForAdded, withPlaceholders } from './fill-preseed.ts';
 import { placeholders, uses, type Placeholder } from './preseed.ts';

@@ -1,4 +1,4 @@
-import type { Explanation, NodeCommand } from '../../steps/step.ts';
+import type { Explanation, NodeCommand } from '../../core/steps/step.ts';
 import type { Dialect } from './dialect.ts';
 
 type Known = readonly [RegExp, (node: string, dialect: Dialect) => Explanation];

@@ -1,4 +1,4 @@
-import type { Word } from '../../steps/step.ts';
+import type { Word } from '../../core/steps/step.ts';
 import { tokenOf } from './commands.ts';
 import { apiAddress, clusterAddress, type LxdNode } from './nodes.ts';
 import { fill, joinTemplate, uses, type Placeholder } from './preseed.ts';

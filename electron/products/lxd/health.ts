@@ -1,7 +1,7 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import type { Step, StepOf } from '../../steps/step.ts';
-import { missingJoin, missingLeader, missingMembership, missingStatus } from '../../recipes/database-health.ts';
+import type { Step, StepOf } from '../../core/steps/step.ts';
+import { missingJoin, missingLeader, missingMembership, missingStatus } from '../../core/recipes/database-health.ts';
 import { client } from './commands.ts';
 import type { Dialect } from './dialect.ts';
 import { byNode } from './members.ts';

@@ -1,9 +1,9 @@
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
 import { causeLine } from '../../../shared/text/cause-line.ts';
-import { on, procedureStep } from '../../recipes/commands.ts';
-import { parsed } from '../../state/state-file.ts';
-import type { NodeCommand, Operator, StepOf } from '../../steps/step.ts';
+import { on, procedureStep } from '../../core/recipes/commands.ts';
+import { parsed } from '../../lib/state/state-file.ts';
+import type { NodeCommand, Operator, StepOf } from '../../core/steps/step.ts';
 import { client } from './commands.ts';
 import type { Dialect } from './dialect.ts';
 

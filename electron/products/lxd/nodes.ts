@@ -1,7 +1,7 @@
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { Need } from '../../engines/specs.ts';
-import type { NodeKind, NodeAddresses } from '../../recipes/lab-objects.ts';
-import type { NetworkRole } from '../../recipes/recipe.ts';
+import type { NodeKind, NodeAddresses } from '../../core/recipes/lab-objects.ts';
+import type { NetworkRole } from '../../core/recipes/recipe.ts';
 
 /** No route to the outside, because the daemon would download lists of instance types and images. */
 const management = { role: 'mgmt', title: 'Management', internal: true } as const;

@@ -1,7 +1,7 @@
 import { isScalar, isSeq } from 'yaml';
 import type { WireError } from '../../../shared/errors.ts';
-import { mistake } from '../../files/mistakes.ts';
-import { YamlText } from '../../files/yaml-text.ts';
+import { mistake } from '../../lib/files/mistakes.ts';
+import { YamlText } from '../../lib/files/yaml-text.ts';
 
 /** The settings with preseeds: for the node that creates the cluster, and for the others. */
 export type PreseedKey = 'bootstrapPreseed' | 'joinPreseed';

@@ -1,4 +1,4 @@
-import type { Word } from '../../steps/step.ts';
+import type { Word } from '../../core/steps/step.ts';
 import type { Dialect } from './dialect.ts';
 
 /**

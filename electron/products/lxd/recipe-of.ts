@@ -1,9 +1,9 @@
-import { observeWith } from '../../observe/life-cycle.ts';
+import { observeWith } from '../../core/observers/life-cycle.ts';
 import { watchLxd } from './observe/observe-lxd.ts';
 import { incusSources, lxdSources } from './observe/sources.ts';
-import { defineRecipe } from '../../recipes/define-recipe.ts';
-import type { Recipe } from '../../recipes/recipe.ts';
-import { on } from '../../recipes/commands.ts';
+import { defineRecipe } from '../../core/recipes/define-recipe.ts';
+import type { Recipe } from '../../core/recipes/recipe.ts';
+import { on } from '../../core/recipes/commands.ts';
 import { deploySteps } from './deploy.ts';
 import type { Dialect } from './dialect.ts';
 import { documentsOf } from './documents.ts';

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { Step } from '../../steps/step.ts';
-import { commandsStep, on } from '../../recipes/commands.ts';
+import type { Step } from '../../core/steps/step.ts';
+import { commandsStep, on } from '../../core/recipes/commands.ts';
 import { clusterAddress, type LxdNode } from './nodes.ts';
 import { apiPort, removeServer, waitReady } from './commands.ts';
 import type { Dialect } from './dialect.ts';

@@ -2,11 +2,11 @@ import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { label } from '../../engines/labels.ts';
-import type { NodeCommand, Step } from '../../steps/step.ts';
-import { refuseQuorumLoss, missingVoteRemoval } from '../../recipes/database-health.ts';
-import { nodesStep, placeOf, viewOf } from '../../recipes/lab-objects.ts';
-import type { Lab, LabNow } from '../../recipes/lab.ts';
-import { commandsStep } from '../../recipes/commands.ts';
+import type { NodeCommand, Step } from '../../core/steps/step.ts';
+import { refuseQuorumLoss, missingVoteRemoval } from '../../core/recipes/database-health.ts';
+import { nodesStep, placeOf, viewOf } from '../../core/recipes/lab-objects.ts';
+import type { Lab, LabNow } from '../../core/recipes/lab.ts';
+import { commandsStep } from '../../core/recipes/commands.ts';
 import { retryOnLeaderLoss } from './retry.ts';
 import { client, removePendingRow, removeServer, locked, removeMember } from './commands.ts';
 import { resetStep, joinSteps, membersOf, peerAmong, readyStep } from './deploy.ts';
@@ -19,8 +19,8 @@ import { lxdNode } from './nodes.ts';
 import { waitingMembers, removeLastOutdated } from './remove-last-outdated.ts';
 import { readSettings } from './settings.ts';
 import { keepStored } from './stored.ts';
-import type { Leaving } from '../../recipes/lab.ts';
-import { isPutOut } from '../../recipes/removal.ts';
+import type { Leaving } from '../../core/recipes/lab.ts';
+import { isPutOut } from '../../core/recipes/removal.ts';
 import { memberConfigStep } from './member-config.ts';
 
 /** Creates a node, which joins with a token. If there is no cluster, it does not join. */

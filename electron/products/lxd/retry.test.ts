@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Setting } from '../../../shared/model/request.ts';
-import type { Step } from '../../steps/step.ts';
-import type { Recipe } from '../../recipes/recipe.ts';
+import type { Step } from '../../core/steps/step.ts';
+import type { Recipe } from '../../core/recipes/recipe.ts';
 import { incus } from './incus.ts';
 import { lxd } from './lxd.ts';
 import { deploy, presentOf, requestFor, subnets, three } from '../../../test/fakes/products/lxd-plans.ts';

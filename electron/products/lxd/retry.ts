@@ -1,10 +1,10 @@
-import type { NodeCommand, RetryGuard, StepOf } from '../../steps/step.ts';
-import { on } from '../../recipes/commands.ts';
+import type { NodeCommand, RetryGuard, StepOf } from '../../core/steps/step.ts';
+import { on } from '../../core/recipes/commands.ts';
 import { addMember, resetJoining, resetNode, setConfig } from './commands.ts';
 import type { Dialect } from './dialect.ts';
 import { apiAddress, type LxdNode } from './nodes.ts';
 import { uses } from './preseed.ts';
-import { whyStillNeeded } from '../../recipes/guard/membership.ts';
+import { whyStillNeeded } from '../../core/recipes/guard/membership.ts';
 import { missingOnlineStatus } from './health.ts';
 import { serving } from './members.ts';
 

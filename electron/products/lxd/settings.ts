@@ -1,7 +1,7 @@
 import { fromWireError, LabError } from '../../../shared/errors.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
-import { isPreseed } from '../../files/other-files.ts';
-import { tidyYaml } from '../../files/tidy-yaml.ts';
+import { isPreseed } from '../../lib/files/other-files.ts';
+import { tidyYaml } from '../../lib/files/tidy-yaml.ts';
 import { clusterDefaults } from './observe/cluster-config.ts';
 import { AllErrors } from '../../lib/all-errors.ts';
 import { checkPreseed } from './check-preseed.ts';

@@ -1,14 +1,14 @@
-import type { NodeCommand, Operator, Step } from '../../steps/step.ts';
+import type { NodeCommand, Operator, Step } from '../../core/steps/step.ts';
 import { listed } from '../../../shared/text/sentences.ts';
-import { on } from '../../recipes/commands.ts';
-import type { Loss } from '../../recipes/guard/copies.ts';
-import { guardSteps, uncompared } from '../../recipes/guard/guard.ts';
-import { giveUpStored } from '../../recipes/guard/stored.ts';
-import { consentToRemove, ifReadable } from '../../recipes/losses.ts';
-import type { Lab } from '../../recipes/lab.ts';
+import { on } from '../../core/recipes/commands.ts';
+import type { Loss } from '../../core/recipes/guard/copies.ts';
+import { guardSteps, uncompared } from '../../core/recipes/guard/guard.ts';
+import { giveUpStored } from '../../core/recipes/guard/stored.ts';
+import { consentToRemove, ifReadable } from '../../core/recipes/losses.ts';
+import type { Lab } from '../../core/recipes/lab.ts';
 import type { Dialect } from './dialect.ts';
 import { wouldErase } from './explain.ts';
-import type { Leaving } from '../../recipes/lab.ts';
+import type { Leaving } from '../../core/recipes/lab.ts';
 
 /** The kinds of entities that exist only on their member. */
 export const storedKinds = ['instance', 'custom volume'] as const;

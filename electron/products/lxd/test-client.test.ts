@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { ClientNode } from '../../recipes/test-client.ts';
+import type { ClientNode } from '../../core/recipes/test-client.ts';
 import { apiClient } from './test-client.ts';
 
 /** A connection to a daemon that refuses every request. */

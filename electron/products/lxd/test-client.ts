@@ -8,7 +8,7 @@ import {
   type ClientNode,
   type Connection,
   type TestClient,
-} from '../../recipes/test-client.ts';
+} from '../../core/recipes/test-client.ts';
 import { askDaemon, type Question } from './observe/ask-daemon.ts';
 
 /** A series is a project with this prefix, and each write is an empty profile in it, named by its number. */

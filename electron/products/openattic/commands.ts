@@ -1,5 +1,5 @@
-import type { NodeCommand } from '../../steps/step.ts';
-import { on } from '../../recipes/commands.ts';
+import type { NodeCommand } from '../../core/steps/step.ts';
+import { on } from '../../core/recipes/commands.ts';
 import { settingsFolder } from '../postgres/commands.ts';
 import { hostNameOf } from './hosts.ts';
 

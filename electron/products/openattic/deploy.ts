@@ -1,9 +1,9 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import { listed } from '../../../shared/text/sentences.ts';
-import type { Step, StepOf } from '../../steps/step.ts';
-import { commandsStep, on } from '../../recipes/commands.ts';
-import { imageAndNetworkSteps, nodesStep, requestedNodes } from '../../recipes/lab-objects.ts';
-import type { Lab } from '../../recipes/lab.ts';
+import type { Step, StepOf } from '../../core/steps/step.ts';
+import { commandsStep, on } from '../../core/recipes/commands.ts';
+import { imageAndNetworkSteps, nodesStep, requestedNodes } from '../../core/recipes/lab-objects.ts';
+import type { Lab } from '../../core/recipes/lab.ts';
 import { forms, steps } from '../postgres/deploy.ts';
 import { databaseOf, hostOf, placeAt, primaryOf } from '../postgres/server-state.ts';
 import {

@@ -1,5 +1,5 @@
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { NodeKind, NodeAddresses } from '../../recipes/lab-objects.ts';
+import type { NodeKind, NodeAddresses } from '../../core/recipes/lab-objects.ts';
 import { networks } from '../postgres/commands.ts';
 
 /** How many hosts know each other's names from the beginning. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { readReplicas, type ServerFacts } from '../postgres/observe/database-view.ts';
 import { place, primary, server } from '../../../test/fakes/products/postgres-servers.ts';
-import type { Step } from '../../steps/step.ts';
+import type { Step } from '../../core/steps/step.ts';
 import { found, labOf, node, typed } from '../../../test/fakes/products/plans.ts';
 import { openattic } from './openattic.ts';
 import { streaming } from '../postgres/traits.ts';

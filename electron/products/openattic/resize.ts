@@ -1,15 +1,15 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Step } from '../../steps/step.ts';
-import { commandsStep, on } from '../../recipes/commands.ts';
-import { nodesStep } from '../../recipes/lab-objects.ts';
-import { giveUpStored } from '../../recipes/guard/stored.ts';
-import { consentToRemove } from '../../recipes/losses.ts';
-import type { Lab } from '../../recipes/lab.ts';
+import type { Step } from '../../core/steps/step.ts';
+import { commandsStep, on } from '../../core/recipes/commands.ts';
+import { nodesStep } from '../../core/recipes/lab-objects.ts';
+import { giveUpStored } from '../../core/recipes/guard/stored.ts';
+import { consentToRemove } from '../../core/recipes/losses.ts';
+import type { Lab } from '../../core/recipes/lab.ts';
 import { databaseOf, placeAt, primaryOf } from '../postgres/server-state.ts';
 import { removeSteps as removeServer } from '../postgres/resize.ts';
 import { healthStep, joinSteps } from './deploy.ts';
 import { hostNameOf, nodeKind, registered } from './hosts.ts';
-import type { Leaving } from '../../recipes/lab.ts';
+import type { Leaving } from '../../core/recipes/lab.ts';
 
 /** Steps 2 to 4 of the installation for a new host. */
 export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {

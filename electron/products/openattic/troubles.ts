@@ -1,5 +1,5 @@
-import { nodeTroubles } from '../../recipes/troubles/common.ts';
-import type { RecipeTroubles, Trouble } from '../../recipes/troubles/trouble.ts';
+import { nodeTroubles } from '../../core/recipes/troubles/common.ts';
+import type { RecipeTroubles, Trouble } from '../../core/recipes/troubles/trouble.ts';
 import { primaryTroubles, psqlClient } from '../postgres/troubles/troubles.ts';
 import { client, databaseIni } from './commands.ts';
 

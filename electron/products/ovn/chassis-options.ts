@@ -1,9 +1,9 @@
 import * as v from 'valibot';
 import { listed } from '../../../shared/text/sentences.ts';
-import { on, procedureStep } from '../../recipes/commands.ts';
-import type { LabNow } from '../../recipes/lab.ts';
-import { parsed } from '../../state/state-file.ts';
-import type { Operator, StepOf } from '../../steps/step.ts';
+import { on, procedureStep } from '../../core/recipes/commands.ts';
+import type { LabNow } from '../../core/recipes/lab.ts';
+import { parsed } from '../../lib/state/state-file.ts';
+import type { Operator, StepOf } from '../../core/steps/step.ts';
 import { auxiliaryRole } from '../../engines/labels.ts';
 
 /** The keys of ovn-controller(8) that the join sets, or that name a node's own addresses, bridges and role. */

@@ -1,4 +1,4 @@
-import type { Step } from '../../steps/step.ts';
+import type { Step } from '../../core/steps/step.ts';
 
 /** For a node that still runs when its chassis is deleted. */
 export const endChassisStep = (node: string): Step => ({

@@ -1,5 +1,5 @@
 import type { LabView } from '../../../shared/model/lab.ts';
-import { missingLeader, missingVoteRemoval } from '../../recipes/database-health.ts';
+import { missingLeader, missingVoteRemoval } from '../../core/recipes/database-health.ts';
 import { portOf } from './workloads/demo-ports.ts';
 
 /** Null if all these nodes have a connected server of the database, and one leads. Otherwise what is missing, e.g. `OVN NB on node-2: joining cluster`. */

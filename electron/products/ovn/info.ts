@@ -1,9 +1,9 @@
 import type { Privilege } from '../../../shared/model/recipe.ts';
 import type { LabRequest, Parameter } from '../../../shared/model/request.ts';
 import type { OvnSources } from './observe/sources.ts';
-import type { NodeKind, NodeAddresses } from '../../recipes/lab-objects.ts';
+import type { NodeKind, NodeAddresses } from '../../core/recipes/lab-objects.ts';
 import type { Subnets } from '../../engines/subnets.ts';
-import type { Lab } from '../../recipes/lab.ts';
+import type { Lab } from '../../core/recipes/lab.ts';
 import { datapathEnvironment } from './datapath.ts';
 import { ovsdbRaft } from './traits.ts';
 

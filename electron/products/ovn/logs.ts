@@ -1,5 +1,5 @@
 import { basename } from 'node:path/posix';
-import type { LogFile, LogFormat } from '../../recipes/log-file.ts';
+import type { LogFile, LogFormat } from '../../core/recipes/log-file.ts';
 
 /** `2026-12-26T03:10:36.614Z|00012|raft|INFO|term 2: elected leader`: the default pattern of Open vSwitch 3 (lib/vlog.h). */
 export const ovsFormat: LogFormat = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Operator } from '../../steps/step.ts';
+import type { Operator } from '../../core/steps/step.ts';
 import { notCopied, onlyOn, readBackup } from './ovsdb-copies.ts';
 
 type Switches = Readonly<Record<string, string>>;

@@ -3,13 +3,13 @@ import { LabError } from '../../../shared/errors.ts';
 import { isCutFrom } from '../../../shared/model/database.ts';
 import { inSync } from '../../../shared/verdict/activity.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
-import type { Copies } from '../../recipes/guard/copies.ts';
-import { replicaOn } from '../../recipes/promote-by-hand.ts';
-import type { Operator } from '../../steps/step.ts';
+import type { Copies } from '../../core/recipes/guard/copies.ts';
+import { replicaOn } from '../../core/recipes/promote-by-hand.ts';
+import type { Operator } from '../../core/steps/step.ts';
 import { isCanaryRow } from './client/rows.ts';
 import { difference, rowWords } from './observe/sync/behind.ts';
 import type { KnownRow, Rows } from './observe/sync/rows.ts';
-import { on } from '../../recipes/commands.ts';
+import { on } from '../../core/recipes/commands.ts';
 import { watchRow } from './watch-row.ts';
 
 /** One of OVN's databases, in a recipe where backups copy an active server. */

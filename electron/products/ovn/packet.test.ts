@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { LabView, TunnelView } from '../../../shared/model/lab.ts';
-import type { NodeCommand, Step, StepOf } from '../../steps/step.ts';
+import type { NodeCommand, Step, StepOf } from '../../core/steps/step.ts';
 import { recipes } from '../index.ts';
 import { joinedPacketStep } from './packet.ts';
-import { placeOf } from '../../recipes/lab-objects.ts';
+import { placeOf } from '../../core/recipes/lab-objects.ts';
 import { found, labOf, names, running, subnets, typed, viewOf } from '../../../test/fakes/products/plans.ts';
-import type { Lab } from '../../recipes/lab.ts';
+import type { Lab } from '../../core/recipes/lab.ts';
 
 const fresh = { found: found(), view: null };
 const deploy = (lab: Lab): readonly Step[] => recipes.get(lab.request.recipe)?.deploy(lab) ?? [];

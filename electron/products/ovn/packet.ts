@@ -1,6 +1,6 @@
 import type { LabView } from '../../../shared/model/lab.ts';
-import type { NodeCommand, Step, StepOf } from '../../steps/step.ts';
-import { commandsStep, on, together } from '../../recipes/commands.ts';
+import type { NodeCommand, Step, StepOf } from '../../core/steps/step.ts';
+import { commandsStep, on, together } from '../../core/recipes/commands.ts';
 import { installed, portOf, waitForPort } from './workloads/demo-ports.ts';
 import { withQuickArp } from './workloads/quick-arp.ts';
 import type { OvnLab, OvnPlace } from './info.ts';

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
-import { on } from '../../recipes/commands.ts';
-import type { Operator } from '../../steps/step.ts';
+import { on } from '../../core/recipes/commands.ts';
+import type { Operator } from '../../core/steps/step.ts';
 
 const selected = v.pipe(v.string(), v.parseJson(), v.tuple([v.object({ rows: v.array(v.unknown()) })]));
 

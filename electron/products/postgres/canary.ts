@@ -1,8 +1,8 @@
 import { followers } from '../../../shared/verdict/activity.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import type { NodeCommand } from '../../steps/step.ts';
-import type { ClientSpec, DrillRequest } from '../../recipes/recipe.ts';
-import { replicaOn } from '../../recipes/promote-by-hand.ts';
+import type { NodeCommand } from '../../core/steps/step.ts';
+import type { ClientSpec, DrillRequest } from '../../core/recipes/recipe.ts';
+import { replicaOn } from '../../core/recipes/promote-by-hand.ts';
 import { digestOf } from './own-data.ts';
 import { sqlClient } from './test-client.ts';
 import {

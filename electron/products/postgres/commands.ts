@@ -1,6 +1,6 @@
-import type { NodeCommand, Word } from '../../steps/step.ts';
-import { on } from '../../recipes/commands.ts';
-import type { NodeAddresses } from '../../recipes/lab-objects.ts';
+import type { NodeCommand, Word } from '../../core/steps/step.ts';
+import { on } from '../../core/recipes/commands.ts';
+import type { NodeAddresses } from '../../core/recipes/lab-objects.ts';
 import { serverLog } from './logs.ts';
 
 /** Clients and replication use the same network. */

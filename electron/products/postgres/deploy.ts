@@ -3,11 +3,11 @@ import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import { listed } from '../../../shared/text/sentences.ts';
-import type { NodeCommand, Step } from '../../steps/step.ts';
-import { commandsStep } from '../../recipes/commands.ts';
-import { imageAndNetworkSteps, nodesStep, requestedNodes, type NodeKind } from '../../recipes/lab-objects.ts';
-import type { Lab } from '../../recipes/lab.ts';
-import { replicaOn } from '../../recipes/promote-by-hand.ts';
+import type { NodeCommand, Step } from '../../core/steps/step.ts';
+import { commandsStep } from '../../core/recipes/commands.ts';
+import { imageAndNetworkSteps, nodesStep, requestedNodes, type NodeKind } from '../../core/recipes/lab-objects.ts';
+import type { Lab } from '../../core/recipes/lab.ts';
+import { replicaOn } from '../../core/recipes/promote-by-hand.ts';
 import {
   allowClients,
   completeDatabase,

@@ -1,4 +1,4 @@
-import type { Disk } from '../../recipes/disk.ts';
+import type { Disk } from '../../core/recipes/disk.ts';
 import { dataFolder, programs } from './commands.ts';
 
 /** The disk of a node with Debian's cluster `17/main`. */

@@ -1,4 +1,4 @@
-import type { Operator, Printed } from '../../steps/step.ts';
+import type { Operator, Printed } from '../../core/steps/step.ts';
 import { asPostgres } from './commands.ts';
 
 /** The limit -2 marks what an interrupted `DROP DATABASE` has left. */

@@ -1,6 +1,6 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
-import type { StepOf } from '../../steps/step.ts';
-import { missingActive, missingFollowing, replicaOn } from '../../recipes/promote-by-hand.ts';
+import type { StepOf } from '../../core/steps/step.ts';
+import { missingActive, missingFollowing, replicaOn } from '../../core/recipes/promote-by-hand.ts';
 import { sql } from './commands.ts';
 import { roleWords } from './server-state.ts';
 

@@ -1,4 +1,4 @@
-import type { LogFile } from '../../recipes/log-file.ts';
+import type { LogFile } from '../../core/recipes/log-file.ts';
 
 /** `2026-12-26 03:11:00.890 UTC [120] postgres@app ERROR:  …`: PostgreSQL 17 with Debian's `log_line_prefix`. */
 export const serverLog: LogFile = {

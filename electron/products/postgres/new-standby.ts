@@ -1,7 +1,7 @@
 import { causeLine } from '../../../shared/text/cause-line.ts';
-import { commandsStep } from '../../recipes/commands.ts';
-import type { Lab } from '../../recipes/lab.ts';
-import type { NodeCommand, Step } from '../../steps/step.ts';
+import { commandsStep } from '../../core/recipes/commands.ts';
+import type { Lab } from '../../core/recipes/lab.ts';
+import type { NodeCommand, Step } from '../../core/steps/step.ts';
 import { asPostgres, connectionTo, settingsFolder } from './commands.ts';
 import { hostOf } from './server-state.ts';
 

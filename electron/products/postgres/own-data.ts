@@ -1,5 +1,5 @@
-import { ifReadable } from '../../recipes/losses.ts';
-import type { Operator } from '../../steps/step.ts';
+import { ifReadable } from '../../core/recipes/losses.ts';
+import type { Operator } from '../../core/steps/step.ts';
 import { asPostgres, programs, walFolder } from './commands.ts';
 import { findFork } from './copies/find-fork.ts';
 import { timelineOf, type Copy } from './copies/history.ts';

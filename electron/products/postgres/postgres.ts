@@ -1,11 +1,11 @@
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { advise } from '../../../shared/verdict/remedy.ts';
-import { observeWith } from '../../observe/life-cycle.ts';
+import { observeWith } from '../../core/observers/life-cycle.ts';
 import { watchPostgres } from './observe/observe-postgres.ts';
 import type { Clients } from './observe/clients.ts';
 import { passwordIn } from './password-file.ts';
-import { on } from '../../recipes/commands.ts';
-import { defineRecipe } from '../../recipes/define-recipe.ts';
+import { on } from '../../core/recipes/commands.ts';
+import { defineRecipe } from '../../core/recipes/define-recipe.ts';
 import { canaryOf } from './canary.ts';
 import { postgresCopies } from './copies/copies.ts';
 import { clientPasswordFile, networks } from './commands.ts';

@@ -1,4 +1,4 @@
-import type { SqlClient } from '../../recipes/sql-client.ts';
+import type { SqlClient } from '../../core/recipes/sql-client.ts';
 
 /** `postgres=# `, and `postgres-# ` in further lines. */
 const prompt = /^\s*(\w+)[=('"$-][*!]?[#>](?: |$)/;

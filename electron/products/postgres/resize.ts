@@ -1,18 +1,18 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
-import type { Step } from '../../steps/step.ts';
-import { guardSteps } from '../../recipes/guard/guard.ts';
-import { nodesStep } from '../../recipes/lab-objects.ts';
-import { consentToRemove } from '../../recipes/losses.ts';
-import type { Lab } from '../../recipes/lab.ts';
-import { replicaOn } from '../../recipes/promote-by-hand.ts';
+import type { Step } from '../../core/steps/step.ts';
+import { guardSteps } from '../../core/recipes/guard/guard.ts';
+import { nodesStep } from '../../core/recipes/lab-objects.ts';
+import { consentToRemove } from '../../core/recipes/losses.ts';
+import type { Lab } from '../../core/recipes/lab.ts';
+import { replicaOn } from '../../core/recipes/promote-by-hand.ts';
 import { postgresCopies } from './copies/copies.ts';
 import { copyStep, nodeKind, passwordStep } from './deploy.ts';
 import { healthStep } from './health-step.ts';
 import { databaseOf, placeAt, primaryOf } from './server-state.ts';
-import type { Leaving } from '../../recipes/lab.ts';
-import { commandsStep } from '../../recipes/commands.ts';
+import type { Leaving } from '../../core/recipes/lab.ts';
+import { commandsStep } from '../../core/recipes/commands.ts';
 import { startServer } from './commands.ts';
 import { checkCopyStep, readSettingsStep } from './new-standby.ts';
 

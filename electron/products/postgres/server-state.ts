@@ -1,11 +1,11 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { placeOf } from '../../recipes/lab-objects.ts';
+import { placeOf } from '../../core/recipes/lab-objects.ts';
 import type { Subnets } from '../../engines/subnets.ts';
-import type { Lab, LabNow } from '../../recipes/lab.ts';
-import type { Recipe } from '../../recipes/recipe.ts';
-import { onlyActive, type RoleWords } from '../../recipes/promote-by-hand.ts';
+import type { Lab, LabNow } from '../../core/recipes/lab.ts';
+import type { Recipe } from '../../core/recipes/recipe.ts';
+import { onlyActive, type RoleWords } from '../../core/recipes/promote-by-hand.ts';
 import { dataFolder, type Server } from './commands.ts';
 
 /** The database of a lab with PostgreSQL. @throws LabError 'source/silent' if the lab was not observed */

@@ -7,7 +7,7 @@ import {
   type Connection,
   type ConnectionEvents,
   type TestClient,
-} from '../../recipes/test-client.ts';
+} from '../../core/recipes/test-client.ts';
 import { clientPasswordFile } from './commands.ts';
 import { mayBeEncryption, PostgresClient } from './observe/postgres-client.ts';
 import { passwordIn } from './password-file.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { activeBackup, type SyncCondition } from '../../../test/fakes/shared/replicas.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { Operator } from '../../steps/step.ts';
+import type { Operator } from '../../core/steps/step.ts';
 import { dataFolder } from './commands.ts';
 import { unloggedLoss } from './unlogged.ts';
 

@@ -1,9 +1,9 @@
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { listed, plural } from '../../../shared/text/sentences.ts';
-import type { Loss } from '../../recipes/guard/copies.ts';
-import { fileIfReadable, ifReadable } from '../../recipes/losses.ts';
-import { replicaOn, responds } from '../../recipes/promote-by-hand.ts';
-import type { Operator, Printed } from '../../steps/step.ts';
+import type { Loss } from '../../core/recipes/guard/copies.ts';
+import { fileIfReadable, ifReadable } from '../../core/recipes/losses.ts';
+import { replicaOn, responds } from '../../core/recipes/promote-by-hand.ts';
+import type { Operator, Printed } from '../../core/steps/step.ts';
 import { dataFolder } from './commands.ts';
 import { inEachDatabase } from './each-database.ts';
 

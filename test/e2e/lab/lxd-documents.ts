@@ -1,4 +1,4 @@
-import { placeOf } from '../../../electron/recipes/lab-objects.ts';
+import { placeOf } from '../../../electron/core/recipes/lab-objects.ts';
 import { lxd } from '../../../electron/products/lxd/lxd.ts';
 import type { FollowUp } from '../../../shared/model/request.ts';
 import type { LabDocuments } from '../../../shared/rpc/rpc.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { readStatic } from '../../../electron/serve/static-files.ts';
+import { readStatic } from '../../../electron/web/static-files.ts';
 
 const origins = new Map<string, Promise<string>>();
 

@@ -1,4 +1,4 @@
-import { chromiumPath } from '../../chromium.ts';
+import { chromiumPath } from '../../runner/chromium.ts';
 import { chromium, type Page } from '@playwright/test';
 import { mkdirSync } from 'node:fs';
 import type { LabView } from '../../../shared/model/lab.ts';

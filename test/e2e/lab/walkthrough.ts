@@ -1,7 +1,7 @@
 import { recipes } from '../../../electron/products/index.ts';
-import { withNodes } from '../../../electron/walkthroughs/checks/found-nodes.ts';
-import { readWalkthrough } from '../../../electron/walkthroughs/parsing/read-walkthrough.ts';
-import { checksOf, commandsOf } from '../../../electron/walkthroughs/tasks.ts';
+import { withNodes } from '../../../electron/features/walkthroughs/checks/found-nodes.ts';
+import { readWalkthrough } from '../../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
+import { checksOf, commandsOf } from '../../../electron/features/walkthroughs/tasks.ts';
 import type { WalkthroughView } from '../../../shared/walkthrough/view.ts';
 
 const text = `---

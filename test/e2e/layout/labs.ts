@@ -1,5 +1,5 @@
 import type { Page } from '@playwright/test';
-import { cardOf } from '../../../electron/recipe-cards.ts';
+import { cardOf } from '../../../electron/backend/recipe-cards.ts';
 import { primary, standby } from '../../fakes/products/postgres-servers.ts';
 import { recipes } from '../../../electron/products/index.ts';
 import type { LabView } from '../../../shared/model/lab.ts';

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { allRecipes } from '../../../electron/all-recipes.ts';
+import { allRecipes } from '../../../electron/backend/all-recipes.ts';
 import { recipes } from '../../../electron/products/index.ts';
 import { listingOf } from '../../../electron/products/listings.ts';
-import { readWalkthrough } from '../../../electron/walkthroughs/parsing/read-walkthrough.ts';
-import { pathOf, shippedNames, textOf } from '../../../electron/walkthroughs/storage/shipped.ts';
-import { commandsIn } from '../../../electron/walkthroughs/storage/walkthrough-files.ts';
-import { cardOf } from '../../../electron/walkthroughs/watch-cards.ts';
+import { readWalkthrough } from '../../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
+import { pathOf, shippedNames, textOf } from '../../../electron/features/walkthroughs/storage/shipped.ts';
+import { commandsIn } from '../../../electron/features/walkthroughs/storage/walkthrough-files.ts';
+import { cardOf } from '../../../electron/features/walkthroughs/watch-cards.ts';
 import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import { askedLabs } from '../../../shared/walkthrough/rights.ts';
 import type { WalkthroughCard, WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { pino } from 'pino';
-import type { Handlers, Topic } from '../../../electron/rpc/door.ts';
-import { openBrowserDoor, type BrowserDoor } from '../../../electron/serve/browser-door.ts';
+import type { Handlers, Topic } from '../../../electron/lib/rpc/door.ts';
+import { openBrowserDoor, type BrowserDoor } from '../../../electron/web/browser-door.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';

@@ -1,4 +1,4 @@
-import type { BrowserDoor } from '../../../electron/serve/browser-door.ts';
+import type { BrowserDoor } from '../../../electron/web/browser-door.ts';
 import { test as base } from '../layout/test.ts';
 import { setScene, type Scene } from './stage.ts';
 

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { onTestFinished } from 'vitest';
-import type { Capture } from '../../../electron/captures/capture.ts';
-import { openCapture, type OpenCapture } from '../../../electron/captures/open-capture.ts';
+import type { Capture } from '../../../electron/features/captures/capture.ts';
+import { openCapture, type OpenCapture } from '../../../electron/features/captures/open-capture.ts';
 import { label } from '../../../electron/engines/labels.ts';
 import { pcapHeader, pcapRecords } from '../../../electron/lib/pcap.ts';
 import { unknownLab } from '../../../electron/lib/unknown.ts';

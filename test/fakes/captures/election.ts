@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { Cuts } from '../../../electron/captures/cuts.ts';
-import { Decoder } from '../../../electron/captures/decode/decoder.ts';
+import { Cuts } from '../../../electron/features/captures/cuts.ts';
+import { Decoder } from '../../../electron/features/captures/decode/decoder.ts';
 import type { Found } from '../../../electron/engines/found.ts';
 import { PcapReader, type Frame } from '../../../electron/lib/pcap.ts';
 import { ovnRaftPorts } from '../../../electron/products/ovn/traffic/ports.ts';

@@ -1,4 +1,4 @@
-import type { Packet } from '../../../electron/captures/taps/tap.ts';
+import type { Packet } from '../../../electron/features/captures/taps/tap.ts';
 
 /** The addresses of `node-N` are 10.0.0.N and 02:00:00:00:00:0N. */
 export function nodeAt(address: string): string | undefined {

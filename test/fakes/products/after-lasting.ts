@@ -1,4 +1,4 @@
-import { Lasting, type Lasts } from '../../../electron/observe/lasting.ts';
+import { Lasting, type Lasts } from '../../../electron/core/observers/lasting.ts';
 
 /** The result of a check after nothing has changed for this many milliseconds. */
 export function afterLasting<T>(ms: number, check: (lasts: Lasts) => T): T {

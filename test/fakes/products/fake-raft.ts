@@ -1,4 +1,4 @@
-import type { NodeSocket, NodeSockets } from '../../../electron/nodes/node-sockets.ts';
+import type { NodeSocket, NodeSockets } from '../../../electron/engines/nodes/node-sockets.ts';
 
 /** Milliseconds between two messages of a follower to its leader, with an election timer of 1 s. */
 const heartbeat = 333;

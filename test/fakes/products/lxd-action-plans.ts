@@ -5,12 +5,12 @@ import { database, replica } from '../shared/replicas.ts';
 import type { EntityView, LabView } from '../../../shared/model/lab.ts';
 import type { Setting } from '../../../shared/model/request.ts';
 import type { FoundNode } from '../../../electron/engines/found.ts';
-import { ledger } from '../../../electron/steps/ledger.ts';
-import type { Step, StepOf } from '../../../electron/steps/step.ts';
-import type { ActionRequest } from '../../../electron/recipes/lab.ts';
-import type { RecipeAction } from '../../../electron/recipes/recipe.ts';
+import { ledger } from '../../../electron/core/steps/ledger.ts';
+import type { Step, StepOf } from '../../../electron/core/steps/step.ts';
+import type { ActionRequest } from '../../../electron/core/recipes/lab.ts';
+import type { RecipeAction } from '../../../electron/core/recipes/recipe.ts';
 import { lxdDialect, type Dialect } from '../../../electron/products/lxd/dialect.ts';
-import { upgradeAction } from '../../../electron/recipes/upgrade.ts';
+import { upgradeAction } from '../../../electron/core/recipes/upgrade.ts';
 import { versionsOf } from '../../../electron/products/lxd/actions/upgrade.ts';
 import { lxdActions } from '../../../electron/products/lxd/actions/index.ts';
 

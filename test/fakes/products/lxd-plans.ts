@@ -2,11 +2,11 @@ import { dockerLines } from '../../../electron/engines/docker/lines.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest, Setting } from '../../../shared/model/request.ts';
 import type { Found, FoundNode } from '../../../electron/engines/found.ts';
-import { ledger } from '../../../electron/steps/ledger.ts';
-import type { Step } from '../../../electron/steps/step.ts';
-import { readRequest } from '../../../electron/requests/request.ts';
-import type { LabNow } from '../../../electron/recipes/lab.ts';
-import type { Recipe } from '../../../electron/recipes/recipe.ts';
+import { ledger } from '../../../electron/core/steps/ledger.ts';
+import type { Step } from '../../../electron/core/steps/step.ts';
+import { readRequest } from '../../../electron/core/requests/request.ts';
+import type { LabNow } from '../../../electron/core/recipes/lab.ts';
+import type { Recipe } from '../../../electron/core/recipes/recipe.ts';
 import { dqlite } from '../shared/traits.ts';
 
 export const subnets = { mgmt: '172.28.0' };

@@ -1,5 +1,5 @@
 import { ovsLogAt } from '../../../electron/products/ovn/logs.ts';
-import { readLines } from '../../../electron/recipes/log-file.ts';
+import { readLines } from '../../../electron/core/recipes/log-file.ts';
 
 /** The text of a log of Open vSwitch, as the lines of `some.log` on node-1. */
 export const ovsLines = (text: string) =>

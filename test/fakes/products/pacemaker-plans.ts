@@ -3,9 +3,9 @@ import { database, replica } from '../shared/replicas.ts';
 import type { EntityView, LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest, Setting } from '../../../shared/model/request.ts';
 import type { Found, FoundNode } from '../../../electron/engines/found.ts';
-import { ledger } from '../../../electron/steps/ledger.ts';
-import type { Step } from '../../../electron/steps/step.ts';
-import type { Lab, LabNow } from '../../../electron/recipes/lab.ts';
+import { ledger } from '../../../electron/core/steps/ledger.ts';
+import type { Step } from '../../../electron/core/steps/step.ts';
+import type { Lab, LabNow } from '../../../electron/core/recipes/lab.ts';
 import { ovnPacemaker } from '../../../electron/products/ovn/pacemaker/ovn-pacemaker.ts';
 
 /** The subnets of the lab, without their last number. */

@@ -2,10 +2,10 @@ import { dockerLines } from '../../../electron/engines/docker/lines.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { Found, FoundNode } from '../../../electron/engines/found.ts';
-import { ledger } from '../../../electron/steps/ledger.ts';
-import type { Step } from '../../../electron/steps/step.ts';
+import { ledger } from '../../../electron/core/steps/ledger.ts';
+import type { Step } from '../../../electron/core/steps/step.ts';
 import { recipes } from '../../../electron/products/index.ts';
-import type { Lab, LabNow } from '../../../electron/recipes/lab.ts';
+import type { Lab, LabNow } from '../../../electron/core/recipes/lab.ts';
 import { replicationOf } from '../shared/traits.ts';
 
 export const subnets = { mgmt: '172.28.0', underlay: '172.28.1' };

@@ -1,4 +1,4 @@
-import type { WatchedNode } from '../../../electron/observe/node-sources.ts';
+import type { WatchedNode } from '../../../electron/core/observers/node-sources.ts';
 import type { AddressBook, ServerFacts } from '../../../electron/products/postgres/observe/database-view.ts';
 import type { ServerReport } from '../../../electron/products/postgres/observe/report.ts';
 

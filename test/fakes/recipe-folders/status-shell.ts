@@ -1,5 +1,5 @@
 import type { ExecResult } from '../../../electron/engines/node-access.ts';
-import { endOfRun, scriptVariable } from '../../../electron/recipe-folders/observe/status-shell.ts';
+import { endOfRun, scriptVariable } from '../../../electron/core/recipe-folders/observe/status-shell.ts';
 import type { FakeEngine } from '../engines/fake-engine.ts';
 
 /** Plays the shell that runs status scripts. @param run returns null if the script hangs */

@@ -1,6 +1,6 @@
 import { callSchemas } from '../../../shared/rpc/rpc.ts';
 import { topicSchemas } from '../../../shared/rpc/topics.ts';
-import type { Handlers } from '../../../electron/rpc/door.ts';
+import type { Handlers } from '../../../electron/lib/rpc/door.ts';
 
 export interface Parts {
   calls?: Partial<Handlers['calls']>;

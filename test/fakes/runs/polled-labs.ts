@@ -1,5 +1,5 @@
 import type { LabListing } from '../../../electron/engines/engine.ts';
-import type { RunsDeps } from '../../../electron/runs/deps.ts';
+import type { RunsDeps } from '../../../electron/core/runs/deps.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 

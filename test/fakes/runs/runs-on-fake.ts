@@ -1,8 +1,8 @@
 import type { ExecResult } from '../../../electron/engines/node-access.ts';
 import { recipes } from '../../../electron/products/index.ts';
-import type { RunsParts } from '../../../electron/runs/live-runs.ts';
-import { Runs } from '../../../electron/runs/runs.ts';
-import type { RunsDeps } from '../../../electron/runs/deps.ts';
+import type { RunsParts } from '../../../electron/core/runs/live-runs.ts';
+import { Runs } from '../../../electron/core/runs/runs.ts';
+import type { RunsDeps } from '../../../electron/core/runs/deps.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import type { LabView } from '../../../shared/model/lab.ts';

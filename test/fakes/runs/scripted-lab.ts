@@ -1,8 +1,8 @@
 import { label, labLabels } from '../../../electron/engines/labels.ts';
-import { Labs } from '../../../electron/labs/labs.ts';
-import type { ObserveContext, Observations } from '../../../electron/observe/observer.ts';
-import { defineRecipe } from '../../../electron/recipes/define-recipe.ts';
-import type { Recipe } from '../../../electron/recipes/recipe.ts';
+import { Labs } from '../../../electron/core/labs/labs.ts';
+import type { ObserveContext, Observations } from '../../../electron/core/observers/observer.ts';
+import { defineRecipe } from '../../../electron/core/recipes/define-recipe.ts';
+import type { Recipe } from '../../../electron/core/recipes/recipe.ts';
 import type { WireError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { FakeEngine } from '../engines/fake-engine.ts';

@@ -1,17 +1,17 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
-import type { NodeCommand, Step } from '../../../electron/steps/step.ts';
-import { commandsStep, on, procedureStep } from '../../../electron/recipes/commands.ts';
+import type { NodeCommand, Step } from '../../../electron/core/steps/step.ts';
+import { commandsStep, on, procedureStep } from '../../../electron/core/recipes/commands.ts';
 import {
   imageAndNetworkSteps,
   nodesStep,
   requestedNodes,
   placeOf,
   type NodeKind,
-} from '../../../electron/recipes/lab-objects.ts';
-import { defineRecipe } from '../../../electron/recipes/define-recipe.ts';
-import type { ActionRequest } from '../../../electron/recipes/lab.ts';
-import type { RecipeAction } from '../../../electron/recipes/recipe.ts';
+} from '../../../electron/core/recipes/lab-objects.ts';
+import { defineRecipe } from '../../../electron/core/recipes/define-recipe.ts';
+import type { ActionRequest } from '../../../electron/core/recipes/lab.ts';
+import type { RecipeAction } from '../../../electron/core/recipes/recipe.ts';
 
 const info = (id: string, on: ActionInfo['on'], keys: readonly string[] = []): ActionInfo => ({
   id,

@@ -6,9 +6,9 @@ import type { RequestInput } from '../../../shared/model/request.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { deferred } from '../../../electron/lib/deferred.ts';
 import type { ExecResult } from '../../../electron/engines/node-access.ts';
-import type { RunsDeps } from '../../../electron/runs/deps.ts';
-import type { RunsParts } from '../../../electron/runs/live-runs.ts';
-import { Runs } from '../../../electron/runs/runs.ts';
+import type { RunsDeps } from '../../../electron/core/runs/deps.ts';
+import type { RunsParts } from '../../../electron/core/runs/live-runs.ts';
+import { Runs } from '../../../electron/core/runs/runs.ts';
 import { toyRecipe } from './toy-recipe.ts';
 
 /** The runs of a backend with a fake engine and `toyRecipe`. Its lab is `a`. */

@@ -3,7 +3,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { RunView } from '../../../shared/model/run.ts';
-import { commandsStep, on } from '../../../electron/recipes/commands.ts';
+import { commandsStep, on } from '../../../electron/core/recipes/commands.ts';
 import {
   imageAndNetworkSteps,
   nodeSpec,
@@ -11,10 +11,10 @@ import {
   requestedNodes,
   placeOf,
   type NodeKind,
-} from '../../../electron/recipes/lab-objects.ts';
-import { defineRecipe } from '../../../electron/recipes/define-recipe.ts';
-import type { RecipeAction } from '../../../electron/recipes/recipe.ts';
-import { Runs } from '../../../electron/runs/runs.ts';
+} from '../../../electron/core/recipes/lab-objects.ts';
+import { defineRecipe } from '../../../electron/core/recipes/define-recipe.ts';
+import type { RecipeAction } from '../../../electron/core/recipes/recipe.ts';
+import { Runs } from '../../../electron/core/runs/runs.ts';
 
 const info: ActionInfo = { id: 'upgrade', title: 'Upgrade', help: '', group: '', on: 'node', parameters: [] };
 const file = '/data/kept';

@@ -1,9 +1,9 @@
-import type { RunsParts } from '../../../electron/runs/live-runs.ts';
-import { Runs } from '../../../electron/runs/runs.ts';
-import { trialRules } from '../../../electron/trials/beside-trials.ts';
-import { OpenTrials, type RecordFiles, type TrialRecord } from '../../../electron/trials/open-trials.ts';
-import { Trials, type TrialStores } from '../../../electron/trials/trials.ts';
-import { Turns } from '../../../electron/trials/writing/turns.ts';
+import type { RunsParts } from '../../../electron/core/runs/live-runs.ts';
+import { Runs } from '../../../electron/core/runs/runs.ts';
+import { trialRules } from '../../../electron/features/trials/beside-trials.ts';
+import { OpenTrials, type RecordFiles, type TrialRecord } from '../../../electron/features/trials/open-trials.ts';
+import { Trials, type TrialStores } from '../../../electron/features/trials/trials.ts';
+import { Turns } from '../../../electron/features/trials/writing/turns.ts';
 import type { DrillView } from '../../../shared/model/drill.ts';
 import type { ExperimentReport } from '../../../shared/model/experiment.ts';
 import type { ProofView } from '../../../shared/model/proof.ts';

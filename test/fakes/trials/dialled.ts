@@ -1,6 +1,6 @@
-import type { NodeSockets } from '../../../electron/nodes/node-sockets.ts';
-import type { Recipe } from '../../../electron/recipes/recipe.ts';
-import type { ClientNode } from '../../../electron/recipes/test-client.ts';
+import type { NodeSockets } from '../../../electron/engines/nodes/node-sockets.ts';
+import type { Recipe } from '../../../electron/core/recipes/recipe.ts';
+import type { ClientNode } from '../../../electron/core/recipes/test-client.ts';
 
 /** The paths that a recipe's test client opens in its node. */
 export function dialledBy({ canary }: Recipe, from: Omit<ClientNode, 'sockets' | 'exec'>): readonly string[] {

@@ -2,13 +2,13 @@ import { expect, vi } from 'vitest';
 import type { Fault } from '../../../shared/model/drill.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { cluster, database, replica } from '../shared/replicas.ts';
-import type { Task } from '../../../electron/steps/step.ts';
-import { Drill } from '../../../electron/trials/drill/drill.ts';
+import type { Task } from '../../../electron/core/steps/step.ts';
+import { Drill } from '../../../electron/features/trials/drill/drill.ts';
 import { workloads } from '../../../electron/products/ovn/client/workloads.ts';
 import type { TestServers } from './servers.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { Clients } from '../../../electron/trials/clients/clients.ts';
-import { Rows } from '../../../electron/trials/clients/rows.ts';
+import { Clients } from '../../../electron/features/trials/clients/clients.ts';
+import { Rows } from '../../../electron/features/trials/clients/rows.ts';
 
 /**
  * Views as the observers create them: a cluster of three in which the first running node leads, or two copies

@@ -1,16 +1,16 @@
 import { vi } from 'vitest';
 import { recipes } from '../../../electron/products/index.ts';
-import { recipeOf } from '../../../electron/recipes/catalogue.ts';
-import type { ClientNode, Connection, TestClient } from '../../../electron/recipes/test-client.ts';
-import type { RunsDeps } from '../../../electron/runs/deps.ts';
-import type { Runs } from '../../../electron/runs/runs.ts';
+import { recipeOf } from '../../../electron/core/recipes/catalogue.ts';
+import type { ClientNode, Connection, TestClient } from '../../../electron/core/recipes/test-client.ts';
+import type { RunsDeps } from '../../../electron/core/runs/deps.ts';
+import type { Runs } from '../../../electron/core/runs/runs.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { labView, type Shape } from '../../e2e/lab/views.ts';
 import { RunsOnFake } from '../runs/runs-on-fake.ts';
 import { polledLabs } from '../runs/polled-labs.ts';
-import type { Trials } from '../../../electron/trials/trials.ts';
+import type { Trials } from '../../../electron/features/trials/trials.ts';
 import { runsWithTrials, StoresInMemory } from './backend.ts';
 
 /** The lab `a` with three voters on a fake engine, whose views follow its nodes. The test decides what its clients get. Needs fake timers. */

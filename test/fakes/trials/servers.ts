@@ -1,6 +1,6 @@
 import type { Json, TextStream } from '../../../shared/ovsdb/session.ts';
 import { connectOvsdb } from '../../../electron/products/ovn/client/connection.ts';
-import type { TestClient } from '../../../electron/recipes/test-client.ts';
+import type { TestClient } from '../../../electron/core/recipes/test-client.ts';
 
 export interface StoredRow {
   readonly [id: string]: string;

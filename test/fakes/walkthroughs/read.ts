@@ -1,7 +1,7 @@
 import { recipes as builtIn } from '../../../electron/products/index.ts';
-import type { Catalogue } from '../../../electron/recipes/catalogue.ts';
-import { readWalkthrough } from '../../../electron/walkthroughs/parsing/read-walkthrough.ts';
-import { commandsOf } from '../../../electron/walkthroughs/tasks.ts';
+import type { Catalogue } from '../../../electron/core/recipes/catalogue.ts';
+import { readWalkthrough } from '../../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
+import { commandsOf } from '../../../electron/features/walkthroughs/tasks.ts';
 
 /** Reads a walkthrough of one step. `body` begins in line 10, and `'''` in it stands for three backticks. */
 export function readStep(body: string, { recipe = 'ovn-raft', front = '', recipes = builtIn as Catalogue } = {}) {

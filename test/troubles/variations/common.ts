@@ -1,5 +1,5 @@
-import type { Move, Trouble, Who } from '../../../electron/recipes/troubles/trouble.ts';
-import { cutLinks, delayLinks } from '../../../electron/recipes/troubles/verdict-troubles.ts';
+import type { Move, Trouble, Who } from '../../../electron/core/recipes/troubles/trouble.ts';
+import { cutLinks, delayLinks } from '../../../electron/core/recipes/troubles/verdict-troubles.ts';
 
 /** Something that people do to a cluster. It need not break anything, so it expects nothing but a true verdict. */
 export const variation = (title: string, ...stage: readonly Move[]): Trouble => ({

@@ -1,6 +1,6 @@
 import type { Dialect } from '../../../electron/products/lxd/dialect.ts';
 import { breaksOf } from '../../../electron/products/lxd/troubles/breaks.ts';
-import type { Trouble } from '../../../electron/recipes/troubles/trouble.ts';
+import type { Trouble } from '../../../electron/core/recipes/troubles/trouble.ts';
 import { command, linkVariations, variation } from './common.ts';
 
 export function lxdVariations(dialect: Dialect): readonly Trouble[] {

@@ -3,8 +3,8 @@ import { layout as microovn } from '../../../electron/products/ovn/microovn/trou
 import { layout as raft } from '../../../electron/products/ovn/raft/troubles.ts';
 import { common } from '../../../electron/products/ovn/microovn/commands.ts';
 import { control, replaceCertificate, type OvnLayout } from '../../../electron/products/ovn/troubles/layout.ts';
-import { blockPort } from '../../../electron/recipes/troubles/common.ts';
-import type { Trouble } from '../../../electron/recipes/troubles/trouble.ts';
+import { blockPort } from '../../../electron/core/recipes/troubles/common.ts';
+import type { Trouble } from '../../../electron/core/recipes/troubles/trouble.ts';
 import { command, linkVariations } from './common.ts';
 
 const removeRemotes = (server: string) =>

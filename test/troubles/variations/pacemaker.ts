@@ -1,5 +1,5 @@
 import { clone, configure, resource } from '../../../electron/products/ovn/pacemaker/troubles/scripts.ts';
-import type { Trouble } from '../../../electron/recipes/troubles/trouble.ts';
+import type { Trouble } from '../../../electron/core/recipes/troubles/trouble.ts';
 import { command, linkVariations, variation } from './common.ts';
 
 const configured = (title: string, script: string) => variation(title, configure(script));

@@ -1,7 +1,7 @@
 import { dataFolder } from '../../../electron/products/postgres/commands.ts';
 import { set, sql, whileStopped } from '../../../electron/products/postgres/troubles/scripts.ts';
-import { fillSmallDisk } from '../../../electron/recipes/troubles/common.ts';
-import type { Trouble } from '../../../electron/recipes/troubles/trouble.ts';
+import { fillSmallDisk } from '../../../electron/core/recipes/troubles/common.ts';
+import type { Trouble } from '../../../electron/core/recipes/troubles/trouble.ts';
 import { command, linkVariations } from './common.ts';
 
 /** Does not wait for standbys, which another trouble may have broken. */

@@ -1,6 +1,6 @@
 import { rm, stat } from 'node:fs/promises';
-import { damagedFiles } from '../../../state/damaged-files.ts';
-import { StateFile } from '../../../state/state-file.ts';
+import { damagedFiles } from '../../../lib/state/damaged-files.ts';
+import { StateFile } from '../../../lib/state/state-file.ts';
 
 /** A file in the folder of a node, volume or the like. Writing it never brings back a folder that was removed. */
 export const machineFile = (path: string): StateFile => new StateFile(path, { needsFolder: true });

@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
-import { nodeAction, type RecipeAction } from '../../../recipes/recipe.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
 import { waitReady } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { killAndStart } from './daemon.ts';

@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import { actionField, LabError } from '../../../../shared/errors.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
-import { commandsStep, on, procedureStep } from '../../../recipes/commands.ts';
-import type { ActionRequest } from '../../../recipes/lab.ts';
-import { nodeAction, type RecipeAction } from '../../../recipes/recipe.ts';
-import type { NodeCommand, Operator, Step } from '../../../steps/step.ts';
+import { commandsStep, on, procedureStep } from '../../../core/recipes/commands.ts';
+import type { ActionRequest } from '../../../core/recipes/lab.ts';
+import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
+import type { NodeCommand, Operator, Step } from '../../../core/steps/step.ts';
 import { client, sql, waitReady } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { memberOn, serving } from '../members.ts';

@@ -1,7 +1,7 @@
-import type { NodeCommand } from '../../../steps/step.ts';
-import type { NodeActionRequest } from '../../../recipes/lab.ts';
-import { nodeAction, type RecipeAction } from '../../../recipes/recipe.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import type { NodeCommand } from '../../../core/steps/step.ts';
+import type { NodeActionRequest } from '../../../core/recipes/lab.ts';
+import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { waitReady } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { serving } from '../members.ts';

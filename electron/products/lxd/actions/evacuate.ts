@@ -1,6 +1,6 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { nodeAction, type RecipeAction } from '../../../recipes/recipe.ts';
-import { commandsStep } from '../../../recipes/commands.ts';
+import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
+import { commandsStep } from '../../../core/recipes/commands.ts';
 import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { byNode, memberOn } from '../members.ts';

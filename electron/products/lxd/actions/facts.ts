@@ -4,12 +4,12 @@ import type { EntityView, LabView, MemberView } from '../../../../shared/model/l
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../shared/model/quorum.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
-import type { NodeCommand, StepOf } from '../../../steps/step.ts';
-import type { ActionRequest } from '../../../recipes/lab.ts';
+import type { NodeCommand, StepOf } from '../../../core/steps/step.ts';
+import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import { admin } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { serving, withBlocked } from '../members.ts';
-import { bestLinked, cutError, quorumBeyondCut } from '../../../recipes/across-cuts.ts';
+import { bestLinked, cutError, quorumBeyondCut } from '../../../core/recipes/across-cuts.ts';
 
 /** Undoes a step with these commands. If one says e.g. `Error: Storage pool not found`, there was nothing to undo. */
 export const undoneBy = (undo: readonly NodeCommand[]): Pick<StepOf<'commands'>, 'undo' | 'nothingToUndo'> => ({

@@ -1,4 +1,4 @@
-import { needing, type RecipeAction } from '../../../recipes/recipe.ts';
+import { needing, type RecipeAction } from '../../../core/recipes/recipe.ts';
 import type { Dialect } from '../dialect.ts';
 import { addressAction } from './address.ts';
 import { certificateActions } from './certificates.ts';

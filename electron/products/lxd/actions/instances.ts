@@ -1,15 +1,15 @@
 import { actionField, LabError } from '../../../../shared/errors.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
 import { roleOf } from '../../../../shared/model/role-words.ts';
-import type { NodeCommand, Step } from '../../../steps/step.ts';
-import type { ActionRequest } from '../../../recipes/lab.ts';
-import { nodeAction, type RecipeAction } from '../../../recipes/recipe.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import type { NodeCommand, Step } from '../../../core/steps/step.ts';
+import type { ActionRequest } from '../../../core/recipes/lab.ts';
+import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { memberOn } from '../members.ts';
 import { checkName, isFree, nameFrom, peerOf, undoneBy } from './facts.ts';
-import { nodeInSetting } from '../../../recipes/node-in-setting.ts';
+import { nodeInSetting } from '../../../core/recipes/node-in-setting.ts';
 
 /** A tiny image (busybox, 1 MB) in the node image, and its alias in LXD. */
 const tiny = { file: '/usr/local/share/quorate/tiny.tar.gz', alias: 'tiny' } as const;

@@ -1,9 +1,9 @@
 import { actionField, LabError } from '../../../../shared/errors.ts';
 import { keepsQuorum } from '../../../../shared/verdict/resizing.ts';
-import type { NodeCommand, Step, StepOf } from '../../../steps/step.ts';
-import type { ActionRequest } from '../../../recipes/lab.ts';
-import type { RecipeAction } from '../../../recipes/recipe.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import type { NodeCommand, Step, StepOf } from '../../../core/steps/step.ts';
+import type { ActionRequest } from '../../../core/recipes/lab.ts';
+import type { RecipeAction } from '../../../core/recipes/recipe.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { leaderOf, peerOf, quorumIn, undoneBy } from './facts.ts';

@@ -1,11 +1,11 @@
 import { actionField, LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Step } from '../../../steps/step.ts';
-import type { ActionRequest, NodeActionRequest } from '../../../recipes/lab.ts';
-import { nodeAction, type RecipeAction } from '../../../recipes/recipe.ts';
-import { commandsStep } from '../../../recipes/commands.ts';
-import { giveUpStored } from '../../../recipes/guard/stored.ts';
-import { consentTo, forceParameter } from '../../../recipes/losses.ts';
+import type { Step } from '../../../core/steps/step.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
+import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
+import { commandsStep } from '../../../core/recipes/commands.ts';
+import { giveUpStored } from '../../../core/recipes/guard/stored.ts';
+import { consentTo, forceParameter } from '../../../core/recipes/losses.ts';
 import { client, locked, sql } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { memberOn } from '../members.ts';

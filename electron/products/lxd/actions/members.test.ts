@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { StepOf } from '../../../steps/step.ts';
+import type { StepOf } from '../../../core/steps/step.ts';
 import {
   plan,
   refusal,

@@ -1,10 +1,10 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Step } from '../../../steps/step.ts';
-import { placeOf } from '../../../recipes/lab-objects.ts';
-import type { ActionRequest, NodeActionRequest } from '../../../recipes/lab.ts';
-import { nodeAction, type RecipeAction } from '../../../recipes/recipe.ts';
-import { forceParameter } from '../../../recipes/losses.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import type { Step } from '../../../core/steps/step.ts';
+import { placeOf } from '../../../core/recipes/lab-objects.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
+import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
+import { forceParameter } from '../../../core/recipes/losses.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { admin, apiPort, client, removeMember, waitReady } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { missingOnlineStatus } from '../health.ts';
@@ -12,7 +12,7 @@ import { byNode, memberOn } from '../members.ts';
 import { answered, databaseOf, quorumIn, undoneBy } from './facts.ts';
 import { startAgain } from './daemon.ts';
 import { compareStep } from './recovery-losses.ts';
-import { recoveryInfo, refuseRecovery } from '../../../recipes/recover-quorum.ts';
+import { recoveryInfo, refuseRecovery } from '../../../core/recipes/recover-quorum.ts';
 
 /** The documented way to recover if a majority of the voters is lost for good. */
 export function recoverAction(dialect: Dialect): RecipeAction {

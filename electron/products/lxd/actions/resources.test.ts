@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { StepOf } from '../../../steps/step.ts';
+import type { StepOf } from '../../../core/steps/step.ts';
 import { incusDialect } from '../dialect.ts';
 import { lines, plan, refusal, three, typed, viewOf } from '../../../../test/fakes/products/lxd-action-plans.ts';
 

@@ -1,9 +1,9 @@
 import { actionField, LabError } from '../../../../shared/errors.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
-import type { NodeCommand, Step } from '../../../steps/step.ts';
-import type { ActionRequest } from '../../../recipes/lab.ts';
-import type { RecipeAction } from '../../../recipes/recipe.ts';
-import { commandsStep } from '../../../recipes/commands.ts';
+import type { NodeCommand, Step } from '../../../core/steps/step.ts';
+import type { ActionRequest } from '../../../core/recipes/lab.ts';
+import type { RecipeAction } from '../../../core/recipes/recipe.ts';
+import { commandsStep } from '../../../core/recipes/commands.ts';
 import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { memberOn } from '../members.ts';

@@ -1,7 +1,7 @@
-import type { Explanation } from '../../../steps/step.ts';
+import type { Explanation } from '../../../core/steps/step.ts';
 import { clusterDefaults } from '../observe/cluster-config.ts';
-import type { RecipeAction } from '../../../recipes/recipe.ts';
-import { commandsStep } from '../../../recipes/commands.ts';
+import type { RecipeAction } from '../../../core/recipes/recipe.ts';
+import { commandsStep } from '../../../core/recipes/commands.ts';
 import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { peerOf } from './facts.ts';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { FoundNode } from '../../../engines/found.ts';
 import { incusDialect, lxdDialect } from '../dialect.ts';
 import { lines, plan, refusal, viewOf, type NodeRole } from '../../../../test/fakes/products/lxd-action-plans.ts';
-import { upgradeAction as actionOf } from '../../../recipes/upgrade.ts';
+import { upgradeAction as actionOf } from '../../../core/recipes/upgrade.ts';
 import { versionsOf } from './upgrade.ts';
 
 const upgradeAction = (dialect: typeof lxdDialect) => actionOf(versionsOf(dialect));

@@ -1,12 +1,12 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import { label } from '../../../engines/labels.ts';
-import type { NodeCommand, Step } from '../../../steps/step.ts';
-import { nodeSpec, nodesStep, placeOf } from '../../../recipes/lab-objects.ts';
-import type { ActionRequest, NodeActionRequest } from '../../../recipes/lab.ts';
-import type { Versions } from '../../../recipes/versions.ts';
+import type { NodeCommand, Step } from '../../../core/steps/step.ts';
+import { nodeSpec, nodesStep, placeOf } from '../../../core/recipes/lab-objects.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
+import type { Versions } from '../../../core/recipes/versions.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { sql } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { lxdNode } from '../nodes.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { FakeEngine } from '../../../../test/fakes/engines/fake-engine.ts';
-import { NodeSockets } from '../../../nodes/node-sockets.ts';
+import { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { askDaemon, type Question } from './ask-daemon.ts';
 
 /** The relay runs on this machine instead of in a node, and connects to a test server. */

@@ -2,7 +2,7 @@ import { request } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { LabError } from '../../../../shared/errors.ts';
-import type { NodeSockets } from '../../../nodes/node-sockets.ts';
+import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 
 export interface Question {
   readonly path: string;

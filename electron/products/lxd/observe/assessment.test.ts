@@ -5,7 +5,7 @@ import { evidenceOf } from '../../../../test/fakes/products/lxd-evidence.ts';
 import { assess, type AssessmentFacts } from './assessment.ts';
 import { clusterDefaults } from './cluster-config.ts';
 import type { DaemonFacts, Server } from './database-view.ts';
-import { Lasting } from '../../../observe/lasting.ts';
+import { Lasting } from '../../../core/observers/lasting.ts';
 import type { RaftNode } from './raft-node.ts';
 import { dqlite } from '../traits.ts';
 

@@ -7,7 +7,7 @@ import { databaseView, nodeAt, leaderServerList, type Server } from './database-
 import type { Evidence } from './evidence.ts';
 import type { MemberFault } from './member-faults.ts';
 import { impairmentsOf, withImpairments } from './impairments.ts';
-import type { Lasting, Lasts } from '../../../observe/lasting.ts';
+import type { Lasting, Lasts } from '../../../core/observers/lasting.ts';
 import { rollingUpgrade, type RollingUpgrade } from './rolling-upgrade.ts';
 import type { Row } from './sql-results.ts';
 

@@ -1,6 +1,6 @@
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
-import { hostOf } from '../../../nodes/addresses.ts';
-import type { KnownCause } from '../../../recipes/causes.ts';
+import { hostOf } from '../../../engines/nodes/addresses.ts';
+import type { KnownCause } from '../../../core/recipes/causes.ts';
 import { logged, outOfDate, untrusted, withOtherCertificate, type Evidence } from './evidence.ts';
 
 export interface CauseFacts {

@@ -2,11 +2,11 @@ import { X509Certificate } from 'node:crypto';
 import { connect, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import { LabError, type ErrorReason } from '../../../../shared/errors.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
-import { readFile } from '../../../nodes/read-file.ts';
-import type { Attempt } from '../../../observe/client-probe.ts';
+import { readFile } from '../../../engines/nodes/read-file.ts';
+import type { Attempt } from '../../../core/observers/client-probe.ts';
 import { askOver, type Question } from './ask-daemon.ts';
 import type { LxdSources } from './sources.ts';
-import { withoutPath } from '../../../nodes/byte-stream.ts';
+import { withoutPath } from '../../../engines/nodes/byte-stream.ts';
 import { unverified } from '../../../lib/unverified.ts';
 
 /**

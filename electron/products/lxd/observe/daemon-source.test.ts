@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { Engine } from '../../../engines/engine.ts';
-import type { NodeSockets } from '../../../nodes/node-sockets.ts';
+import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { DaemonSource } from './daemon-source.ts';
 import { lxdSources } from './sources.ts';
 

@@ -2,11 +2,11 @@ import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
 import type { Millis } from '../../../../shared/model/lab.ts';
 import type { NodeAccess } from '../../../engines/node-access.ts';
-import type { NodeSockets } from '../../../nodes/node-sockets.ts';
-import { readFile } from '../../../nodes/read-file.ts';
-import type { SourceOptions } from '../../../observe/observed-lab.ts';
-import { PolledSource } from '../../../observe/polled-source.ts';
-import { lastLines } from '../../../recipes/causes.ts';
+import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
+import { readFile } from '../../../engines/nodes/read-file.ts';
+import type { SourceOptions } from '../../../core/observers/observed-lab.ts';
+import { PolledSource } from '../../../core/observers/polled-source.ts';
+import { lastLines } from '../../../core/recipes/causes.ts';
 import { askDaemon } from './ask-daemon.ts';
 import { DqliteSource, type DqliteStatus } from './dqlite-source.ts';
 import { LifecycleEvents } from './lifecycle-events.ts';
@@ -15,7 +15,7 @@ import { waitsForUpgrade } from './log-errors.ts';
 import type { RaftNode } from './raft-node.ts';
 import { readRaftMetadata, type RaftMetadata } from './raft-metadata.ts';
 import type { LxdSources } from './sources.ts';
-import { ifReadable } from '../../../recipes/losses.ts';
+import { ifReadable } from '../../../core/recipes/losses.ts';
 
 /**
  * Milliseconds.

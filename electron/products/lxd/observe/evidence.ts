@@ -1,6 +1,6 @@
 import type { Millis } from '../../../../shared/model/lab.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
-import { quoteOf } from '../../../recipes/causes.ts';
+import { quoteOf } from '../../../core/recipes/causes.ts';
 import type { FileFacts } from './member-files.ts';
 
 /** A member on a running node. */

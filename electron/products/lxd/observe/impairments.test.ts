@@ -6,7 +6,7 @@ import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { verdictOf } from '../../../../shared/verdict/verdict.ts';
 import { readClusterMembers, type ClusterMember } from './cluster-members.ts';
 import { impairmentsOf, secondsSinceHeartbeat, withImpairments, type ImpairmentFacts } from './impairments.ts';
-import { Lasting } from '../../../observe/lasting.ts';
+import { Lasting } from '../../../core/observers/lasting.ts';
 import { diskProblem } from './member-files.ts';
 import { credibleMembers } from './evidence.ts';
 import { rollingUpgrade } from './rolling-upgrade.ts';

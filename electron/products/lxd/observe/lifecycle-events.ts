@@ -1,5 +1,5 @@
 import { WebSocket } from 'ws';
-import type { NodeSockets } from '../../../nodes/node-sockets.ts';
+import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 
 /** Milliseconds: for a connection to open, and until the next attempt. */

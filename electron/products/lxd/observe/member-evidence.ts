@@ -1,6 +1,6 @@
-import { detachedAddresses, hostOf } from '../../../nodes/addresses.ts';
-import type { NodeSources } from '../../../observe/node-sources.ts';
-import type { ObservedLab, Part } from '../../../observe/observed-lab.ts';
+import { detachedAddresses, hostOf } from '../../../engines/nodes/addresses.ts';
+import type { NodeSources } from '../../../core/observers/node-sources.ts';
+import type { ObservedLab, Part } from '../../../core/observers/observed-lab.ts';
 import type { DaemonSource } from './daemon-source.ts';
 import type { GlobalRows } from './entities.ts';
 import type { Evidence, MemberEvidence } from './evidence.ts';

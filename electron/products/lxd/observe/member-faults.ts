@@ -1,8 +1,8 @@
 import type { Impairment } from '../../../../shared/model/database.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import { actionRemedy, advise } from '../../../../shared/verdict/remedy.ts';
-import type { Lasts } from '../../../observe/lasting.ts';
-import { explain, quoteOf } from '../../../recipes/causes.ts';
+import type { Lasts } from '../../../core/observers/lasting.ts';
+import { explain, quoteOf } from '../../../core/recipes/causes.ts';
 import {
   addressAdvice,
   clusterCertificateAdvice,

@@ -2,11 +2,11 @@ import { X509Certificate } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
 import type { Millis } from '../../../../shared/model/lab.ts';
 import type { LogLine } from '../../../../shared/model/logs.ts';
-import { readFile } from '../../../nodes/read-file.ts';
-import { readFolder, type Folder } from '../../../nodes/read-folder.ts';
-import type { SourceOptions } from '../../../observe/observed-lab.ts';
-import { PolledSource } from '../../../observe/polled-source.ts';
-import { lastLines } from '../../../recipes/causes.ts';
+import { readFile } from '../../../engines/nodes/read-file.ts';
+import { readFolder, type Folder } from '../../../engines/nodes/read-folder.ts';
+import type { SourceOptions } from '../../../core/observers/observed-lab.ts';
+import { PolledSource } from '../../../core/observers/polled-source.ts';
+import { lastLines } from '../../../core/recipes/causes.ts';
 import { recentErrors } from './log-errors.ts';
 import type { LxdSources } from './sources.ts';
 

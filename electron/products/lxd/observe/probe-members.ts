@@ -1,10 +1,10 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import { probeClients, type Probed } from '../../../observe/client-probe.ts';
-import type { NodeSources } from '../../../observe/node-sources.ts';
-import type { ObservedLab } from '../../../observe/observed-lab.ts';
-import { probePeers } from '../../../observe/peer-probe.ts';
-import { explain } from '../../../recipes/causes.ts';
+import { probeClients, type Probed } from '../../../core/observers/client-probe.ts';
+import type { NodeSources } from '../../../core/observers/node-sources.ts';
+import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
+import { probePeers } from '../../../core/observers/peer-probe.ts';
+import { explain } from '../../../core/recipes/causes.ts';
 import { knownCauses } from './causes.ts';
 import { clientUrl, tryToReach, tryWrite } from './client-request.ts';
 import type { DaemonSource } from './daemon-source.ts';

@@ -1,6 +1,6 @@
 import { replicaWith, type Replica, type ReplicaKind } from '../../../../shared/model/database.ts';
 import type { Millis, NodeState } from '../../../../shared/model/lab.ts';
-import { hostOf } from '../../../nodes/addresses.ts';
+import { hostOf } from '../../../engines/nodes/addresses.ts';
 import type { DqliteStatus } from './dqlite-source.ts';
 import type { RaftNode } from './raft-node.ts';
 import type { RaftMetadata } from './raft-metadata.ts';

@@ -1,5 +1,5 @@
 import { buffer } from 'node:stream/consumers';
-import type { NodeSockets } from '../../../nodes/node-sockets.ts';
+import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { nodeTimers, untilBeat } from '../../../lib/node-timers.ts';
 
 /**

@@ -3,7 +3,7 @@ import { evidenceOf } from '../../../../test/fakes/products/lxd-evidence.ts';
 import { dqlite } from '../../../../test/fakes/shared/replicas.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import { lxdSources } from './sources.ts';
-import { Lasting } from '../../../observe/lasting.ts';
+import { Lasting } from '../../../core/observers/lasting.ts';
 import { findLeftovers, lxdWarnings, type WarningFacts } from './warnings.ts';
 
 const database = dqlite(['up', 'up', 'up']);

@@ -5,9 +5,15 @@ import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../shared/model/quorum.ts';
 import { advise, actionRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
-import type { Lasts } from '../../../observe/lasting.ts';
-import { disagreement, foreignWarnings, impairments, joinAdvice, remedies } from '../../../observe/quorum-remedies.ts';
-import { explain } from '../../../recipes/causes.ts';
+import type { Lasts } from '../../../core/observers/lasting.ts';
+import {
+  disagreement,
+  foreignWarnings,
+  impairments,
+  joinAdvice,
+  remedies,
+} from '../../../core/observers/quorum-remedies.ts';
+import { explain } from '../../../core/recipes/causes.ts';
 import { knownCauses } from './causes.ts';
 import { logged, type Evidence } from './evidence.ts';
 import type { ClusterMember } from './cluster-members.ts';

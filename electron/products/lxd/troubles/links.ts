@@ -1,5 +1,5 @@
-import type { Trouble } from '../../../recipes/troubles/trouble.ts';
-import { cutLinks, delayLinks, exactTrouble } from '../../../recipes/troubles/verdict-troubles.ts';
+import type { Trouble } from '../../../core/recipes/troubles/trouble.ts';
+import { cutLinks, delayLinks, exactTrouble } from '../../../core/recipes/troubles/verdict-troubles.ts';
 import type { Dialect } from '../dialect.ts';
 
 /** Partitions and slow links, and what the actions do then. */

@@ -1,5 +1,5 @@
-import type { Move, Trouble } from '../../../recipes/troubles/trouble.ts';
-import { anyNode, dropRoutes, marginTrouble, needs, outage } from '../../../recipes/troubles/verdict-troubles.ts';
+import type { Move, Trouble } from '../../../core/recipes/troubles/trouble.ts';
+import { anyNode, dropRoutes, marginTrouble, needs, outage } from '../../../core/recipes/troubles/verdict-troubles.ts';
 import type { Dialect } from '../dialect.ts';
 import { breaksOf } from './breaks.ts';
 

@@ -1,11 +1,11 @@
 import { raftWords } from '../../../../shared/model/database.ts';
-import { clientTimeout, nodeTroubles, serviceTroubles } from '../../../recipes/troubles/common.ts';
-import type { ClientScripts, RecipeTroubles, Says, Trouble } from '../../../recipes/troubles/trouble.ts';
+import { clientTimeout, nodeTroubles, serviceTroubles } from '../../../core/recipes/troubles/common.ts';
+import type { ClientScripts, RecipeTroubles, Says, Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import type { Dialect } from '../dialect.ts';
 import { breaksOf } from './breaks.ts';
 import { linkTroubles } from './links.ts';
 import { marginTroubles } from './margins.ts';
-import { advisesInWords } from '../../../recipes/troubles/claims.ts';
+import { advisesInWords } from '../../../core/recipes/troubles/claims.ts';
 
 /** For `quorate recipe test`. */
 export function troublesOf(dialect: Dialect): RecipeTroubles {

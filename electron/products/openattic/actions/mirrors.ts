@@ -1,10 +1,10 @@
 import { actionField, LabError } from '../../../../shared/errors.ts';
 import { hasMachines } from '../../../../shared/model/request.ts';
 import type { EntityView, LabView } from '../../../../shared/model/lab.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { hostOf } from '../../postgres/server-state.ts';
-import type { ActionRequest } from '../../../recipes/lab.ts';
-import type { RecipeAction } from '../../../recipes/recipe.ts';
+import type { ActionRequest } from '../../../core/recipes/lab.ts';
+import type { RecipeAction } from '../../../core/recipes/recipe.ts';
 import { group, megs, name, nameFrom } from './parameters.ts';
 
 /** As in openATTIC: devices are numbered from 10, and each uses the port 7700 plus its number. */

@@ -1,8 +1,8 @@
-import { commandsStep, on } from '../../../recipes/commands.ts';
-import { nodeAction } from '../../../recipes/recipe.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { nodeAction } from '../../../core/recipes/recipe.ts';
 import { hostNameOf } from '../hosts.ts';
 import { group, megs, name, nameFrom } from './parameters.ts';
-import { nodeInSetting } from '../../../recipes/node-in-setting.ts';
+import { nodeInSetting } from '../../../core/recipes/node-in-setting.ts';
 
 const anywhere = 'The command is given on this node, and carried out by the owner.';
 

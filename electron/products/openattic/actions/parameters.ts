@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
-import type { ActionRequest } from '../../../recipes/lab.ts';
+import type { ActionRequest } from '../../../core/recipes/lab.ts';
 
 /** The setting for the name of an object. */
 export const name = (what: string, example: string): Parameter => ({

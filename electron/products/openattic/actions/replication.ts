@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Step } from '../../../steps/step.ts';
-import { commandsStep } from '../../../recipes/commands.ts';
+import type { Step } from '../../../core/steps/step.ts';
+import { commandsStep } from '../../../core/recipes/commands.ts';
 import {
   allowClients,
   completePasswords,
@@ -16,13 +16,13 @@ import { promoteAction } from '../../postgres/actions/promote.ts';
 import { otherPrimary, rejoinAction } from '../../postgres/actions/rejoin.ts';
 import { missingStandby, status } from '../../postgres/health-step.ts';
 import { databaseOf, primaryOf } from '../../postgres/server-state.ts';
-import type { ActionRequest } from '../../../recipes/lab.ts';
-import { nodeAction, type RecipeAction } from '../../../recipes/recipe.ts';
+import type { ActionRequest } from '../../../core/recipes/lab.ts';
+import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
 import { client } from '../commands.ts';
 import { healthStep, pointStep } from '../deploy.ts';
 import { registered } from '../hosts.ts';
-import { replicaOn } from '../../../recipes/promote-by-hand.ts';
-import { beyondCut, cutError } from '../../../recipes/across-cuts.ts';
+import { replicaOn } from '../../../core/recipes/promote-by-hand.ts';
+import { beyondCut, cutError } from '../../../core/recipes/across-cuts.ts';
 import { KnownLinks } from '../../../../shared/verdict/known-links.ts';
 
 /** The repair of the single point of failure. */

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
-import { askSocket } from '../../../nodes/ask-socket.ts';
-import type { Poll } from '../../../observe/poll-nodes.ts';
+import { askSocket } from '../../../engines/nodes/ask-socket.ts';
+import type { Poll } from '../../../core/observers/poll-nodes.ts';
 
 /** Milliseconds between two questions, and the time limit of an answer: the agent itself waits up to 5 s for the database. */
 const intervals = { usual: 1500, timeout: 8000 };

@@ -1,6 +1,6 @@
 import type { Warning } from '../../../../shared/model/lab.ts';
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
-import type { Lasts } from '../../../observe/lasting.ts';
+import type { Lasts } from '../../../core/observers/lasting.ts';
 import type { AgentFacts } from './inventory.ts';
 
 /** Milliseconds. An agent that has ended is started again within seconds. At a first look, the question itself has already waited. */

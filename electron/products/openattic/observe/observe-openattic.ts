@@ -1,6 +1,6 @@
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import type { ObservedLab, Watch } from '../../../observe/observed-lab.ts';
-import { pollNodes } from '../../../observe/poll-nodes.ts';
+import type { ObservedLab, Watch } from '../../../core/observers/observed-lab.ts';
+import { pollNodes } from '../../../core/observers/poll-nodes.ts';
 import { watchPostgres, type PostgresSubject } from '../../postgres/observe/observe-postgres.ts';
 import { client, databaseIni } from '../commands.ts';
 import { agentPoll } from './agent-source.ts';

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { followers } from '../../../../shared/verdict/activity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { NodeCommand, Operator } from '../../../steps/step.ts';
-import type { ClientSpec, DrillRequest } from '../../../recipes/recipe.ts';
-import { on } from '../../../recipes/commands.ts';
+import type { NodeCommand, Operator } from '../../../core/steps/step.ts';
+import type { ClientSpec, DrillRequest } from '../../../core/recipes/recipe.ts';
+import { on } from '../../../core/recipes/commands.ts';
 import { northboundClient } from '../client/test-client.ts';
 import { workloads } from '../client/workloads.ts';
 import type { Rows } from '../observe/sync/rows.ts';

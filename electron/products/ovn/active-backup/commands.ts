@@ -1,6 +1,6 @@
-import type { NodeCommand } from '../../../steps/step.ts';
-import type { NodeAddresses } from '../../../recipes/lab-objects.ts';
-import { on } from '../../../recipes/commands.ts';
+import type { NodeCommand } from '../../../core/steps/step.ts';
+import type { NodeAddresses } from '../../../core/recipes/lab-objects.ts';
+import { on } from '../../../core/recipes/commands.ts';
 import { logicalPorts } from '../workloads/demo-ports.ts';
 
 /** Clients, servers and replication use the same network. */

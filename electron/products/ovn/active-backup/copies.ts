@@ -1,5 +1,5 @@
-import type { Copies } from '../../../recipes/guard/copies.ts';
-import { fileIfReadable } from '../../../recipes/losses.ts';
+import type { Copies } from '../../../core/recipes/guard/copies.ts';
+import { fileIfReadable } from '../../../core/recipes/losses.ts';
 import { isHeld, nowhere } from '../observe/sync/held.ts';
 import { ovsdbCopies } from '../ovsdb-copies.ts';
 import { databaseFile, optionsFile } from './commands.ts';

@@ -1,10 +1,10 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
-import type { NodeCommand, Step } from '../../../steps/step.ts';
-import { imageAndNetworkSteps, nodesStep, requestedNodes, type NodeKind } from '../../../recipes/lab-objects.ts';
-import type { Lab, LabNow } from '../../../recipes/lab.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
-import { replicaOn } from '../../../recipes/promote-by-hand.ts';
+import type { NodeCommand, Step } from '../../../core/steps/step.ts';
+import { imageAndNetworkSteps, nodesStep, requestedNodes, type NodeKind } from '../../../core/recipes/lab-objects.ts';
+import type { Lab, LabNow } from '../../../core/recipes/lab.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { replicaOn } from '../../../core/recipes/promote-by-hand.ts';
 import {
   databases,
   keepFile,

@@ -1,8 +1,8 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import type { NodeCommand, StepOf } from '../../../steps/step.ts';
-import { missingActive, missingFollowing, replicaOn } from '../../../recipes/promote-by-hand.ts';
+import type { NodeCommand, StepOf } from '../../../core/steps/step.ts';
+import { missingActive, missingFollowing, replicaOn } from '../../../core/recipes/promote-by-hand.ts';
 import { roleWords } from './server-state.ts';
 import { appctl, databases, type Server } from './commands.ts';
 

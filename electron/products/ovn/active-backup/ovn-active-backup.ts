@@ -1,10 +1,10 @@
-import { observeWith } from '../../../observe/life-cycle.ts';
+import { observeWith } from '../../../core/observers/life-cycle.ts';
 import { watchOvn } from '../observe/observe-ovn.ts';
 import type { OvnSources } from '../observe/sources.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { ovnPurpose } from '../info.ts';
 import { northboundData } from '../data/northbound-data.ts';
-import { defineRecipe } from '../../../recipes/define-recipe.ts';
+import { defineRecipe } from '../../../core/recipes/define-recipe.ts';
 import { canary } from './canary.ts';
 import { networks } from './commands.ts';
 import { deploySteps } from './deploy.ts';

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { dockerLines } from '../../../engines/docker/lines.ts';
 import { activeBackup } from '../../../../test/fakes/shared/replicas.ts';
 import type { Setting } from '../../../../shared/model/request.ts';
-import { ledger } from '../../../steps/ledger.ts';
-import type { Step } from '../../../steps/step.ts';
+import { ledger } from '../../../core/steps/ledger.ts';
+import type { Step } from '../../../core/steps/step.ts';
 import { ctl, lab, none, of, request, subnets, type Lab } from '../../../../test/fakes/products/active-backup-lab.ts';
 import { ovnActiveBackup } from './ovn-active-backup.ts';
 

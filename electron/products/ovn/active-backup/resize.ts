@@ -1,19 +1,19 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
-import type { Step } from '../../../steps/step.ts';
-import { nodesStep } from '../../../recipes/lab-objects.ts';
+import type { Step } from '../../../core/steps/step.ts';
+import { nodesStep } from '../../../core/recipes/lab-objects.ts';
 import type { Subnets } from '../../../engines/subnets.ts';
-import type { Lab } from '../../../recipes/lab.ts';
-import { commandsStep } from '../../../recipes/commands.ts';
-import { guardSteps } from '../../../recipes/guard/guard.ts';
-import { consentToRemove } from '../../../recipes/losses.ts';
+import type { Lab } from '../../../core/recipes/lab.ts';
+import { commandsStep } from '../../../core/recipes/commands.ts';
+import { guardSteps } from '../../../core/recipes/guard/guard.ts';
+import { consentToRemove } from '../../../core/recipes/losses.ts';
 import { databases } from './commands.ts';
 import { formChain, nodeKind, type Active } from './deploy.ts';
 import { activeBackupCopies } from './copies.ts';
 import { healthStep } from './health-step.ts';
 import { activeNodes, activeOf, places as placesOf, viewOf } from './server-state.ts';
-import type { Leaving } from '../../../recipes/lab.ts';
+import type { Leaving } from '../../../core/recipes/lab.ts';
 
 /** A new node becomes another backup. */
 export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {

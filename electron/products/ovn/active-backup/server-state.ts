@@ -3,10 +3,10 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { Subnets } from '../../../engines/subnets.ts';
-import type { LabNow } from '../../../recipes/lab.ts';
-import type { Recipe } from '../../../recipes/recipe.ts';
-import { placeOf } from '../../../recipes/lab-objects.ts';
-import { onlyActive, replicaOn, responds, type RoleWords } from '../../../recipes/promote-by-hand.ts';
+import type { LabNow } from '../../../core/recipes/lab.ts';
+import type { Recipe } from '../../../core/recipes/recipe.ts';
+import { placeOf } from '../../../core/recipes/lab-objects.ts';
+import { onlyActive, replicaOn, responds, type RoleWords } from '../../../core/recipes/promote-by-hand.ts';
 import { databases, optionsFile, type OvnDatabase, type Server } from './commands.ts';
 
 /** @throws LabError 'source/silent' if the lab was not observed */

@@ -1,5 +1,5 @@
-import { freeSmallDisk, nodeTroubles, serviceTroubles } from '../../../recipes/troubles/common.ts';
-import type { RecipeTroubles, Says, Trouble } from '../../../recipes/troubles/trouble.ts';
+import { freeSmallDisk, nodeTroubles, serviceTroubles } from '../../../core/recipes/troubles/common.ts';
+import type { RecipeTroubles, Says, Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import { activeBackupClient } from '../troubles/client.ts';
 import { pausedNorthd } from '../troubles/daemons.ts';
 import { control, debian, fillDisk, removeRemote, signal, writeMuch, type OvnLayout } from '../troubles/layout.ts';

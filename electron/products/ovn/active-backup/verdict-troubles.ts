@@ -1,7 +1,12 @@
-import type { Move, Trouble } from '../../../recipes/troubles/trouble.ts';
-import { afterPromotion, cutLinks, exactTrouble, marginTrouble } from '../../../recipes/troubles/verdict-troubles.ts';
+import type { Move, Trouble } from '../../../core/recipes/troubles/trouble.ts';
+import {
+  afterPromotion,
+  cutLinks,
+  exactTrouble,
+  marginTrouble,
+} from '../../../core/recipes/troubles/verdict-troubles.ts';
 import { control, debian, signal } from '../troubles/layout.ts';
-import { nodeLosses } from '../../../recipes/troubles/common.ts';
+import { nodeLosses } from '../../../core/recipes/troubles/common.ts';
 
 const promote = `${control(debian)} ovsdb-server/disconnect-active-ovsdb-server
 ${control(debian, 'sb')} ovsdb-server/disconnect-active-ovsdb-server

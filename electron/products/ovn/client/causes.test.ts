@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { explain } from '../../../recipes/causes.ts';
+import { explain } from '../../../core/recipes/causes.ts';
 import { southbound } from '../info.ts';
 import { certificateCauses, listenerAdvice, type FailedServer, type OvsdbClients } from './causes.ts';
 

@@ -1,7 +1,7 @@
 import { hasVotes } from '../../../../shared/model/database.ts';
 import { shellLine } from '../../../../shared/text/shell-line.ts';
 import { advise, type Advice, type Remedy } from '../../../../shared/verdict/remedy.ts';
-import type { KnownCause } from '../../../recipes/causes.ts';
+import type { KnownCause } from '../../../core/recipes/causes.ts';
 import { control, localCtl } from '../observe/ovsdb/appctl.ts';
 import type { OvnDatabase } from '../observe/ovsdb/database-server.ts';
 import type { Listeners } from './listeners.ts';

@@ -8,7 +8,7 @@ import {
   type ClientTimeouts,
   type Connection,
   type ConnectionEvents,
-} from '../../../recipes/test-client.ts';
+} from '../../../core/recipes/test-client.ts';
 import { Monitors } from '../observe/ovsdb/monitors.ts';
 import { readServerRow, serverRowRequest } from '../observe/ovsdb/server-row.ts';
 import * as rows from './rows.ts';

@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import { references, text, type Row } from '../../../../shared/ovsdb/rows.ts';
 import { JsonRpcSession, type Json } from '../../../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
-import type { NodeSockets } from '../../../nodes/node-sockets.ts';
+import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import type { OvnDatabase } from '../observe/ovsdb/database-server.ts';
 import { resultsOf, rowsIn } from './rows.ts';
 

@@ -4,10 +4,10 @@ import { connect, createSecureContext, type SecureContext } from 'node:tls';
 import { LabError } from '../../../../shared/errors.ts';
 import { JsonRpcSession, type Json } from '../../../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
-import type { NodeSockets } from '../../../nodes/node-sockets.ts';
-import { readFile } from '../../../nodes/read-file.ts';
+import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
+import { readFile } from '../../../engines/nodes/read-file.ts';
 import type { Tls } from './test-client.ts';
-import { withoutPath } from '../../../nodes/byte-stream.ts';
+import { withoutPath } from '../../../engines/nodes/byte-stream.ts';
 
 export interface PeerRequest {
   /** Those of the client's node. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { localNode, type LocalNode } from '../../../../test/fakes/engines/local-node.ts';
-import { NodeSockets } from '../../../nodes/node-sockets.ts';
+import { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { attemptOvsdb, Handshakes, type OvsdbAttempt } from './probe.ts';
 
 let node: LocalNode;

@@ -1,5 +1,5 @@
-import { placeOf } from '../../../recipes/lab-objects.ts';
-import { timeoutsOf, type ClientNode, type Remote, type TestClient } from '../../../recipes/test-client.ts';
+import { placeOf } from '../../../core/recipes/lab-objects.ts';
+import { timeoutsOf, type ClientNode, type Remote, type TestClient } from '../../../core/recipes/test-client.ts';
 import { connectOvsdb, schema } from './connection.ts';
 import { deleteRows } from './rows.ts';
 

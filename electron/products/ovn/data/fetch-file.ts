@@ -1,9 +1,9 @@
 import { buffer } from 'node:stream/consumers';
-import { on } from '../../../recipes/commands.ts';
-import { descriptionOrRefusal } from '../../../recipes/data/commands.ts';
-import type { DataServer } from '../../../recipes/data/data.ts';
-import type { DataDescription } from '../../../recipes/data/description.ts';
-import { largestOutput } from '../../../steps/step.ts';
+import { on } from '../../../core/recipes/commands.ts';
+import { descriptionOrRefusal } from '../../../core/recipes/data/commands.ts';
+import type { DataServer } from '../../../core/recipes/data/data.ts';
+import type { DataDescription } from '../../../core/recipes/data/description.ts';
+import { largestOutput } from '../../../core/steps/step.ts';
 import type { DataFile } from './read-northbound.ts';
 import { howToBackUp } from './records.ts';
 

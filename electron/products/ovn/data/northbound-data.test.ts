@@ -11,7 +11,7 @@ import type { Contents } from './contents.ts';
 import { isLoaded } from './loaded-mark.ts';
 import { fitInto, fromInput, northboundData } from './northbound-data.ts';
 import { readDatabase } from './read-database.ts';
-import type { DataServer } from '../../../recipes/data/data.ts';
+import type { DataServer } from '../../../core/recipes/data/data.ts';
 
 const lab = () => readDatabase(northboundFile('lab-25.03-standalone'));
 const site = { name: 'site.db', content: northboundFile('site-23.03-clustered') };

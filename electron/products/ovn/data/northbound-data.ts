@@ -2,15 +2,15 @@ import { countWords, rollbackStepId, type LeftOut } from '../../../../shared/mod
 import { shown } from '../../../../shared/text/printable.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import { shellLine } from '../../../../shared/text/shell-line.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import {
   oneLoadAtATime,
   type DataLoad,
   type DataServer,
   type LoadContext,
   type RecipeData,
-} from '../../../recipes/data/data.ts';
-import type { NodeCommand, Operator, Step, StepOf } from '../../../steps/step.ts';
+} from '../../../core/recipes/data/data.ts';
+import type { NodeCommand, Operator, Step, StepOf } from '../../../core/steps/step.ts';
 import { hasNoLeader } from '../health.ts';
 import { northbound } from '../info.ts';
 import { backupWords } from '../ovsdb-copies.ts';

@@ -1,13 +1,13 @@
-import type { NodeCommand } from '../../../steps/step.ts';
+import type { NodeCommand } from '../../../core/steps/step.ts';
 import type { DatapathType } from '../datapath.ts';
 import type { OvnPlace } from '../info.ts';
 import { logicalPorts, workloadPort } from '../workloads/demo-ports.ts';
 import { mtuCommand } from '../workloads/mtu.ts';
-import { on } from '../../../recipes/commands.ts';
+import { on } from '../../../core/recipes/commands.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { leftoversOf } from '../../../../shared/verdict/leftovers.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { serversOn } from '../../../recipes/database-health.ts';
+import { serversOn } from '../../../core/recipes/database-health.ts';
 
 /** The data folder of MicroOVN, as in its snap. */
 export const common = '/var/snap/microovn/common';

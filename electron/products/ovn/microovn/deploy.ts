@@ -1,20 +1,20 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
-import type { NodeCommand, Step, StepOf } from '../../../steps/step.ts';
+import type { NodeCommand, Step, StepOf } from '../../../core/steps/step.ts';
 import {
   imageAndNetworkSteps,
   nodesStep,
   requestedNodes,
   placeOf,
   type NodeKind,
-} from '../../../recipes/lab-objects.ts';
+} from '../../../core/recipes/lab-objects.ts';
 import { datapathOf } from '../datapath.ts';
 import { hasNoLeader } from '../health.ts';
 import { ovnNode, type OvnPlace, type OvnLab } from '../info.ts';
 import { exampleSteps } from '../workloads/example.ts';
 import { healthAndPacketSteps } from '../packet.ts';
-import type { LabNow } from '../../../recipes/lab.ts';
-import { commandsStep, on, together } from '../../../recipes/commands.ts';
+import type { LabNow } from '../../../core/recipes/lab.ts';
+import { commandsStep, on, together } from '../../../core/recipes/commands.ts';
 import { addMember, integrationBridge, joinMember, logicalSwitch, revokeToken, common, kick } from './commands.ts';
 import { explain } from './explain.ts';
 import { healthStep } from './health.ts';

@@ -1,4 +1,4 @@
-import type { Explanation, NodeCommand } from '../../../steps/step.ts';
+import type { Explanation, NodeCommand } from '../../../core/steps/step.ts';
 
 /**
  * Explains error messages of MicroOVN that are hard to understand. They come from microcluster, which prints the same `CoreTokenRecord not found` for

@@ -1,9 +1,9 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { NodeCommand, Step, StepOf } from '../../../steps/step.ts';
+import type { NodeCommand, Step, StepOf } from '../../../core/steps/step.ts';
 import type { OvnPlace } from '../info.ts';
-import { missingJoin, missingMembership, missingStatus } from '../../../recipes/database-health.ts';
+import { missingJoin, missingMembership, missingStatus } from '../../../core/recipes/database-health.ts';
 import { missingChassis, missingPorts, missingReplicas } from '../health.ts';
-import { on } from '../../../recipes/commands.ts';
+import { on } from '../../../core/recipes/commands.ts';
 import { waitForPort } from '../workloads/demo-ports.ts';
 
 /** Waits until all nodes are members with their final role, every database has its replicas and a leader, and all chassis exist. */

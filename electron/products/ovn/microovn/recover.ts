@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
-import { replicaOn } from '../../../recipes/promote-by-hand.ts';
-import { recoverQuorum } from '../../../recipes/recover-quorum.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { replicaOn } from '../../../core/recipes/promote-by-hand.ts';
+import { recoverQuorum } from '../../../core/recipes/recover-quorum.ts';
 import { hasNoLeader } from '../health.ts';
 import { fileCopies } from '../recovery/file-copies.ts';
 import { newCluster, stopServers } from '../recovery/new-cluster.ts';

@@ -2,14 +2,14 @@ import { LabError } from '../../../../shared/errors.ts';
 import { endChassisStep } from '../end-chassis.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { NodeCommand, Step } from '../../../steps/step.ts';
-import { nodesStep, placeOf, viewOf } from '../../../recipes/lab-objects.ts';
-import { refuseQuorumLoss } from '../../../recipes/database-health.ts';
+import type { NodeCommand, Step } from '../../../core/steps/step.ts';
+import { nodesStep, placeOf, viewOf } from '../../../core/recipes/lab-objects.ts';
+import { refuseQuorumLoss } from '../../../core/recipes/database-health.ts';
 import { hasNoLeader, missingRemoval } from '../health.ts';
-import type { LabNow } from '../../../recipes/lab.ts';
+import type { LabNow } from '../../../core/recipes/lab.ts';
 import type { OvnLab } from '../info.ts';
 import { joinedPacketStep } from '../packet.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { kick, kickReplaced } from './commands.ts';
 import {
   workloadStep,
@@ -23,9 +23,9 @@ import {
 } from './deploy.ts';
 import { explain } from './explain.ts';
 import { joinedStep } from './health.ts';
-import { quorumBeyondCut } from '../../../recipes/across-cuts.ts';
-import type { Leaving } from '../../../recipes/lab.ts';
-import { isPutOut } from '../../../recipes/removal.ts';
+import { quorumBeyondCut } from '../../../core/recipes/across-cuts.ts';
+import type { Leaving } from '../../../core/recipes/lab.ts';
+import { isPutOut } from '../../../core/recipes/removal.ts';
 import { portOf } from '../workloads/demo-ports.ts';
 import { chassisOptionsStep } from '../chassis-options.ts';
 

@@ -1,4 +1,4 @@
-import type { RecipeTroubles, Trouble } from '../../../recipes/troubles/trouble.ts';
+import type { RecipeTroubles, Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import { chassisClient } from '../troubles/client.ts';
 import { daemonTroubles } from '../troubles/daemons.ts';
 import { expiredBy, replaceCertificate, type OvnLayout } from '../troubles/layout.ts';

@@ -1,9 +1,9 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import type { Lasts } from '../../../observe/lasting.ts';
-import type { WatchedNode } from '../../../observe/node-sources.ts';
-import type { ObservedLab, Part } from '../../../observe/observed-lab.ts';
+import type { Lasts } from '../../../core/observers/lasting.ts';
+import type { WatchedNode } from '../../../core/observers/node-sources.ts';
+import type { ObservedLab, Part } from '../../../core/observers/observed-lab.ts';
 import { connectionLinesWith } from './daemons/daemon-advice.ts';
 import type { FindQuote } from './daemons/log-quotes.ts';
 import { TablesWatch } from './network/tables-watch.ts';
@@ -15,8 +15,8 @@ import { databaseWarnings } from './raft/warnings.ts';
 import type { OvnSources } from './sources.ts';
 import { syncWarnings } from './sync/warnings.ts';
 import { SyncWatch } from './sync/watch.ts';
-import { addressOn } from '../../../nodes/addresses.ts';
-import { ServiceLooks } from '../../../recipes/service-looks.ts';
+import { addressOn } from '../../../engines/nodes/addresses.ts';
+import { ServiceLooks } from '../../../core/recipes/service-looks.ts';
 import { stoppedWarnings } from './stopped-servers.ts';
 
 type Replicated = DatabaseWatch | SyncWatch;

@@ -1,11 +1,11 @@
 import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { ChassisView, Observed, Warning } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { probeClients, type Probed } from '../../../observe/client-probe.ts';
-import { Lasting, type Lasts } from '../../../observe/lasting.ts';
-import type { ObservedLab, Watch } from '../../../observe/observed-lab.ts';
-import type { Observations } from '../../../observe/observer.ts';
-import { observedBy } from '../../../observe/poll-nodes.ts';
+import { probeClients, type Probed } from '../../../core/observers/client-probe.ts';
+import { Lasting, type Lasts } from '../../../core/observers/lasting.ts';
+import type { ObservedLab, Watch } from '../../../core/observers/observed-lab.ts';
+import type { Observations } from '../../../core/observers/observer.ts';
+import { observedBy } from '../../../core/observers/poll-nodes.ts';
 import { allRemotes, ovsdbProbe, remoteKeys } from '../client/probe.ts';
 import { ChassisWatch } from './chassis/watch.ts';
 import { LogQuotes, type FindQuote } from './daemons/log-quotes.ts';

@@ -1,5 +1,5 @@
 import type { MemberView, Observed } from '../../../../shared/model/lab.ts';
-import type { ObservedLab } from '../../../observe/observed-lab.ts';
+import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
 import type { OvsdbClients } from '../client/causes.ts';
 import type { ChassisDaemons } from './chassis/watch.ts';
 import type { TablesWatch } from './network/tables-watch.ts';

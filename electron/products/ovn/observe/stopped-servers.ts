@@ -1,9 +1,9 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/lab.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
-import type { Lasts } from '../../../observe/lasting.ts';
-import { explain, type KnownCause } from '../../../recipes/causes.ts';
-import type { ServiceLooks } from '../../../recipes/service-looks.ts';
+import type { Lasts } from '../../../core/observers/lasting.ts';
+import { explain, type KnownCause } from '../../../core/recipes/causes.ts';
+import type { ServiceLooks } from '../../../core/recipes/service-looks.ts';
 import { deathLines } from './daemons/daemon-advice.ts';
 import type { FindQuote } from './daemons/log-quotes.ts';
 import type { OvnDatabase } from './ovsdb/database-server.ts';

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { FoundNode } from '../../../engines/found.ts';
 import { label } from '../../../engines/labels.ts';
-import { LabNodes } from '../../../observe/lab-nodes.ts';
-import type { Observations } from '../../../observe/observer.ts';
+import { LabNodes } from '../../../core/observers/lab-nodes.ts';
+import type { Observations } from '../../../core/observers/observer.ts';
 import { withUnfinished } from './unfinished.ts';
 
 const now = 100_000;

@@ -2,9 +2,9 @@ import type { LogicalView, Millis, Warning } from '../../../../shared/model/lab.
 import { advise } from '../../../../shared/verdict/remedy.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { FoundNode } from '../../../engines/found.ts';
-import { detachedAddresses } from '../../../nodes/addresses.ts';
-import type { ObservedLab } from '../../../observe/observed-lab.ts';
-import type { Observations } from '../../../observe/observer.ts';
+import { detachedAddresses } from '../../../engines/nodes/addresses.ts';
+import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
+import type { Observations } from '../../../core/observers/observer.ts';
 import { portOf } from '../workloads/demo-ports.ts';
 
 /** Milliseconds after its start in which a node may still be connecting its port. */

@@ -1,8 +1,8 @@
 import type { LabRequest } from '../../../../shared/model/request.ts';
-import type { NodeCommand, Step, StepOf } from '../../../steps/step.ts';
+import type { NodeCommand, Step, StepOf } from '../../../core/steps/step.ts';
 import type { OvnPlace } from '../info.ts';
-import type { LabNow } from '../../../recipes/lab.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import type { LabNow } from '../../../core/recipes/lab.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { authorise, makePassword, openPcsd, pcs, waitForCib } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 

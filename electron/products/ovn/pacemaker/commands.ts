@@ -1,7 +1,7 @@
-import type { NodeCommand, Word } from '../../../steps/step.ts';
+import type { NodeCommand, Word } from '../../../core/steps/step.ts';
 import type { OvnPlace, OvnSubnets } from '../info.ts';
 import { workloadPort } from '../workloads/demo-ports.ts';
-import { on } from '../../../recipes/commands.ts';
+import { on } from '../../../core/recipes/commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 
 /** Names of the resources, as in OVN's documentation. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Step } from '../../../steps/step.ts';
+import type { Step } from '../../../core/steps/step.ts';
 import { membershipView } from './observe/membership.ts';
 import { ovnPacemaker } from './ovn-pacemaker.ts';
 import {

@@ -1,12 +1,12 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { NodeCommand, Step } from '../../../steps/step.ts';
-import { imageAndNetworkSteps, nodeSpec, requestedNodes, placeOf } from '../../../recipes/lab-objects.ts';
+import type { NodeCommand, Step } from '../../../core/steps/step.ts';
+import { imageAndNetworkSteps, nodeSpec, requestedNodes, placeOf } from '../../../core/recipes/lab-objects.ts';
 import type { OvnLab, OvnPlace } from '../info.ts';
 import { packetSteps } from '../packet.ts';
 import { mtuCommand } from '../workloads/mtu.ts';
 import { logicalPorts } from '../workloads/demo-ports.ts';
-import type { LabNow } from '../../../recipes/lab.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import type { LabNow } from '../../../core/recipes/lab.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import {
   balancer,
   balancerImage,
@@ -23,7 +23,7 @@ import { pacemakerNode } from './nodes.ts';
 import { prepareSteps, pushStep } from './resources.ts';
 import { readSettings, type PacemakerSettings } from './settings.ts';
 import { returnSteps } from './takeover.ts';
-import { noConsent } from '../../../recipes/losses.ts';
+import { noConsent } from '../../../core/recipes/losses.ts';
 import { tlsSteps } from './tls.ts';
 
 /** Sets up the cluster as in the documentation of pcs, or finishes an incomplete one. Existing configuration is kept. */

@@ -1,9 +1,9 @@
 import { followingOf } from '../../../../shared/verdict/activity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Step, StepOf } from '../../../steps/step.ts';
-import { missingMembership, missingStatus } from '../../../recipes/database-health.ts';
+import type { Step, StepOf } from '../../../core/steps/step.ts';
+import { missingMembership, missingStatus } from '../../../core/recipes/database-health.ts';
 import { missingChassis, missingPorts } from '../health.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { backends, hasBalancer } from './balancer.ts';
 import { remotes, resource, virtualIp } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';

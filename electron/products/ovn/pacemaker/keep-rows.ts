@@ -3,12 +3,12 @@ import { hasVotes } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import type { Operator, Step, NodeCommand } from '../../../steps/step.ts';
-import { commandsStep, procedureStep, on } from '../../../recipes/commands.ts';
-import type { Change } from '../../../recipes/guard/changes.ts';
-import type { Copies } from '../../../recipes/guard/copies.ts';
-import { guard, guardSteps } from '../../../recipes/guard/guard.ts';
-import type { Consent } from '../../../recipes/losses.ts';
+import type { Operator, Step, NodeCommand } from '../../../core/steps/step.ts';
+import { commandsStep, procedureStep, on } from '../../../core/recipes/commands.ts';
+import type { Change } from '../../../core/recipes/guard/changes.ts';
+import type { Copies } from '../../../core/recipes/guard/copies.ts';
+import { guard, guardSteps } from '../../../core/recipes/guard/guard.ts';
+import type { Consent } from '../../../core/recipes/losses.ts';
 import { catchUp, notCopied, ovsdbCopies } from '../ovsdb-copies.ts';
 
 /** The only way to the active server while its clients are kept away. */

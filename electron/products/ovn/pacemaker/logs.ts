@@ -1,4 +1,4 @@
-import type { LogFile, LogFormat } from '../../../recipes/log-file.ts';
+import type { LogFile, LogFormat } from '../../../core/recipes/log-file.ts';
 import { ovnLogs } from '../logs.ts';
 
 /** What libqb writes for Corosync 3 and Pacemaker 3: a time without a year, and the priorities of syslog. */

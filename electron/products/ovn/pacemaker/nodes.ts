@@ -1,6 +1,6 @@
 import type { Privilege } from '../../../../shared/model/recipe.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
-import type { NodeKind } from '../../../recipes/lab-objects.ts';
+import type { NodeKind } from '../../../core/recipes/lab-objects.ts';
 import { ovnNode, switchPrivileges } from '../info.ts';
 
 /** A node with OVN, Corosync and Pacemaker. Each of its privileges was tested by leaving it out. */

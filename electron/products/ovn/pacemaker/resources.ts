@@ -1,6 +1,6 @@
 import type { FactId, LabView } from '../../../../shared/model/lab.ts';
-import type { Step } from '../../../steps/step.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import type { Step } from '../../../core/steps/step.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { clone, pcs, resource, virtualIp } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 import { agentCertificates } from './tls.ts';

@@ -1,11 +1,11 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
-import type { Copies } from '../../../recipes/guard/copies.ts';
-import { guardSteps } from '../../../recipes/guard/guard.ts';
-import { fileIfReadable, type Consent } from '../../../recipes/losses.ts';
-import { responds } from '../../../recipes/promote-by-hand.ts';
-import type { Step } from '../../../steps/step.ts';
+import type { Copies } from '../../../core/recipes/guard/copies.ts';
+import { guardSteps } from '../../../core/recipes/guard/guard.ts';
+import { fileIfReadable, type Consent } from '../../../core/recipes/losses.ts';
+import { responds } from '../../../core/recipes/promote-by-hand.ts';
+import type { Step } from '../../../core/steps/step.ts';
 import { ovsdbCopies } from '../ovsdb-copies.ts';
 import { clone, resource } from './commands.ts';
 import { addressesIn, readCib, type Constraint } from './observe/cib.ts';

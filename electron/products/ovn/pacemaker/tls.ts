@@ -1,8 +1,8 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Step } from '../../../steps/step.ts';
+import type { Step } from '../../../core/steps/step.ts';
 import type { OvnPlace } from '../info.ts';
 import { authority, certificateSteps } from '../raft/tls.ts';
-import { commandsStep } from '../../../recipes/commands.ts';
+import { commandsStep } from '../../../core/recipes/commands.ts';
 import type { Tls } from '../client/test-client.ts';
 import type { PacemakerSettings } from './settings.ts';
 

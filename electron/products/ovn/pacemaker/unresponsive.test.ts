@@ -3,7 +3,7 @@ import { database, replica } from '../../../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { ReplicaKind } from '../../../../shared/model/database.ts';
 import type { FoundNode } from '../../../engines/found.ts';
-import type { ActionRequest } from '../../../recipes/lab.ts';
+import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import { ovnPacemaker } from './ovn-pacemaker.ts';
 
 const names = ['node-1', 'node-2', 'node-3'];

@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import { membership } from './observe/membership.ts';
-import type { LabNow } from '../../../recipes/lab.ts';
+import type { LabNow } from '../../../core/recipes/lab.ts';
 
 /** What a wait shows while Pacemaker does not respond, because its nodes and resources are unknown then. Null if it responds. */
 export function unmetResponse({ members }: Pick<LabView, 'members'>): string | null {

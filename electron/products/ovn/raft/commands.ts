@@ -1,7 +1,7 @@
 import type { DatapathType } from '../datapath.ts';
 import type { OvnPlace } from '../info.ts';
 import { workloadPort } from '../workloads/demo-ports.ts';
-import { on } from '../../../recipes/commands.ts';
+import { on } from '../../../core/recipes/commands.ts';
 
 /** One of OVN's two databases, with the names and ports that OVN uses (ovn-ctl(8)). */
 export interface OvnDatabase {

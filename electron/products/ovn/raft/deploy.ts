@@ -3,8 +3,8 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
-import type { NodeCommand, Step, StepOf } from '../../../steps/step.ts';
-import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf } from '../../../recipes/lab-objects.ts';
+import type { NodeCommand, Step, StepOf } from '../../../core/steps/step.ts';
+import { imageAndNetworkSteps, nodesStep, requestedNodes, placeOf } from '../../../core/recipes/lab-objects.ts';
 import { datapathOf } from '../datapath.ts';
 import { ovnNode, type OvnPlace, type OvnLab } from '../info.ts';
 import { missingChassis, missingPorts, missingReplicas } from '../health.ts';
@@ -12,7 +12,7 @@ import { exampleSteps } from '../workloads/example.ts';
 import { healthAndPacketSteps } from '../packet.ts';
 import { logicalPorts, waitForPort } from '../workloads/demo-ports.ts';
 import { mtuCommand } from '../workloads/mtu.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import {
   chassisSettings,
   clientSocket,

@@ -1,6 +1,6 @@
-import { canLose, cannotLose } from '../../../recipes/troubles/claims.ts';
-import type { Claim, Move, Trouble } from '../../../recipes/troubles/trouble.ts';
-import { cutLinks, delayLinks, exactTrouble } from '../../../recipes/troubles/verdict-troubles.ts';
+import { canLose, cannotLose } from '../../../core/recipes/troubles/claims.ts';
+import type { Claim, Move, Trouble } from '../../../core/recipes/troubles/trouble.ts';
+import { cutLinks, delayLinks, exactTrouble } from '../../../core/recipes/troubles/verdict-troubles.ts';
 import { debian, moveLeadership } from '../troubles/layout.ts';
 
 /** What a bridge does depends on where the Southbound's leader and the active northd are. */

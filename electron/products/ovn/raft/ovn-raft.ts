@@ -1,4 +1,4 @@
-import { observeWith } from '../../../observe/life-cycle.ts';
+import { observeWith } from '../../../core/observers/life-cycle.ts';
 import { watchOvn } from '../observe/observe-ovn.ts';
 import { actionRemedy } from '../../../../shared/verdict/remedy.ts';
 import { nodeLimits, type LabRequest } from '../../../../shared/model/request.ts';
@@ -17,8 +17,8 @@ import { checkDatapath, datapathParameter } from '../datapath.ts';
 import { addWorkload } from '../workloads/add-workload.ts';
 import { exampleParameter } from '../workloads/example.ts';
 import { northboundData } from '../data/northbound-data.ts';
-import { defineRecipe } from '../../../recipes/define-recipe.ts';
-import type { ClientSpec } from '../../../recipes/recipe.ts';
+import { defineRecipe } from '../../../core/recipes/define-recipe.ts';
+import type { ClientSpec } from '../../../core/recipes/recipe.ts';
 import { deploySteps, readSettings } from './deploy.ts';
 import { addSteps, removeSteps } from './resize.ts';
 import { hasServers } from './servers.ts';

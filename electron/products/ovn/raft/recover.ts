@@ -1,6 +1,6 @@
-import { commandsStep, on } from '../../../recipes/commands.ts';
-import { placeOf } from '../../../recipes/lab-objects.ts';
-import { recoverQuorum } from '../../../recipes/recover-quorum.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { placeOf } from '../../../core/recipes/lab-objects.ts';
+import { recoverQuorum } from '../../../core/recipes/recover-quorum.ts';
 import { hasNoLeader } from '../health.ts';
 import type { OvnSubnets } from '../info.ts';
 import { fileCopies } from '../recovery/file-copies.ts';

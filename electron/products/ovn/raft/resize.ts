@@ -1,15 +1,15 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import type { NodeCommand, Step } from '../../../steps/step.ts';
-import { nodesStep, placeOf, viewOf } from '../../../recipes/lab-objects.ts';
+import type { NodeCommand, Step } from '../../../core/steps/step.ts';
+import { nodesStep, placeOf, viewOf } from '../../../core/recipes/lab-objects.ts';
 import { ovnNode, type OvnPlace, type OvnSubnets, type OvnLab } from '../info.ts';
-import { refuseQuorumLoss, serversOn } from '../../../recipes/database-health.ts';
+import { refuseQuorumLoss, serversOn } from '../../../core/recipes/database-health.ts';
 import { endChassisStep } from '../end-chassis.ts';
 import { hasNoLeader, missingRemoval } from '../health.ts';
-import type { LabNow } from '../../../recipes/lab.ts';
+import type { LabNow } from '../../../core/recipes/lab.ts';
 import { joinedPacketStep } from '../packet.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import {
   clientSocket,
   controlSocket,
@@ -24,8 +24,8 @@ import { logicalPorts, portOf } from '../workloads/demo-ports.ts';
 import { formChain, healthStep, readSettings } from './deploy.ts';
 import { hasServers, serversAmong } from './servers.ts';
 import { authority, certificateSteps } from './tls.ts';
-import type { Leaving } from '../../../recipes/lab.ts';
-import { isPutOut } from '../../../recipes/removal.ts';
+import type { Leaving } from '../../../core/recipes/lab.ts';
+import { isPutOut } from '../../../core/recipes/removal.ts';
 import { chassisOptionsStep } from '../chassis-options.ts';
 import { majorityOf } from '../../../../shared/verdict/votes.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { readRequest } from '../../../requests/request.ts';
-import { emptyLab } from '../../../runs/read-lab.ts';
+import { readRequest } from '../../../core/requests/request.ts';
+import { emptyLab } from '../../../core/runs/read-lab.ts';
 import { recipes } from '../../index.ts';
 import { ovnRaft } from './ovn-raft.ts';
 

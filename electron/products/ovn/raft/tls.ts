@@ -1,8 +1,8 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { nodeAction } from '../../../recipes/recipe.ts';
+import { nodeAction } from '../../../core/recipes/recipe.ts';
 import type { Tls } from '../client/test-client.ts';
-import type { NodeCommand, Step } from '../../../steps/step.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import type { NodeCommand, Step } from '../../../core/steps/step.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
 
 /** The node with the certificate authority. */
 export const authority = 'node-1';

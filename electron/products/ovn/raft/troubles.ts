@@ -1,4 +1,4 @@
-import type { Move, RecipeTroubles, Trouble, Who } from '../../../recipes/troubles/trouble.ts';
+import type { Move, RecipeTroubles, Trouble, Who } from '../../../core/recipes/troubles/trouble.ts';
 import { chassisClient } from '../troubles/client.ts';
 import { daemonTroubles } from '../troubles/daemons.ts';
 import { debian, expiredBy, replaceCertificate, signal, type OvnLayout } from '../troubles/layout.ts';

@@ -1,11 +1,11 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
-import type { ActionRequest, NodeActionRequest } from '../../../recipes/lab.ts';
-import { refuseRestart, upgradedStep } from '../../../recipes/upgrade.ts';
-import { isRelease, type Versions } from '../../../recipes/versions.ts';
-import type { NodeCommand, Step } from '../../../steps/step.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
+import { refuseRestart, upgradedStep } from '../../../core/recipes/upgrade.ts';
+import { isRelease, type Versions } from '../../../core/recipes/versions.ts';
+import type { NodeCommand, Step } from '../../../core/steps/step.ts';
 import { hasNoLeader } from '../health.ts';
 import { clientSocket, databases, services } from './commands.ts';
 import { hasServers } from './servers.ts';

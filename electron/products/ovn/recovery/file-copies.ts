@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { plural } from '../../../../shared/text/sentences.ts';
-import type { Copies } from '../../../recipes/guard/copies.ts';
-import { fileIfReadable } from '../../../recipes/losses.ts';
+import type { Copies } from '../../../core/recipes/guard/copies.ts';
+import { fileIfReadable } from '../../../core/recipes/losses.ts';
 import { raftLog, readDatabase } from '../data/read-database.ts';
 import { isClustered, recordsOf, UnreadableFile } from '../data/records.ts';
 

@@ -1,6 +1,6 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { on } from '../../../recipes/commands.ts';
-import type { NodeCommand } from '../../../steps/step.ts';
+import { on } from '../../../core/recipes/commands.ts';
+import type { NodeCommand } from '../../../core/steps/step.ts';
 
 /**
  * Makes the file of a stopped Raft server that of a new cluster with one server (ovsdb(7), "Manually Recovering a Clustered Database"). Only the

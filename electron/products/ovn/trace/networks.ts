@@ -11,7 +11,7 @@ import {
 import type { Hop, SentPacket, Trace, TraceInput } from '../../../../shared/network/trace.ts';
 import type { Engine } from '../../../engines/engine.ts';
 import type { Found, FoundNode } from '../../../engines/found.ts';
-import { outOfMemoryError } from '../../../nodes/out-of-memory.ts';
+import { outOfMemoryError } from '../../../engines/nodes/out-of-memory.ts';
 import { likelyAnswer } from './answer.ts';
 import { asksForMac } from './explain-passage.ts';
 import { follow, type Followed } from './follow.ts';
@@ -20,7 +20,7 @@ import { probeOf, type Probe } from './probe.ts';
 import { sendPacket, type Arrival } from './send-packet.ts';
 import { notSent, sentWords } from './sent-words.ts';
 import { firstWords, type OvnTrace } from './simulate.ts';
-import { knownRecipeOf, type Catalogue } from '../../../recipes/catalogue.ts';
+import { knownRecipeOf, type Catalogue } from '../../../core/recipes/catalogue.ts';
 
 /** Milliseconds to wait for the databases, and for a program that reads the whole Southbound. */
 const limits = { observe: 10_000, command: 60_000 };

@@ -1,6 +1,6 @@
 import type { Message } from '../../../../shared/model/capture.ts';
 import { JsonStream } from '../../../../shared/ovsdb/json-stream.ts';
-import type { MessageReader } from '../../../recipes/known-port.ts';
+import type { MessageReader } from '../../../core/recipes/known-port.ts';
 
 /** A request or notification of JSON-RPC 1.0. */
 export interface Request {

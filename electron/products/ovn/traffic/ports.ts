@@ -1,5 +1,5 @@
 import type { Message } from '../../../../shared/model/capture.ts';
-import type { KnownPort } from '../../../recipes/known-port.ts';
+import type { KnownPort } from '../../../core/recipes/known-port.ts';
 import { JsonRpcReader, wordOf, type Request } from './json-rpc.ts';
 import { raftMessage } from './raft-messages.ts';
 

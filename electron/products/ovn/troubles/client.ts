@@ -1,5 +1,5 @@
-import type { ClientScripts } from '../../../recipes/troubles/trouble.ts';
-import { clientTimeout } from '../../../recipes/troubles/common.ts';
+import type { ClientScripts } from '../../../core/recipes/troubles/trouble.ts';
+import { clientTimeout } from '../../../core/recipes/troubles/common.ts';
 
 const row = 'Address_Set name="q.$drill.$n"';
 

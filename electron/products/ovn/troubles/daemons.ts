@@ -1,4 +1,4 @@
-import type { AsChallenge, Move, Says, Trouble } from '../../../recipes/troubles/trouble.ts';
+import type { AsChallenge, Move, Says, Trouble } from '../../../core/recipes/troubles/trouble.ts';
 
 /** How users stop the daemons of a node. */
 export interface Stops {

@@ -1,4 +1,4 @@
-import { fillSmallDisk } from '../../../recipes/troubles/common.ts';
+import { fillSmallDisk } from '../../../core/recipes/troubles/common.ts';
 
 type Id = 'nb' | 'sb';
 

@@ -1,6 +1,6 @@
-import { blockPort } from '../../../recipes/troubles/common.ts';
-import type { Trouble } from '../../../recipes/troubles/trouble.ts';
-import { marginTrouble, needs, onlyFollowers } from '../../../recipes/troubles/verdict-troubles.ts';
+import { blockPort } from '../../../core/recipes/troubles/common.ts';
+import type { Trouble } from '../../../core/recipes/troubles/trouble.ts';
+import { marginTrouble, needs, onlyFollowers } from '../../../core/recipes/troubles/verdict-troubles.ts';
 import { fillDisk, moveLeadership, writeMuch, type OvnLayout } from './layout.ts';
 
 /** States in which the verdict has to know which Raft servers could lead. */

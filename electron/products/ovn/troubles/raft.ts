@@ -1,9 +1,9 @@
 import { raftWords } from '../../../../shared/model/database.ts';
-import { blockPort, freeSmallDisk, nodeTroubles, serviceTroubles } from '../../../recipes/troubles/common.ts';
-import type { Trouble } from '../../../recipes/troubles/trouble.ts';
+import { blockPort, freeSmallDisk, nodeTroubles, serviceTroubles } from '../../../core/recipes/troubles/common.ts';
+import type { Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import { control, fillDisk, removeRemote, signal, writeMuch, type OvnLayout } from './layout.ts';
 import { marginTroubles } from './margins.ts';
-import { dropRoutes, restoreRoutes } from '../../../recipes/troubles/verdict-troubles.ts';
+import { dropRoutes, restoreRoutes } from '../../../core/recipes/troubles/verdict-troubles.ts';
 
 /** The troubles of servers that are Raft clusters. */
 export const raftTroubles = (layout: OvnLayout): readonly Trouble[] => [

@@ -1,8 +1,8 @@
 import { withoutLength } from '../../../../shared/network/network.ts';
 import { macOf } from '../../../../shared/network/mac-address.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
-import type { Step } from '../../../steps/step.ts';
-import { commandsStep, on } from '../../../recipes/commands.ts';
+import type { Step } from '../../../core/steps/step.ts';
+import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { hasNoLeader } from '../health.ts';
 import type { OvnLab, OvnPlace } from '../info.ts';
 import { withQuickArp } from './quick-arp.ts';

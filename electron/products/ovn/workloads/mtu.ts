@@ -1,6 +1,6 @@
 import { shellLine } from '../../../../shared/text/shell-line.ts';
-import type { NodeCommand } from '../../../steps/step.ts';
-import { on } from '../../../recipes/commands.ts';
+import type { NodeCommand } from '../../../core/steps/step.ts';
+import { on } from '../../../core/recipes/commands.ts';
 
 /** Bytes that a tunnel adds to a workload's packet: IPv4 20, UDP 8, Geneve 8, OVN's option 8, and the workload's Ethernet header 14. */
 const overhead = 58;

@@ -1,5 +1,5 @@
-import { on } from '../../../recipes/commands.ts';
-import type { NodeCommand } from '../../../steps/step.ts';
+import { on } from '../../../core/recipes/commands.ts';
+import type { NodeCommand } from '../../../core/steps/step.ts';
 
 /** Milliseconds between two ARP requests, and their number: the defaults in arp(7). */
 const usual = { pause: 1000, requests: 3 };

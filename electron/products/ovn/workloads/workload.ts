@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { withoutLength } from '../../../../shared/network/network.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
-import type { NodeCommand } from '../../../steps/step.ts';
+import type { NodeCommand } from '../../../core/steps/step.ts';
 import { isIpv6, subnetOf } from '../../../lib/ip.ts';
-import { on } from '../../../recipes/commands.ts';
+import { on } from '../../../core/recipes/commands.ts';
 import { datapathOf } from '../datapath.ts';
 import { mtuCommand } from './mtu.ts';
 

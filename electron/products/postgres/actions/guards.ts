@@ -1,9 +1,9 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
-import type { ActionRequest, NodeActionRequest } from '../../../recipes/lab.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
 import { databaseOf } from '../server-state.ts';
-import { replicaOn, responds } from '../../../recipes/promote-by-hand.ts';
+import { replicaOn, responds } from '../../../core/recipes/promote-by-hand.ts';
 
 /** @throws LabError 'node/not-running' with field `node` if the node is not running, so that no command can run there */
 export function runningNode(asked: NodeActionRequest): string {

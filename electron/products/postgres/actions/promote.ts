@@ -5,12 +5,12 @@ import { isCutFrom, type Replica } from '../../../../shared/model/database.ts';
 import { inSync } from '../../../../shared/verdict/activity.ts';
 import { quoted } from '../../../../shared/verdict/remedy.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Step } from '../../../steps/step.ts';
-import { commandsStep } from '../../../recipes/commands.ts';
-import { wasPrimary } from '../../../recipes/guard/promotion.ts';
-import { forceParameter } from '../../../recipes/losses.ts';
-import type { NodeActionRequest } from '../../../recipes/lab.ts';
-import { nodeAction } from '../../../recipes/recipe.ts';
+import type { Step } from '../../../core/steps/step.ts';
+import { commandsStep } from '../../../core/recipes/commands.ts';
+import { wasPrimary } from '../../../core/recipes/guard/promotion.ts';
+import { forceParameter } from '../../../core/recipes/losses.ts';
+import type { NodeActionRequest } from '../../../core/recipes/lab.ts';
+import { nodeAction } from '../../../core/recipes/recipe.ts';
 import {
   asPostgres,
   dataFolder,
@@ -25,11 +25,11 @@ import {
 import { steps } from '../deploy.ts';
 import { missingStandby, status } from '../health-step.ts';
 import { hostOf } from '../server-state.ts';
-import { replicaOn, responds } from '../../../recipes/promote-by-hand.ts';
+import { replicaOn, responds } from '../../../core/recipes/promote-by-hand.ts';
 import { refuseBlocked, respondingDatabase } from './guards.ts';
 import { compareAgainStep, compareStep, unblockStep, type Promotion } from './promote-checks.ts';
 import { stopStep } from './standby-steps.ts';
-import { beyondCut, leaveSteps, refuseAlone } from '../../../recipes/across-cuts.ts';
+import { beyondCut, leaveSteps, refuseAlone } from '../../../core/recipes/across-cuts.ts';
 
 /** Makes a standby the primary by hand. Nothing does it automatically. */
 export const promoteAction = nodeAction({

@@ -2,12 +2,12 @@ import { LabError } from '../../../../shared/errors.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { quoted } from '../../../../shared/verdict/remedy.ts';
-import type { Operator, Step } from '../../../steps/step.ts';
-import { procedureStep } from '../../../recipes/commands.ts';
-import { guard, guardSteps } from '../../../recipes/guard/guard.ts';
-import { consentTo, forceParameter } from '../../../recipes/losses.ts';
-import type { NodeActionRequest } from '../../../recipes/lab.ts';
-import { nodeAction } from '../../../recipes/recipe.ts';
+import type { Operator, Step } from '../../../core/steps/step.ts';
+import { procedureStep } from '../../../core/recipes/commands.ts';
+import { guard, guardSteps } from '../../../core/recipes/guard/guard.ts';
+import { consentTo, forceParameter } from '../../../core/recipes/losses.ts';
+import type { NodeActionRequest } from '../../../core/recipes/lab.ts';
+import { nodeAction } from '../../../core/recipes/recipe.ts';
 import { query, asPostgres, awaitServer, dataFolder, restartServer, sql } from '../commands.ts';
 import { lossOf, readCopy, readStopped } from '../copies/compare.ts';
 import { postgresCopies } from '../copies/copies.ts';
@@ -15,15 +15,15 @@ import type { Copy } from '../copies/history.ts';
 import { askServer } from '../copies/read-copy.ts';
 import { missingStandby, status } from '../health-step.ts';
 import { databaseOf, hostOf, primaryOf } from '../server-state.ts';
-import { replicaOn, responds } from '../../../recipes/promote-by-hand.ts';
+import { replicaOn, responds } from '../../../core/recipes/promote-by-hand.ts';
 import { runningNode } from './guards.ts';
 import { byCopy, byRewind, whyNoRewind } from './replace-data.ts';
 import { checkLogin, provideSlot, stopStep } from './standby-steps.ts';
-import { refuseCutSource } from '../../../recipes/across-cuts.ts';
-import { hasOnlyTestRows } from '../../../recipes/guard/own-data.ts';
+import { refuseCutSource } from '../../../core/recipes/across-cuts.ts';
+import { hasOnlyTestRows } from '../../../core/recipes/guard/own-data.ts';
 import { digestOf, hasOnlyAnalyzed, mayHaveWritten } from '../own-data.ts';
 import { unloggedOnPrimary } from '../unlogged.ts';
-import { apart } from '../../../recipes/bring-back.ts';
+import { apart } from '../../../core/recipes/bring-back.ts';
 
 /** Brings an old primary back as a standby, and repairs a standby that does not replicate. */
 export const rejoinAction = nodeAction({

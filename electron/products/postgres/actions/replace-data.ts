@@ -1,5 +1,5 @@
-import type { Operator, Step } from '../../../steps/step.ts';
-import { commandsStep } from '../../../recipes/commands.ts';
+import type { Operator, Step } from '../../../core/steps/step.ts';
+import { commandsStep } from '../../../core/recipes/commands.ts';
 import { asPostgres, copyFrom, dataFolder, programs, rewindTo, startServer } from '../commands.ts';
 import { findFork } from '../copies/find-fork.ts';
 import { endsBefore, timelineOf, type Copy } from '../copies/history.ts';

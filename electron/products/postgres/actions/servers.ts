@@ -1,9 +1,9 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { commandsStep } from '../../../recipes/commands.ts';
-import { nodeAction } from '../../../recipes/recipe.ts';
+import { commandsStep } from '../../../core/recipes/commands.ts';
+import { nodeAction } from '../../../core/recipes/recipe.ts';
 import { sql, startServer } from '../commands.ts';
 import { databaseOf } from '../server-state.ts';
-import { replicaOn, responds } from '../../../recipes/promote-by-hand.ts';
+import { replicaOn, responds } from '../../../core/recipes/promote-by-hand.ts';
 import { refuseBlocked, respondingDatabase, runningNode } from './guards.ts';
 
 /** Nothing restarts a killed server automatically. */

@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { NodeCommand, Operator, StepOf } from '../../../steps/step.ts';
-import { commandsStep } from '../../../recipes/commands.ts';
+import type { NodeCommand, Operator, StepOf } from '../../../core/steps/step.ts';
+import { commandsStep } from '../../../core/recipes/commands.ts';
 import { asPostgres, connectionTo, query, restartServer, stopServer } from '../commands.ts';
 
 /** Stops servers, and starts them again if the action fails later. @param first what to run on each before */

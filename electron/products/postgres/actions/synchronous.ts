@@ -1,10 +1,10 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
-import { commandsStep } from '../../../recipes/commands.ts';
-import type { RecipeAction } from '../../../recipes/recipe.ts';
+import { commandsStep } from '../../../core/recipes/commands.ts';
+import type { RecipeAction } from '../../../core/recipes/recipe.ts';
 import { anyStandby, sql } from '../commands.ts';
 import { databaseOf } from '../server-state.ts';
-import { responds } from '../../../recipes/promote-by-hand.ts';
+import { responds } from '../../../core/recipes/promote-by-hand.ts';
 
 /** Changes whether commits wait for a standby. */
 export const synchronousAction: RecipeAction = {

@@ -1,7 +1,7 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { LabError } from '../../../../shared/errors.ts';
-import type { Operator } from '../../../steps/step.ts';
-import { responds } from '../../../recipes/promote-by-hand.ts';
+import type { Operator } from '../../../core/steps/step.ts';
+import { responds } from '../../../core/recipes/promote-by-hand.ts';
 import type { Copy } from './history.ts';
 import { onlyOn } from './only-on.ts';
 import { askServer, readFiles, type ServedCopy } from './read-copy.ts';

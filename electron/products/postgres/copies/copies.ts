@@ -1,8 +1,8 @@
-import { on } from '../../../recipes/commands.ts';
-import type { Copies } from '../../../recipes/guard/copies.ts';
-import { fileIfReadable } from '../../../recipes/losses.ts';
-import { replicaOn } from '../../../recipes/promote-by-hand.ts';
-import type { Operator } from '../../../steps/step.ts';
+import { on } from '../../../core/recipes/commands.ts';
+import type { Copies } from '../../../core/recipes/guard/copies.ts';
+import { fileIfReadable } from '../../../core/recipes/losses.ts';
+import { replicaOn } from '../../../core/recipes/promote-by-hand.ts';
+import type { Operator } from '../../../core/steps/step.ts';
 import { dataFolder } from '../commands.ts';
 import { positionText } from '../observe/wal-position.ts';
 import { unloggedLoss } from '../unlogged.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Operator } from '../../../steps/step.ts';
+import type { Operator } from '../../../core/steps/step.ts';
 import { findFork } from './find-fork.ts';
 import type { ServedCopy } from './read-copy.ts';
 

@@ -1,4 +1,4 @@
-import type { Operator } from '../../../steps/step.ts';
+import type { Operator } from '../../../core/steps/step.ts';
 import { positionText } from '../observe/wal-position.ts';
 import { asPostgres, programs, walFolder } from '../commands.ts';
 import { forkOf, type Copy, type Fork, type Timeline } from './history.ts';

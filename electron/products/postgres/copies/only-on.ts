@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { plural } from '../../../../shared/text/sentences.ts';
-import type { Operator } from '../../../steps/step.ts';
+import type { Operator } from '../../../core/steps/step.ts';
 import { positionText } from '../observe/wal-position.ts';
 import { asPostgres, programs, walFolder } from '../commands.ts';
 import { findFork } from './find-fork.ts';

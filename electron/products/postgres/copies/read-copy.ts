@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Operator } from '../../../steps/step.ts';
+import type { Operator } from '../../../core/steps/step.ts';
 import { readPosition } from '../observe/wal-position.ts';
 import { asPostgres, dataFolder, programs, query, walFolder } from '../commands.ts';
 import { readHistory, readSegments, type Copy, type Segment, type Timeline } from './history.ts';

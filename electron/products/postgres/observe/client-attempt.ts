@@ -1,11 +1,11 @@
 import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
-import { readFile } from '../../../nodes/read-file.ts';
-import type { Attempt } from '../../../observe/client-probe.ts';
+import { readFile } from '../../../engines/nodes/read-file.ts';
+import type { Attempt } from '../../../core/observers/client-probe.ts';
 import type { Clients } from './clients.ts';
 import { mayBeEncryption, PostgresClient } from './postgres-client.ts';
-import { withoutPath } from '../../../nodes/byte-stream.ts';
+import { withoutPath } from '../../../engines/nodes/byte-stream.ts';
 
 const firstTable = (condition: string) => `(SELECT oid::regclass::text FROM pg_class
   WHERE oid >= 16384 AND relkind IN ('r', 'p') AND relpersistence <> 't' AND relname <> 'quorate_canary' AND ${condition} LIMIT 1)`;

@@ -1,6 +1,6 @@
 import type { Advice } from '../../../../shared/verdict/remedy.ts';
-import type { Failure } from '../../../observe/client-probe.ts';
-import { explain, unknownCause, type KnownCause } from '../../../recipes/causes.ts';
+import type { Failure } from '../../../core/observers/client-probe.ts';
+import { explain, unknownCause, type KnownCause } from '../../../core/recipes/causes.ts';
 import type { Clients } from './clients.ts';
 import { noSpace, roomAdviceFor } from './low-disk.ts';
 import { clientSetting, type ServerReport } from './report.ts';

@@ -1,9 +1,9 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { probeClients, type Probed } from '../../../observe/client-probe.ts';
-import type { Lasts } from '../../../observe/lasting.ts';
-import type { ObservedLab } from '../../../observe/observed-lab.ts';
-import { unknownCause } from '../../../recipes/causes.ts';
+import { probeClients, type Probed } from '../../../core/observers/client-probe.ts';
+import type { Lasts } from '../../../core/observers/lasting.ts';
+import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
+import { unknownCause } from '../../../core/recipes/causes.ts';
 import { attemptAs } from './client-attempt.ts';
 import { clientAdvice } from './client-causes.ts';
 import type { Clients } from './clients.ts';

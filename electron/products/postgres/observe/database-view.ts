@@ -1,7 +1,7 @@
 import { replicaWith, type Impairment, type Replica, type ReplicaKind } from '../../../../shared/model/database.ts';
 import type { Millis } from '../../../../shared/model/lab.ts';
-import type { WatchedNode } from '../../../observe/node-sources.ts';
-import { unknownCause } from '../../../recipes/causes.ts';
+import type { WatchedNode } from '../../../core/observers/node-sources.ts';
+import { unknownCause } from '../../../core/recipes/causes.ts';
 import { roomAdvice, sentenceOf } from './low-disk.ts';
 import type { ServerReport } from './report.ts';
 import type { LowDisk } from './server-files.ts';

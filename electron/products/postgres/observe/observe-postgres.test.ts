@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Lasting } from '../../../observe/lasting.ts';
+import { Lasting } from '../../../core/observers/lasting.ts';
 import { readCommits } from './commits.ts';
 import { readReplicas } from './database-view.ts';
 import { place, server, standby } from '../../../../test/fakes/products/postgres-servers.ts';

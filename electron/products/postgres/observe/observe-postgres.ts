@@ -1,11 +1,11 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import { markLinks } from '../../../../shared/verdict/mark-links.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
-import { Lasting, type Lasts } from '../../../observe/lasting.ts';
-import { Leaderless } from '../../../observe/leaderless.ts';
-import type { NodeSources } from '../../../observe/node-sources.ts';
-import type { ObservedLab, Watch } from '../../../observe/observed-lab.ts';
-import { observedBy } from '../../../observe/poll-nodes.ts';
+import { Lasting, type Lasts } from '../../../core/observers/lasting.ts';
+import { Leaderless } from '../../../core/observers/leaderless.ts';
+import type { NodeSources } from '../../../core/observers/node-sources.ts';
+import type { ObservedLab, Watch } from '../../../core/observers/observed-lab.ts';
+import { observedBy } from '../../../core/observers/poll-nodes.ts';
 import { forms } from '../deploy.ts';
 import { streaming } from '../traits.ts';
 import { watchClients } from './client-watch.ts';

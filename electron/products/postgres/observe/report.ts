@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
-import { readLines } from '../../../recipes/log-file.ts';
+import { readLines } from '../../../core/recipes/log-file.ts';
 import { serverLog } from '../logs.ts';
 import { limits, readLog, type Logged } from './server-log.ts';
 

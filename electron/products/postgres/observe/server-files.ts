@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { freeBytes } from '../../../nodes/free-space.ts';
-import type { NodeSockets } from '../../../nodes/node-sockets.ts';
-import { readFile } from '../../../nodes/read-file.ts';
+import { freeBytes } from '../../../engines/nodes/free-space.ts';
+import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
+import { readFile } from '../../../engines/nodes/read-file.ts';
 import { dataFolder, walFolder } from '../commands.ts';
 
 /** Milliseconds. */

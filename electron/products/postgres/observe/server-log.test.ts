@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readLines } from '../../../recipes/log-file.ts';
+import { readLines } from '../../../core/recipes/log-file.ts';
 import { serverLog } from '../logs.ts';
 import { readLog, whyStopped } from './server-log.ts';
 

@@ -1,7 +1,7 @@
 /* oxlint-disable quorate/own-words -- the messages are those of PostgreSQL */
 import type { LogLine } from '../../../../shared/model/logs.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
-import { quoteOf } from '../../../recipes/causes.ts';
+import { quoteOf } from '../../../core/recipes/causes.ts';
 
 /** A standby stops its replay if one of these is higher on the primary (PostgreSQL 17 documentation, 26.4.3). */
 export const limits = [

@@ -1,10 +1,10 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { PolledSource } from '../../../observe/polled-source.ts';
+import { PolledSource } from '../../../core/observers/polled-source.ts';
 import { PostgresClient } from './postgres-client.ts';
 import { readReport, reportQuery, type ServerReport } from './report.ts';
 import { findLowDisk, hasFile, isPrimaryByFiles, runningServer, type LowDisk } from './server-files.ts';
 import { StopReason, type ServerOptions, type Stop } from './stop-reason.ts';
-import { lastLines } from '../../../recipes/causes.ts';
+import { lastLines } from '../../../core/recipes/causes.ts';
 import { serverLog } from '../logs.ts';
 
 /** All in milliseconds. */

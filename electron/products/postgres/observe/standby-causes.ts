@@ -1,7 +1,7 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
-import { explain, unknownCause, type KnownCause } from '../../../recipes/causes.ts';
+import { explain, unknownCause, type KnownCause } from '../../../core/recipes/causes.ts';
 import { listenAdvice } from './client-causes.ts';
 import type { ServerFacts } from './database-view.ts';
 import { noSpace, roomAdviceFor } from './low-disk.ts';

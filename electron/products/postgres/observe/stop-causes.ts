@@ -1,7 +1,7 @@
 import type { Replica } from '../../../../shared/model/database.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import { actionRemedy, advise, quoted, type Advice } from '../../../../shared/verdict/remedy.ts';
-import { explain, type KnownCause } from '../../../recipes/causes.ts';
+import { explain, type KnownCause } from '../../../core/recipes/causes.ts';
 import { dataFolder, settingsFolder } from '../commands.ts';
 import { noSpace, roomAdviceFor } from './low-disk.ts';
 import { lowerLimit } from './server-log.ts';

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { summaryOf } from '../../../../shared/verdict/summary.ts';
-import { canLose, cannotLose } from '../../../recipes/troubles/claims.ts';
-import type { Claim, Move, Trouble, Who } from '../../../recipes/troubles/trouble.ts';
-import { cutLinks, delayLinks, exactTrouble } from '../../../recipes/troubles/verdict-troubles.ts';
+import { canLose, cannotLose } from '../../../core/recipes/troubles/claims.ts';
+import type { Claim, Move, Trouble, Who } from '../../../core/recipes/troubles/trouble.ts';
+import { cutLinks, delayLinks, exactTrouble } from '../../../core/recipes/troubles/verdict-troubles.ts';
 import { sql } from './scripts.ts';
 import { matches } from '../../../../shared/text/matches.ts';
 

@@ -1,9 +1,9 @@
-import { copiesInSync } from '../../../recipes/troubles/claims.ts';
-import type { Move, Trouble } from '../../../recipes/troubles/trouble.ts';
-import { afterPromotion, marginTrouble, outage } from '../../../recipes/troubles/verdict-troubles.ts';
+import { copiesInSync } from '../../../core/recipes/troubles/claims.ts';
+import type { Move, Trouble } from '../../../core/recipes/troubles/trouble.ts';
+import { afterPromotion, marginTrouble, outage } from '../../../core/recipes/troubles/verdict-troubles.ts';
 import { pidFile, settingsFolder } from '../commands.ts';
 import { asPostgres, set, sql } from './scripts.ts';
-import { nodeLosses } from '../../../recipes/troubles/common.ts';
+import { nodeLosses } from '../../../core/recipes/troubles/common.ts';
 
 const promote = sql('SELECT pg_promote()');
 

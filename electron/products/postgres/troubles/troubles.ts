@@ -4,8 +4,8 @@ import {
   freeSmallDisk,
   nodeTroubles,
   serviceTroubles,
-} from '../../../recipes/troubles/common.ts';
-import type { ClientScripts, Expected, RecipeTroubles, Says, Trouble } from '../../../recipes/troubles/trouble.ts';
+} from '../../../core/recipes/troubles/common.ts';
+import type { ClientScripts, Expected, RecipeTroubles, Says, Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import { dataFolder, pidFile, settingsFolder, walFolder } from '../commands.ts';
 import { linkTroubles } from './links.ts';
 import { marginTroubles } from './margins.ts';

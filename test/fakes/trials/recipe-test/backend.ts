@@ -4,11 +4,11 @@ import type { NodeAction } from '../../../../shared/model/node-action.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { Found } from '../../../../electron/engines/found.ts';
 import type { ExecResult } from '../../../../electron/engines/node-access.ts';
-import { readRecipeFile } from '../../../../electron/recipe-folders/format/read-recipe-file.ts';
-import type { RecipeFile } from '../../../../electron/recipe-folders/format/recipe-file.ts';
-import type { Backend, ScriptCall } from '../../../../electron/trials/scripted/backend.ts';
+import { readRecipeFile } from '../../../../electron/core/recipe-folders/format/read-recipe-file.ts';
+import type { RecipeFile } from '../../../../electron/core/recipe-folders/format/recipe-file.ts';
+import type { Backend, ScriptCall } from '../../../../electron/features/trials/scripted/backend.ts';
 import { Cluster, type Flaws } from './cluster.ts';
-import { OpenTrials } from '../../../../electron/trials/open-trials.ts';
+import { OpenTrials } from '../../../../electron/features/trials/open-trials.ts';
 import { RecordsInMemory } from '../backend.ts';
 
 /** A recipe whose scripts are only names, which {@link SimulatedBackend} knows. @param more further lines of YAML */

@@ -2,7 +2,7 @@ import type { DatabaseView, Replica } from '../../../../shared/model/database.ts
 import type { LabView, NodeView } from '../../../../shared/model/lab.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import { activeBackup, database, replica } from '../../shared/replicas.ts';
-import { withMissingWarnings } from '../../../../electron/labs/missing-warnings.ts';
+import { withMissingWarnings } from '../../../../electron/core/labs/missing-warnings.ts';
 
 /** What a simulated product does, and what its recipe says about it. Without any of these, both are sound. */
 export interface Flaws {

@@ -1,7 +1,7 @@
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import type { NodeCommand, Step } from '../../../../steps/step.ts';
-import type { ActionRequest } from '../../../../recipes/lab.ts';
-import { commandsStep, on } from '../../../../recipes/commands.ts';
+import type { NodeCommand, Step } from '../../../../core/steps/step.ts';
+import type { ActionRequest } from '../../../../core/recipes/lab.ts';
+import { commandsStep, on } from '../../../../core/recipes/commands.ts';
 import {
   appctl,
   awaitStart,
@@ -20,9 +20,9 @@ import {
   type Sources,
 } from '../commands.ts';
 import { activeNodes, databaseIn } from '../server-state.ts';
-import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
+import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
 import { placeFor } from './guards.ts';
-import { beyondCut } from '../../../../recipes/across-cuts.ts';
+import { beyondCut } from '../../../../core/recipes/across-cuts.ts';
 
 /** Makes a server stop replicating and accept writes. It also forgets its source for the next start (ovn-ctl(8)). */
 export const promote = (node: string, { id }: OvnDatabase): NodeCommand => on(node, ovnCtl, `promote_ovn${id}`);

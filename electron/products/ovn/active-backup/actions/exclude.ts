@@ -1,11 +1,11 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import type { Step } from '../../../../steps/step.ts';
-import type { ActionRequest, NodeActionRequest } from '../../../../recipes/lab.ts';
-import { nodeAction } from '../../../../recipes/recipe.ts';
-import { commandsStep, on } from '../../../../recipes/commands.ts';
+import type { Step } from '../../../../core/steps/step.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../../core/recipes/lab.ts';
+import { nodeAction } from '../../../../core/recipes/recipe.ts';
+import { commandsStep, on } from '../../../../core/recipes/commands.ts';
 import { appctl, databases } from '../commands.ts';
 import { activeNodes, databaseIn } from '../server-state.ts';
-import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
+import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
 import { answering } from './guards.ts';
 
 /** The table with which the action shows the effect, because no other table refers to its rows. */

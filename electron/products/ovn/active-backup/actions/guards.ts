@@ -1,11 +1,11 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { Parameter } from '../../../../../shared/model/request.ts';
-import type { ActionRequest } from '../../../../recipes/lab.ts';
+import type { ActionRequest } from '../../../../core/recipes/lab.ts';
 import { databases, type OvnDatabase, type Server } from '../commands.ts';
 import { databaseIn, places, viewOf } from '../server-state.ts';
-import { responds } from '../../../../recipes/promote-by-hand.ts';
-import { nodeInSetting } from '../../../../recipes/node-in-setting.ts';
+import { responds } from '../../../../core/recipes/promote-by-hand.ts';
+import { nodeInSetting } from '../../../../core/recipes/node-in-setting.ts';
 
 /** The databases that an action changes. */
 export const databaseParameter: Parameter = {

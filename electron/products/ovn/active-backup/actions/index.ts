@@ -1,4 +1,4 @@
-import type { RecipeAction } from '../../../../recipes/recipe.ts';
+import type { RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { excludeAction } from './exclude.ts';
 import { promoteAction } from './promote.ts';
 import { rejoinAction } from './rejoin.ts';

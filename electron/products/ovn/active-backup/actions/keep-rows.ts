@@ -1,17 +1,17 @@
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
-import type { Step, StepOf } from '../../../../steps/step.ts';
+import type { Step, StepOf } from '../../../../core/steps/step.ts';
 import { difference, rowWords } from '../../observe/sync/behind.ts';
 import { isHeld, nowhere } from '../../observe/sync/held.ts';
-import { commandsStep, on, procedureStep } from '../../../../recipes/commands.ts';
-import type { Change } from '../../../../recipes/guard/changes.ts';
-import { guard } from '../../../../recipes/guard/guard.ts';
-import type { Consent } from '../../../../recipes/losses.ts';
+import { commandsStep, on, procedureStep } from '../../../../core/recipes/commands.ts';
+import type { Change } from '../../../../core/recipes/guard/changes.ts';
+import { guard } from '../../../../core/recipes/guard/guard.ts';
+import type { Consent } from '../../../../core/recipes/losses.ts';
 import { backupWords, ovsdbCopies, rowsOn } from '../../ovsdb-copies.ts';
 import { appctl, type OvnDatabase } from '../commands.ts';
 import { activeNodes, databaseIn } from '../server-state.ts';
-import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
-import { beyondCut } from '../../../../recipes/across-cuts.ts';
+import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
+import { beyondCut } from '../../../../core/recipes/across-cuts.ts';
 
 /** The server of one database on one node. */
 export interface Server {

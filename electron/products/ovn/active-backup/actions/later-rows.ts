@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import { on } from '../../../../recipes/commands.ts';
-import type { Copies } from '../../../../recipes/guard/copies.ts';
+import { on } from '../../../../core/recipes/commands.ts';
+import type { Copies } from '../../../../core/recipes/guard/copies.ts';
 import { rowWords } from '../../observe/sync/behind.ts';
 import type { KnownRow, Rows } from '../../observe/sync/rows.ts';
 import { rowsOn, withoutTestRows } from '../../ovsdb-copies.ts';

@@ -5,19 +5,19 @@ import { quoted } from '../../../../../shared/verdict/remedy.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
-import type { Step } from '../../../../steps/step.ts';
-import type { NodeActionRequest } from '../../../../recipes/lab.ts';
-import { nodeAction } from '../../../../recipes/recipe.ts';
-import { commandsStep, on } from '../../../../recipes/commands.ts';
-import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
+import type { Step } from '../../../../core/steps/step.ts';
+import type { NodeActionRequest } from '../../../../core/recipes/lab.ts';
+import { nodeAction } from '../../../../core/recipes/recipe.ts';
+import { commandsStep, on } from '../../../../core/recipes/commands.ts';
+import { consentTo, forceParameter } from '../../../../core/recipes/losses.ts';
 import { startWithSavedOptions, type OvnDatabase } from '../commands.ts';
 import { statusOf, missingBackup } from '../health-step.ts';
 import { activeNodes, databaseIn } from '../server-state.ts';
-import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
+import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
 import { answering, chosen, databaseParameter, placeFor } from './guards.ts';
 import { activeAfter, isBackup, saveRoles, moveNorthd, promote, follow, sourcesNow, stopNorthdStep } from './change.ts';
 import { compareStep, holdWritesStep, type Server } from './keep-rows.ts';
-import { beyondCut, leaveSteps, refuseAlone } from '../../../../recipes/across-cuts.ts';
+import { beyondCut, leaveSteps, refuseAlone } from '../../../../core/recipes/across-cuts.ts';
 
 /** Makes a backup active by hand. Nothing does it automatically. */
 export const promoteAction = nodeAction({

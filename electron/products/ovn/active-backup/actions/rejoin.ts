@@ -2,15 +2,15 @@ import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import { returnsLeading } from '../../../../../shared/verdict/second-primary.ts';
-import { refuseCutSource } from '../../../../recipes/across-cuts.ts';
-import { apart } from '../../../../recipes/bring-back.ts';
-import { commandsStep, on, procedureStep } from '../../../../recipes/commands.ts';
-import { guard } from '../../../../recipes/guard/guard.ts';
-import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
-import { replicaOn, responds } from '../../../../recipes/promote-by-hand.ts';
-import type { NodeActionRequest } from '../../../../recipes/lab.ts';
-import { nodeAction } from '../../../../recipes/recipe.ts';
-import type { Step } from '../../../../steps/step.ts';
+import { refuseCutSource } from '../../../../core/recipes/across-cuts.ts';
+import { apart } from '../../../../core/recipes/bring-back.ts';
+import { commandsStep, on, procedureStep } from '../../../../core/recipes/commands.ts';
+import { guard } from '../../../../core/recipes/guard/guard.ts';
+import { consentTo, forceParameter } from '../../../../core/recipes/losses.ts';
+import { replicaOn, responds } from '../../../../core/recipes/promote-by-hand.ts';
+import type { NodeActionRequest } from '../../../../core/recipes/lab.ts';
+import { nodeAction } from '../../../../core/recipes/recipe.ts';
+import type { Step } from '../../../../core/steps/step.ts';
 import { isHeld, nowhere } from '../../observe/sync/held.ts';
 import {
   appctl,

@@ -3,20 +3,20 @@ import { listed } from '../../../../../shared/text/sentences.ts';
 import type { Parameter } from '../../../../../shared/model/request.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { isNumbered, roleOf } from '../../../../../shared/model/role-words.ts';
-import type { Step } from '../../../../steps/step.ts';
-import type { ActionRequest, NodeActionRequest } from '../../../../recipes/lab.ts';
-import { nodeAction } from '../../../../recipes/recipe.ts';
-import { commandsStep } from '../../../../recipes/commands.ts';
-import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
+import type { Step } from '../../../../core/steps/step.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../../core/recipes/lab.ts';
+import { nodeAction } from '../../../../core/recipes/recipe.ts';
+import { commandsStep } from '../../../../core/recipes/commands.ts';
+import { consentTo, forceParameter } from '../../../../core/recipes/losses.ts';
 import type { OvnDatabase } from '../commands.ts';
 import { isHeld } from '../../observe/sync/held.ts';
 import { statusOf, missingBackup } from '../health-step.ts';
 import { activeNodes, databaseIn } from '../server-state.ts';
-import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
+import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
 import { answering, chosen, databaseParameter, otherNode, placeFor } from './guards.ts';
 import { saveRoles, moveNorthd, follow, sourcesNow, activeAfter, stopNorthdStep } from './change.ts';
 import { compareStep, holdWritesStep, saveRowsStep } from './keep-rows.ts';
-import { refuseCutSource } from '../../../../recipes/across-cuts.ts';
+import { refuseCutSource } from '../../../../core/recipes/across-cuts.ts';
 import { ovsdbSync } from '../../traits.ts';
 
 const sourceParameter: Parameter = {

@@ -1,16 +1,16 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
-import type { Step } from '../../../../steps/step.ts';
-import type { ActionRequest, NodeActionRequest } from '../../../../recipes/lab.ts';
-import { nodeAction, type RecipeAction } from '../../../../recipes/recipe.ts';
-import { commandsStep } from '../../../../recipes/commands.ts';
-import { guardSteps } from '../../../../recipes/guard/guard.ts';
-import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
+import type { Step } from '../../../../core/steps/step.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../../core/recipes/lab.ts';
+import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
+import { commandsStep } from '../../../../core/recipes/commands.ts';
+import { guardSteps } from '../../../../core/recipes/guard/guard.ts';
+import { consentTo, forceParameter } from '../../../../core/recipes/losses.ts';
 import { appctl, databases, keepFile, startWithSavedOptions, type OvnDatabase } from '../commands.ts';
 import { activeBackupCopies } from '../copies.ts';
 import { activePlaces } from '../resize.ts';
 import { activeNodes, databaseIn, viewOf } from '../server-state.ts';
-import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
+import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
 import { moveNorthd, stopNorthdStep } from './change.ts';
 import { answering } from './guards.ts';
 

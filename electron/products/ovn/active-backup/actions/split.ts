@@ -1,18 +1,18 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
-import type { Step, StepOf } from '../../../../steps/step.ts';
-import type { NodeActionRequest } from '../../../../recipes/lab.ts';
-import { nodeAction } from '../../../../recipes/recipe.ts';
-import { commandsStep, on } from '../../../../recipes/commands.ts';
+import type { Step, StepOf } from '../../../../core/steps/step.ts';
+import type { NodeActionRequest } from '../../../../core/recipes/lab.ts';
+import { nodeAction } from '../../../../core/recipes/recipe.ts';
+import { commandsStep, on } from '../../../../core/recipes/commands.ts';
 import { databases, insecure, ovnCtl, type OvnDatabase } from '../commands.ts';
 import { healthStep, statusOf } from '../health-step.ts';
 import { activeNodes, databaseIn, places, viewOf } from '../server-state.ts';
-import { replicaOn } from '../../../../recipes/promote-by-hand.ts';
+import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
 import { answering, chosen, databaseParameter, placeFor } from './guards.ts';
 import { activeAfter, follow, saveRoles, moveNorthd, sourcesNow, stopNorthdStep } from './change.ts';
 import { holdWritesStep, saveRowsStep } from './keep-rows.ts';
-import { refuseCutSource } from '../../../../recipes/across-cuts.ts';
+import { refuseCutSource } from '../../../../core/recipes/across-cuts.ts';
 
 /** Restarts a backup as active although it has a source. ovn-ctl only passes `--active` on after `--`. */
 export const startActiveAction = nodeAction({

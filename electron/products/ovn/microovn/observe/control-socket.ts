@@ -1,5 +1,5 @@
 import { withFallback } from '../../../../lib/with-timeout.ts';
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 
 /**
  * Asks our MicroOVN daemon (resources/images/microovn/src/api.ts) with one HTTP/1.0 request, whose answer ends with the connection.

@@ -1,9 +1,9 @@
 import type { Warning } from '../../../../../shared/model/lab.ts';
 import { listed, plural } from '../../../../../shared/text/sentences.ts';
 import { advise } from '../../../../../shared/verdict/remedy.ts';
-import type { Watch } from '../../../../observe/observed-lab.ts';
-import type { Observations } from '../../../../observe/observer.ts';
-import { serversOn } from '../../../../recipes/database-health.ts';
+import type { Watch } from '../../../../core/observers/observed-lab.ts';
+import type { Observations } from '../../../../core/observers/observer.ts';
+import { serversOn } from '../../../../core/recipes/database-health.ts';
 
 /** Milliseconds. A member that leaves by itself gives up its votes first, but they are seen at different times. */
 const delay = 2000;

@@ -1,4 +1,4 @@
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { askDaemon } from './control-socket.ts';
 

@@ -1,8 +1,8 @@
 import type { Observed } from '../../../../../shared/model/lab.ts';
 import { compareNames } from '../../../../../shared/text/name-order.ts';
 import { elements, text, type Tables } from '../../../../../shared/ovsdb/rows.ts';
-import type { NodeSources } from '../../../../observe/node-sources.ts';
-import type { ObservedLab, Part } from '../../../../observe/observed-lab.ts';
+import type { NodeSources } from '../../../../core/observers/node-sources.ts';
+import type { ObservedLab, Part } from '../../../../core/observers/observed-lab.ts';
 import type { TablesWatch } from '../../observe/network/tables-watch.ts';
 import type { Member, Membership, OvnServers } from '../../observe/sources.ts';
 import type { TableRequests } from '../../observe/ovsdb/monitors.ts';

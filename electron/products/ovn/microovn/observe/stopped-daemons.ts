@@ -1,8 +1,8 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Warning } from '../../../../../shared/model/lab.ts';
 import { advise } from '../../../../../shared/verdict/remedy.ts';
-import type { ObservedLab, SourceOptions, Watch } from '../../../../observe/observed-lab.ts';
-import { PolledSource } from '../../../../observe/polled-source.ts';
+import type { ObservedLab, SourceOptions, Watch } from '../../../../core/observers/observed-lab.ts';
+import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { wantedState } from '../../observe/daemons/daemon-link.ts';
 
 /** Milliseconds. `answer`: the time limit of a question. `again`: until the next one. `lasting`: a restart takes less. */

@@ -1,5 +1,5 @@
-import type { SourceOptions } from '../../../../observe/observed-lab.ts';
-import { PolledSource } from '../../../../observe/polled-source.ts';
+import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
+import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { askDaemon } from './control-socket.ts';
 
 /** Milliseconds. `answer`: the time limit of a question. `again`: until the next one. */

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { countersRequest, decode, encode, messageType, packetOut, readCounter, type Message } from './openflow.ts';
 import { toWireError } from '../../../../../shared/errors.ts';

@@ -1,5 +1,5 @@
 import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
-import { explain } from '../../../../recipes/causes.ts';
+import { explain } from '../../../../core/recipes/causes.ts';
 import { commitLines, connectionLines, silenceAdvice, silenceWords } from '../daemons/daemon-advice.ts';
 import type { Daemon } from '../daemons/daemon-link.ts';
 import type { TimedNode } from '../daemons/delays.ts';

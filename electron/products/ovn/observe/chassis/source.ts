@@ -1,5 +1,5 @@
-import type { SourceOptions } from '../../../../observe/observed-lab.ts';
-import { PolledSource } from '../../../../observe/polled-source.ts';
+import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
+import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { DaemonLink, type Daemon, type Silence } from '../daemons/daemon-link.ts';
 import { BridgeLink } from './bridge-link.ts';
 

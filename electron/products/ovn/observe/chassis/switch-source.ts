@@ -3,7 +3,7 @@ import type { Millis } from '../../../../../shared/model/lab.ts';
 import type { Tables } from '../../../../../shared/ovsdb/rows.ts';
 import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import { Monitors } from '../ovsdb/monitors.ts';
-import type { SourceOptions } from '../../../../observe/observed-lab.ts';
+import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { OvsdbConnection } from '../ovsdb/ovsdb-connection.ts';
 import { readSettings, type ChassisSettings } from './settings.ts';
 import { readTunnelEnds, switchTables, type TunnelEnd } from './tunnels.ts';

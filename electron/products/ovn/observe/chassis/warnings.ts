@@ -1,6 +1,6 @@
 import type { TunnelView, Warning } from '../../../../../shared/model/lab.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
-import { unknownCause } from '../../../../recipes/causes.ts';
+import { unknownCause } from '../../../../core/recipes/causes.ts';
 import type { IsDue } from '../daemons/delays.ts';
 import {
   encapAdvice,

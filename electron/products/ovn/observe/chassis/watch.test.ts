@@ -2,9 +2,9 @@ import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import type { LabRequest } from '../../../../../shared/model/request.ts';
 import { FakeEngine } from '../../../../../test/fakes/engines/fake-engine.ts';
 import type { FoundNode } from '../../../../engines/found.ts';
-import { LabSockets } from '../../../../nodes/lab-sockets.ts';
-import type { NodeSocket, NodeSockets } from '../../../../nodes/node-sockets.ts';
-import { observeWith } from '../../../../observe/life-cycle.ts';
+import { LabSockets } from '../../../../engines/nodes/lab-sockets.ts';
+import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
+import { observeWith } from '../../../../core/observers/life-cycle.ts';
 import { ovnSources } from '../../info.ts';
 import { DaemonLink } from '../daemons/daemon-link.ts';
 import { BridgeLink } from './bridge-link.ts';

@@ -1,13 +1,13 @@
 import type { TunnelView, Warning } from '../../../../../shared/model/lab.ts';
 import type { FoundNode } from '../../../../engines/found.ts';
-import { addressOn, detachedAddresses } from '../../../../nodes/addresses.ts';
-import { NodeSources, type WatchedNode } from '../../../../observe/node-sources.ts';
+import { addressOn, detachedAddresses } from '../../../../engines/nodes/addresses.ts';
+import { NodeSources, type WatchedNode } from '../../../../core/observers/node-sources.ts';
 import { ChassisSource } from './source.ts';
 import { FaultDelays } from '../daemons/delays.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { ChassisContext, ChassisFacts } from './causes.ts';
 import { chassisWarnings } from './warnings.ts';
-import type { ObservedLab, Part } from '../../../../observe/observed-lab.ts';
+import type { ObservedLab, Part } from '../../../../core/observers/observed-lab.ts';
 import { SwitchSource } from './switch-source.ts';
 import { TunnelProbe, type ProbedTunnel } from './tunnel-probe.ts';
 import { tunnelPairs, tunnelView, type TunnelPair } from './tunnels.ts';

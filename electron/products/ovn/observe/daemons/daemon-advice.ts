@@ -1,6 +1,6 @@
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
-import { explain } from '../../../../recipes/causes.ts';
+import { explain } from '../../../../core/recipes/causes.ts';
 import type { Daemon, Silence } from './daemon-link.ts';
 
 /** What a daemon does, after its name. */

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { LabError } from '../../../../../shared/errors.ts';
-import type { NodeSocket, NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { DaemonLink } from './daemon-link.ts';
 
 const pid = { '/run/ovn-northd.pid': '412\n' };

@@ -2,8 +2,8 @@ import { LabError } from '../../../../../shared/errors.ts';
 import { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { parseStat } from '../../../../lib/process-stat.ts';
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
-import { readFile } from '../../../../nodes/read-file.ts';
+import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
+import { readFile } from '../../../../engines/nodes/read-file.ts';
 
 /** A daemon of OVN or Open vSwitch in a node. */
 export interface Daemon {

@@ -1,6 +1,6 @@
 import type { Millis } from '../../../../../shared/model/lab.ts';
-import { Lasting } from '../../../../observe/lasting.ts';
-import type { ObservedLab } from '../../../../observe/observed-lab.ts';
+import { Lasting } from '../../../../core/observers/lasting.ts';
+import type { ObservedLab } from '../../../../core/observers/observed-lab.ts';
 
 /** Milliseconds. `start`: a node gets this long to start its daemons. `firstLook`: a problem that shows this soon after the first answers is probably older. */
 const times = { start: 15_000, firstLook: 5000 };

@@ -1,8 +1,8 @@
 import type { LogLine } from '../../../../../shared/model/logs.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
-import type { ObservedLab, Part } from '../../../../observe/observed-lab.ts';
-import { lastLines, quoteOf } from '../../../../recipes/causes.ts';
+import type { ObservedLab, Part } from '../../../../core/observers/observed-lab.ts';
+import { lastLines, quoteOf } from '../../../../core/recipes/causes.ts';
 import { ovsLogAt } from '../../logs.ts';
 
 /** Milliseconds between two readings of a log. */

@@ -2,7 +2,7 @@ import type { Warning } from '../../../../../shared/model/lab.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import { actionRemedy, advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
-import { explain, unknownCause } from '../../../../recipes/causes.ts';
+import { explain, unknownCause } from '../../../../core/recipes/causes.ts';
 import { remoteKeys, setRemotesLine } from '../../client/probe.ts';
 import { commitLines, connectionLines, silenceAdvice } from '../daemons/daemon-advice.ts';
 import type { Daemon } from '../daemons/daemon-link.ts';

@@ -1,6 +1,6 @@
-import { freeBytes } from '../../../../nodes/free-space.ts';
-import type { SourceOptions } from '../../../../observe/observed-lab.ts';
-import { PolledSource } from '../../../../observe/polled-source.ts';
+import { freeBytes } from '../../../../engines/nodes/free-space.ts';
+import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
+import { PolledSource } from '../../../../core/observers/polled-source.ts';
 
 /** Milliseconds between two checks. */
 const pace = 10_000;

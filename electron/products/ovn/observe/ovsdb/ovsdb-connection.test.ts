@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { NodeSocket, NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { probe } from './database-server.ts';
 import { OvsdbConnection, type Probe } from './ovsdb-connection.ts';
 

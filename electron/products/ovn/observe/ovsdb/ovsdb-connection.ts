@@ -1,6 +1,6 @@
 import type { Millis } from '../../../../../shared/model/lab.ts';
 import { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 
 /** How to notice a process that keeps its socket open but hangs. In milliseconds. */

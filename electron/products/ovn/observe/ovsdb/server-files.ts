@@ -1,7 +1,7 @@
 import type { Millis } from '../../../../../shared/model/lab.ts';
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
-import { readEnd } from '../../../../nodes/read-file.ts';
-import { lastLines } from '../../../../recipes/causes.ts';
+import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
+import { readEnd } from '../../../../engines/nodes/read-file.ts';
+import { lastLines } from '../../../../core/recipes/causes.ts';
 import { ovsLogAt } from '../../logs.ts';
 import type { OvnDatabase } from './database-server.ts';
 import { readLoggedError, type LoggedError } from './server-log.ts';

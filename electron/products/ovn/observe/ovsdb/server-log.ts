@@ -1,6 +1,6 @@
 import type { LogLine } from '../../../../../shared/model/logs.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
-import { quoteOf } from '../../../../recipes/causes.ts';
+import { quoteOf } from '../../../../core/recipes/causes.ts';
 
 /** Why an ovsdb-server does not work, as its log file says. */
 export interface LoggedError {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { NodeSocket, NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { ovsdbRaft } from '../../traits.ts';
 import { DatabaseSource } from './database-source.ts';
 

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { FakeRaft } from '../../../../../test/fakes/products/fake-raft.ts';
 import { northbound } from '../../info.ts';
-import type { WatchedNode } from '../../../../observe/node-sources.ts';
+import type { WatchedNode } from '../../../../core/observers/node-sources.ts';
 import { DatabaseWatch } from './database-watch.ts';
 
 beforeEach(() => void vi.useFakeTimers({ now: 1_000_000 }));

@@ -1,11 +1,11 @@
 import type { Millis } from '../../../../../shared/model/lab.ts';
 import type { LogLine } from '../../../../../shared/model/logs.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
-import { lastLines, quoteOf } from '../../../../recipes/causes.ts';
+import { lastLines, quoteOf } from '../../../../core/recipes/causes.ts';
 import { ovsLogAt } from '../../logs.ts';
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
-import { readEnd } from '../../../../nodes/read-file.ts';
+import { readEnd } from '../../../../engines/nodes/read-file.ts';
 
 /** Milliseconds until the files are read again. */
 const pace = 2000;

@@ -1,6 +1,6 @@
 import type { Impairment } from '../../../../../shared/model/database.ts';
 import type { Advice, AdviceWithRemedy } from '../../../../../shared/verdict/remedy.ts';
-import { unknownCause } from '../../../../recipes/causes.ts';
+import { unknownCause } from '../../../../core/recipes/causes.ts';
 import { appctl, restart } from '../ovsdb/appctl.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
 import type { FollowerProblem } from './leader-view.ts';

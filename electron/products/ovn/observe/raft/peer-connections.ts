@@ -1,6 +1,6 @@
 import { withFallback } from '../../../../lib/with-timeout.ts';
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
-import { endOfFile } from '../../../../nodes/byte-stream.ts';
+import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
+import { endOfFile } from '../../../../engines/nodes/byte-stream.ts';
 
 /** The remote end of an established connection. */
 export interface PeerConnection {

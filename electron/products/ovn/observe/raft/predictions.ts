@@ -1,6 +1,6 @@
 import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
-import { setsOf, withFollowersApart } from '../../../../observe/followers-apart.ts';
+import { setsOf, withFollowersApart } from '../../../../core/observers/followers-apart.ts';
 
 /**
  * Adds what follows if the disk of the leader is full. It still leads and commits, until the last block of its file is full, too. Then it

@@ -1,6 +1,6 @@
 import type { Impairment, Replica, ReplicaKind } from '../../../../../shared/model/database.ts';
 import type { Millis, NodeState } from '../../../../../shared/model/lab.ts';
-import { hostOf } from '../../../../nodes/addresses.ts';
+import { hostOf } from '../../../../engines/nodes/addresses.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import type { ServerRow } from '../ovsdb/server-row.ts';
 

@@ -7,7 +7,7 @@ import { verdictOf } from '../../../../../shared/verdict/verdict.ts';
 import { northbound } from '../../info.ts';
 import { readClusterStatus } from './cluster-status.ts';
 import { replicaOf } from './replica.ts';
-import { Lasting } from '../../../../observe/lasting.ts';
+import { Lasting } from '../../../../core/observers/lasting.ts';
 import { databaseWarnings } from './warnings.ts';
 
 const server = { ...northbound, name: 'OVN_Northbound', socket: '/nb.sock', ctl: '/nb.ctl' };

@@ -4,9 +4,9 @@ import { leftoverName, leftoversOf } from '../../../../../shared/verdict/leftove
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../../shared/model/quorum.ts';
 import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
-import type { Lasts } from '../../../../observe/lasting.ts';
-import { disagreement, foreignWarnings, impairments, remedies } from '../../../../observe/quorum-remedies.ts';
-import { unknownCause } from '../../../../recipes/causes.ts';
+import type { Lasts } from '../../../../core/observers/lasting.ts';
+import { disagreement, foreignWarnings, impairments, remedies } from '../../../../core/observers/quorum-remedies.ts';
+import { unknownCause } from '../../../../core/recipes/causes.ts';
 import { appctl } from '../ovsdb/appctl.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
 

@@ -2,7 +2,7 @@ import { mayBeActive } from '../../../../../shared/verdict/activity.ts';
 import type { Impairment, Outage, Replica } from '../../../../../shared/model/database.ts';
 import type { Millis } from '../../../../../shared/model/lab.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
-import { unknownCause } from '../../../../recipes/causes.ts';
+import { unknownCause } from '../../../../core/recipes/causes.ts';
 import { noSpace } from '../ovsdb/server-log.ts';
 
 /** Milliseconds after which an active server that does not respond counts as hanging. A busy machine responds late. */

@@ -1,6 +1,6 @@
 import { replicaWith, type Replica, type ReplicaKind } from '../../../../../shared/model/database.ts';
 import type { Millis } from '../../../../../shared/model/lab.ts';
-import type { WatchedNode } from '../../../../observe/node-sources.ts';
+import type { WatchedNode } from '../../../../core/observers/node-sources.ts';
 import type { SyncStatus } from './status.ts';
 
 /** The part of a SyncSource that a replica needs. */

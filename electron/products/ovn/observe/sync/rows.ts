@@ -3,7 +3,7 @@ import { LabError } from '../../../../../shared/errors.ts';
 import type { Millis } from '../../../../../shared/model/lab.ts';
 import { text, type Row } from '../../../../../shared/ovsdb/rows.ts';
 import type { Json, JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
 import { OvsdbConnection } from '../ovsdb/ovsdb-connection.ts';
 

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import type { NodeSocket, NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { ovsdbSync } from '../../traits.ts';
 import { SyncSource } from './source.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import { activeBackup } from '../../../../../test/fakes/shared/replicas.ts';
 import { difference, type RowDifference } from './behind.ts';
-import { Lasting } from '../../../../observe/lasting.ts';
+import { Lasting } from '../../../../core/observers/lasting.ts';
 import { syncWarnings, type SyncSubject } from './warnings.ts';
 
 const row = (name: string) => ({ table: 'Logical_Switch', name, digest: name });

@@ -4,9 +4,9 @@ import type { Warning } from '../../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { advise, actionRemedy, quoted, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { listed, plural } from '../../../../../shared/text/sentences.ts';
-import type { Lasts } from '../../../../observe/lasting.ts';
+import type { Lasts } from '../../../../core/observers/lasting.ts';
 import { isHeld } from './held.ts';
-import { unknownCause } from '../../../../recipes/causes.ts';
+import { unknownCause } from '../../../../core/recipes/causes.ts';
 import { splitWords } from './split-words.ts';
 import type { RowDifference } from './behind.ts';
 

@@ -1,11 +1,11 @@
 import { actionField, LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
-import type { NodeCommand, Step } from '../../../../steps/step.ts';
+import type { NodeCommand, Step } from '../../../../core/steps/step.ts';
 import type { OvnSubnets } from '../../info.ts';
-import type { ActionRequest } from '../../../../recipes/lab.ts';
-import type { RecipeAction } from '../../../../recipes/recipe.ts';
-import { commandsStep, on } from '../../../../recipes/commands.ts';
+import type { ActionRequest } from '../../../../core/recipes/lab.ts';
+import type { RecipeAction } from '../../../../core/recipes/recipe.ts';
+import { commandsStep, on } from '../../../../core/recipes/commands.ts';
 import {
   backends,
   configureStep,

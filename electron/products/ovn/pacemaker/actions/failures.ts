@@ -1,6 +1,6 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import { nodeAction, type RecipeAction } from '../../../../recipes/recipe.ts';
-import { commandsStep, on } from '../../../../recipes/commands.ts';
+import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
+import { commandsStep, on } from '../../../../core/recipes/commands.ts';
 import { clone, pcs, resource } from '../commands.ts';
 import { promotedIn, missingHealth } from '../health.ts';
 import { settingsOf } from '../settings.ts';

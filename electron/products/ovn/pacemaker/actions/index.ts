@@ -1,5 +1,5 @@
 import { addWorkload } from '../../workloads/add-workload.ts';
-import type { RecipeAction } from '../../../../recipes/recipe.ts';
+import type { RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { balancerActions } from './balancer.ts';
 import { failureActions } from './failures.ts';
 import { nodeActions } from './nodes.ts';

@@ -1,8 +1,8 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
-import type { StepOf } from '../../../../steps/step.ts';
-import type { ActionRequest, NodeActionRequest } from '../../../../recipes/lab.ts';
-import { on } from '../../../../recipes/commands.ts';
+import type { StepOf } from '../../../../core/steps/step.ts';
+import type { ActionRequest, NodeActionRequest } from '../../../../core/recipes/lab.ts';
+import { on } from '../../../../core/recipes/commands.ts';
 import { balancer } from '../balancer.ts';
 import { configuredOf } from '../deploy.ts';
 import { peerOf } from '../resize.ts';

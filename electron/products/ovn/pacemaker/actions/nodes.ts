@@ -1,8 +1,8 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { actionRemedy, quoted } from '../../../../../shared/verdict/remedy.ts';
-import { nodeAction, type RecipeAction } from '../../../../recipes/recipe.ts';
-import { commandsStep } from '../../../../recipes/commands.ts';
-import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
+import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
+import { commandsStep } from '../../../../core/recipes/commands.ts';
+import { consentTo, forceParameter } from '../../../../core/recipes/losses.ts';
 import { pcs } from '../commands.ts';
 import { promotedIn, missingPromotion } from '../health.ts';
 import { memberOf, nodeWords, settled, statusOf, controlNode } from './members.ts';

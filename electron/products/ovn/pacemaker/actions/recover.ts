@@ -1,5 +1,5 @@
-import { commandsStep, on } from '../../../../recipes/commands.ts';
-import { recoverQuorum } from '../../../../recipes/recover-quorum.ts';
+import { commandsStep, on } from '../../../../core/recipes/commands.ts';
+import { recoverQuorum } from '../../../../core/recipes/recover-quorum.ts';
 import type { OvnSubnets } from '../../info.ts';
 import { fileCopies } from '../../recovery/file-copies.ts';
 import { configureStep } from '../balancer.ts';

@@ -1,8 +1,8 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { EntityView } from '../../../../../shared/model/lab.ts';
-import { nodeAction, type RecipeAction } from '../../../../recipes/recipe.ts';
-import { commandsStep, on } from '../../../../recipes/commands.ts';
-import { consentTo, forceParameter } from '../../../../recipes/losses.ts';
+import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
+import { commandsStep, on } from '../../../../core/recipes/commands.ts';
+import { consentTo, forceParameter } from '../../../../core/recipes/losses.ts';
 import { clone, pcs, resource, virtualIp } from '../commands.ts';
 import { promotedIn, missingPromotion } from '../health.ts';
 import { unmetResponse } from '../unresponsive.ts';

@@ -1,8 +1,8 @@
 import * as v from 'valibot';
 import { LabError } from '../../../../../shared/errors.ts';
 import type { NodeAccess } from '../../../../engines/node-access.ts';
-import type { NodeSockets } from '../../../../nodes/node-sockets.ts';
-import { readFile } from '../../../../nodes/read-file.ts';
+import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
+import { readFile } from '../../../../engines/nodes/read-file.ts';
 import type { Answer } from './ask.ts';
 
 /** In the node's memory. Each `quorate inspect` is a new process, which would otherwise repeat all simulations. */

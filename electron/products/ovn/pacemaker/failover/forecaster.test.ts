@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { simulated } from '../../../../../test/fakes/products/pacemaker-simulations.ts';
 import type { ExecOptions } from '../../../../engines/node-access.ts';
-import type { ObservedLab } from '../../../../observe/observed-lab.ts';
+import type { ObservedLab } from '../../../../core/observers/observed-lab.ts';
 import { Forecaster } from './forecaster.ts';
 
 const { mon, ask } = simulated('healthy');

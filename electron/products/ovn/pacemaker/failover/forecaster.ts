@@ -1,7 +1,7 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
-import type { ObservedLab, Part } from '../../../../observe/observed-lab.ts';
+import type { ObservedLab, Part } from '../../../../core/observers/observed-lab.ts';
 import type { CrmMon } from '../observe/crm-mon.ts';
 import type { Answer, Ask } from './ask.ts';
 import { forecastOf, type Forecast } from './forecast.ts';

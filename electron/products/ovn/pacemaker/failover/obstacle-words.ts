@@ -1,5 +1,5 @@
 import type { Advice } from '../../../../../shared/verdict/remedy.ts';
-import { unknownCause } from '../../../../recipes/causes.ts';
+import { unknownCause } from '../../../../core/recipes/causes.ts';
 import type { Obstacle } from './forecast.ts';
 import type { Repair } from './repairs.ts';
 

@@ -1,6 +1,6 @@
 import type { Warning } from '../../../../../shared/model/lab.ts';
-import type { Lasts } from '../../../../observe/lasting.ts';
-import { unknownCause } from '../../../../recipes/causes.ts';
+import type { Lasts } from '../../../../core/observers/lasting.ts';
+import { unknownCause } from '../../../../core/recipes/causes.ts';
 import type { Obstacle } from './forecast.ts';
 import { adviceAgainst, cannotTakeOver, causesOf, sentenceOf } from './obstacle-words.ts';
 import { isOwnProblem, type Outlook } from './predictions.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { NodeSocket, NodeSockets } from '../../../../nodes/node-sockets.ts';
+import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { recorded } from '../../../../../test/fakes/products/pacemaker-opinions.ts';
 import { BalancerSource } from './balancer-source.ts';
 

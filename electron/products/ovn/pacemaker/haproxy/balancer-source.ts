@@ -1,8 +1,8 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Millis } from '../../../../../shared/model/lab.ts';
-import { askSocket } from '../../../../nodes/ask-socket.ts';
-import type { SourceOptions } from '../../../../observe/observed-lab.ts';
-import { PolledSource } from '../../../../observe/polled-source.ts';
+import { askSocket } from '../../../../engines/nodes/ask-socket.ts';
+import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
+import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { readShowStat, type BackendStat, type ServerStat } from './show-stat.ts';
 
 /** Milliseconds between two requests, the same while a backend has no server, and the time limit of a response. */

@@ -3,7 +3,7 @@ import type { WatchedServer } from './balancer-source.ts';
 import { backendEntities, serverWords } from './entities.ts';
 import { balancerProblemOf, type BalancerFacts } from './facts.ts';
 import { afterLasting } from '../../../../../test/fakes/products/after-lasting.ts';
-import { Lasting } from '../../../../observe/lasting.ts';
+import { Lasting } from '../../../../core/observers/lasting.ts';
 import { balancerWarnings } from './warnings.ts';
 
 const backends = [{ name: 'nb', database: 'nb', short: 'OVN NB' }];

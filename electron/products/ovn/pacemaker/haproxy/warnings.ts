@@ -1,7 +1,7 @@
 import type { Warning } from '../../../../../shared/model/lab.ts';
 import { actionRemedy, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
-import type { Lasts } from '../../../../observe/lasting.ts';
+import type { Lasts } from '../../../../core/observers/lasting.ts';
 import { statsSocket, type WatchedServer } from './balancer-source.ts';
 import { balancerProblemOf, type Backend, type BalancerFacts } from './facts.ts';
 

@@ -1,6 +1,6 @@
 import type { DatabaseView, Impairment } from '../../../../../shared/model/database.ts';
 import { adviseCommand, actionRemedy } from '../../../../../shared/verdict/remedy.ts';
-import { unknownCause } from '../../../../recipes/causes.ts';
+import { unknownCause } from '../../../../core/recipes/causes.ts';
 import { bestReport, type NodeReport } from './node-reports.ts';
 
 /**

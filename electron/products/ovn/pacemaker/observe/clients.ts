@@ -1,14 +1,14 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import type { Warning } from '../../../../../shared/model/lab.ts';
-import { addressOn } from '../../../../nodes/addresses.ts';
-import { probeClients, type Probed } from '../../../../observe/client-probe.ts';
-import type { ObservedLab, OpenWatch, Watch } from '../../../../observe/observed-lab.ts';
+import { addressOn } from '../../../../engines/nodes/addresses.ts';
+import { probeClients, type Probed } from '../../../../core/observers/client-probe.ts';
+import type { ObservedLab, OpenWatch, Watch } from '../../../../core/observers/observed-lab.ts';
 import { ovsdbProbe } from '../../client/probe.ts';
 import { ovnSources } from '../../info.ts';
 import { masterIp, remotes } from '../commands.ts';
 import { settingsOf } from '../settings.ts';
 import { certificateOf } from '../tls.ts';
-import type { Observations } from '../../../../observe/observer.ts';
+import type { Observations } from '../../../../core/observers/observer.ts';
 
 /**
  * Adds to a watch what clients get at the only address that they know: the virtual one, or that of the load balancer. It wraps all other

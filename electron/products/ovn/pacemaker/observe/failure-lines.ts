@@ -1,8 +1,8 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
-import type { ObservedLab, Part } from '../../../../observe/observed-lab.ts';
-import { quoteOf } from '../../../../recipes/causes.ts';
-import { readLines } from '../../../../recipes/log-file.ts';
+import type { ObservedLab, Part } from '../../../../core/observers/observed-lab.ts';
+import { quoteOf } from '../../../../core/recipes/causes.ts';
+import { readLines } from '../../../../core/recipes/log-file.ts';
 import { pacemakerLog } from '../logs.ts';
 import { resourceOf, type Failure } from './crm-mon.ts';
 

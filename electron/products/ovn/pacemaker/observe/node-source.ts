@@ -1,9 +1,9 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import { askSocket } from '../../../../nodes/ask-socket.ts';
-import type { NodeSocket } from '../../../../nodes/node-sockets.ts';
+import { askSocket } from '../../../../engines/nodes/ask-socket.ts';
+import type { NodeSocket } from '../../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
-import type { SourceOptions } from '../../../../observe/observed-lab.ts';
-import { PolledSource } from '../../../../observe/polled-source.ts';
+import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
+import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { readOpinion, readReasons, type Opinion, type Reasons } from './opinion.ts';
 
 /** Milliseconds. Each question costs a node 45 ms of processor time, half of it for Corosync's tools. */

@@ -1,8 +1,8 @@
 import type { Warning } from '../../../../../shared/model/lab.ts';
 import { adviseCommand, actionRemedy, type Remedy } from '../../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
-import type { Lasts } from '../../../../observe/lasting.ts';
-import { unknownCause } from '../../../../recipes/causes.ts';
+import type { Lasts } from '../../../../core/observers/lasting.ts';
+import { unknownCause } from '../../../../core/recipes/causes.ts';
 import { adviceFor, causesOf } from '../failover/obstacle-words.ts';
 import { clearing } from '../failover/repairs.ts';
 import type { WarningWithCommands } from '../failover/warnings.ts';

@@ -1,4 +1,4 @@
-import type { Move, Trouble } from '../../../../recipes/troubles/trouble.ts';
+import type { Move, Trouble } from '../../../../core/recipes/troubles/trouble.ts';
 import {
   anyNode,
   dropRoutes,
@@ -6,7 +6,7 @@ import {
   needs,
   onlyFollowers,
   outage,
-} from '../../../../recipes/troubles/verdict-troubles.ts';
+} from '../../../../core/recipes/troubles/verdict-troubles.ts';
 import { control, debian, signal, writeMuch } from '../../troubles/layout.ts';
 import { clone, configure, resource } from './scripts.ts';
 

@@ -1,4 +1,4 @@
-import type { Trouble } from '../../../../recipes/troubles/trouble.ts';
+import type { Trouble } from '../../../../core/recipes/troubles/trouble.ts';
 import {
   anyNode,
   cutLinks,
@@ -6,9 +6,9 @@ import {
   marginTrouble,
   needs,
   outage,
-} from '../../../../recipes/troubles/verdict-troubles.ts';
+} from '../../../../core/recipes/troubles/verdict-troubles.ts';
 import { control, debian } from '../../troubles/layout.ts';
-import { nodeLosses } from '../../../../recipes/troubles/common.ts';
+import { nodeLosses } from '../../../../core/recipes/troubles/common.ts';
 
 const server = `${control(debian)} ovsdb-server`;
 const settings = { address: 'haproxy' };

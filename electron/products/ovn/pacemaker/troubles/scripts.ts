@@ -1,4 +1,4 @@
-import type { Move } from '../../../../recipes/troubles/trouble.ts';
+import type { Move } from '../../../../core/recipes/troubles/trouble.ts';
 
 /** The resource of the databases. */
 export const resource = 'ovndb_servers';

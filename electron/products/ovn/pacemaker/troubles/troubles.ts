@@ -1,5 +1,5 @@
-import { nodeTroubles } from '../../../../recipes/troubles/common.ts';
-import type { Expected, RecipeTroubles, Says, Trouble } from '../../../../recipes/troubles/trouble.ts';
+import { nodeTroubles } from '../../../../core/recipes/troubles/common.ts';
+import type { Expected, RecipeTroubles, Says, Trouble } from '../../../../core/recipes/troubles/trouble.ts';
 import { chassisClient } from '../../troubles/client.ts';
 import { control, debian, signal } from '../../troubles/layout.ts';
 import { networkTroubles } from './network.ts';

@@ -1,0 +1,17 @@
+import { join } from 'node:path';
+import { thisHost } from '../lib/host.ts';
+import { stateFolder } from '../lib/user-folders.ts';
+import { packageRoot } from '../lib/package-root.ts';
+import { recipes } from '../products/index.ts';
+import { RecipeStore, type RecipeStoreParts } from '../core/recipe-folders/recipe-store.ts';
+import { resultsFile } from '../lib/state/result-lines.ts';
+
+/** The built-in and shipped recipes, and those of the user. Reads nothing yet. */
+export const allRecipes = (parts: Partial<RecipeStoreParts> = {}): RecipeStore =>
+  new RecipeStore({
+    builtIn: recipes,
+    shipped: join(packageRoot, 'resources', 'recipes'),
+    state: join(stateFolder(thisHost()), 'recipes'),
+    results: resultsFile(stateFolder(thisHost())),
+    ...parts,
+  });

@@ -1,0 +1,97 @@
+import type { CheckedFile } from '../../shared/model/checked-file.ts';
+import type { RequestInput } from '../../shared/model/request.ts';
+import { plural } from '../../shared/text/sentences.ts';
+import { checkWithoutLab } from '../features/trials/experiment/file/check-steps.ts';
+import { isExperiment, readExperiment } from '../features/trials/experiment/file/read-experiment.ts';
+import type { PlainText } from '../lib/files/decode-text.ts';
+import { problemsOf } from '../lib/files/mistakes.ts';
+import { notesOn, readWalkthrough } from '../features/walkthroughs/parsing/read-walkthrough.ts';
+import { sizeOf } from '../features/walkthroughs/tasks.ts';
+import { AllErrors } from '../lib/all-errors.ts';
+import { checkLabFile, readLabFile } from '../core/requests/lab-file.ts';
+import { readRequest, type RequestContext } from '../core/requests/request.ts';
+
+/** Checks a lab file, a preseed, a walkthrough or an experiment without an engine, and finds all its mistakes. What it is depends on its contents. */
+export function checkFile({ text, note }: PlainText, name: string, recipes: RequestContext['recipes']): CheckedFile {
+  const notes = note === null ? [] : [note];
+  const context = { recipes, taken: [] };
+  if (isWalkthrough(text, name)) {
+    const { walkthrough, problems, warnings } = readWalkthrough(text, recipes);
+    const all = [...notes, ...(walkthrough === null ? [] : notesOn(walkthrough))];
+    return {
+      kind: 'walkthrough',
+      problems,
+      warnings,
+      notes: all,
+      lab: null,
+      ...(walkthrough && { size: sizeOf(walkthrough) }),
+    };
+  }
+  if (isExperiment(text, name)) return { ...checkExperiment(text, recipes), notes };
+  const preseed = preseedIn(text, recipes);
+  if (preseed !== null) {
+    const errors = new AllErrors();
+    errors.of(() => readRequest(preseed, context), null);
+    // The other errors depend on the preseed of the other nodes.
+    const problems = problemsOf(errors.all.filter(({ at }) => at !== undefined));
+    return { kind: 'preseed', problems, notes, lab: labOf(preseed) };
+  }
+  const file = readLabFile(text);
+  const mistakes = checkLabFile(file, context);
+  const problems = problemsOf(mistakes);
+  if (file.nearest !== null) return { kind: null, problems, notes, lab: labOf(file.nearest) };
+  return {
+    kind: 'lab file',
+    problems,
+    notes,
+    lab: file.input && labOf(file.input, mistakes.length === 0 ? context : null),
+  };
+}
+
+/** They are Markdown, and begin with lines `key: value` between `---`. */
+const isWalkthrough = (text: string, name: string) =>
+  /\.(?:md|markdown)$/i.test(name) || /^title:/m.test(/^\s*---[ \t]*\n([^]*?)\n---[ \t]*\n/.exec(text)?.[1] ?? '');
+
+function checkExperiment(text: string, recipes: RequestContext['recipes']): Omit<CheckedFile, 'notes'> {
+  const { experiment, mistakes } = readExperiment(text);
+  const { schedule } = experiment;
+  const steps = 'steps' in schedule ? schedule.steps : [];
+  const problems = problemsOf([...mistakes, ...checkWithoutLab(steps, recipes.values())]);
+  const size =
+    'seed' in schedule
+      ? `${schedule.faults} random ${plural(schedule.faults, 'fault', 'faults')}`
+      : `${steps.length} ${plural(steps.length, 'step', 'steps')}`;
+  return { kind: 'experiment', problems, lab: null, ...(problems.length === 0 ? { size } : {}) };
+}
+
+function preseedIn(text: string, recipes: RequestContext['recipes']): RequestInput | null {
+  for (const {
+    info: { kind: recipe },
+    settingsFrom,
+  } of recipes.values()) {
+    const settings = settingsFrom?.(text) ?? null;
+    if (settings !== null) return { recipe, settings };
+  }
+  return null;
+}
+
+/** The input in the form of a request, as far as its values have the right types. @param context if it is valid, to fill in its defaults */
+function labOf(input: RequestInput, context: RequestContext | null = null): NonNullable<CheckedFile['lab']> {
+  const { recipe, name = '', settings = {}, on, vm, then = [] } = input;
+  if (context !== null) return { ...readRequest(input, context), name };
+  const [nodes, memoryMiB] = [Number(input.nodes), Number(input.memoryMiB)];
+  return {
+    recipe,
+    name,
+    settings,
+    ...(Number.isFinite(nodes) ? { nodes } : {}),
+    ...(Number.isFinite(memoryMiB) ? { memoryMiB } : {}),
+    ...(on === undefined ? {} : { on }),
+    ...(vm === true ? { vm } : {}),
+    then: then.map(({ do: action, on: node, with: values = {} }) => ({
+      do: action,
+      with: values,
+      ...(node === undefined ? {} : { on: node }),
+    })),
+  };
+}

@@ -1,0 +1,266 @@
+import { dirname } from 'node:path';
+import type { EngineHealth } from '../../shared/model/engine.ts';
+import type { RequestInput } from '../../shared/model/request.ts';
+import { withBoundPorts } from '../../shared/network/bound-ports.ts';
+import type { TopicValue } from '../../shared/rpc/topics.ts';
+import type { Captures } from '../features/captures/captures.ts';
+import type { Challenges } from '../features/challenges/challenges.ts';
+import type { CaptureResults } from '../features/trials/capture-results.ts';
+import type { Incidents } from '../core/labs/incidents.ts';
+import { labDocuments } from '../core/labs/documents.ts';
+import type { Results } from '../features/trials/results.ts';
+import type { Engines } from '../engines/engine.ts';
+import type { EngineTargets } from '../engines/routing/engine-targets.ts';
+import { netImage, type Images } from '../engines/images/images.ts';
+import type { Trials } from '../features/trials/trials.ts';
+import type { Writings } from '../features/trials/writing/writings.ts';
+import { watchImages } from '../core/recipes/node-images.ts';
+import { readText } from '../lib/files/read-text-file.ts';
+import { fullCheck } from '../lib/all-errors.ts';
+import { checkFile } from './check-file.ts';
+import type { Labs } from '../core/labs/labs.ts';
+import { Networks } from '../products/index.ts';
+import { previewLinks } from '../core/links/change-links.ts';
+import { checkKernel } from '../core/links/check-kernel.ts';
+import { watchLogs } from '../features/logs/watch-logs.ts';
+import { beside } from '../core/recipes/catalogue.ts';
+import { Uploads } from '../engines/nodes/uploads.ts';
+import { RecipeCards } from './recipe-cards.ts';
+import type { RecipeStore } from '../core/recipe-folders/recipe-store.ts';
+import { readRequest } from '../core/requests/request.ts';
+import type { Handlers } from '../lib/rpc/door.ts';
+import type { DataTransfers } from '../core/runs/data/transfers.ts';
+import type { History } from '../core/runs/history/history.ts';
+import type { DirectChanges } from '../core/runs/history/direct-changes.ts';
+import type { Runs } from '../core/runs/runs.ts';
+import type { DamagedFiles } from '../lib/state/damaged-files.ts';
+import type { Terminals } from '../features/terminals/terminals.ts';
+import type { Walkthroughs } from '../features/walkthroughs/walkthroughs.ts';
+import { resolveWords } from '../core/labs/resolve-words.ts';
+
+/** Milliseconds that `inspect` waits for sources that do not respond. */
+const inspectTimeout = 10_000;
+
+export interface HandlerParts {
+  readonly engine: Engines;
+  readonly health: {
+    /** Checks the engine, or searches for one. */
+    look(): Promise<EngineHealth>;
+    watch(onHealth: (health: EngineHealth) => void): () => void;
+  };
+  readonly targets: Pick<EngineTargets, 'list' | 'forgetRemoved'>;
+  readonly images: Images;
+  readonly recipes: RecipeStore;
+  readonly labs: Labs;
+  readonly runs: Runs;
+  readonly transfers: DataTransfers;
+  readonly actions: DirectChanges;
+  readonly terminals: Terminals;
+  readonly captures: Captures;
+  readonly captureResults: CaptureResults;
+  /** Only the app has them. */
+  readonly incidents?: Incidents;
+  readonly trials: Trials;
+  readonly writings: Writings;
+  readonly results: Results;
+  readonly history: Pick<History, 'watch'>;
+  readonly damaged: DamagedFiles;
+  readonly walkthroughs: Walkthroughs;
+  readonly challenges: Challenges;
+}
+
+/** Connects each call and topic of the contract with the code that implements it. */
+export function createHandlers(parts: HandlerParts): Handlers {
+  const { health, targets, images, recipes, labs, runs, terminals, captures, trials, results, walkthroughs } = parts;
+  const { challenges, actions, transfers } = parts;
+  const networks = new Networks(parts);
+  const uploads = new Uploads(parts.engine);
+  const cards = new RecipeCards(parts);
+  /** Validates a request first, so that invalid input is reported as such even if there is no engine to list the existing labs. */
+  const validated = (input: RequestInput): RequestInput => {
+    readRequest(input, { recipes, taken: [] });
+    return input;
+  };
+  const onEngineOrRecipes = (listener: () => void) => {
+    const stops = [health.watch(listener), recipes.onChange(listener)];
+    return () => stops.forEach((stop) => stop());
+  };
+  return {
+    calls: {
+      'engine.look': () => health.look(),
+      'engine.places': ({ check }) => targets.list(check === true),
+      'engine.forget': () => targets.forgetRemoved(),
+      'damaged.remove': ({ path }) => parts.damaged.remove(path),
+      'recipe.list': () => cards.list(),
+      'recipe.look': async (source) => recipes.look(source),
+      'recipe.approve': (approval) => recipes.approve(approval),
+      'recipe.remove': ({ name }) => recipes.remove(name),
+      'recipe.keepTest': ({ hash, result }) => recipes.keepTest(hash, result),
+      'lab.recipe': ({ lab }) => cards.ofLab(lab),
+      'image.old': () => images.old(),
+      'image.removeOld': () => images.removeOld(),
+      'lab.check': (input) =>
+        fullCheck(
+          () => runs.check(input),
+          () => validated(input),
+        ),
+      'lab.deploy': async (input) => {
+        const started = await runs.deploy(validated(input));
+        // That of an earlier lab with this name.
+        await captures.discard(started.lab);
+        parts.writings.discard(started.lab);
+        // The deploy is running by now, so a file of progress that cannot be written must not hide it.
+        const warning = await walkthroughs.deployed(started.lab);
+        return warning === null ? started : { ...started, warning };
+      },
+      'file.check': async ({ content, fileName, path }) => {
+        const text = readText(Buffer.from(content, 'base64'), fileName);
+        return checkFile(text, fileName, path === undefined ? recipes : beside(recipes, dirname(path)));
+      },
+      'lab.inspect': ({ lab, usage = true, warnings = true, afresh = false }) =>
+        labs.inspect(lab, { timeout: inspectTimeout, warnings, usage, afresh }),
+      'lab.past': async ({ lab, at }) => labs.past(lab, at),
+      'lab.script': async (target) => ({ script: await runs.script(target) }),
+      'lab.documents': ({ lab }) => labDocuments(parts, lab),
+      'lab.nodeLines': async ({ lab }) => (await parts.engine.of(lab)).traits.lines.actions,
+      'lab.followUps': ({ lab }) => runs.followUps(lab),
+      'lab.finish': ({ lab, from }) => runs.finish(lab, from),
+      'lab.destroy': ({ lab, keepSnapshots }) => runs.destroy(lab, keepSnapshots),
+      'lab.act': async ({ lab, action, force }) => {
+        if (force !== true) await runs.guardNodes(lab, action);
+        await actions.onLab(lab, action);
+      },
+      'node.act': async ({ lab, node, action, force }) => {
+        if (force !== true) await runs.guardNodes(lab, action, [node]);
+        await actions.onNode(lab, node, action);
+      },
+      'node.resolve': (input) => resolveWords(parts, input),
+      'upload.existing': (target, signal) => uploads.existing(target, signal),
+      'upload.start': async (asked) => ({ id: await uploads.start(asked) }),
+      'upload.write': (part) => uploads.write(part),
+      'upload.end': ({ id }) => uploads.end(id),
+      'upload.cancel': ({ id }) => uploads.cancel(id),
+      'link.set': async ({ lab, ...link }, signal) => void (await actions.setLinks({ lab, links: [link] }, signal)),
+      'links.set': (input, signal) => actions.setLinks(input, signal),
+      'links.partition': (input, signal) => actions.partition(input, signal),
+      'links.heal': (input, signal) => actions.heal(input, signal),
+      'links.preview': async (input) => previewLinks({ engine: await parts.engine.of(input.lab), labs, images }, input),
+      'links.check': async ({ on, build = false }, signal) =>
+        checkKernel({ engine: await parts.engine.at(on), images }, build, signal),
+      'network.inspect': ({ lab }) => networks.inspect(lab),
+      'network.past': async ({ lab, at }) => labs.network(lab, at),
+      'network.flows': ({ lab, id }, signal) => networks.flows(lab, id, signal),
+      'network.trace': ({ lab, ...asked }, signal) => networks.trace(lab, asked, signal),
+      'capture.start': ({ lab, ...asked }, signal) => captures.start(lab, asked, signal),
+      'capture.stop': ({ lab }) => captures.stop(lab),
+      'capture.discard': ({ lab }) => captures.dismiss(lab),
+      'capture.packets': async ({ id, from, count }) => captures.need(id).rows(from, count),
+      'capture.sequence': async ({ id, service, ...shown }) => captures.need(id).sequence(service, shown),
+      'capture.file': async ({ id, from }) => captures.need(id).file(from),
+      'member.add': ({ lab }) => runs.addMember(lab),
+      'member.replace': ({ lab, node, force }) => runs.replaceMember(lab, node, force ?? false),
+      'member.remove': ({ lab, node, force }) => runs.removeMember(lab, node, force ?? false),
+      'lab.action': async ({ lab, ...asked }) => (await trials.upgradeAll(lab, asked)) ?? runs.action(lab, asked),
+      'action.caution': async ({ lab, ...asked }) => ({ caution: await runs.caution(lab, asked) }),
+      'disk.break': ({ lab, ...asked }) => runs.breakDisks(lab, asked),
+      'lab.possibleActions': ({ lab, node }) => runs.possibleActions(lab, node ?? null),
+      'lab.drill': ({ lab, ...asked }) => trials.drill(lab, asked),
+      'drill.repair': ({ runId }) => trials.repair(runId),
+      'experiment.list': ({ lab }) => trials.experiments(lab),
+      'experiment.preview': ({ lab, source }) => trials.previewExperiment(lab, source),
+      'lab.experiment': ({ lab, ...asked }) => trials.experiment(lab, asked),
+      'experiment.report': ({ id }) => results.experiment(id),
+      'result.report': ({ kind, id }) => results.report(kind, id),
+      'result.file': ({ id, from }) => parts.captureResults.file(id, from),
+      'proof.preview': ({ lab, ...asked }) => trials.previewProof(lab, asked),
+      'lab.prove': ({ lab, ...asked }) => trials.prove(lab, asked),
+      'writing.start': ({ lab }) => parts.writings.start(lab),
+      'writing.stop': ({ lab }) => parts.writings.stop(lab),
+      'snapshot.list': ({ lab }) => runs.snapshots(lab),
+      'snapshot.take': ({ lab, name, force }) => runs.takeSnapshot(lab, name, force),
+      'snapshot.restore': ({ lab, name }) => runs.restoreSnapshot(lab, name),
+      'snapshot.remove': ({ lab, name }) => runs.removeSnapshot(lab, name),
+      'data.open': async (request, signal) => ({ id: await transfers.open(request, signal) }),
+      'data.write': (part, signal) => transfers.use(part.id, signal, (transfer) => transfer.write(part)),
+      'data.preview': ({ id }, signal) => transfers.use(id, signal, (transfer) => transfer.preview()),
+      'data.load': async ({ id, ignoreErrors }) => ({ runId: await transfers.load(id, ignoreErrors) }),
+      'data.save': ({ id }, signal) => transfers.use(id, signal, (transfer) => transfer.save()),
+      'data.read': ({ id }, signal) =>
+        transfers.use(id, signal, async (transfer) => ({ base64: await transfer.read() })),
+      'data.close': ({ id }) => transfers.close(id),
+      'run.cancel': ({ runId }) => runs.cancel(runId),
+      'run.retry': ({ runId }) => runs.retry(runId),
+      'run.keep': ({ runId }) => runs.keep(runId),
+      'run.undo': ({ runId }) => runs.undo(runId),
+      'run.reveal': async ({ runId, step, command }) => runs.reveal(runId, step, command),
+      'terminal.open': (request) => terminals.open(request),
+      'terminal.resize': ({ terminalId, cols, rows }) => terminals.resize(terminalId, { cols, rows }),
+      'terminal.close': ({ terminalId }) => terminals.close(terminalId),
+      'terminal.busy': ({ terminalId }) => terminals.busy(terminalId),
+      'terminal.list': async ({ lab }) => terminals.list(lab),
+      'challenge.list': async () => challenges.list(),
+      'challenge.start': (input) => challenges.start(input),
+      'challenge.again': ({ lab }, signal) => challenges.again(lab, signal),
+      'challenge.check': ({ lab }, signal) => challenges.check(lab, signal),
+      'challenge.hint': ({ lab }, signal) => challenges.hint(lab, signal),
+      'challenge.giveUp': ({ lab }, signal) => challenges.giveUp(lab, signal),
+      'challenge.close': ({ lab }) => challenges.leave(lab),
+      'walkthrough.start': (input) => walkthroughs.start(input),
+      'walkthrough.show': (input) => walkthroughs.show(input),
+      'walkthrough.jump': (input) => walkthroughs.jump(input),
+      'walkthrough.solve': ({ lab }) => walkthroughs.solve(lab),
+      'walkthrough.stop': ({ lab }) => walkthroughs.stop(lab),
+      'walkthrough.fill': (input) => walkthroughs.fill(input),
+      'walkthrough.run': (input) => walkthroughs.run(input),
+      'walkthrough.answer': (input) => walkthroughs.answer(input),
+      'walkthrough.finish': ({ lab }) => walkthroughs.finish(lab),
+      'walkthrough.leave': ({ lab }) => walkthroughs.leave(lab),
+      'walkthrough.keepFile': (input) => walkthroughs.keepFile(input),
+      'walkthrough.record': ({ lab }) => walkthroughs.recorders.begin(lab),
+      'walkthrough.endRecording': ({ lab }) => walkthroughs.recorders.end(lab),
+    },
+    topics: {
+      engine: (_input, push) => health.watch(push),
+      recipes: (_input, push, end) => cards.watchList(push, end),
+      labRecipe: ({ lab }, push, end) => cards.watchLab(lab, push, end),
+      images: (_input, push) => watchImages(images, recipes, onEngineOrRecipes, push),
+      netImage: (_input, push) => images.watchLine(netImage, push),
+      labs: (_input, push) => labs.watchList(push),
+      lab: ({ lab, boundPortsOnly, usage }, push, end) => {
+        const stop = labs.watch(lab, boundPortsOnly ? (view) => push(withBoundPorts(view)) : push, end, usage);
+        const leave = parts.incidents?.follow(lab);
+        return () => {
+          leave?.();
+          stop();
+        };
+      },
+      network: ({ lab }, push, end) => labs.watchNetwork(lab, push, end),
+      events: ({ lab }, push) => labs.watchEvents(lab, push),
+      logs: (input, push, end) => watchLogs(parts, input, push, end),
+      capture: ({ lab }, push) => captures.watch(lab, push),
+      writing: ({ lab }, push) => parts.writings.watch(lab, push),
+      dataProgress: ({ id }, push) => transfers.watch(id, push),
+      run: ({ runId }, push) => runs.watch(runId, push),
+      runs: (_input, push) => runs.watchAll(push),
+      history: ({ lab }, push) => parts.history.watch(lab, push),
+      damaged: (_input, push) => parts.damaged.watch(push),
+      notStored: (_input, push) => results.watchFailures(push),
+      results: (_input, push) => results.watch(push),
+      experiments: (_input, push) => results.lines.experiment.watch(push),
+      walkthroughs: (_input, push) => walkthroughs.watchCards(push),
+      walkthrough: ({ lab }, push) => walkthroughs.watch(lab, push),
+      challenge: ({ lab }, push) => {
+        push(challenges.of(lab));
+        return challenges.onChange(() => push(challenges.of(lab)));
+      },
+      recording: ({ lab }, push) => walkthroughs.recorders.watch(lab, push),
+      walkthroughFile: ({ name }, push) => walkthroughs.watchFile(name, push),
+      terminal: ({ terminalId }, push, end) =>
+        terminals.watch(terminalId, (info: TopicValue<'terminal'>) => {
+          push(info);
+          if (info.state === 'closed') end(null);
+        }),
+    },
+    attach: (terminalId, sink) => terminals.attach(terminalId, sink),
+  };
+}

@@ -1,0 +1,250 @@
+import { join } from 'node:path';
+import { allRecipes } from './all-recipes.ts';
+import { Captures } from '../features/captures/captures.ts';
+import { openCapture, type OpenCapture } from '../features/captures/open-capture.ts';
+import { Challenges } from '../features/challenges/challenges.ts';
+import { concealing } from '../features/challenges/conceal.ts';
+import { recordsIn } from '../features/challenges/record.ts';
+import type { Engines } from '../engines/engine.ts';
+import { EngineTargets } from '../engines/routing/engine-targets.ts';
+import type { EngineWatch } from '../engines/routing/engine-watch.ts';
+import { thisHost } from '../lib/host.ts';
+import { joinEngines } from '../engines/routing/joined-engine.ts';
+import { userTargets } from '../engines/routing/user-targets.ts';
+import { createHandlers } from './handlers.ts';
+import { Images } from '../engines/images/images.ts';
+import { makeImages, nodeImages } from '../core/recipes/node-images.ts';
+import type { InventoryScope } from '../core/labs/inventory.ts';
+import { Labs } from '../core/labs/labs.ts';
+import { packageRoot } from '../lib/package-root.ts';
+import type { Catalogue } from '../core/recipes/catalogue.ts';
+import type { Recipe } from '../core/recipes/recipe.ts';
+import { directClient } from '../lib/rpc/direct-client.ts';
+import type { Handlers } from '../lib/rpc/door.ts';
+import { removeEarlierData } from '../core/runs/data/earlier-data.ts';
+import { DataTransfers } from '../core/runs/data/transfers.ts';
+import { History } from '../core/runs/history/history.ts';
+import { keepRun } from '../core/runs/history/run-entries.ts';
+import { changingWarning, lockLab } from '../core/runs/lab-lock.ts';
+import type { LiveRun } from '../core/runs/live-run.ts';
+import { Runs } from '../core/runs/runs.ts';
+import { DamagedFiles } from '../lib/state/damaged-files.ts';
+import { stateFolder } from '../lib/user-folders.ts';
+import { commandEvent } from '../features/terminals/command-event.ts';
+import { Terminals } from '../features/terminals/terminals.ts';
+import { createWalkthroughs } from '../features/walkthroughs/create-walkthroughs.ts';
+import { trialRules, trialWarning } from '../features/trials/beside-trials.ts';
+import { OpenTrials, recordFiles } from '../features/trials/open-trials.ts';
+import { Results } from '../features/trials/results.ts';
+import { RunResults } from '../features/trials/run-results.ts';
+import { Trials } from '../features/trials/trials.ts';
+import { turnsIn } from '../features/trials/writing/turns.ts';
+import { CaptureResults } from '../features/trials/capture-results.ts';
+import { Incidents } from '../core/labs/incidents.ts';
+import { Writings } from '../features/trials/writing/writings.ts';
+import { beingTaken } from '../core/runs/snapshots/being-taken.ts';
+import { interruptedWarning, OpenChanges } from '../core/runs/recovery/open-changes.ts';
+import type { Warning } from '../../shared/model/lab.ts';
+import { guardTimedLinks } from '../core/runs/guard-timed-links.ts';
+import { DirectChanges } from '../core/runs/history/direct-changes.ts';
+import { startJob, type JobName } from './start-job.ts';
+
+export interface WorkbenchOptions {
+  /** Finds the engine. Tests pass their own. */
+  readonly watch?: EngineWatch;
+  /** The caller's engines, so that they are not searched for again. The workbench closes them. */
+  readonly targets?: EngineTargets | undefined;
+  /** By kind. Default: those of `products/`, and the shipped folders. */
+  readonly recipes?: ReadonlyMap<string, Recipe>;
+  /** Folder with `images/`, absolute. */
+  readonly resources?: string;
+  /** Builds missing node images in the background, so that the first deploy is faster. */
+  readonly makesImages?: boolean;
+  /** Stores the incidents of the labs that are watched. */
+  readonly keepsIncidents?: boolean;
+  /** `asked`: a command about one lab does not list the others. */
+  readonly scope?: InventoryScope;
+  /** See `LabsParts.keepsPast`. */
+  readonly keepsPast?: boolean;
+}
+
+/** The options of the app, with those that `npm start` passes in the environment. */
+export const startOptions = (): WorkbenchOptions => ({
+  makesImages: process.env['QUORATE_MAKE_IMAGES'] === 'yes',
+  keepsIncidents: true,
+});
+
+/** The whole backend, as the browser, the desktop app and the command line use it. */
+export interface Workbench {
+  readonly handlers: Handlers;
+  /** The engines that are available now; calls throw `engine/unreachable` while there is none. */
+  readonly engine: Engines;
+  /** For reading the user's files in this process. */
+  readonly recipes: Catalogue;
+  /** For a capture whose packets are passed on as they come. */
+  readonly openCapture: OpenCapture;
+  /** For a recipe test, which makes its labs through the calls. */
+  readonly openTrials: OpenTrials;
+  /** Does a job in this process. @throws LabError */
+  runJob(job: JobName, lab: string): Promise<void>;
+  /** Ends shells, captures, observers and the search for an engine. Labs stay as they are. */
+  close(): Promise<void>;
+}
+
+/**
+ * Creates the backend without waiting for an engine. Calls that need one fail with `engine/unreachable`
+ * until one responds. Topics then update automatically.
+ */
+export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
+  const recipes = allRecipes(options.recipes === undefined ? {} : { builtIn: options.recipes, shipped: null });
+  // If the caller passes an engine, no others are used.
+  const targets =
+    options.targets ?? (options.watch === undefined ? userTargets() : new EngineTargets({ main: options.watch }));
+  const engine = joinEngines(targets);
+  const images = new Images({
+    engine: targets.main,
+    resources: join(options.resources ?? join(packageRoot, 'resources'), 'images'),
+    others: recipes.images,
+  });
+  const openTrials = new OpenTrials(recordFiles(stateFolder(thisHost())));
+  const results = new Results(stateFolder(thisHost()));
+  const turns = turnsIn(stateFolder(thisHost()));
+  const history = new History(join(stateFolder(thisHost()), 'history'));
+  const openChanges = new OpenChanges(stateFolder(thisHost()));
+  const changeWarning = async (lab: string): Promise<Warning | null> => {
+    if (await runs.isChangedElsewhere(lab, await engine.of(lab))) return changingWarning(lab);
+    const open = await openChanges.of(lab, () => engine.list(lab));
+    return open === null || (await runs.isChanging(lab, await engine.of(lab))) ? null : interruptedWarning(lab, open);
+  };
+  const labs = new Labs({
+    engine,
+    recipes,
+    scope: options.scope,
+    keepsPast: options.keepsPast,
+    openRun: async (lab) => (await trialWarning(engine, openTrials, lab)) ?? changeWarning(lab),
+    beingTaken: async (lab) => beingTaken(await engine.of(lab), lab),
+    watchHistory: (lab, onHistory) => history.watch(lab, onHistory),
+  });
+  const terminals = new Terminals({
+    engine,
+    onEntered: (lab, node, text) => labs.record(lab, commandEvent(node, text)),
+  });
+  const closeTerminals = (lab: string, node?: string) => terminals.closeAll(lab, node);
+  const holdTerminals = (lab: string) => terminals.hold(lab);
+  const runResults = new RunResults(results);
+  const onRun = (run: LiveRun) => {
+    keepRun(history, engine, run);
+    runResults.follow(run);
+  };
+  const runs = new Runs({
+    engine,
+    labs,
+    images,
+    recipes,
+    closeTerminals,
+    holdTerminals,
+    openChanges,
+    trials: trialRules(openTrials, turns),
+    onRun,
+    onDestroyed: (lab) => removeEarlierData(stateFolder(thisHost()), lab),
+    warningsOf: async (lab): Promise<readonly Warning[]> => (challenges.conceals(lab) ? [] : labs.productWarnings(lab)),
+    // The engine of a caller is not shared with other processes.
+    ...(options.watch === undefined ? { lockLab } : {}),
+  });
+  const open: OpenCapture = (...asked) => openCapture({ engine, labs, images, recipes }, ...asked);
+  const captureResults = new CaptureResults(stateFolder(thisHost()), results);
+  const captures = new Captures(open, (lab, capture) =>
+    captureResults.keep(lab, capture).catch((error: unknown) => {
+      // No page may be left to show it, e.g. when the backend ends.
+      results.notStored(error);
+      throw error;
+    }),
+  );
+  const incidents = new Incidents(labs, async (incident): Promise<void> => {
+    // Results would show the trouble of a challenge.
+    if (challenges.conceals(incident.lab)) return;
+    await results.lines.incident.add(incident).catch((error: unknown) => results.notStored(error));
+  });
+  const writings = new Writings(runs, turns, results);
+  const health = {
+    look: () => (options.targets === undefined ? targets.look() : targets.find()),
+    watch: (onHealth: Parameters<EngineTargets['onChange']>[0]) => {
+      onHealth(targets.current());
+      return targets.onChange(onHealth);
+    },
+  };
+  targets.onChange(({ state }) => {
+    if (state !== 'ready') return;
+    labs.engineReady();
+    terminals.engineReady();
+  });
+  // Failures are reported in the engine's health.
+  health.look().catch(() => undefined);
+  const closing = new AbortController();
+  const makeAll = async () => {
+    await targets.whenReady(closing.signal);
+    await makeImages(nodeImages(recipes), (name) => images.prebuild(name, () => {}, closing.signal), closing.signal);
+  };
+  // `images` keeps the error of a failed build for the card of its recipe. Only closing rejects this.
+  const making = options.makesImages === true ? makeAll().catch(() => undefined) : Promise.resolve();
+  const client = directClient(() => handlers);
+  const walkthroughs = createWalkthroughs({ client, engine, labs, recipes, terminals: terminals.shells });
+  const records = recordsIn(stateFolder(thisHost()));
+  const runJob: Workbench['runJob'] = async (job, lab) => {
+    if (job === 'notice-challenge') return targets.look().then(() => challenges.notice(lab, closing.signal));
+    const connect = () => targets.look().then(() => runs.depsOf(lab));
+    return guardTimedLinks(connect, lab, () => actions.keepLinks(lab, closing.signal), closing.signal);
+  };
+  const later = (job: JobName) => (lab: string) => startJob(stateFolder(thisHost()), job, lab);
+  const actions = new DirectChanges({ engine, labs, images }, history, {
+    refuseDuringTrial: (lab) => runs.refuseDuringTrial(lab),
+    guardLinks: (...asked) => runs.guardLinks(...asked),
+    guardEnd: later('guard-timed-links'),
+  });
+  const noticeLater = later('notice-challenge');
+  const challenges = new Challenges({ client, engine, openTrials, recipes, records, results, history, noticeLater });
+  const handlers = createHandlers({
+    engine,
+    health,
+    targets,
+    images,
+    recipes,
+    labs,
+    runs,
+    transfers: new DataTransfers(runs, stateFolder(thisHost())),
+    actions,
+    terminals,
+    captures,
+    captureResults,
+    ...(options.keepsIncidents === true && { incidents }),
+    writings,
+    trials: new Trials(runs, { open: openTrials, results }),
+    results,
+    history,
+    damaged: new DamagedFiles(stateFolder(thisHost())),
+    walkthroughs,
+    challenges,
+  });
+  return {
+    handlers: concealing(handlers, challenges),
+    engine,
+    recipes,
+    openCapture: open,
+    openTrials,
+    runJob,
+    close: async () => {
+      closing.abort();
+      await making;
+      await challenges.close();
+      await walkthroughs.close();
+      await terminals.dispose();
+      await captures.close();
+      await writings.close();
+      await history.written();
+      await runResults.written();
+      await incidents.written();
+      labs.close();
+      await targets.close();
+    },
+  };
+}

@@ -1,0 +1,38 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { LabDocuments } from '../../../shared/rpc/rpc.ts';
+import type { Labs } from './labs.ts';
+import { requestOf } from './request-of.ts';
+import { subnetsOf } from '../../engines/subnets.ts';
+import { recipeOf, type Catalogue } from '../recipes/catalogue.ts';
+
+/**
+ * The files a lab was deployed with, e.g. preseeds. They are derived from its labels, so this also works for labs of another backend, and
+ * for stopped or incomplete ones.
+ * @throws LabError 'input/unknown' if there is no such lab, 'input/invalid' if its recipe uses no files, 'engine/not-found' if its networks
+ * are gone
+ */
+export async function labDocuments(
+  { labs, recipes }: { readonly labs: Pick<Labs, 'find'>; readonly recipes: Catalogue },
+  lab: string,
+): Promise<LabDocuments> {
+  const found = await labs.find(lab);
+  const request = requestOf(lab, found);
+  const recipe = recipeOf(recipes, request, found);
+  if (recipe.documents === undefined) {
+    throw new LabError(
+      'input/invalid',
+      `${lab} was not deployed with files: ${recipe.info.title} only uses commands.`,
+      {
+        field: 'lab',
+        fix: `"Show as script" in the app, in the menu of the lab, shows them, and so does \`quorate script ${lab}\`.`,
+      },
+    );
+  }
+  const roles = recipe.networks(request).map(({ role }) => role);
+  const subnets = subnetsOf(found, roles);
+  if (subnets === null)
+    throw new LabError('engine/not-found', `The networks of ${lab} are missing.`, {
+      fix: `Finish or destroy ${lab}.`,
+    });
+  return { request, documents: recipe.documents({ request, subnets, found }) };
+}

@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import type { HistoryEntry } from '../../../shared/model/history.ts';
+import { actionRemedy, advise, repairKey } from '../../../shared/verdict/remedy.ts';
+import { repairsOf } from '../../../shared/verdict/repairs.ts';
+import { labView } from '../../../test/e2e/lab/views.ts';
+import { FailedRepairs } from './failed-repairs.ts';
+
+const start = actionRemedy('start-server', 'node-2');
+const warning = { code: 'replica/stopped', message: 'Stopped.', ...advise('a', 'Start it', start) } as const;
+const done: HistoryEntry = {
+  id: '1',
+  kind: 'flow',
+  title: 'Start node-2',
+  state: 'done',
+  startedAt: 0,
+  endedAt: 0,
+  rows: [],
+};
+const failed: HistoryEntry = { ...done, state: 'failed', failedRepair: repairKey(start) };
+
+function shown(entries: readonly HistoryEntry[], at: number) {
+  const watch = (onHistory: (history: { entries: typeof entries }) => void) => (onHistory({ entries }), () => {});
+  const view = new FailedRepairs(watch, () => {}).mark({ ...labView({ nodes: 3 }), warnings: [warning], at });
+  return [view.warnings[0]?.fix, repairsOf(view, [])];
+}
+
+test('a repair that has just failed is not offered again', () => {
+  expect(shown([done, failed], 1000)).toEqual(['"Start node-2" has just failed. No other repair is known.', []]);
+});
+
+test('it is offered again after another change, or after minutes', () => {
+  const offered = [warning.fix, [start]];
+  expect([shown([failed, done], 1000), shown([failed], 600_000)]).toEqual([offered, offered]);
+});

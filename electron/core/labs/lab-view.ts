@@ -1,0 +1,251 @@
+import { connectionsOf } from '../../../shared/connections.ts';
+import type {
+  LabState,
+  LabView,
+  Millis,
+  NetworkView,
+  NodeUsage,
+  NodeView,
+  Observed,
+  Warning,
+} from '../../../shared/model/lab.ts';
+import type { Connection } from '../../../shared/model/recipe.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
+import { listed, plural } from '../../../shared/text/sentences.ts';
+import { isBroken } from '../../../shared/verdict/half-formed.ts';
+import { noLinks, type KnownLinks } from '../../../shared/verdict/known-links.ts';
+import { withLinkWarnings } from '../../../shared/verdict/link-warnings.ts';
+import { markLinks } from '../../../shared/verdict/mark-links.ts';
+import { moreMemory } from '../../engines/nodes/out-of-memory.ts';
+import type { Endings } from './endings.ts';
+import type { Found, FoundNetwork, FoundNode, TargetInUse } from '../../engines/found.ts';
+import { auxiliaryRole, label } from '../../engines/labels.ts';
+import { detachedAddresses, labelledAddresses } from '../../engines/nodes/addresses.ts';
+import type { Observations } from '../observers/observer.ts';
+import { memberNodes, nonMemberWarnings, outsideNodes } from './member-nodes.ts';
+import { labelledSpec } from './request-of.ts';
+
+export interface ViewParts {
+  readonly lab: string;
+  readonly found: Found;
+  readonly request: LabRequest;
+  readonly recipeTitle: string;
+  /** See `RecipeInfo.entryRole`. */
+  readonly entryRole?: string | undefined;
+  /** See `RecipeInfo.connections`. */
+  readonly connections?: readonly Connection[] | undefined;
+  /** By role. */
+  readonly networkTitles: ReadonlyMap<string, string>;
+  /** False if the user asked for nodes without a cluster. */
+  readonly forms: boolean;
+  readonly runId: string | null;
+  /** The run is a deploy. */
+  readonly isDeploy?: boolean;
+  /** Null while nothing watches the lab. */
+  readonly observations: Observations | null;
+  /** Those of `found`. */
+  readonly links?: KnownLinks;
+  /** Nodes that were members at some time. */
+  readonly wereMembers?: ReadonlySet<string>;
+  readonly usage: ReadonlyMap<string, NodeUsage>;
+  readonly endings: Endings;
+  readonly now: Millis;
+}
+
+const notObserved: Observed = { source: '', observedAt: null, answers: false };
+
+/** Combines the engine's objects with the observations. */
+export function labView(parts: ViewParts): LabView {
+  const { lab, found, request, observations, runId, now, links = noLinks } = parts;
+  const place = targetOf(found);
+  const outside = outsideNodes(found.nodes, observations);
+  const view: LabView = {
+    name: lab,
+    request,
+    recipeTitle: parts.recipeTitle,
+    createdAt: createdAt(found),
+    state: labState(found.nodes, observations, runId, parts.forms),
+    runId,
+    observed: observations !== null,
+    nodes: found.nodes.map((node) => nodeView(node, parts, outside.has(node.node))),
+    networks: found.networks.map((network) => networkView(network, parts.networkTitles)),
+    tunnels: observations?.tunnels ?? [],
+    members: observations?.members ?? [],
+    databases: (observations?.databases ?? []).map((database) => markLinks(database, links)),
+    logical: observations?.logical ?? {
+      switches: [],
+      routers: [],
+      ports: [],
+      chassis: [],
+      nb: notObserved,
+      sb: notObserved,
+    },
+    entities: observations?.entities ?? null,
+    ...(observations?.config === undefined ? {} : { config: observations.config }),
+    warnings: [
+      ...nodeWarnings(found.nodes, parts.endings),
+      ...killedPrograms(found.nodes, parts.endings, now),
+      ...hostWarnings(found.nodes),
+      ...(observations === null ? [] : nonMemberWarnings(lab, found.nodes, observations, now)),
+      ...(observations?.warnings ?? []),
+    ].filter((warning) => !isIntended(warning, parts, outside)),
+    at: now,
+    ...(place === undefined ? {} : { place: place.name, cli: place.cli }),
+  };
+  const connections = observations === null ? [] : connectionsOf(parts.connections ?? [], view);
+  // New voters count before they vote, and the first answers of the nodes arrive in any order.
+  const isJoining = parts.isDeploy === true && !isBroken(view);
+  const warnings = view.warnings.filter(({ code }) => !(isJoining && code === 'database/no-quorum'));
+  return {
+    ...view,
+    ...(connections.length === 0 ? {} : { connections }),
+    warnings: withLinkWarnings({ ...view, warnings }, links),
+  };
+}
+
+/** Whether a warning is about a part of the set-up that a run may still add. */
+export const isAboutSetUp = ({ code, unfinished }: Warning): boolean =>
+  unfinished === true || code === 'node/not-a-member' || code === 'database/even-voters';
+
+/** Whether a warning is only about a cluster that a run or the user is forming, or about a node that the user has taken out of it. */
+function isIntended(warning: Warning, { runId, forms, wereMembers }: ViewParts, outside: ReadonlySet<string>): boolean {
+  if (runId !== null) return isAboutSetUp(warning);
+  const { code, node = '', unfinished } = warning;
+  if (code === 'node/not-a-member') return !forms || wereMembers?.has(node) === true;
+  if (code === 'database/even-voters') return !forms && outside.size > 0;
+  return unfinished === true && !forms;
+}
+
+/** Where a lab runs, if several engines are in use. */
+export const targetOf = ({ nodes, networks }: Found): TargetInUse | undefined => [...nodes, ...networks][0]?.place;
+
+/** When the oldest node was created; null for a lab without nodes. */
+export function createdAt(found: Found): Millis | null {
+  return found.nodes.length === 0 ? null : Math.min(...found.nodes.map((node) => node.createdAt));
+}
+
+/** Whether the node is disconnected from one of the networks in its labels. */
+export function isCut(node: FoundNode): boolean {
+  return detachedAddresses(node).length > 0;
+}
+
+/**
+ * A lab is incomplete if a node was never started, is not a member of the cluster, or is not completely set up. Members are those that the
+ * product lists, otherwise the servers of its databases; if neither responds, the state is unknown. Without a cluster (`forms` is false),
+ * it is enough that all nodes were started.
+ */
+export function labState(
+  nodes: readonly FoundNode[],
+  observations: Observations | null,
+  runId: string | null,
+  forms: boolean,
+): LabState {
+  if (runId !== null) return 'forming';
+  if (nodes.length === 0 || nodes.some((node) => node.state === 'created')) return 'incomplete';
+  if (!forms) return 'complete';
+  const members = observations === null ? null : memberNodes(observations);
+  if (members === null) return (observations?.unfinished?.size ?? 0) > 0 ? 'incomplete' : 'unknown';
+  const counts = nodes.filter(({ state, labels }) => state !== 'gone' && auxiliaryRole(labels) === null);
+  const isFormed = (node: string) => members.has(node) && observations?.unfinished?.has(node) !== true;
+  if (!counts.every(({ node }) => isFormed(node))) return 'incomplete';
+  return (observations?.possibleMembers?.length ?? 0) > 0 ? 'unknown' : 'complete';
+}
+
+/** What a node is if it is not meant to be a member. */
+export function auxiliaryOf(
+  { labels }: FoundNode,
+  entryRole: string | undefined,
+): Pick<NodeView, 'auxiliary' | 'entry'> {
+  const auxiliary = auxiliaryRole(labels);
+  if (auxiliary === null) return {};
+  return auxiliary === entryRole ? { auxiliary, entry: true } : { auxiliary };
+}
+
+function nodeView(node: FoundNode, parts: ViewParts, isOutside: boolean): NodeView {
+  const { observations, endings } = parts;
+  const attached = new Set(node.attached.map(({ network }) => network));
+  const addresses = [...labelledAddresses(node)].map(([network, address]) => ({
+    network,
+    address,
+    connected: attached.has(network),
+  }));
+  const reported = Object.entries(observations?.versions?.get(node.node) ?? {});
+  const versions = reported.flatMap(([program, version]) => (version == null ? [] : [[program, version] as const]));
+  const disk = observations?.disks?.get(node.node);
+  return {
+    name: node.node,
+    ...auxiliaryOf(node, parts.entryRole),
+    ...(observations?.clients?.includes(node.node) === true ? { client: true as const } : {}),
+    ...(isOutside ? { outside: true as const } : {}),
+    ...(observations?.unfinished?.has(node.node) === true ? { unfinished: true as const } : {}),
+    id: node.id,
+    ...(node.host === undefined ? {} : { host: node.host }),
+    state: node.state,
+    since: node.state === 'paused' ? endings.pausedSince(node.id) : node.since,
+    exitCode: node.exitCode,
+    ended: endings.ended(node.id),
+    cut: isCut(node),
+    addresses,
+    services: observations?.services.get(node.node) ?? [],
+    ...(versions.length > 0 && node.state === 'running' ? { versions: Object.fromEntries(versions) } : {}),
+    ...(disk && { disk }),
+    usage: node.state === 'running' ? (parts.usage.get(node.id) ?? null) : null,
+    memoryLimitMiB: node.memoryMiB,
+    answers: observations?.answers.get(node.node) ?? notObserved,
+  };
+}
+
+function networkView(
+  { id, name, subnet, labels, links }: FoundNetwork,
+  titles: ReadonlyMap<string, string>,
+): NetworkView {
+  const role = labels[label.role] ?? '';
+  return { name, id, role, title: titles.get(role) ?? role, subnet, ...(links === undefined ? {} : { links }) };
+}
+
+/** Warnings that are based only on the engine's events. */
+export function nodeWarnings(nodes: readonly FoundNode[], endings: Endings): readonly Warning[] {
+  return nodes
+    .filter((node) => node.state === 'stopped' && endings.ended(node.id) === 'out of memory')
+    .map(({ node, memoryMiB }) => ({
+      code: 'node/out-of-memory',
+      message: `${node} was killed because it used up its ${memoryMiB} MiB of memory.`,
+      fix: moreMemory(memoryMiB),
+      node,
+    }));
+}
+
+/** A supervisor starts a server again at once, so nothing else would show why it was gone. */
+function killedPrograms(nodes: readonly FoundNode[], endings: Endings, now: Millis): readonly Warning[] {
+  return nodes
+    .filter(({ id, state }) => state === 'running' && now - (endings.outOfMemoryAt(id) ?? -Infinity) < 60_000)
+    .map(({ node, memoryMiB }) => ({
+      code: 'node/out-of-memory',
+      message: `A program on ${node} was killed within the last minute, because the node used up its ${memoryMiB} MiB of memory.`,
+      fix: moreMemory(memoryMiB),
+      node,
+    }));
+}
+
+/** A warning for each host that does not respond. Nothing is known about its nodes. */
+export function hostWarnings(nodes: readonly FoundNode[]): readonly Warning[] {
+  const away = nodes.filter(({ state, host }) => state === 'unreachable' && host !== undefined);
+  return [...new Set(away.map(({ host }) => host))].map((host) => {
+    const names = away.filter((node) => node.host === host).map(({ node }) => node);
+    return {
+      code: 'host/away',
+      message: `${host} does not respond. ${listed(names)} ${plural(names.length, 'is', 'are')} on this host and may still run.`,
+      fix: `When ${host} is back, its nodes are shown again.`,
+    };
+  });
+}
+
+/** The request of a lab, from the labels of any of its objects. If no label is readable, it is derived from the objects themselves. */
+export function labelledRequest(lab: string, found: Found): LabRequest {
+  for (const { labels } of [...found.nodes, ...found.networks]) {
+    const request = labelledSpec(labels);
+    if (request?.name === lab) return request;
+  }
+  const recipe = [...found.nodes, ...found.networks][0]?.labels[label.recipe] ?? '';
+  return { name: lab, recipe, nodes: found.nodes.length, memoryMiB: found.nodes[0]?.memoryMiB ?? 0, settings: {} };
+}

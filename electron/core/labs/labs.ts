@@ -1,0 +1,290 @@
+import { compareNames } from '../../../shared/text/name-order.ts';
+import { LabError, toWireError, type WireError } from '../../../shared/errors.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
+import type { LabSummary, LabView, Millis, PastView, Warning } from '../../../shared/model/lab.ts';
+import type { LogicalNetwork } from '../../../shared/network/network.ts';
+import { unknownLab } from '../../lib/unknown.ts';
+import { Endings } from './endings.ts';
+import type { LabListing } from '../../engines/engine.ts';
+import type { Found } from '../../engines/found.ts';
+import type { NodeAccess } from '../../engines/node-access.ts';
+import { linksOf, withTimeoutFactor } from './found-links.ts';
+import { Inventory, type InventoryScope } from './inventory.ts';
+import { labSummary } from './lab-list.ts';
+import { LabWatch, type LabRecords, type RunFacts, type Watcher } from './lab-watch.ts';
+import { Recorder } from './recorder.ts';
+import { settledView, waitForView, type SettleOptions, type WaitOptions } from './view-waits.ts';
+import type { Catalogue } from '../recipes/catalogue.ts';
+
+/** Milliseconds. While a lab is deployed, many changes come together and are sent as one. */
+const listFrame = 33;
+
+/** Milliseconds that a failed run waits for the warnings that could explain it. */
+const causeTimeout = 5000;
+
+export interface LabsParts extends LabRecords {
+  readonly engine: LabListing & NodeAccess;
+  readonly recipes: Catalogue;
+  readonly now?: () => Millis;
+  /** Which labs are listed until somebody needs the list. Default: all. */
+  readonly scope?: InventoryScope | undefined;
+  /** Whether earlier views and networks are kept, for a page that goes back in time. Default: true. */
+  readonly keepsPast?: boolean | undefined;
+}
+
+/** The labs of one engine: their list, their views while they are watched, and their event history. */
+export class Labs {
+  readonly #engine: LabListing & NodeAccess;
+  readonly #recipes: Catalogue;
+  readonly #now: () => Millis;
+  readonly #records: LabRecords;
+  readonly #endings = new Endings();
+  readonly #recorder: Recorder;
+  readonly #inventory: Inventory;
+  readonly #watches = new Map<string, LabWatch>();
+  readonly #listeners = new Set<(labs: readonly LabSummary[]) => void>();
+  #listTimer: NodeJS.Timeout | null = null;
+
+  constructor(deps: LabsParts) {
+    this.#records = deps;
+    this.#engine = deps.engine;
+    this.#recipes = deps.recipes;
+    this.#now = deps.now ?? Date.now;
+    this.#recorder = new Recorder(this.#now, deps.keepsPast);
+    this.#inventory = new Inventory(
+      deps.engine,
+      {
+        event: (event) => {
+          this.#endings.note(event);
+          this.#recorder.engineEvent(event);
+        },
+        found: (lab, found) => this.#found(lab, found),
+        listed: () => this.#listChanged(),
+      },
+      deps.scope,
+    );
+  }
+
+  /** All labs, sorted by name. */
+  async summaries(): Promise<readonly LabSummary[]> {
+    await this.#inventory.lookAtAll();
+    return this.#summaries();
+  }
+
+  /**
+   * Sends the list of labs, then again after each engine event and each change of a run. Sends nothing while
+   * the engine does not respond, because an empty list would be wrong. Returns a function that unsubscribes.
+   */
+  watchList(onValue: (labs: readonly LabSummary[]) => void): () => void {
+    let isWanted = true;
+    // The listener is added after the listing. Otherwise an event of one engine would send it a list without the labs of a slower one.
+    void this.#inventory.lookAtAll().then(() => {
+      if (!isWanted) return;
+      this.#listeners.add(onValue);
+      if (this.#inventory.missing.length === 0) onValue(this.#summaries());
+    });
+    return () => {
+      isWanted = false;
+      this.#listeners.delete(onValue);
+    };
+  }
+
+  /**
+   * Sends the current view of a lab, then each new one. The lab is only observed while it has watchers. `onEnd`
+   * gets null when the lab is destroyed, or an error if there is no such lab. A lab can be watched before a run
+   * has created it. Returns a function that unsubscribes.
+   */
+  watch(
+    lab: string,
+    onView: (view: LabView) => void,
+    onEnd: (error: WireError | null) => void,
+    usage = true,
+  ): () => void {
+    return this.#add(lab, { onView, onEnd, usage });
+  }
+
+  /** Like `watch`, for the lab's logical network. Sends nothing while the lab has none. */
+  watchNetwork(lab: string, onValue: (network: LogicalNetwork) => void, onEnd: Watcher['onEnd']): () => void {
+    let last: LogicalNetwork | null = null;
+    const onView = () => {
+      const network = this.network(lab);
+      if (network !== null && network !== last) onValue((last = network));
+    };
+    return this.#add(lab, { onView, onEnd, usage: false });
+  }
+
+  /** The logical network of a lab that is being observed, or the one that it had at a moment. Null if there is none. */
+  network(lab: string, at?: Millis): LogicalNetwork | null {
+    return at === undefined ? (this.#watches.get(lab)?.network ?? null) : this.#recorder.pastNetwork(lab, at);
+  }
+
+  /**
+   * Keeps observing a lab during a run, so that its waits do not have to start the observers. Returns a
+   * function that ends this.
+   */
+  hold(lab: string): () => void {
+    return this.#add(lab, { onView: () => undefined, onEnd: () => undefined, usage: false });
+  }
+
+  /** Sends all events so far, then new ones in batches. Returns a function that unsubscribes. */
+  watchEvents(lab: string, onEvents: (events: readonly LabEvent[]) => void): () => void {
+    // A cut is only recorded if the node was known before.
+    this.#inventory.include(lab);
+    return this.#recorder.subscribe(lab, onEvents);
+  }
+
+  /** The lab as it was at a moment. Also works for a destroyed lab, as long as its events are watched. */
+  past(lab: string, at: Millis): PastView {
+    return this.#recorder.past(lab, at);
+  }
+
+  /**
+   * One view, after every source answered or `timeout` milliseconds passed, with many or slow nodes more.
+   * @param options `warnings`: also wait for warnings that need some time or a measurement. Plans are made
+   * without them. `afresh`: with observers of its own, so that it shows what a new process would see.
+   * @throws LabError 'input/unknown' | 'engine/unreachable'
+   */
+  async inspect(lab: string, options: SettleOptions & { readonly afresh?: boolean }): Promise<LabView> {
+    const found = await this.#refreshed(lab);
+    const nodes = withTimeoutFactor(found.nodes, linksOf(found));
+    const timeoutFactor = Math.max(1, nodes.length / 10, ...nodes.map((node) => node.timeoutFactor ?? 1));
+    const look = (watch: LabWatch) => settledView(lab, watch, { ...options, timeout: options.timeout * timeoutFactor });
+    if (options.afresh !== true) return look(this.#watch(lab));
+    const own = this.#newWatch(lab, new Endings(), new Recorder(this.#now, false));
+    own.setFound(found);
+    return look(own).finally(() => own.close());
+  }
+
+  /** The warnings of its observers, also those that a view leaves out during a run. @throws LabError of {@link inspect} */
+  async productWarnings(lab: string): Promise<readonly Warning[]> {
+    await this.inspect(lab, { timeout: causeTimeout, warnings: true });
+    return this.#watch(lab).productWarnings;
+  }
+
+  /** See {@link waitForView}. */
+  waitFor(lab: string, unmet: (view: LabView) => string | null, options: WaitOptions): Promise<void> {
+    return waitForView(lab, (watcher) => this.#add(lab, watcher), { ...options, unmet });
+  }
+
+  /** The containers and networks of a lab. @throws LabError 'input/unknown' if there are none, 'engine/unreachable' */
+  async find(lab: string): Promise<Found> {
+    const found = await this.#engine.list(lab);
+    if (found.missing.length > 0)
+      throw new LabError('engine/unreachable', 'The engine of this lab does not respond.', {
+        detail: found.missing.join('\n'),
+      });
+    if (found.nodes.length + found.networks.length === 0) throw unknownLab(lab);
+    return found;
+  }
+
+  /** Sets the run that is changing this lab, or null. Views show it, and the lab's state is `forming` meanwhile. */
+  setRun(lab: string, runId: string | null, facts?: RunFacts): void {
+    // The nodes that a run adds or removes are only stored for the next process if all labs are known.
+    void this.#inventory.lookAtAll();
+    this.#watch(lab).setRun(runId, facts);
+    this.#listChanged();
+    // Podman has no events for removed networks.
+    if (runId === null) void this.#inventory.refresh(lab);
+  }
+
+  /** Adds an event to the lab's history, for runs and actions. */
+  record(lab: string, event: Omit<LabEvent, 'timestamp'>): void {
+    this.#recorder.add(lab, event);
+  }
+
+  /** To be called when the engine responds again, so that the next attempt starts immediately. */
+  engineReady(): void {
+    void this.#inventory.look();
+  }
+
+  close(): void {
+    this.#inventory.close();
+    if (this.#listTimer !== null) clearTimeout(this.#listTimer);
+    for (const watch of this.#watches.values()) watch.close();
+    this.#watches.clear();
+    this.#listeners.clear();
+  }
+
+  /** Like {@link find}, and views go by the result. */
+  async #refreshed(lab: string): Promise<Found> {
+    await this.#inventory.refresh(lab);
+    const found = this.#inventory.labs.get(lab);
+    return found === undefined || found.missing.length > 0 ? this.find(lab) : found;
+  }
+
+  #found(lab: string, found: Found): void {
+    this.#recorder.found(lab, found);
+    const gone = found.nodes.length + found.networks.length === 0 && found.missing.length === 0;
+    const watch = this.#watches.get(lab);
+    if (!gone) (watch ?? this.#watch(lab)).setFound(found);
+    else if (watch !== undefined && watch.runId === null) {
+      this.#watches.delete(lab);
+      watch.end(watch.hasExisted ? null : toWireError(unknownLab(lab)));
+      this.#recorder.forget(lab);
+    } else watch?.setFound(found);
+    this.#listChanged();
+  }
+
+  #watch(lab: string): LabWatch {
+    const known = this.#watches.get(lab);
+    if (known !== undefined) return known;
+    const watch = this.#newWatch(lab, this.#endings, this.#recorder);
+    this.#watches.set(lab, watch);
+    const found = this.#inventory.labs.get(lab);
+    if (found !== undefined) watch.setFound(found);
+    return watch;
+  }
+
+  #newWatch(lab: string, endings: Endings, recorder: Recorder): LabWatch {
+    return new LabWatch({
+      lab,
+      engine: this.#engine,
+      recipes: this.#recipes,
+      endings,
+      recorder,
+      now: this.#now,
+      records: this.#records,
+      onSummary: () => this.#listChanged(),
+    });
+  }
+
+  #add(lab: string, watcher: Watcher): () => void {
+    const watch = this.#watch(lab);
+    this.#inventory.include(lab);
+    const undo = watch.add(watcher);
+    if (!this.#inventory.labs.has(lab)) void this.#endIfUnknown(lab, watch);
+    return undo;
+  }
+
+  /**
+   * Ends the watch of a lab that does not exist. A lab that is not in the list may also be new, or about to be
+   * created by a run.
+   */
+  async #endIfUnknown(lab: string, watch: LabWatch): Promise<void> {
+    if (watch.runId !== null) return;
+    try {
+      await this.find(lab);
+      await this.#inventory.refresh(lab);
+    } catch (error) {
+      if (!(error instanceof LabError)) throw error;
+      if (error.code !== 'input/unknown' || watch.runId !== null) return;
+      if (this.#watches.get(lab) === watch) this.#watches.delete(lab);
+      watch.end(toWireError(error));
+    }
+  }
+
+  #summaries(): readonly LabSummary[] {
+    return [...this.#inventory.labs]
+      .map(([lab, found]) => labSummary(lab, found, this.#watches.get(lab) ?? null, this.#recipes, this.#endings))
+      .sort((a, b) => compareNames(a.name, b.name));
+  }
+
+  #listChanged(): void {
+    if (this.#listeners.size === 0 || !this.#inventory.complete) return;
+    this.#listTimer ??= setTimeout(() => {
+      this.#listTimer = null;
+      const list = this.#summaries();
+      for (const listener of [...this.#listeners]) listener(list);
+    }, listFrame);
+  }
+}

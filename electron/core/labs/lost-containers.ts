@@ -1,0 +1,45 @@
+import type { LabView, Warning } from '../../../shared/model/lab.ts';
+import type { Found } from '../../engines/found.ts';
+import type { Subnets } from '../../engines/subnets.ts';
+import { hasContainer, withNodeNames } from './left-behind.ts';
+
+/**
+ * Adds a warning for each member without a container. This happens if an upgrade is interrupted between
+ * removing a container and creating the next one, or if a user removes one by hand. Only for recipes that keep
+ * the data of their nodes in volumes.
+ */
+export function withLostContainers(view: LabView, found: Found, subnets: Subnets): LabView {
+  if (view.runId !== null || found.nodes.length === 0) return view;
+  const there = new Set(found.nodes.map(({ node }) => node));
+  for (const member of view.members) if (hasContainer(found, member)) there.add(member.name);
+  const lost = countedNodes(view, subnets).filter((name) => !there.has(name));
+  if (lost.length === 0) return view;
+  return {
+    ...view,
+    state: 'incomplete',
+    warnings: [...lost.map((name) => warning(view.name, name)), ...view.warnings],
+  };
+}
+
+/**
+ * Members according to the product's list or, if that does not respond, according to its databases. Empty if
+ * neither responds.
+ */
+export function countedNodes(view: LabView, subnets: Subnets): readonly string[] {
+  const listed = view.members.some(({ answers }) => answers)
+    ? view.members.map(({ name }) => name)
+    : servers(view, subnets);
+  return [...new Set(listed)].toSorted();
+}
+
+const servers = (view: LabView, subnets: Subnets) =>
+  withNodeNames(view, subnets)
+    .databases.flatMap(({ replicas }) => replicas)
+    .flatMap((replica) => replica.servers.flatMap(({ node }) => node ?? []));
+
+const warning = (lab: string, node: string): Warning => ({
+  code: 'member/no-container',
+  message: `${node} is a member, but its container is missing.`,
+  fix: `Finish ${lab} to create the container again with its data. If the data is lost, remove ${node}.`,
+  node,
+});

@@ -1,0 +1,82 @@
+import type { Millis, Warning } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+import type { FoundNode } from '../../engines/found.ts';
+import { auxiliaryRole } from '../../engines/labels.ts';
+import { labelledAddresses } from '../../engines/nodes/addresses.ts';
+import type { Observations } from '../observers/observer.ts';
+import { joinAdvice } from '../observers/quorum-remedies.ts';
+import { noRole } from '../../../shared/model/members.ts';
+
+/**
+ * Milliseconds after its start in which a node may still be joining, maybe by another process. A join takes a
+ * few seconds.
+ */
+const joinTime = 10_000;
+
+/**
+ * The members according to the product or, if it has no list, according to its databases. Null while neither
+ * responds.
+ */
+export function memberNodes(observations: Observations): ReadonlySet<string> | null {
+  const { members = [], databases, clients = [], otherMembers = [], possibleMembers = [] } = observations;
+  if (members.some((member) => member.answers))
+    return new Set([...members.filter(({ role }) => role !== noRole).map(({ name }) => name), ...possibleMembers]);
+  // If every server responds and none has a copy, there are no members.
+  const copies = databases.flatMap(({ replicas }) => replicas);
+  if (copies.length > 0 && copies.every(({ kind, answers }) => answers && kind === 'none')) return new Set();
+  const quorums = databases.map(quorumOf);
+  if (members.length > 0 || quorums.length === 0 || quorums.some((quorum) => quorum.state === 'unknown')) return null;
+  return new Set([...quorums.flatMap((quorum) => quorum.members), ...clients, ...otherMembers]);
+}
+
+/**
+ * The nodes that are known not to be members. Also compares addresses, because users can choose any member
+ * names when they form a cluster by hand.
+ */
+export function outsideNodes(nodes: readonly FoundNode[], observations: Observations | null): ReadonlySet<string> {
+  const members = observations === null ? null : memberNodes(observations);
+  if (observations === null || members === null) return new Set();
+  const isListed = (node: FoundNode) =>
+    (observations.members ?? []).some(
+      (member) =>
+        (member.node ?? member.name) === node.node ||
+        [...labelledAddresses(node).values()].some((address) => member.address.startsWith(`${address}:`)),
+    );
+  const outside = nodes.filter((one) => auxiliaryRole(one.labels) === null && !members.has(one.node) && !isListed(one));
+  return new Set(outside.map(({ node }) => node));
+}
+
+/**
+ * Warns about running nodes that are not members, if the cluster has members. Also warns if they do not
+ * respond, because in some products nothing listens on a node before it joins. Leaves out nodes for which an
+ * observer already has this warning.
+ */
+export function nonMemberWarnings(
+  lab: string,
+  nodes: readonly FoundNode[],
+  observations: Observations,
+  now: Millis,
+): readonly Warning[] {
+  const members = memberNodes(observations);
+  if (members === null || members.size === 0) return [];
+  const known = new Set([
+    ...(observations.members ?? []).map(({ name }) => name),
+    ...observations.warnings.flatMap(({ code, node }) => (isAboutStranger(code) ? (node ?? []) : [])),
+  ]);
+  return nodes
+    .filter(({ node }) => !members.has(node) && !known.has(node))
+    .filter(({ state, since, labels }) => {
+      return state === 'running' && auxiliaryRole(labels) === null && now - (since ?? 0) >= joinTime;
+    })
+    .map(({ node }) => ({
+      code: 'node/not-a-member',
+      message: `${node} is running but is not a member.`,
+      ...joinAdvice(lab, node),
+      node,
+    }));
+}
+
+/** Whether a warning of an observer is about a node that is not a member, or not any more. */
+function isAboutStranger(code: string): boolean {
+  return ['node/not-a-member', 'node/removed', 'replica/kicked'].includes(code);
+}

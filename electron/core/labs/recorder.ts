@@ -1,0 +1,192 @@
+import type { LabEvent } from '../../../shared/model/event.ts';
+import type { LabView, Millis, PastView } from '../../../shared/model/lab.ts';
+import { withBoundPorts } from '../../../shared/network/bound-ports.ts';
+import type { LogicalNetwork } from '../../../shared/network/network.ts';
+import type { EngineEvent, Found } from '../../engines/found.ts';
+import { isCut } from './lab-view.ts';
+import { PastViews } from './past-views.ts';
+import { ViewChanges } from './view-changes.ts';
+
+/** Events kept per lab. The oldest are dropped first. */
+export const recordLimit = 5000;
+
+/** Milliseconds. An event that seems to be older when a view shows it comes from an engine with another clock. */
+const longestDelay = 3000;
+
+/** Ports and rules kept per lab, in all its past networks together. The oldest networks are dropped first. */
+const rowLimit = 40_000;
+
+/** The history of one lab's logical network. It is kept apart from the views, because it is larger and changes less often. */
+export class PastNetworks {
+  readonly #kept: { readonly at: Millis; readonly network: LogicalNetwork | null }[] = [];
+  #rows = 0;
+
+  constructor(private readonly limit = rowLimit) {}
+
+  /** @param network null if the lab is not observed from now on */
+  keep(network: LogicalNetwork | null, at: Millis): void {
+    if (network === (this.#kept.at(-1)?.network ?? null)) return;
+    this.#kept.push({ at, network });
+    this.#rows += rowsOf(network);
+    while (this.#rows > this.limit && this.#kept.length > 1) this.#rows -= rowsOf(this.#kept.shift()?.network ?? null);
+  }
+
+  /** Null if the lab was not observed at that moment, or that network was already dropped. */
+  at(moment: Millis): LogicalNetwork | null {
+    return this.#kept.findLast(({ at }) => at <= moment)?.network ?? null;
+  }
+}
+
+interface LabRecord {
+  events: LabEvent[];
+  readonly listeners: Set<(events: readonly LabEvent[]) => void>;
+  /** Not yet sent to the listeners. */
+  fresh: LabEvent[];
+  changes: ViewChanges | null;
+  readonly past: PastViews;
+  readonly networks: PastNetworks;
+  cut: ReadonlyMap<string, boolean>;
+  /** The nodes that run in the last view, with the time of the engine's event if they have died or were paused since. */
+  running: Map<string, Millis | null>;
+}
+
+/**
+ * The flight recorder: the events of each lab since this backend started. Node events are always recorded; databases and members only while
+ * the lab is observed. `recorder start` and `recorder stop` mark this time, so that a gap is not mistaken for a quiet period.
+ */
+export class Recorder {
+  readonly #records = new Map<string, LabRecord>();
+
+  /** @param keepsPast false: only events are kept */
+  constructor(
+    private readonly now: () => Millis,
+    private readonly keepsPast = true,
+  ) {}
+
+  /** Sends all events so far, then new ones in batches. */
+  subscribe(lab: string, onEvents: (events: readonly LabEvent[]) => void): () => void {
+    const record = this.#record(lab);
+    this.#flush(record);
+    record.listeners.add(onEvents);
+    onEvents([...record.events]);
+    return () => record.listeners.delete(onEvents);
+  }
+
+  add(lab: string, draft: Omit<LabEvent, 'timestamp'>, at = this.now()): void {
+    const record = this.#record(lab);
+    const event = { timestamp: new Date(at).toISOString(), ...draft };
+    record.events.push(event);
+    if (record.events.length > recordLimit) record.events.shift();
+    record.fresh.push(event);
+    if (record.fresh.length === 1) setImmediate(() => this.#flush(record));
+  }
+
+  /** Records that the observation of a lab starts or ends. */
+  observing(lab: string, on: boolean): void {
+    const record = this.#record(lab);
+    if (on === (record.changes !== null)) return;
+    record.changes = on ? new ViewChanges() : null;
+    if (!on) {
+      record.running.clear();
+      record.past.pause(this.now());
+      record.networks.keep(null, this.now());
+    }
+    this.add(lab, { type: 'recorder', action: on ? 'start' : 'stop', actor_id: lab, actor_name: lab, attributes: {} });
+  }
+
+  view(view: LabView, network: LogicalNetwork | null = null): void {
+    const record = this.#record(view.name);
+    if (record.changes === null) return;
+    const since = sinceOf(view, record.running);
+    const running = view.nodes.filter(({ state }) => state === 'running');
+    record.running = new Map(running.map(({ name }) => [name, record.running.get(name) ?? null]));
+    if (this.keepsPast) {
+      record.past.keep(withBoundPorts(view), since);
+      record.networks.keep(network, since);
+    }
+    for (const draft of record.changes.next(view)) this.add(view.name, draft);
+  }
+
+  /** The lab as it was at a moment. */
+  past(lab: string, at: Millis): PastView {
+    const now = this.now();
+    return this.#records.get(lab)?.past.at(at, now) ?? { view: null, from: null, until: now };
+  }
+
+  pastNetwork(lab: string, at: Millis): LogicalNetwork | null {
+    return this.#records.get(lab)?.networks.at(at) ?? null;
+  }
+
+  engineEvent(event: EngineEvent): void {
+    // `found` records these as `cut` and `restore`.
+    if (event.kind !== 'node' || event.action === 'connect' || event.action === 'disconnect') return;
+    const attributes: Record<string, string> = event.exitCode === null ? {} : { exitCode: String(event.exitCode) };
+    const { action, id, name } = event;
+    this.add(event.lab, { type: 'node', action, actor_id: id, actor_name: name, attributes }, event.at);
+    const { running } = this.#record(event.lab);
+    if ((action === 'die' || action === 'pause') && running.has(name)) running.set(name, event.at);
+  }
+
+  found(lab: string, found: Found): void {
+    const record = this.#record(lab);
+    // The networks of a new node are connected one after the other. That is not a restore.
+    const made = found.nodes.filter((node) => node.state !== 'created');
+    const cut = new Map(made.map((node) => [node.id, isCut(node)]));
+    for (const node of made) {
+      const was = record.cut.get(node.id);
+      const is = cut.get(node.id) ?? false;
+      if (was === undefined || was === is || node.state === 'unreachable') continue;
+      const action = is ? 'cut' : 'restore';
+      this.add(lab, { type: 'node', action, actor_id: node.id, actor_name: node.node, attributes: {} });
+    }
+    record.cut = cut;
+  }
+
+  /** Deletes the events of a destroyed lab, unless they are still being watched. */
+  forget(lab: string): void {
+    const record = this.#records.get(lab);
+    if (record === undefined) return;
+    this.#flush(record);
+    if (record.listeners.size === 0) this.#records.delete(lab);
+    else record.changes = null;
+  }
+
+  #record(lab: string): LabRecord {
+    const known = this.#records.get(lab);
+    if (known !== undefined) return known;
+    const record: LabRecord = {
+      events: [],
+      listeners: new Set(),
+      fresh: [],
+      changes: null,
+      past: new PastViews(),
+      networks: new PastNetworks(),
+      cut: new Map(),
+      running: new Map(),
+    };
+    this.#records.set(lab, record);
+    return record;
+  }
+
+  #flush(record: LabRecord): void {
+    const { fresh } = record;
+    if (fresh.length === 0) return;
+    record.fresh = [];
+    for (const listener of record.listeners) listener(fresh);
+  }
+}
+
+/**
+ * From when a view is valid. An event has the engine's time, and a view shows it a little later. In between, the past must not show the node as
+ * running.
+ */
+function sinceOf({ at, nodes }: LabView, running: LabRecord['running']): Millis {
+  const halted = nodes.flatMap(({ name, state }) => (state === 'running' ? [] : (running.get(name) ?? [])));
+  return Math.min(at, ...halted.filter((time) => at - time <= longestDelay));
+}
+
+function rowsOf(network: LogicalNetwork | null): number {
+  if (network === null) return 1;
+  const { switches, routers, acls } = network;
+  return [...switches, ...routers].reduce((sum, { ports }) => sum + 1 + ports.length, 1 + acls.length);
+}

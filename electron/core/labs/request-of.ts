@@ -1,0 +1,26 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
+import type { Found } from '../../engines/found.ts';
+import { label } from '../../engines/labels.ts';
+import { parsed } from '../../lib/state/state-file.ts';
+
+/** The request that a lab was deployed with, from its labels. @throws LabError 'source/unreadable' */
+export function requestOf(lab: string, found: Found | null): LabRequest {
+  const spec = [...(found?.nodes ?? []), ...(found?.networks ?? [])]
+    .map(({ labels }) => labels[label.spec])
+    .find(Boolean);
+  try {
+    return JSON.parse(spec ?? '') as LabRequest;
+  } catch (cause) {
+    throw new LabError('source/unreadable', `The settings of ${lab} cannot be read from its labels.`, {
+      cause,
+      fix: `Destroy ${lab}. This still works.`,
+    });
+  }
+}
+
+/** The request in the labels of one object. Null if it cannot be read. */
+export function labelledSpec(labels: Readonly<Record<string, string>>): LabRequest | null {
+  const value = parsed(labels[label.spec] ?? '');
+  return typeof value === 'object' ? (value as LabRequest | null) : null;
+}

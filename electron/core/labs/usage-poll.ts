@@ -1,0 +1,64 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { Millis, NodeUsage } from '../../../shared/model/lab.ts';
+import type { FoundNode } from '../../engines/found.ts';
+import type { NodeAccess } from '../../engines/node-access.ts';
+
+const interval = 4000;
+/** An engine needs a second or two per measurement. A low number leaves it time for other requests. */
+const atOnce = 3;
+
+/** Measures the processor and memory usage of running nodes every few seconds, until it is closed. */
+export class UsagePoll {
+  readonly #usage = new Map<string, NodeUsage>();
+  #nodes: readonly string[] = [];
+  #timer: NodeJS.Timeout | null = null;
+  #closed = false;
+
+  constructor(
+    private readonly options: {
+      readonly engine: NodeAccess;
+      readonly now: () => Millis;
+      readonly onChange: () => void;
+    },
+  ) {
+    this.#timer = setTimeout(() => void this.#round(), 500);
+    this.#timer.unref();
+  }
+
+  /** By engine id of the node. */
+  get usage(): ReadonlyMap<string, NodeUsage> {
+    return this.#usage;
+  }
+
+  nodes(nodes: readonly FoundNode[]): void {
+    this.#nodes = nodes.filter((node) => node.state === 'running').map((node) => node.id);
+  }
+
+  close(): void {
+    this.#closed = true;
+    if (this.#timer !== null) clearTimeout(this.#timer);
+  }
+
+  async #round(): Promise<void> {
+    const queue = [...this.#nodes];
+    const worker = async () => {
+      for (let id = queue.shift(); id !== undefined && !this.#closed; id = queue.shift()) await this.#measure(id);
+    };
+    await Promise.all(Array.from({ length: atOnce }, worker));
+    if (this.#closed) return;
+    this.options.onChange();
+    this.#timer = setTimeout(() => void this.#round(), interval);
+    this.#timer.unref();
+  }
+
+  async #measure(id: string): Promise<void> {
+    try {
+      const { cpuPercent, memoryMiB } = await this.options.engine.stats(id);
+      this.#usage.set(id, { cpuPercent, memoryMiB, observedAt: this.options.now() });
+    } catch (error) {
+      // The node has just stopped.
+      if (!(error instanceof LabError)) throw error;
+      this.#usage.delete(id);
+    }
+  }
+}

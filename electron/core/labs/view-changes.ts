@@ -1,0 +1,211 @@
+import { endsOf, overviewOf, summaryOf } from '../../../shared/links/overview.ts';
+import type { Replica } from '../../../shared/model/database.ts';
+import type { LabEvent } from '../../../shared/model/event.ts';
+import { holdersOf } from '../../../shared/model/holders.ts';
+import type { EntityView, LabView } from '../../../shared/model/lab.ts';
+import { quorumOf } from '../../../shared/verdict/quorum.ts';
+
+type Draft = Omit<LabEvent, 'timestamp'>;
+
+/**
+ * Turns successive views of a lab into events. The first view only reports the leaders, the bad links, and where moving addresses and
+ * gateways are; after that, every change is an event. If something stops responding, its last values are kept and compared with its next response.
+ */
+export class ViewChanges {
+  readonly #known = new Map<string, string>();
+  #members: ReadonlyMap<string, string> | null = null;
+  #voters = new Map<string, ReadonlySet<string>>();
+  #gateways: ReadonlyMap<string, string> = new Map();
+  #kept: ReadonlyMap<string, EntityView> | null = null;
+
+  next(view: LabView): readonly Draft[] {
+    const objects = [...this.#entities(view), ...this.#gatewayMoves(view)];
+    return [
+      ...this.#links(view),
+      ...this.#databases(view),
+      ...this.#memberList(view),
+      ...objects,
+      ...this.#nodes(view),
+    ];
+  }
+
+  /** One event for all links, since a partition changes many at once. */
+  #links(view: LabView): readonly Draft[] {
+    const overview = overviewOf(view);
+    const is = overview.all.map((link) => `${endsOf(link)}: ${link.short}`).join('; ');
+    const was = this.#swap('links', is) ?? '';
+    if (was === is) return [];
+    const action = is === '' ? 'heal' : 'change';
+    const attributes = { is, ...(overview.sides && { sides: String(overview.sides.groups.length) }) };
+    return [{ type: 'link', action, actor_id: 'links', actor_name: summaryOf(overview) || 'all links', attributes }];
+  }
+
+  #databases(view: LabView): readonly Draft[] {
+    return view.databases.flatMap((database) => {
+      const { id, title, replicas } = database;
+      const quorum = quorumOf(database);
+      const term = quorum.term === null ? {} : { term: String(quorum.term) };
+      const draft = (action: string, attributes: Record<string, string>): Draft => ({
+        type: 'database',
+        action,
+        actor_id: id,
+        actor_name: title,
+        attributes: { database: id, ...term, ...attributes },
+      });
+      const drafts: Draft[] = [];
+      if (quorum.state !== 'unknown' && database.traits.leaderless === true) {
+        const action = quorum.state === 'quorum' ? 'quorum' : 'no-quorum';
+        // A group that has never formed has lost nothing.
+        if ((this.#swap(`quorum ${id}`, action) ?? 'no-quorum') !== action) drafts.push(draft(action, {}));
+      } else if (quorum.state !== 'unknown') {
+        const isSplit = quorum.state === 'split';
+        const leader = isSplit ? quorum.leaders.join(', ') : (quorum.leader ?? '');
+        const was = this.#swap(`leader ${id}`, leader);
+        const [one, none] = quorum.votes ? ['leader', 'no-leader'] : ['active', 'none-active'];
+        if (was !== leader && isSplit) drafts.push(draft('split', { nodes: leader, was: was ?? '' }));
+        else if (was !== leader && leader !== '') drafts.push(draft(one, { node: leader, was: was ?? '' }));
+        if (was !== undefined && was !== leader && leader === '') drafts.push(draft(none, { was }));
+      }
+      if (quorum.term !== null) {
+        const was = this.#swap(`term ${id}`, String(quorum.term));
+        if (was !== undefined && was !== String(quorum.term)) drafts.push(draft('term', { was }));
+      }
+      for (const replica of replicas) {
+        if (!replica.answers || replica.role === null) continue;
+        const was = this.#swap(`role ${id} ${replica.node}`, replica.role);
+        const own = replica.term === null ? {} : { term: String(replica.term) };
+        if (was !== undefined && was !== replica.role)
+          drafts.push(draft('role', { node: replica.node, was, is: replica.role, ...own }));
+      }
+      for (const replica of replicas) {
+        const is = serverState(replica);
+        if (is === null) continue;
+        const was = this.#swap(`server ${id} ${replica.node}`, is) ?? is;
+        if (was !== is) drafts.push(draft('server', { node: replica.node, was, is }));
+      }
+      if (quorum.state !== 'unknown') drafts.push(...this.#servers(id, new Set(quorum.members), draft));
+      return drafts;
+    });
+  }
+
+  #servers(
+    id: string,
+    members: ReadonlySet<string>,
+    draft: (action: string, attributes: Record<string, string>) => Draft,
+  ): readonly Draft[] {
+    const before = this.#voters.get(id);
+    this.#voters.set(id, members);
+    if (before === undefined) return [];
+    return [
+      ...[...members].filter((node) => !before.has(node)).map((node) => draft('replica-added', { node })),
+      ...[...before].filter((node) => !members.has(node)).map((node) => draft('replica-removed', { node })),
+    ];
+  }
+
+  #memberList(view: LabView): readonly Draft[] {
+    if (!view.members.some((member) => member.answers)) return [];
+    const before = this.#members;
+    const roles = new Map(view.members.map((member) => [member.name, member.role]));
+    this.#members = roles;
+    const draft = (action: string, name: string, attributes: Record<string, string>): Draft => ({
+      type: 'member',
+      action,
+      actor_id: name,
+      actor_name: name,
+      attributes,
+    });
+    const statuses = view.members.flatMap((member) => {
+      if (member.status === null) return [];
+      const was = this.#swap(`status ${member.name}`, member.status);
+      return was === undefined || was === member.status
+        ? []
+        : [draft('status', member.name, { was, is: member.status })];
+    });
+    if (before === null) return statuses;
+    return [
+      ...[...roles].flatMap(([name, is]) => {
+        const was = before.get(name);
+        if (was === undefined) return [draft('added', name, { is })];
+        return was === is ? [] : [draft('role', name, { was, is })];
+      }),
+      ...[...before.keys()].filter((name) => !roles.has(name)).map((name) => draft('removed', name, {})),
+      ...statuses,
+    ];
+  }
+
+  #entities({ entities }: LabView): readonly Draft[] {
+    if (entities?.answers !== true) return [];
+    const before = this.#kept;
+    const kept = new Map(
+      entities.entities.map((entity) => {
+        const key = `${entity.kind} ${entity.name}`;
+        // An unknown state is not a change.
+        return [key, { ...entity, state: entity.state ?? before?.get(key)?.state ?? null }];
+      }),
+    );
+    this.#kept = kept;
+    const change = (action: string, key: string, was: string, is: string) =>
+      was === is ? [] : [entityDraft(action, key, { was, is })];
+    if (before === null) {
+      const addresses = [...kept].filter(([, { kind }]) => kind === 'address');
+      return addresses.map(([key, entity]) => entityDraft('on', key, { was: '', is: holders(entity) }));
+    }
+    return [
+      ...[...kept].flatMap(([key, entity]) => {
+        const was = before.get(key);
+        if (was === undefined) return [entityDraft('added', key, { is: entity.state ?? '', on: holders(entity) })];
+        return [
+          ...change('state', key, was.state ?? '', entity.state ?? ''),
+          ...change('on', key, holders(was), holders(entity)),
+        ];
+      }),
+      ...[...before.keys()].filter((key) => !kept.has(key)).map((key) => entityDraft('removed', key, {})),
+    ];
+  }
+
+  #gatewayMoves({ logical }: LabView): readonly Draft[] {
+    if (!logical.nb.answers || !logical.sb.answers) return [];
+    const before = this.#gateways;
+    const now = new Map(logical.gateways?.map(({ port, node }) => [`gateway ${port}`, node ?? '']));
+    this.#gateways = now;
+    const moved = [...now].filter(([key, is]) => is !== (before.get(key) ?? ''));
+    return [
+      ...moved.map(([key, is]) => entityDraft('on', key, { was: before.get(key) ?? '', is })),
+      ...[...before.keys()].filter((key) => !now.has(key)).map((key) => entityDraft('removed', key, {})),
+    ];
+  }
+
+  /** Nodes that stop or start responding. Starts and stops are reported by the engine. */
+  #nodes(view: LabView): readonly Draft[] {
+    return view.nodes.flatMap((node): readonly Draft[] => {
+      if (node.answers.observedAt === null) return [];
+      const word = node.answers.answers ? 'answers' : 'silent';
+      const was = this.#swap(`node ${node.name}`, word);
+      if (was === undefined || was === word) return [];
+      return [{ type: 'node', action: word, actor_id: node.id, actor_name: node.name, attributes: {} }];
+    });
+  }
+
+  #swap(key: string, value: string): string | undefined {
+    const before = this.#known.get(key);
+    this.#known.set(key, value);
+    return before;
+  }
+}
+
+/** Null before its first response, and while its node does not run, which the engine reports. */
+function serverState({ answers, asking, kind, observedAt }: Replica): string | null {
+  if (kind === 'none' || observedAt === null || asking === true) return null;
+  if (answers) return 'responding';
+  if (kind === 'stopped') return 'stopped';
+  return kind === 'unknown' ? 'silent' : null;
+}
+
+function entityDraft(action: string, key: string, attributes: Record<string, string>): Draft {
+  return { type: 'entity', action, actor_id: key, actor_name: key, attributes };
+}
+
+/** E.g. `node-1, node-2`. */
+function holders(entity: EntityView): string {
+  return holdersOf(entity).join(', ');
+}

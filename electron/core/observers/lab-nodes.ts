@@ -1,0 +1,54 @@
+import type { NodeState } from '../../../shared/model/lab.ts';
+import type { FoundNode } from '../../engines/found.ts';
+import { detachedAddresses, hostOf, labelledAddresses } from '../../engines/nodes/addresses.ts';
+
+/** The nodes of a lab as the engine lists them, by name, address and chassis. */
+export class LabNodes {
+  #all: readonly FoundNode[] = [];
+  #byAddress: ReadonlyMap<string, string> = new Map();
+
+  set(nodes: readonly FoundNode[]): void {
+    this.#all = nodes;
+    this.#byAddress = new Map(
+      nodes.flatMap((node) => [...labelledAddresses(node).values()].map((address) => [address, node.node] as const)),
+    );
+  }
+
+  get all(): readonly FoundNode[] {
+    return this.#all;
+  }
+
+  get names(): readonly string[] {
+    return this.#all.map(({ node }) => node);
+  }
+
+  get running(): readonly string[] {
+    return this.#all.filter(({ state }) => state === 'running').map(({ node }) => node);
+  }
+
+  named(name: string): FoundNode | undefined {
+    return this.#all.find(({ node }) => node === name);
+  }
+
+  /** Includes its addresses on networks from which it is disconnected now. */
+  addressesOf(name: string): readonly string[] {
+    const node = this.named(name);
+    return node === undefined ? [] : [...labelledAddresses(node).values()];
+  }
+
+  stateOf(name: string): NodeState | undefined {
+    return this.named(name)?.state;
+  }
+
+  /** Node with that IP or Raft address; null if it does not belong to the lab. */
+  at(address: string): string | null {
+    return this.#byAddress.get(hostOf(address)) ?? null;
+  }
+
+  /** Without those on nodes that are cut off, if others remain: what a cut node reports about the others may be out of date. */
+  preferConnected<T extends { readonly node: string }>(sources: readonly T[]): readonly T[] {
+    const cut = new Set(this.#all.filter((node) => detachedAddresses(node).length > 0).map(({ node }) => node));
+    const connected = sources.filter(({ node }) => !cut.has(node));
+    return connected.length > 0 ? connected : sources;
+  }
+}

@@ -1,0 +1,162 @@
+import type { Millis } from '../../../shared/model/lab.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
+import { noLinks, type KnownLinks } from '../../../shared/verdict/known-links.ts';
+import type { FoundNode } from '../../engines/found.ts';
+import type { NodeAccess } from '../../engines/node-access.ts';
+import { nodeTimers } from '../../lib/node-timers.ts';
+import { LabSockets } from '../../engines/nodes/lab-sockets.ts';
+import type { NodeSockets } from '../../engines/nodes/node-sockets.ts';
+import { LabNodes } from './lab-nodes.ts';
+import { Lasting } from './lasting.ts';
+import { NodeSources, watchedNodes } from './node-sources.ts';
+import type { Observations, ObserveContext, Observer } from './observer.ts';
+import { diskFaultsKey } from '../../../shared/model/disk.ts';
+import { watchDisks } from './disk-watch.ts';
+import { probePeers } from './peer-probe.ts';
+import type { NodeFilter, ObservedLab, OpenSource, OpenWatch, Part, Source, Watch } from './observed-lab.ts';
+
+/** Milliseconds by which a view may lag behind answers that contain nothing new. */
+const confirmLag = 1500;
+
+/** Makes the `observe` of a recipe from a watch. @param probesPeers its nodes elect a leader, and can have firewalls of their own */
+export function observeWith(open: OpenWatch, { probesPeers = false } = {}): (context: ObserveContext) => Observer {
+  return (context) => {
+    const sockets = new LabSockets(context.engine);
+    const cycle = new LifeCycle(context, sockets, open);
+    const additions = [
+      ...(context.request.settings[diskFaultsKey] === true ? [watchDisks(cycle)] : []),
+      ...(probesPeers ? [probePeers(cycle)] : []),
+    ];
+    return {
+      nodes: (nodes) => {
+        sockets.setTimeoutFactors(nodes);
+        cycle.follow(nodes);
+        sockets.keep(nodes);
+      },
+      current: () => additions.reduce((seen, add) => add(seen), cycle.current()),
+      settled: () => cycle.settled,
+      awaitsWarnings: () => cycle.waiting,
+      close: () => {
+        cycle.close();
+        sockets.close();
+      },
+    };
+  };
+}
+
+/** The life of one watch and its parts. */
+class LifeCycle implements ObservedLab {
+  readonly request: LabRequest;
+  readonly engine: NodeAccess;
+  readonly now: () => Millis;
+  readonly nodes = new LabNodes();
+  readonly #parts: Part[] = [];
+  readonly #lasting: Lasting;
+  readonly #watch: Watch;
+  /** No change is reported before the first list of nodes, and while parts follow a list. */
+  #isQuiet = true;
+  #closed = false;
+  #settledAt: Millis | null = null;
+  #stopConfirm: (() => void) | null = null;
+
+  constructor(
+    private readonly context: ObserveContext,
+    private readonly shared: LabSockets,
+    open: OpenWatch,
+  ) {
+    this.request = context.request;
+    this.engine = context.engine;
+    this.now = context.now;
+    this.#lasting = this.add(new Lasting(this.changed));
+    this.#watch = this.add(open(this));
+  }
+
+  get links(): KnownLinks {
+    return this.context.links?.() ?? noLinks;
+  }
+
+  readonly settledFor = (): number => (this.#settledAt === null ? 0 : this.now() - this.#settledAt);
+
+  readonly sockets = (id: string): NodeSockets => this.shared.of(id);
+
+  readonly changed = (): void => {
+    this.#stopConfirm?.();
+    this.#stopConfirm = null;
+    if (this.#isQuiet || this.#closed) return;
+    for (const part of this.#parts) part.react?.();
+    if (this.#settledAt === null && this.settled) this.#settledAt = this.now();
+    this.context.onChange();
+  };
+
+  readonly confirmed = (): void => {
+    if (!this.#closed) this.#stopConfirm ??= nodeTimers.after(confirmLag, this.changed);
+  };
+
+  add<P extends Part>(part: P): P {
+    this.#parts.push(part);
+    return part;
+  }
+
+  sources<S extends Source>(open: OpenSource<S>, includes: NodeFilter = () => true): NodeSources<S> {
+    const { now, changed: onChange } = this;
+    const sources = new NodeSources((node) =>
+      open({ node: node.name, sockets: this.sockets(node.id), now, onChange }, node),
+    );
+    this.add({
+      follow: () => {
+        const nodes = watchedNodes(this.nodes.all.filter(includes));
+        sources.set(nodes);
+        // An engine that does not respond says nothing about its nodes.
+        for (const { name, state } of nodes) if (state !== 'unreachable') sources.of(name)?.freeze(state === 'paused');
+      },
+      get settled() {
+        return sources.nodes.every(({ name, state }) => state !== 'running' || sources.of(name)?.settled !== false);
+      },
+      close: () => sources.close(),
+    });
+    return sources;
+  }
+
+  nest(open: OpenWatch, includes: NodeFilter = () => true): () => Observations {
+    const inner = new LifeCycle({ ...this.context, onChange: this.changed }, this.shared, open);
+    this.add({
+      follow: () => inner.follow(this.nodes.all.filter(includes)),
+      get settled() {
+        return inner.settled;
+      },
+      get waiting() {
+        return inner.waiting;
+      },
+      close: () => inner.close(),
+    });
+    return () => inner.current();
+  }
+
+  follow(nodes: readonly FoundNode[]): void {
+    this.nodes.set(nodes);
+    const watched = watchedNodes(nodes);
+    // Reported as one change, since a view in between would show a node in two states at once.
+    this.#isQuiet = true;
+    for (const part of this.#parts) part.follow?.(watched);
+    this.#isQuiet = false;
+    this.changed();
+  }
+
+  current(): Observations {
+    return this.#lasting.round(this.now(), (lasts) => this.#watch.current(lasts));
+  }
+
+  get settled(): boolean {
+    return this.#parts.every(({ settled }) => settled !== false);
+  }
+
+  get waiting(): boolean {
+    return this.#parts.some(({ waiting }) => waiting === true);
+  }
+
+  close(): void {
+    this.#closed = true;
+    this.#stopConfirm?.();
+    for (const part of this.#parts) part.close?.();
+  }
+}

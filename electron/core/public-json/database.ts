@@ -1,0 +1,107 @@
+import type { DatabaseInfo, DatabaseView, Replica, Sync, Traits } from '../../../shared/model/database.ts';
+import type { Observed } from '../../../shared/model/observed.ts';
+import type * as Json from '../../../shared/public/index.ts';
+import { adviceKeys } from './advice.ts';
+import type { Keys } from './keys.ts';
+
+/** The source and the age of a value. */
+export const observedKeys: Keys<Observed, Json.Observed> = {
+  source: 'text',
+  observedAt: 'number',
+  answers: 'boolean',
+  asking: 'flag',
+};
+
+const syncKeys: Keys<Sync, Json.Sync> = {
+  from: 'text',
+  unset: 'flag',
+  node: 'text',
+  connected: 'boolean',
+  behind: 'number',
+  exclude: ['text'],
+  cascades: 'flag',
+  paused: 'flag',
+  lag: { bytes: 'number', seconds: 'number', stages: [{ name: 'text', position: 'text', bytes: 'number' }] },
+  mode: 'text',
+  synchronous: 'flag',
+  lacks: 'number',
+};
+
+const replicaKeys: Keys<Replica, Json.Replica> = {
+  node: 'text',
+  kind: 'text',
+  role: 'text',
+  status: 'text',
+  connected: 'boolean',
+  leads: 'boolean',
+  startsLeading: 'boolean',
+  votes: 'boolean',
+  term: 'number',
+  index: 'number',
+  leader: 'text',
+  vote: 'text',
+  serverId: 'text',
+  clusterId: 'text',
+  cut: 'flag',
+  cutFrom: ['text'],
+  farFrom: ['text'],
+  reachedBy: ['text'],
+  commitsWait: 'flag',
+  impaired: { cause: 'text', message: 'text', waitsFor: 'text', ...adviceKeys },
+  refusesClients: 'text',
+  passedOver: 'text',
+  address: 'text',
+  log: 'text',
+  notCommitted: 'number',
+  connections: ['text'],
+  peers: ['text'],
+  servers: [{ id: 'text', address: 'text', node: 'text', role: 'text' }],
+  facts: [{ label: 'text', value: 'text' }],
+  sync: syncKeys,
+  ...observedKeys,
+};
+
+const traitsKeys: Keys<Traits, Json.Traits> = {
+  decides: 'text',
+  label: 'text',
+  words: { leader: 'text', leaders: 'text', follower: 'text', term: 'text', inTerm: 'text', id: 'text' },
+  listsVoters: 'flag',
+  leaderless: 'flag',
+  startsWithAllVoters: 'flag',
+  forwardsWrites: 'flag',
+  assignsVotes: 'flag',
+  needsAllLinks: 'flag',
+  electionSpread: 'number',
+  manager: 'text',
+  lagSource: 'text',
+};
+
+/** A database before it runs. */
+export const databaseInfoKeys: Keys<DatabaseInfo, Json.DatabaseInfo> = {
+  protocol: 'text',
+  traits: traitsKeys,
+  id: 'text',
+  title: 'text',
+  short: 'text',
+  ports: { peers: 'number', clients: 'number', clientNetwork: 'text' },
+};
+
+/** A database with its copies. */
+export const databaseKeys: Keys<DatabaseView, Json.Database> = {
+  ...databaseInfoKeys,
+  electionTimer: 'number',
+  needed: 'number',
+  withoutQuorum: 'text',
+  promotedBy: 'text',
+  promotionNeeds: ['text'],
+  promotesInSync: 'flag',
+  predictions: [{ without: ['text'], fails: 'text', active: 'text' }],
+  parts: [{ name: 'text', nodes: ['text'], why: 'text', asking: 'flag', initial: 'flag' }],
+  needsFollowers: { count: 'number', among: ['text'] },
+  clientCheck: { from: 'text', address: 'text', works: 'boolean' },
+  outage: { why: 'text', partly: 'flag', initial: 'flag' },
+  commitsNeed: ['text'],
+  linkCommands: { source: 'text', standby: 'text' },
+  leaderlessSince: 'number',
+  replicas: [replicaKeys],
+};

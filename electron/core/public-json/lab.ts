@@ -1,0 +1,151 @@
+import type { EntityView, Fact, LabView, LogicalView, MemberView, NodeView } from '../../../shared/model/lab.ts';
+import type { LabLink, LinkState } from '../../../shared/model/link.ts';
+import type { LabRequest, NextAction } from '../../../shared/model/request.ts';
+import type * as Json from '../../../shared/public/index.ts';
+import type { VerdictSummary } from '../../../shared/verdict/summary.ts';
+import { warningKeys } from './advice.ts';
+import { databaseKeys, observedKeys } from './database.ts';
+import { from, type Keys } from './keys.ts';
+
+/** A view with its verdict. The words of `headline` can depend on the time. */
+export interface JudgedView extends LabView {
+  readonly verdict: VerdictSummary;
+  readonly headline: Pick<VerdictSummary, 'text' | 'detail' | 'mark'>;
+}
+
+const linkStateKeys: Keys<LinkState, Json.LinkState> = {
+  from: 'text',
+  to: 'text',
+  delayMs: 'number',
+  loss: 'number',
+  jitterMs: 'number',
+  rateKbit: 'number',
+  port: 'number',
+  until: 'number',
+};
+
+/** A fault of a link, with its network. */
+export const labLinkKeys: Keys<LabLink, Json.LabLink> = { ...linkStateKeys, network: 'text' };
+
+const factKeys: Keys<Fact, Json.Fact> = { label: 'text', value: 'text', explains: 'flag' };
+
+const nodeKeys: Keys<NodeView, Json.Node> = {
+  name: 'text',
+  aside: from('auxiliary', 'text'),
+  entry: 'flag',
+  client: 'flag',
+  outside: 'flag',
+  unfinished: 'flag',
+  id: 'text',
+  host: 'text',
+  state: 'text',
+  since: 'number',
+  exitCode: 'number',
+  ended: 'text',
+  cut: 'boolean',
+  addresses: [{ network: 'text', address: 'text', connected: 'boolean' }],
+  services: ['text'],
+  versions: 'any',
+  disk: { slowMs: 'number', full: 'flag', errors: 'flag' },
+  usage: { cpuPercent: 'number', memoryMiB: 'number', observedAt: 'number' },
+  memoryLimitMiB: 'number',
+  answers: observedKeys,
+};
+
+const memberKeys: Keys<MemberView, Json.Member> = {
+  name: 'text',
+  node: 'text',
+  address: 'text',
+  role: 'text',
+  status: 'text',
+  outdated: 'flag',
+  joining: 'flag',
+  message: 'text',
+  failureDomain: 'text',
+  facts: [factKeys],
+  ...observedKeys,
+};
+
+/** An object of a product. */
+export const entityKeys: Keys<EntityView, Json.Entity> = {
+  kind: 'text',
+  name: 'text',
+  state: 'text',
+  pending: 'boolean',
+  on: [{ node: 'text', state: 'text', absent: 'flag' }],
+  facts: [factKeys],
+  command: 'text',
+};
+
+const logicalKeys: Keys<LogicalView, Json.Logical> = {
+  switches: [{ name: 'text', ports: 'number' }],
+  routers: [{ name: 'text', ports: 'number' }],
+  ports: [
+    {
+      name: 'text',
+      parent: 'text',
+      type: 'text',
+      addresses: ['text'],
+      dynamic: 'text',
+      peer: 'text',
+      node: 'text',
+      up: 'boolean',
+    },
+  ],
+  chassis: [{ name: 'text', hostname: 'text', encapType: 'text', encapIp: 'text', connected: 'flag' }],
+  gateways: [{ port: 'text', node: 'text', standby: ['text'] }],
+  nb: observedKeys,
+  sb: observedKeys,
+};
+
+/** An action of a lab file. */
+export const nextActionKeys: Keys<NextAction, Json.NextAction> = { do: 'text', on: 'text', with: 'any' };
+
+const labRequestKeys: Keys<LabRequest, Json.LabRequest> = {
+  name: 'text',
+  recipe: 'text',
+  recipeVersion: 'text',
+  nodes: 'number',
+  memoryMiB: 'number',
+  settings: 'any',
+  on: 'text',
+  vm: 'flag',
+  then: [nextActionKeys],
+};
+
+/** What a lab can lose. */
+export const verdictKeys: Keys<VerdictSummary, Json.Verdict> = {
+  text: 'text',
+  detail: 'text',
+  mark: 'text',
+  margin: 'number',
+  expendable: ['text'],
+  healthy: 'boolean',
+};
+
+/** What `inspect` and conditions have in common. They differ in the form of `entities`. */
+export const labKeys: Keys<Omit<JudgedView, 'entities'>, Omit<Json.Lab, 'entities'>> = {
+  name: 'text',
+  request: labRequestKeys,
+  recipeTitle: 'text',
+  createdAt: 'number',
+  state: 'text',
+  runId: 'text',
+  observed: 'boolean',
+  nodes: [nodeKeys],
+  networks: [{ name: 'text', id: 'text', role: 'text', title: 'text', subnet: 'text', links: [linkStateKeys] }],
+  tunnels: [{ from: 'text', to: 'text', type: 'text', state: 'text' }],
+  members: [memberKeys],
+  databases: [databaseKeys],
+  logical: logicalKeys,
+  config: 'any',
+  connections: [{ title: 'text', port: 'number', forward: 'text', commands: ['text'] }],
+  warnings: [warningKeys],
+  unsettled: 'flag',
+  concealed: 'flag',
+  at: 'number',
+  place: 'text',
+  cli: 'text',
+  verdict: verdictKeys,
+  headline: { text: 'text', detail: 'text', mark: 'text' },
+};

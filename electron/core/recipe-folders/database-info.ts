@@ -1,0 +1,26 @@
+import type { DatabaseInfo } from '../../../shared/model/database.ts';
+import type { FileDatabase, RecipeFile } from './format/recipe-file.ts';
+
+/** What generic code knows about a database of a recipe folder. */
+export function databaseInfo(database: FileDatabase, file: Pick<RecipeFile, 'databases' | 'founders'>): DatabaseInfo {
+  const { id, title, short, label, kind, words, ports } = database;
+  const manager = file.databases.find(({ promotedBy }) => promotedBy?.needs === id)?.promotedBy?.title;
+  return {
+    id,
+    title,
+    short,
+    protocol: kind,
+    traits: {
+      decides: kind === 'majority' ? 'majority' : 'promotion',
+      label,
+      words,
+      ...(database.leaderless ? { leaderless: true } : {}),
+      ...(database.forwardsWrites ? { forwardsWrites: true } : {}),
+      ...(kind === 'majority' && file.founders === 'all' ? { startsWithAllVoters: true } : {}),
+      ...(manager === undefined ? {} : { manager }),
+    },
+    ...(ports === null
+      ? {}
+      : { ports: { peers: ports.peers, ...(ports.clients === null ? {} : { clients: ports.clients }) } }),
+  };
+}

@@ -1,0 +1,164 @@
+import { readAmount } from '../../../../shared/amounts/read-amount.ts';
+import { truthIn } from '../../../lib/files/typed-values.ts';
+import type { Parameter, Setting } from '../../../../shared/model/request.ts';
+import { shown } from '../../../../shared/text/printable.ts';
+import { optional, required, section } from '../../../lib/files/shape/section.ts';
+import { mapOf, mapped, refined, refuseValue, shortOrLong, listOf, suggest } from '../../../lib/files/shape/shape.ts';
+import type { Shape, Spot } from '../../../lib/files/shape/shape.ts';
+import { firstHidden, line, oneOf, settingValue, truth, word } from '../../../lib/files/shape/values.ts';
+
+/** With a lower-case letter first and no `_`, it cannot be `PATH`, `BASH_ENV` or `http_proxy`. */
+export const variableName = word(
+  'name of a variable',
+  /^[a-z][A-Za-z0-9]{0,39}$/,
+  'letters and digits, with a lower-case letter first, e.g. `electionTimeout`',
+);
+
+/** Bash computes with 64 bits, so a script can still multiply it. */
+const largest = 1e12;
+const valueText = mapped(settingValue, String);
+/** It is read once the unit of its setting is known. */
+const limit = { ...valueText, what: 'number', schema: { type: ['integer', 'string'] } };
+const choiceValue = word('choice', /^[\w.+:/-]{1,40}$/, 'letters, digits and `_.+:/-`');
+const most = { most: 20, least: 1 } as const;
+
+const keys = section(
+  'a setting',
+  {
+    type: required(
+      oneOf('integer', 'boolean', 'choice', 'text'),
+      'One of `integer`, `boolean`, `choice` and `text`. A `boolean` reaches scripts as `true` or `false`.',
+    ),
+    default: required(valueText, 'The value if the user sets none.'),
+    title: optional(line(60), null, 'Its label in forms. Default: its name.'),
+    help: optional(line(300), '', 'What it changes.'),
+    min: optional(limit, null, 'For `integer`: the smallest value. Default: 0.'),
+    max: optional(
+      limit,
+      null,
+      'For `integer`: the largest value, which is required. For `text`: the most characters, by default 200.',
+    ),
+    unit: optional(
+      line(20),
+      null,
+      'For `integer`, e.g. `ms`. With a unit of time, size or rate, its values can be written in other units, too.',
+    ),
+    choices: optional(
+      shortList(),
+      null,
+      'For `choice`, which requires it: a list of values, or a map from each value to its title.',
+    ),
+    required: optional(truth, null, 'For `text`: it must not be empty.'),
+    rare: optional(truth, false, 'Forms hide it at first.'),
+  },
+  { synonyms: { description: 'help', minimum: 'min', maximum: 'max', options: 'choices', enum: 'choices' } },
+);
+
+function shortList(): Shape<readonly (readonly [string, string])[]> {
+  const plain = mapped(listOf(choiceValue, 'a list', most), (all) => all.map((one) => [one, one] as const));
+  const titled = mapOf(choiceValue, line(60), 'a list or map', most);
+  return {
+    ...shortOrLong(plain, titled),
+    what: 'list or map',
+    read: (tree, spot) => (tree.kind === 'list' ? plain : titled).read(tree, spot),
+  };
+}
+
+type Written = Omit<typeof keys.blank, 'min' | 'max'> & { readonly min: number | null; readonly max: number | null };
+
+const onlyFor = {
+  min: ['integer'],
+  max: ['integer', 'text'],
+  unit: ['integer'],
+  choices: ['choice'],
+  required: ['text'],
+};
+
+function parameterOf(key: string, written: Written): Parameter {
+  const common = { key, title: written.title ?? key, help: written.help, ...(written.rare && { rare: true as const }) };
+  const { type, default: text, min, max } = written;
+  switch (type) {
+    case 'integer': {
+      const wanted = { min: min ?? 0, max: max ?? Infinity, unit: written.unit ?? '' };
+      const read = readAmount(text, wanted);
+      return { ...common, type, default: 'value' in read ? read.value : wanted.min, ...wanted };
+    }
+    case 'boolean':
+      return { ...common, type, default: truthIn(text) === true };
+    case 'choice':
+      return {
+        ...common,
+        type,
+        default: text,
+        choices: (written.choices ?? []).map(([value, title]) => ({ value, title })),
+      };
+    case 'text':
+      return { ...common, type, default: text, max: max ?? 200, ...(written.required === true && { required: true }) };
+  }
+}
+
+function check(written: Written, { path, found }: Spot): void {
+  const refuse = (key: string, message: string, fix: string) =>
+    found.unreadable([...path, key], found.placeOf([...path, key]), [message, fix]);
+  const { type, min, max, choices } = written;
+  for (const [key, types] of Object.entries(onlyFor))
+    if (written[key as keyof typeof onlyFor] !== null && !types.includes(type))
+      refuse(key, `A setting of the type \`${type}\` has no \`${key}\`.`, 'Remove it.');
+  if (type === 'integer' && max === null)
+    return refuse('max', 'A setting of the type `integer` needs `max`.', 'Add the largest value that works.');
+  if (type === 'choice' && choices === null)
+    return refuse('choices', 'A setting of the type `choice` needs `choices`.', 'Add `choices: [one, other]`.');
+  if (max !== null && max < (min ?? 0))
+    return refuse('max', `\`max\` is below ${min ?? 0}.`, 'Raise it, or set `min`.');
+  // The user has to fill in a required text, so its default can be empty.
+  const read =
+    type === 'text' && written.default === '' ? null : settingFrom(written.default, parameterOf('', written));
+  if (read !== null && 'why' in read) refuse('default', `The default ${read.why}.`, read.fix);
+}
+
+const setting = refined<typeof keys.blank, Written>(keys, { ...keys.blank, min: null, max: null }, (typed, spot) => {
+  const limitOf = (key: 'min' | 'max') => {
+    const [text, path] = [typed[key], [...spot.path, key]];
+    if (text === null || !spot.found.wasRead(path)) return null;
+    const read = readAmount(text, { unit: typed.unit ?? '', min: -largest, max: largest });
+    if ('value' in read) return read.value;
+    refuseValue({ ...spot, path }, spot.found.placeOfValue(path), read.why, read.fix);
+    return null;
+  };
+  const written = { ...typed, min: limitOf('min'), max: limitOf('max') };
+  if (spot.found.isWhole(spot.path)) check(written, spot);
+  return written;
+});
+
+/** The settings of a recipe or of an action. */
+export const settings: Shape<readonly Parameter[]> = mapped(
+  mapOf(variableName, setting, 'settings by name', { most: 30 }),
+  (all) => all.map(([key, written]) => parameterOf(key, written)),
+);
+
+/** The value that a text stands for, or why the setting cannot have it. */
+export function settingFrom(
+  text: string,
+  parameter: Parameter,
+): { readonly value: Setting } | { readonly why: string; readonly fix: string } {
+  const not = (what: string, fix: string) => ({ why: `must be ${what}, not "${shown(text)}"`, fix });
+  switch (parameter.type) {
+    case 'integer': {
+      const read = readAmount(text, parameter);
+      return 'value' in read ? read : { fix: 'Change it, or `min` and `max` of the setting.', ...read };
+    }
+    case 'boolean': {
+      const value = truthIn(text);
+      return value === undefined ? not('true or false', 'Write `true` or `false`.') : { value };
+    }
+    case 'choice': {
+      const values = parameter.choices.map(({ value }) => value);
+      return values.includes(text) ? { value: text } : not('one of the choices', suggest(text, values, 'They are'));
+    }
+    case 'text':
+      if (/[\t\n]/.test(text) || firstHidden(text) !== -1)
+        return not('one line without control characters', 'Remove them: they could break a configuration file.');
+      if (text === '' && parameter.required) return not('a text', 'The setting is `required`.');
+      return text.length > parameter.max ? not(`at most ${parameter.max} characters`, 'Raise `max`.') : { value: text };
+  }
+}

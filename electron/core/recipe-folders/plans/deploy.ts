@@ -1,0 +1,184 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
+import { quoted } from '../../../../shared/verdict/remedy.ts';
+import { commandsStep } from '../../recipes/commands.ts';
+import { imageAndNetworkSteps, nodesStep, placeOf, requestedNodes } from '../../recipes/lab-objects.ts';
+import type { Lab } from '../../recipes/lab.ts';
+import type { NodeCommand, Step, StepOf } from '../../steps/step.ts';
+import type { RecipeFile } from '../format/recipe-file.ts';
+import { FileSteps } from './file-steps.ts';
+import { membersIn, withMember, type Members } from './members.ts';
+import { forms, installStep, mark, nodeKind, unmark } from './nodes.ts';
+import { refuseUnfinished } from './refusals.ts';
+import { discardSteps, leaveSettings } from './remove.ts';
+import { joinedStep } from './waits.ts';
+
+/**
+ * Deploys a lab, or finishes one. Without a marked node, the founders go on where they were: they remember the steps that have succeeded, and
+ * nothing is erased. Otherwise the cluster exists, and each node without the mark leaves it, is created anew, and joins.
+ * @param image see `Recipe.image`
+ * @throws LabError 'input/invalid' if that could lose data, or cannot make a node a member
+ */
+export function deploySteps(file: RecipeFile, lab: Lab, image: string): readonly Step[] {
+  const { request, subnets, found, view } = lab;
+  const nodes = requestedNodes(request, found);
+  const hasRun = (node: string) => found.nodes.some((one) => one.node === node && one.state !== 'created');
+  // A node that does not say whether it has the mark counts as marked, so that it is never erased.
+  const open = nodes.filter((node) => !hasRun(node) || view?.nodes.some((one) => one.name === node && one.unfinished));
+  const start = imageAndNetworkSteps(request, subnets, image, nodeKind(file, lab));
+  const plan = new Growth(file, lab);
+  if (!forms(request)) return [...start, plan.start(nodes), ...plan.prepare(nodes, founding(nodes))];
+  // Without `join`, a node can only be a founder. Those without the mark have run all steps, or are about to.
+  if (open.length === nodes.length || (open.length > 0 && file.join.length === 0)) {
+    const founders = file.founders === 'all' ? nodes : nodes.slice(0, 1);
+    return [
+      ...start,
+      plan.start(nodes),
+      ...plan.prepare(nodes, founding(nodes)),
+      ...plan.bootstrap(founders),
+      ...plan.join(nodes.slice(founders.length), founding(founders)),
+    ];
+  }
+  refuseRemoved(lab, open);
+  // Nodes join one after the other, so only the first of them can have begun without leaving a trace.
+  const begun = open.filter((node, index) => hasRun(node) && (index === 0 || hasTrace(view, node)));
+  const members = membersIn(file, view);
+  const { before, after } = discardSteps(file, lab, begun);
+  return [
+    ...start,
+    ...before,
+    { ...plan.start(nodes), replaces: begun },
+    ...after,
+    ...plan.prepare(open, { ...members, all: nodes }),
+    ...plan.join(open, members),
+    joinedStep('healthy', nodes, {
+      before: null,
+      size: nodes.length,
+      old: nodes.filter((node) => !open.includes(node)),
+    }),
+  ];
+}
+
+/** @throws LabError 'input/invalid' if the cluster cannot take a member now */
+export function addSteps(file: RecipeFile, lab: Lab & { readonly node: string }): readonly Step[] {
+  const { node, found, view } = lab;
+  const plan = new Growth(file, lab);
+  if (!forms(lab.request)) {
+    const all = [...new Set([...found.nodes.map((one) => one.node), node])].toSorted();
+    return [plan.start([node]), ...plan.prepare([node], founding(all))];
+  }
+  // The node exists if this is a retry.
+  const hasRun = found.nodes.some((one) => one.node === node && one.state !== 'created');
+  const own = hasRun ? view?.nodes.find(({ name }) => name === node) : undefined;
+  if (own !== undefined && own.unfinished !== true)
+    return [joinedStep(`joined:${node}`, [node], { before: view, size: found.nodes.length })];
+  refuseUnfinished(lab, node);
+  const members = membersIn(file, view);
+  const replaces = own === undefined ? [] : [node];
+  const { before, after } = discardSteps(file, lab, replaces);
+  const checks = file.join.filter(({ check }) => check);
+  return [
+    ...new FileSteps(lab).of({ id: 'check', steps: checks, nodes: [node], members, isAway: true }),
+    ...before,
+    { ...plan.start([node]), replaces, afterUndo: plan.commands('forget', node, members) },
+    ...after,
+    ...plan.prepare([node], withMember(members, node)),
+    ...plan.join([node], members, true),
+  ];
+}
+
+/** Whether a node may have a copy, or is listed by another one. */
+const hasTrace = (view: LabView | null, node: string): boolean =>
+  (view?.databases ?? [])
+    .flatMap(({ replicas }) => replicas)
+    .some((one) => (one.node === node && one.kind !== 'none') || one.servers.some((server) => server.node === node));
+
+/** Until there is a cluster, the first node counts as its leader. */
+const founding = (nodes: readonly string[]): Members => ({ all: nodes, usable: nodes, leader: nodes[0] ?? null });
+
+function refuseRemoved({ request, view }: Lab, open: readonly string[]): void {
+  const removed = view?.nodes.find(({ name, outside }) => outside === true && !open.includes(name));
+  if (removed === undefined) return;
+  throw new LabError('input/invalid', `${removed.name} was a member, and cannot join again with its old data.`, {
+    field: 'lab',
+    fix: `Replace it: ${quoted(request.name, { do: 'replace-member', node: removed.name })}`,
+  });
+}
+
+/** The parts of one plan that adds nodes. */
+class Growth {
+  readonly #steps: FileSteps;
+
+  constructor(
+    private readonly file: RecipeFile,
+    private readonly lab: Lab,
+  ) {
+    this.#steps = new FileSteps(lab);
+  }
+
+  start(nodes: readonly string[]): StepOf<'nodes'> {
+    const { file, lab } = this;
+    const places = nodes.map((node) => placeOf(node, lab.subnets));
+    return nodesStep(lab.request, places, nodeKind(file, lab));
+  }
+
+  prepare(nodes: readonly string[], members: Members): readonly Step[] {
+    if (nodes.length === 0) return [];
+    const steps = this.#steps.of({ id: 'prepare', steps: this.file.prepare, nodes, members, once: 'prepare' });
+    return [installStep(this.file, nodes), ...steps];
+  }
+
+  bootstrap(nodes: readonly string[]): readonly Step[] {
+    const { bootstrap: steps } = this.file;
+    return [
+      ...this.#steps.branch().of({ id: 'bootstrap', steps, nodes, members: founding(nodes), once: 'bootstrap' }),
+      markStep('mark', nodes),
+      joinedStep('formed', nodes, { before: null, size: nodes.length }),
+    ];
+  }
+
+  /** One node after the other. @param leavesOnUndo the other members stay after a cancel, so these have to leave properly */
+  join(nodes: readonly string[], before: Members, leavesOnUndo = false): readonly Step[] {
+    return nodes.flatMap((node, index) => {
+      const joined = nodes.slice(0, index + 1);
+      const members = joined.reduce(withMember, before);
+      const id = `join:${node}`;
+      const [first, ...rest] = this.#steps
+        .branch()
+        .of({ id, steps: this.file.join.filter(({ check }) => !check), nodes: [node], members, label: node });
+      const undo = leavesOnUndo ? [unmark(node), ...this.commands('leave', node, members)] : [];
+      // Of the members that were there before, only those that work are waited for.
+      const waitedFor = this.lab.view === null ? members.all : joined;
+      return [
+        ...(first === undefined ? [] : [leavesOnUndo ? { ...first, undo, nothingToUndo: () => false } : first]),
+        ...rest,
+        markStep(`mark:${node}`, [node]),
+        {
+          ...joinedStep(`joined:${node}`, waitedFor, { before: this.lab.view, size: members.all.length }),
+          title: `Wait until ${node} is a working member`,
+        },
+      ];
+    });
+  }
+
+  /** For an undo. */
+  commands(id: 'leave' | 'forget', node: string, members: Members): readonly NodeCommand[] {
+    const steps = new FileSteps(this.lab).of({
+      id,
+      steps: this.file[id],
+      nodes: [node],
+      members,
+      settings: leaveSettings(this.file, false),
+      isAway: id === 'forget',
+    });
+    return steps.flatMap(({ chains }) => chains.flat());
+  }
+}
+
+const markStep = (id: string, nodes: readonly string[]): StepOf<'commands'> =>
+  commandsStep(
+    id,
+    `Mark ${nodes.length > 3 ? 'the nodes' : listed(nodes)} as set up`,
+    nodes.map((node) => [mark(node)]),
+  );

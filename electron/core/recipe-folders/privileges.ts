@@ -1,0 +1,51 @@
+import type { ReviewedPrivilege } from '../../../shared/model/recipe-folder.ts';
+import type { Privilege } from '../../../shared/model/recipe.ts';
+import type { Need } from '../../engines/specs.ts';
+
+/** What `engines/docker/needs.ts` grants for each need. An author only gives the reason, so a recipe cannot play down what it gets. */
+const meanings: Readonly<Record<Need, Pick<ReviewedPrivilege, 'text' | 'level'>>> = {
+  'low-ports': { level: 'usual', text: 'NET_BIND_SERVICE: listen on ports below 1024' },
+  'all-files': { level: 'usual', text: 'CHOWN, DAC_OVERRIDE: use the files of all users in the node' },
+  'file-modes': { level: 'usual', text: 'FOWNER: change the modes of all files in the node' },
+  'become-users': { level: 'usual', text: 'SETUID, SETGID: run programs as other users of the node' },
+  'other-users': { level: 'usual', text: 'SETUID, SETGID, KILL: run and stop programs as other users of the node' },
+  'shared-memory': { level: 'usual', text: '256 MiB of /dev/shm' },
+  'net-admin': { level: 'network', text: "NET_ADMIN: change the node's interfaces, addresses, routes and firewall" },
+  'net-raw': { level: 'network', text: "NET_RAW: read and forge packets in the lab's network" },
+  tun: { level: 'network', text: '/dev/net/tun: create tunnel devices' },
+  'net-settings': { level: 'host', text: "No AppArmor profile, and write access to the node's /proc/sys/net" },
+  'other-roots': { level: 'host', text: 'SETFCAP: give capabilities to files, and map root into user namespaces' },
+  namespaces: {
+    level: 'host',
+    text: 'SYS_ADMIN, without AppArmor: create network namespaces. Root in a node can become root on the host',
+  },
+  containers: {
+    level: 'host',
+    text: 'SYS_ADMIN, loop devices and all of /proc, without seccomp and AppArmor: root in a node can become root on the host',
+  },
+};
+
+/** All needs, the most harmless first. */
+export const needNames = Object.keys(meanings) as [Need, ...Need[]];
+
+/** The author's reason for each need. */
+export type Needs = Readonly<Partial<Record<Need, string>>>;
+
+/** The needs of a recipe in Quorate's words, the most harmless first. */
+export function explainNeeds(needs: Needs): readonly ReviewedPrivilege[] {
+  return needNames.flatMap((need) => {
+    const reason = needs[need];
+    return reason === undefined ? [] : [{ need, reason, ...meanings[need] }];
+  });
+}
+
+/** The same for `RecipeInfo.privileges`. */
+export function privilegesOf(needs: Needs): readonly Privilege[] {
+  return explainNeeds(needs).map(({ text, reason, level }) => ({
+    text: `${text}. The recipe's reason: ${reason.replace(/\.$/, '')}`,
+    ...(level === 'host' ? { overHost: true } : {}),
+  }));
+}
+
+/** Whether a need weakens what separates a container from its host. */
+export const reachesHost = (need: Need): boolean => meanings[need].level === 'host';

@@ -1,0 +1,174 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { shortHash, type RecipeApproval } from '../../../../shared/model/recipe-folder.ts';
+import { hasMachines, type LabRequest } from '../../../../shared/model/request.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
+import { label } from '../../../engines/labels.ts';
+import { currentOwner } from '../../../engines/owner.ts';
+import type { NodeSpec } from '../../../engines/specs.ts';
+import type { TarFile } from '../../../lib/tar.ts';
+import type { Carriers } from '../../recipes/catalogue.ts';
+import { reachesHost } from '../privileges.ts';
+import type { Version } from './compile.ts';
+import { withApproval, withoutRecipe } from './records.ts';
+import { readCarried } from './version.ts';
+import type { Versions } from './versions.ts';
+
+/** What a version may do. */
+export interface Granted {
+  /** `nodes`: only create nodes from an image that exists, since the user has seen no Dockerfile. */
+  readonly may: 'nothing' | 'nodes' | 'all';
+  /** The needs that reach the host, as far as the user has named them. */
+  readonly allowed: readonly string[];
+  /** Its record lacks the folder in which it is now: it is new in a trusted folder, or was moved. */
+  readonly isUnrecorded?: boolean;
+}
+
+const needsOf = ({ file }: Version) => file.needs.map(({ need }) => need);
+
+/** Decides which versions of recipes may run. */
+export class Approvals {
+  constructor(private readonly versions: Versions) {}
+
+  of(version: Version): Granted {
+    const needs = needsOf(version);
+    if (this.versions.isShipped(version)) return { may: 'all', allowed: needs };
+    const { approvals, trusted } = this.versions.kept.records();
+    const own = approvals.find(({ hash }) => hash === version.hash);
+    const trust = trusted.find(
+      (one) =>
+        one.folder === this.versions.seenIn(version) &&
+        one.name === version.file.name &&
+        needs.every((need) => one.needs.includes(need)),
+    );
+    const allowed = [...(own?.allowed ?? []), ...(trust?.allowed ?? [])];
+    const isMoved = (this.versions.seenIn(version) ?? own?.folder) !== own?.folder;
+    if (own !== undefined && own.partial !== true) return { may: 'all', allowed, isUnrecorded: isMoved };
+    if (trust !== undefined) return { may: 'all', allowed, isUnrecorded: true };
+    return { may: own === undefined || this.versions.wasRead(version) ? 'nothing' : 'nodes', allowed };
+  }
+
+  /** Keeps the approval and a copy of the files. @throws LabError 'input/invalid' */
+  async approve(version: Version, { add, trustFolder, allow = [] }: Omit<RecipeApproval, 'hash'>): Promise<void> {
+    const { hash, carried, file } = version;
+    const refuse = (field: string, message: string, fix: string) =>
+      new LabError('input/invalid', message, { field, fix });
+    const overHost: readonly string[] = needsOf(version).filter(reachesHost);
+    const stray = allow.find((need) => !overHost.includes(need));
+    if (stray !== undefined)
+      throw refuse(
+        'allow',
+        `${file.name} has no need "${stray}" that has to be allowed.`,
+        overHost.length === 0 ? 'Leave it out.' : `It has ${listed(overHost)}.`,
+      );
+    if (
+      add === true &&
+      this.versions.shippedNames().includes(file.name) &&
+      this.versions.named(file.name) === this.versions.shipped(file.name)
+    )
+      throw refuse(
+        'name',
+        `Quorate has a recipe "${file.name}" itself.`,
+        'Change `name` in recipe.yaml, or deploy the folder without adding it.',
+      );
+    const folder = this.versions.seenIn(version);
+    if (trustFolder === true && folder === undefined)
+      throw refuse(
+        'trustFolder',
+        'Only a folder whose path is known can be trusted.',
+        'Pass its path to the command line.',
+      );
+    const files = this.versions.files(version);
+    if (files === null && (add === true || this.versions.wasRead(version)))
+      throw refuse(
+        'hash',
+        `The files of this version of ${file.name} have changed or are gone.`,
+        'Open its folder again.',
+      );
+    const allowed = [...new Set([...this.of(version).allowed, ...allow])].filter((need) => overHost.includes(need));
+    const approval = {
+      hash,
+      name: file.name,
+      build: carried.build,
+      other: carried.other,
+      allowed,
+      ...(folder === undefined ? {} : { folder }),
+      ...(add === true ? { added: true as const } : {}),
+      ...(files === null ? { partial: true as const } : {}),
+    };
+    const trust =
+      trustFolder === true && folder !== undefined
+        ? { folder, name: file.name, needs: needsOf(version), allowed }
+        : undefined;
+    await this.versions.kept.change(
+      (records) => withApproval(records, approval, trust),
+      files === null ? undefined : { hash, files },
+    );
+  }
+
+  /** Ends all approvals of a recipe. @throws LabError 'input/unknown' if it has none */
+  async remove(name: string): Promise<void> {
+    await this.versions.kept.change((records) => {
+      const names = [...new Set([...records.approvals, ...records.trusted].map((one) => one.name))];
+      if (names.includes(name)) return withoutRecipe(records, name);
+      throw new LabError('input/unknown', `You have no recipe "${name}" of your own.`, {
+        field: 'name',
+        fix: names.length === 0 ? 'Those of Quorate cannot be removed.' : `Yours: ${names.toSorted().join(', ')}.`,
+      });
+    });
+  }
+
+  /** See `RecipeFolders.refuseUnapproved`. */
+  async refuseUnapproved(request: LabRequest, nodes: readonly NodeSpec[], carriers: Carriers): Promise<void> {
+    const hash = request.recipeVersion ?? '';
+    // The user has approved it for the deploy. That holds for as long as the lab or one of its snapshots exists.
+    const isOwnLab = carriers.some(
+      ({ labels }) => labels[label.owner] === currentOwner() && readCarried(labels[label.recipeFile], hash) !== null,
+    );
+    if (isOwnLab) return;
+    const version = this.versions.ofLab(request.recipe, hash, carriers);
+    const { may, allowed, isUnrecorded } = this.of(version);
+    if (may === 'nothing') throw unapproved(version);
+    const isVirtual = (node: NodeSpec) => hasMachines(request) && (request.on === 'vm' || node.vm === true);
+    const needs = nodes.flatMap((node) => (isVirtual(node) ? [] : node.needs));
+    const missing = [...new Set(needs)].filter((need) => reachesHost(need) && !allowed.includes(need));
+    if (missing.length > 0)
+      throw new LabError(
+        'input/unapproved',
+        `${version.file.name} needs ${listed(missing)}, which weakens what separates its nodes from this machine.`,
+        {
+          field: 'recipe',
+          fix: `Deploy it on virtual machines (\`--on vm\`), or allow it: \`${missing.map((need) => `--allow ${need}`).join(' ')}\``,
+          recipeVersion: hash,
+        },
+      );
+    // The build needs a copy, since the folder can change before it begins. And the lab tells when that folder changes.
+    if (isUnrecorded) await this.approve(version, {});
+  }
+
+  /** The files of a shipped or approved version with this image. No others are ever built. @throws LabError 'image/unavailable' */
+  filesToBuild(name: string, build: string): readonly TarFile[] {
+    const { kept } = this.versions;
+    const shipped = this.versions.shipped(name);
+    const copies = kept.records().approvals.filter((one) => one.build === build && one.partial !== true);
+    let files = shipped?.carried.build === build ? this.versions.files(shipped) : null;
+    for (const { hash } of copies) {
+      const version = this.versions.byHash(hash);
+      files ??= version === undefined ? null : this.versions.files(version);
+    }
+    if (files !== null) return files;
+    throw new LabError(
+      'image/unavailable',
+      `The image of ${name} is missing, and Quorate has no approved copy of its files.`,
+      {
+        fix: 'Add its folder again, with the files that it had at the deploy.',
+      },
+    );
+  }
+}
+
+const unapproved = ({ hash, file }: Version) =>
+  new LabError('input/unapproved', `You have not approved version ${shortHash(hash)} of the recipe ${file.name}.`, {
+    field: 'recipe',
+    fix: 'Nothing of it has run. Add its folder, which first shows what it does.',
+    recipeVersion: hash,
+  });

@@ -1,0 +1,91 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { shellLine } from '../../../../shared/text/shell-line.ts';
+import type { RecipeFile, Script } from '../format/recipe-file.ts';
+import { readFolder, recipeFolder, textOf } from './folder-files.ts';
+import { isBuildFile } from './version.ts';
+
+/** Released versions of the shipped recipes whose scripts can lose writes or nodes. Their labs run today's scripts. */
+export const mendedHashes: readonly string[] = [
+  // valkey and patroni of 19e4a0b2
+  'e431e8278900df2e5876c4d91f84f6dc7333c6cb16af346fbedf3ed5980f82db',
+  'd194320ff274c0f51890b85e0c5aa0a56202c099e5d5be46196bc0b58bf42fb2',
+  // etcd, patroni and valkey of ea21df4a
+  '05beed44abbd662a244a443721d97b4aedd148a642a7789c9afc1b4919f20365',
+  '287d488f5f0bb180a7ab03a42b72bb08afd2922154a52d95c8d4422487979315',
+  '239f687cfdf5d1c74ae646848dcc02e55325c8f1dad11f443f1501b9afd93680',
+];
+
+/** Texts by their file names. */
+export type Programs = ReadonlyMap<string, string>;
+
+/** Where today's images have their Perl libraries. */
+const libraries = '/usr/local/lib/';
+
+/** What today's image of a shipped recipe may add to an old one. @param resources the folder with the shipped recipes */
+export function programsOf(recipe: string, resources: string): Programs {
+  const { files } = readFolder(recipeFolder(join(resources, recipe)));
+  const own = files
+    .filter(isBuildFile)
+    .map(({ path, content }) => [posix.basename(path), textOf(content) ?? ''] as const);
+  const status = join(resources, '..', 'images', 'node', 'root', libraries, 'status.pl');
+  return new Map([...own, ['status.pl', readFileSync(status, 'utf8')]]);
+}
+
+/**
+ * Today's recipe for a lab whose nodes have the image of an earlier version. Its scripts bring their programs along.
+ * @param old the lab's own version
+ */
+export function onOldImage(today: RecipeFile, old: Pick<RecipeFile, 'services'>, programs: Programs): RecipeFile {
+  const services = today.services.map((service) => ({ ...service, run: withPrograms(service.run, programs) }));
+  const databases = today.databases.map((database) => {
+    const [before, now] = [old.services, services].map((all) => all.find(({ name }) => name === database.service));
+    const update = before && now && before.run !== now.run ? [serviceUpdate(now.name, before.run, now.run)] : [];
+    return { ...database, status: [...update, withPrograms(database.status, programs)].join('\n') };
+  });
+  return { ...today, services, databases, data: today.data && { ...today.data, programs } };
+}
+
+/** Gives a node today's script for the next start of a service, unless its user has changed the old one. */
+function serviceUpdate(name: string, before: Script, now: Script): Script {
+  const path = `/etc/service/${name}/script`;
+  return [
+    `if [[ -w ${path} && $(<${path}) == ${shellLine([before.trimEnd()])} ]]; then cat >${path}.$$ <<'END_OF_SERVICE'`,
+    now.trimEnd(),
+    'END_OF_SERVICE',
+    `mv ${path}.$$ ${path}; fi`,
+  ].join('\n');
+}
+
+/** The programs that a script names, and those that they name. */
+function namedIn(script: Script, programs: Programs): Programs {
+  const found = new Map<string, string>();
+  const texts = [script];
+  for (const text of texts)
+    for (const word of text.split(/[^\w.-]+/)) {
+      const program = found.has(word) ? undefined : programs.get(word);
+      if (program === undefined) continue;
+      found.set(word, program);
+      texts.push(program);
+    }
+  return found;
+}
+
+/** The same script, which first unpacks those of the programs that it needs, unless an earlier run has. Scripts of several users can run at once. */
+function withPrograms(script: Script, programs: Programs): Script {
+  const writes = [...namedIn(script, programs)].map(
+    ([name, text]) =>
+      `cat >"$new/${name}" <<'END_OF_PROGRAM'\n${text.replaceAll(`'${libraries}`, "'").trimEnd()}\nEND_OF_PROGRAM`,
+  );
+  if (writes.length === 0) return script;
+  const hash = createHash('sha256').update(writes.join()).digest('hex').slice(0, 12);
+  return [
+    `programs=\${TMPDIR:-/tmp}/quorate-programs-$UID-${hash}`,
+    'if [ ! -O "$programs" ]; then new=$(mktemp -d); trap \'rm -rf "$new"\' EXIT',
+    ...writes,
+    'chmod -R u+x "$new"; mv -T "$new" "$programs" 2>/dev/null || { rm -r "$new"; [ -O "$programs" ]; }; fi',
+    'export PATH=$programs:$PATH PERL5LIB=$programs',
+    script,
+  ].join('\n');
+}

@@ -1,0 +1,214 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { LabError } from '../../../../shared/errors.ts';
+import { shortHash, type FolderProblem, type RecipeVersion } from '../../../../shared/model/recipe-folder.ts';
+import { shellLine } from '../../../../shared/text/shell-line.ts';
+import { label } from '../../../engines/labels.ts';
+import type { TarFile } from '../../../lib/tar.ts';
+import type { Carriers } from '../../recipes/catalogue.ts';
+import { checkRecipeFile } from '../format/check-recipe-file.ts';
+import { readRecipeCached } from './read-cached.ts';
+import { compile, compileFolder, type Compiled, type ReadText, type Version } from './compile.ts';
+import { readFolder, readUpload, recipeFolder, stampOf, type FolderFiles } from './folder-files.ts';
+import type { ApprovalStore } from './approval-store.ts';
+import { mendedHashes, onOldImage, programsOf } from './mended.ts';
+import { carriedOf, hashOf, readCarried, type Carried } from './version.ts';
+import type { TestResults } from './test-results.ts';
+
+/** Uploads that wait in memory for their approval. */
+const mostUploads = 8;
+
+/** Finds the versions of recipes that are folders, wherever they are. Nothing is read before it is asked for, and nothing runs. */
+export class Versions {
+  /** One object for each hash, so that callers can compare recipes. */
+  readonly #known = new Map<string, Version>();
+  readonly #shipped = new Map<string, Version>();
+  /** By hash: the folder in which this process has last seen it. */
+  readonly #folders = new Map<string, string>();
+  readonly #uploads = new Map<string, readonly TarFile[]>();
+  /** By folder. A screen asks again and again, and a folder can be large. */
+  readonly #hashes = new Map<string, { readonly stamp: string; readonly hash: string }>();
+  #shippedNames: readonly string[] | undefined;
+
+  /**
+   * @param reserved the names of the built-in recipes
+   * @param resources the folder with the shipped recipes; null for none
+   */
+  constructor(
+    private readonly reserved: readonly string[],
+    private readonly resources: string | null,
+    readonly kept: ApprovalStore,
+    private readonly tests: Pick<TestResults, 'of'>,
+  ) {}
+
+  shippedNames(): readonly string[] {
+    this.#shippedNames ??= foldersIn(this.resources);
+    return this.#shippedNames;
+  }
+
+  /** Shipped ones first. */
+  names(): readonly string[] {
+    const added = this.kept.records().approvals.flatMap(({ name, added: isAdded }) => (isAdded ? name : []));
+    return [...new Set([...this.shippedNames(), ...added.toSorted()])].filter((name) => !this.reserved.includes(name));
+  }
+
+  /** What a new lab gets. An added recipe stays if a later Quorate ships one of its name. */
+  named(name: string): Version | undefined {
+    const added = this.kept.records().approvals.find((one) => one.added && one.name === name);
+    return added === undefined ? this.shipped(name) : this.byHash(added.hash);
+  }
+
+  /** @throws LabError 'internal' if it has mistakes */
+  shipped(name: string): Version | undefined {
+    if (this.resources === null || !this.shippedNames().includes(name)) return undefined;
+    const known = this.#shipped.get(name);
+    if (known !== undefined) return known;
+    const { version, problems } = this.#remember(compileFolder(readFolder(recipeFolder(join(this.resources, name)))));
+    if (version === null)
+      throw new LabError('internal', `Quorate's recipe ${name} is damaged: ${problems.map(problemLine).join(' ')}`);
+    this.#shipped.set(name, version);
+    return version;
+  }
+
+  isShipped({ hash, file }: Version): boolean {
+    return this.shipped(file.name)?.hash === hash;
+  }
+
+  /** One that this process has seen, or that is kept. */
+  byHash(hash: string): Version | undefined {
+    const known = this.#known.get(hash);
+    if (known !== undefined) return known;
+    const approval = this.kept.records().approvals.find((one) => one.hash === hash);
+    const carried = approval === undefined ? null : this.kept.carried(approval);
+    if (approval === undefined || carried === null) return undefined;
+    return this.#remember(compile(carried, this.#readerFor(approval.name, carried))).version ?? undefined;
+  }
+
+  /** @throws LabError 'source/unreadable' */
+  ofLab(name: string, hash: string, carriers: Carriers): Version {
+    const refuse = (why: string, fix: string) =>
+      new LabError('source/unreadable', `The lab's recipe ${name} cannot be read: ${why}`, {
+        fix: `${fix} Terminals, faults and destroy still work.`,
+      });
+    let version = this.#known.get(hash);
+    if (version === undefined) {
+      const carried = carriers.map(({ labels }) => readCarried(labels[label.recipeFile], hash)).find(Boolean);
+      const read = carried ? this.#remember(compile(carried, this.#readerFor(name, carried))) : null;
+      const [problem] = read?.problems ?? [];
+      if (problem !== undefined) throw refuse(problemLine(problem), 'Another version of Quorate may have deployed it.');
+      version = read?.version ?? this.byHash(hash) ?? this.shipped(name);
+    }
+    if (version?.hash === hash && version.file.name === name) return version;
+    throw refuse(
+      'the label of its network is missing or damaged.',
+      `If you have the folder of version ${shortHash(String(hash))}, add it.`,
+    );
+  }
+
+  /** @param path absolute @throws LabError 'input/invalid' if it is no recipe at all */
+  inFolder(path: string): Compiled {
+    const folder = recipeFolder(path);
+    const read = this.#take(readFolder(folder));
+    if (read.version !== null) this.#folders.set(read.version.hash, folder);
+    return read;
+  }
+
+  /** Like {@link inFolder}. @throws LabError 'input/invalid' also for mistakes */
+  needInFolder(path: string): Version {
+    const { version, problems } = this.inFolder(path);
+    if (version !== null) return version;
+    const [first, ...more] = problems.map(problemLine);
+    throw new LabError('input/invalid', `The recipe in ${path} has a mistake: ${first}`, {
+      field: 'recipe',
+      ...(more.length === 0 ? {} : { detail: more.join('\n') }),
+      fix: `\`${shellLine(['quorate', 'validate', path])}\` explains all of them.`,
+    });
+  }
+
+  uploaded(files: Parameters<typeof readUpload>[0]): Compiled {
+    const found = readUpload(files);
+    const read = this.#take(found);
+    if (read.version === null) return read;
+    this.#uploads.delete(read.version.hash);
+    this.#uploads.set(read.version.hash, found.files);
+    for (const old of [...this.#uploads.keys()].slice(0, -mostUploads)) this.#uploads.delete(old);
+    return read;
+  }
+
+  /** The folder in which this process has seen a version. */
+  seenIn({ hash }: Version): string | undefined {
+    return this.#folders.get(hash);
+  }
+
+  /** Whether this process has seen more of it than a lab carries. */
+  wasRead({ hash }: Version): boolean {
+    return this.#folders.has(hash) || this.#uploads.has(hash);
+  }
+
+  /** Exactly the files of this version. Null if they are nowhere, e.g. because its folder has changed. */
+  files(version: Version): readonly TarFile[] | null {
+    const { hash, file } = version;
+    const isShipped = this.resources !== null && this.isShipped(version);
+    const files = this.#uploads.get(hash) ?? this.kept.files(hash);
+    const folder = isShipped ? recipeFolder(join(this.resources, file.name)) : this.seenIn(version);
+    if (files !== null || folder === undefined) return files;
+    const now = readFolder(folder).files;
+    return hashOf(carriedOf(now)) === hash ? now : null;
+  }
+
+  /** The hash of what is in a folder now, even if that has mistakes. Null if it is gone. */
+  hashIn(folder: string): string | null {
+    const stamp = stampOf(folder);
+    if (stamp === null) return null;
+    const known = this.#hashes.get(folder);
+    const hash = known?.stamp === stamp ? known.hash : hashOf(carriedOf(readFolder(folder).files));
+    this.#hashes.set(folder, { stamp, hash });
+    return hash;
+  }
+
+  /** Where a version is from, and how its test has ended. */
+  describe(version: Version): RecipeVersion {
+    const { hash } = version;
+    const { approvals } = this.kept.records();
+    const approval = approvals.find((one) => one.hash === hash);
+    const test = this.tests.of(hash);
+    const tested = test === undefined ? {} : { test };
+    if (this.isShipped(version)) return { hash, origin: 'shipped', ...tested };
+    const folder = this.seenIn(version) ?? approval?.folder;
+    const hasFiles = this.wasRead(version) || (approval !== undefined && approval.partial !== true);
+    const origin = approval?.added ? 'added' : hasFiles ? 'folder' : 'lab';
+    return { hash, origin, ...(folder === undefined ? {} : { folder }), ...tested };
+  }
+
+  /** A lab of a mended version runs today's scripts. */
+  #readerFor(name: string, carried: Carried): ReadText {
+    const { resources } = this;
+    const today = mendedHashes.includes(hashOf(carried)) ? this.shipped(name) : undefined;
+    if (today === undefined || resources === null) return readRecipeCached;
+    return (text) => {
+      const old = readRecipeCached(text);
+      const programs = programsOf(name, resources);
+      return { ...old, recipe: old.recipe && onOldImage(today.file, old.recipe, programs) };
+    };
+  }
+
+  #take(files: FolderFiles): Compiled {
+    return this.#remember(compileFolder(files, (text) => checkRecipeFile(text, { reserved: this.reserved })));
+  }
+
+  #remember(read: Compiled): Compiled {
+    if (read.version === null) return read;
+    const version = this.#known.get(read.version.hash) ?? read.version;
+    this.#known.set(version.hash, version);
+    return { ...read, version };
+  }
+}
+
+const problemLine = ({ file, line, message }: FolderProblem): string => `${file}:${line}: ${message}`;
+
+function foldersIn(folder: string | null): readonly string[] {
+  if (folder === null || !existsSync(folder)) return [];
+  return readdirSync(folder)
+    .filter((name) => existsSync(join(folder, name, 'recipe.yaml')))
+    .toSorted();
+}

@@ -1,0 +1,72 @@
+import type { DataCount, DataError, DataPreview } from '../../../../shared/model/data.ts';
+import { shownUpTo } from '../../../../shared/text/printable.ts';
+
+/** What a recipe has found out about a file. */
+export interface DataDescription extends Omit<DataPreview, 'database'> {
+  /** The free disk space that each node needs for the load; 0 if it is not known. */
+  readonly diskMiB: number;
+}
+
+const longestValue = 600;
+
+/**
+ * Reads the output of a data script, and ignores lines of any other form:
+ * ```
+ * format RDB 11            left-out WHAT: WHY           memory MIB
+ * has 12 keys              error FILE:LINE: MESSAGE     disk MIB
+ * replaces 3 keys          loss FILE:LINE: MESSAGE      fix SENTENCE
+ * note SENTENCE
+ * ```
+ */
+export function readDescription(output: string): DataDescription {
+  const lines = output.split('\n').flatMap((line) => {
+    const [, key, value = ''] = /^([a-z-]+) (.*)/s.exec(line) ?? [];
+    return key === undefined ? [] : [{ key, value: shownUpTo(value.trim(), longestValue) }];
+  });
+  const valuesOf = (wanted: string) => lines.flatMap(({ key, value }) => (key === wanted ? [value] : []));
+  const numberOf = (key: string) => Number.parseInt(valuesOf(key)[0] ?? '0') || 0;
+  return {
+    format: valuesOf('format')[0] ?? 'file',
+    has: valuesOf('has').flatMap(readCount),
+    replaces: valuesOf('replaces').flatMap(readCount),
+    leftOut: valuesOf('left-out').map((text) => ({
+      what: text.split(': ', 1)[0] ?? '',
+      why: text.replace(/^.*?: /, ''),
+    })),
+    notes: valuesOf('note'),
+    errors: lines.flatMap(({ key, value }) => (key === 'error' || key === 'loss' ? readError(value, key) : [])),
+    fix: valuesOf('fix').join(' ') || null,
+    memoryMiB: numberOf('memory'),
+    diskMiB: numberOf('disk'),
+  };
+}
+
+/** Appends what another script has left out, noted or reported as an error. */
+export const withFindings = <T extends Omit<DataPreview, 'database'>>(first: T, later: DataDescription): T => ({
+  ...first,
+  leftOut: [...first.leftOut, ...later.leftOut],
+  notes: [...first.notes, ...later.notes],
+  errors: [...first.errors, ...later.errors],
+});
+
+/** Returns a listener for the output of a script, which passes on the text of each line `progress TEXT`. */
+export function progressReader(onProgress: (text: string) => void): (output: string) => void {
+  let unfinished = '';
+  return (output) => {
+    const lines = (unfinished + output).split('\n');
+    unfinished = lines.pop()?.slice(0, longestValue) ?? '';
+    const last = lines.findLast((line) => line.startsWith('progress '));
+    if (last !== undefined) onProgress(shownUpTo(last.slice('progress '.length), longestValue));
+  };
+}
+
+function readCount(text: string): readonly DataCount[] {
+  const [, count, kind] = /^(\d+) (.+)$/.exec(text) ?? [];
+  if (kind === undefined || count === '0') return [];
+  return [{ kind, count: Number(count), text: text.replace(/^(1 \w+)s$/, '$1') }];
+}
+
+function readError(text: string, key: 'error' | 'loss'): DataError {
+  const [, file = '', line = '0', message = text] = /^(.*?):(\d+): (.*)$/.exec(text) ?? [];
+  return { file, line: Number(line) || null, message, losesData: key === 'loss' };
+}

@@ -1,0 +1,94 @@
+import { expect, it } from 'vitest';
+import { rollbackStepId } from '../../../../shared/model/data.ts';
+import type { NodeView } from '../../../../shared/model/lab.ts';
+import { labOf, running } from '../../../../test/fakes/products/plans.ts';
+import { linkedLab } from '../../../../test/fakes/shared/linked.ts';
+import { cluster } from '../../../../test/fakes/shared/replicas.ts';
+import type { DataWorkspace } from '../../../engines/nodes/data-workspace.ts';
+import type { NodeCommand, Operator, Task } from '../../steps/step.ts';
+import { procedureStep } from '../commands.ts';
+import type { Lab } from '../lab.ts';
+import { scriptedData } from './scripted-data.ts';
+import type { DataScripts } from './scripts.ts';
+
+const onWriter: DataScripts = {
+  database: 'nb',
+  accepts: [],
+  save: 'dump',
+  check: 'verify',
+  prepare: null,
+  load: 'import',
+};
+const onAllMembers: DataScripts = {
+  ...onWriter,
+  switchOver: () => [procedureStep('restart', 'Restart', () => Promise.reject(new Error('The switch failed.')))],
+};
+const task = { signal: new AbortController().signal, note: () => {} } as unknown as Task;
+const ignore = async () => {};
+
+const workspaceOn = (node: string) =>
+  ({
+    node,
+    folder: '/data',
+    scriptCommand: (...words: string[]) => words,
+    read: () => [],
+    receive: ignore,
+  }) as unknown as DataWorkspace;
+
+/** Only the script `load` can fail. */
+const operatorWith = (loadExitCode: number) =>
+  ({
+    attempt: async ({ words }: NodeCommand) => ({
+      exitCode: JSON.stringify(words).includes(onWriter.load) ? loadExitCode : 0,
+      stdout: '',
+      stderr: '',
+    }),
+  }) as unknown as Operator;
+
+function labWith(third: Partial<NodeView> = {}): Lab {
+  const view = linkedLab([cluster(['up', 'up', 'up'])], []);
+  const nodes = view.nodes.map((one) => (one.name === 'node-3' ? { ...one, ...third } : one));
+  return labOf('ovn-raft', { found: running, view: { ...view, nodes } });
+}
+
+const check = (scripts: DataScripts, lab = labWith()) =>
+  scriptedData(scripts).check(
+    { ...task, lab, workspace: workspaceOn('node-1'), operator: operatorWith(0) },
+    { name: 'shop.db', add: false, requireMemory: () => {} },
+  );
+
+/** Checks the file in a healthy lab, and plans its load into this one. */
+const plan = async (scripts: DataScripts, lab = labWith()) =>
+  (await check(scripts)).plan({
+    lab,
+    writer: 'node-1',
+    earlierData: { write: ignore, read: () => [] },
+    openWorkspace: async (node) => workspaceOn(node),
+    report: () => {},
+    noteSwitch: ignore,
+  });
+
+it.for([
+  ['rolls back after a failed switch', onAllMembers, 0, 'The switch failed', [rollbackStepId, 'switch-back:restart']],
+  ['rolls back after a killed script, which may have committed', onWriter, 137, 'was killed', [rollbackStepId]],
+  ['needs no rollback after a script that has failed by itself', onWriter, 1, 'exit code 1', []],
+  ['needs no rollback before the members switch', onAllMembers, 137, 'was killed', []],
+] as const)('%s', async ([, scripts, exitCode, error, rollback]) => {
+  const load = await plan(scripts);
+  const run = async () => {
+    for (const step of [...load.prepare, ...load.replace])
+      if (step.kind === 'procedure') await step.run(operatorWith(exitCode), task);
+  };
+  await expect(run()).rejects.toThrow(error);
+  expect(load.rollBack('node-1').map(({ id }) => id)).toEqual(rollback);
+});
+
+it.for<Partial<NodeView>>([{ cut: true }, { state: 'paused' }, { state: 'stopped' }])(
+  'refuses a member with %o at the check and at the load, if all members have to switch',
+  async (away) => {
+    await expect(check(onAllMembers, labWith(away))).rejects.toThrow('node-3 is away');
+    await expect(plan(onAllMembers, labWith(away))).rejects.toThrow('node-3 is away');
+    await expect(plan(onAllMembers, labWith({ ...away, outside: true }))).resolves.toBeDefined();
+    await expect(plan(onWriter, labWith(away))).resolves.toBeDefined();
+  },
+);

@@ -1,0 +1,156 @@
+import { randomUUID } from 'node:crypto';
+import { LabError } from '../../../../shared/errors.ts';
+import { countWords, rollbackStepId, type DataCount } from '../../../../shared/model/data.ts';
+import { listed, plural } from '../../../../shared/text/sentences.ts';
+import { allResults } from '../../../lib/all-ended.ts';
+import type { DataWorkspace } from '../../../engines/nodes/data-workspace.ts';
+import type { Step } from '../../steps/step.ts';
+import { viewOf } from '../lab-objects.ts';
+import type { Lab } from '../lab.ts';
+import { notFoundCode, placeFiles } from './commands.ts';
+import { dataTimeoutMs, type DataLoad, type DataServer, type LoadContext } from './data.ts';
+import { readDescription } from './description.ts';
+import {
+  attemptScript,
+  readsVariable,
+  requireSuccess,
+  scriptFile,
+  type DataScripts,
+  type ScriptCall,
+} from './scripts.ts';
+
+/** Files that `check` has accepted. */
+interface CheckedFiles {
+  readonly name: string;
+  readonly workspace: DataWorkspace;
+  readonly has: readonly DataCount[];
+  readonly environment: Readonly<Record<string, string>>;
+}
+
+/** The steps that load checked files with the scripts of a recipe. @throws LabError 'input/invalid' */
+export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, context: LoadContext): DataLoad {
+  const { name, workspace, has, environment } = files;
+  const { lab, writer, earlierData } = context;
+  const members = scripts.switchOver === undefined ? null : requireAllMembers(lab);
+  if (members === null && writer !== workspace.node)
+    throw new LabError(
+      'input/invalid',
+      `${name} was checked on ${workspace.node}, but ${writer} takes the writes now. Nothing was changed.`,
+      { field: 'lab', fix: 'Load it again.' },
+    );
+  let mayBeReplaced = false;
+  const notLoaded = `${name} could not be loaded`;
+  const step = (id: string, title: string, run: (server: DataServer) => Promise<string | void>): Step => ({
+    kind: 'procedure',
+    id,
+    title,
+    timeout: dataTimeoutMs,
+    run: async (operator, task) => (await run({ lab, workspace, operator, ...task })) ?? '',
+  });
+  const run = async (server: DataServer, call: ScriptCall, what: string) =>
+    requireSuccess(await attemptScript(scripts, server, call), what, server);
+  const switchSteps = (prefix: string) =>
+    scripts.switchOver?.(lab).map((one) => ({ ...one, id: `${prefix}:${one.id}` })) ?? [];
+
+  /** The servers on which `load` runs, each with the file that it gets. */
+  let targets: readonly LoadTarget[] = [];
+  const distribute = async (server: DataServer) => {
+    targets = members === null ? [{ workspace: server.workspace }] : await copyToMembers(server, members, context);
+  };
+  const load = async (server: DataServer, variables: CheckedFiles['environment'], what: string) => {
+    const call = { script: 'load', environment: { ...variables, loadId: randomUUID().slice(0, 8) } } as const;
+    const wasReplaced = mayBeReplaced;
+    await context.noteSwitch(members === null);
+    mayBeReplaced ||= members === null;
+    const loadOn = async ({ workspace: own, ...input }: LoadTarget) => {
+      const target = { ...server, workspace: own };
+      const printed = await attemptScript(scripts, target, { ...call, ...input });
+      // A script that fails by itself has changed nothing, but a signal can arrive at any moment.
+      if (printed.exitCode > 0 && printed.exitCode <= notFoundCode) mayBeReplaced = wasReplaced;
+      return requireSuccess(printed, what, target);
+    };
+    const [output = ''] = await allResults(targets.map(loadOn));
+    mayBeReplaced = true;
+    if (members !== null) await context.noteSwitch(true);
+    return output;
+  };
+
+  const prepare = step('prepare', `Prepare ${name} beside the present data`, async (server) =>
+    context.report(readDescription(await run(server, { script: 'prepare', environment }, notLoaded))),
+  );
+  const keep = step('keep', 'Save the present data', async (server) => {
+    await distribute(server);
+    await run(server, { script: 'save', environment }, 'The present data could not be saved');
+    server.note('Copying it to this computer');
+    await earlierData.write(workspace.read(`cat ${scriptFile(server, 'save')}`, server.signal));
+  });
+  const replace = step('load', members === null ? `Load ${name}` : `Prepare ${name} on each member`, async (server) => {
+    context.report(readDescription(await load(server, environment, notLoaded)));
+    return countWords(has);
+  });
+  const rollBack = (node: string) =>
+    step(rollbackStepId, 'Restore the earlier data', async (first) => {
+      const what = 'The earlier data could not be loaded';
+      const server = { ...first, workspace: await context.openWorkspace(node) };
+      await server.workspace.receive(earlierData.read());
+      await placeFiles(server, ['earlier-data'], { unpacks: scripts.accepts.includes('archives') });
+      if (loadDependsOnCheck(scripts)) refuseIncomplete(await run(server, { script: 'check' }, what), what);
+      if (scripts.prepare !== null) refuseIncomplete(await run(server, { script: 'prepare' }, what), what);
+      await distribute(server);
+      await load(server, {}, what);
+    });
+  return {
+    prepare: scripts.prepare === null ? [keep] : [prepare, keep],
+    replace: [replace, ...switchSteps('switch')],
+    confirm: [],
+    rollBack: (node) => (mayBeReplaced ? [rollBack(node), ...switchSteps('switch-back')] : []),
+  };
+}
+
+interface LoadTarget extends Pick<ScriptCall, 'input'> {
+  readonly workspace: DataWorkspace;
+}
+
+/** Gives every member the same file: `$work/prepared` if a script has written that, or else the user's. */
+function copyToMembers(
+  server: DataServer,
+  members: readonly string[],
+  context: LoadContext,
+): Promise<readonly LoadTarget[]> {
+  const source = server.workspace;
+  const input = `"$(ls -d ${source.folder}/own/work/prepared 2>/dev/null || echo "$1")"`;
+  server.note('Copying the file to each member');
+  return allResults(
+    members.map(async (member): Promise<LoadTarget> => {
+      if (member === source.node) return { workspace: source, input };
+      const workspace = await context.openWorkspace(member);
+      await workspace.receive(source.read(`cat ${input}`, server.signal));
+      return { workspace, input: `${workspace.folder}/in/0` };
+    }),
+  );
+}
+
+/**
+ * Whether `check` can leave something that `load` needs. Otherwise a rollback skips `check`, which could refuse what
+ * the lab itself has saved, such as an empty database.
+ */
+const loadDependsOnCheck = ({ accepts, prepare, check }: DataScripts): boolean =>
+  accepts.length > 0 || prepare !== null || readsVariable(check, 'work');
+
+/** A rollback that loses data must not count as done, or the only complete file would be removed. */
+function refuseIncomplete(output: string, what: string): void {
+  const loss = readDescription(output).errors.find(({ losesData }) => losesData);
+  if (loss !== undefined) throw new LabError('command/failed', `${what} completely: ${loss.message}`);
+}
+
+/** The names of all members. @throws LabError 'input/invalid' if one is away: it would come back with the old data, as another cluster */
+export function requireAllMembers(lab: Lab): readonly string[] {
+  const members = viewOf(lab).nodes.filter(({ auxiliary, outside }) => auxiliary === undefined && outside !== true);
+  const away = members.filter(({ state, cut }) => state !== 'running' || cut).map(({ name }) => name);
+  if (away.length === 0) return members.map(({ name }) => name);
+  throw new LabError(
+    'input/invalid',
+    `Every member has to load the file, but ${listed(away)} ${plural(away.length, 'is', 'are')} away. Nothing was changed.`,
+    { field: 'lab', fix: `Bring ${listed(away)} back first.` },
+  );
+}

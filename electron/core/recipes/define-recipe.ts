@@ -1,0 +1,43 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { RecipeInfo } from '../../../shared/model/recipe.ts';
+import { canFail, diskFaultsParameter } from './disk.ts';
+import { withNodeSetup } from './node-setup.ts';
+import type { Recipe } from './recipe.ts';
+import { upgradeAction } from './upgrade.ts';
+import { versionParameter } from './versions.ts';
+
+type Optional = 'actions' | 'addMember' | 'removeMember';
+
+/**
+ * A recipe as it is written. It gets the settings, the action and the steps that follow from `versions` and `disk`. Only with `info.canResize`
+ * does it need plans for members.
+ */
+export function defineRecipe(
+  recipe: Omit<Recipe, 'info' | Optional> &
+    Partial<Pick<Recipe, Optional>> & { readonly info: Omit<RecipeInfo, 'actions'> },
+): Recipe {
+  const { info, versions, disk } = recipe;
+  const refuse = (): never => {
+    throw new LabError('input/invalid', `${info.title} cannot add or remove nodes.`, { field: 'lab' });
+  };
+  const upgrade = versions === undefined ? [] : [upgradeAction(versions)];
+  const actions = [...(recipe.actions ?? []), ...upgrade];
+  const parameters = [
+    ...info.parameters,
+    ...(versions === undefined ? [] : [versionParameter(versions)]),
+    ...(canFail(disk) ? [diskFaultsParameter] : []),
+  ];
+  return {
+    removeMember: refuse,
+    ...recipe,
+    deploy: (lab) => withNodeSetup(recipe, lab, recipe.deploy(lab)),
+    addMember: (lab) => withNodeSetup(recipe, lab, recipe.addMember?.(lab) ?? refuse()),
+    actions,
+    info: {
+      ...info,
+      parameters,
+      actions: actions.map((action) => action.info),
+      ...(disk && { disk: canFail(disk) ? 'can fail' : 'can be wiped' }),
+    },
+  };
+}

@@ -1,0 +1,262 @@
+import { describe, expect, it } from 'vitest';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import { loses, operator, refusalOf, staleOn } from '../../../../test/fakes/guard.ts';
+import { activeBackup, type SyncCondition } from '../../../../test/fakes/shared/replicas.ts';
+import { threeVoters, twoBackups } from '../../../../test/fakes/shared/states.ts';
+import type { Task } from '../../steps/step.ts';
+import { noConsent } from '../losses.ts';
+import type { Change } from './changes.ts';
+import type { Copies } from './copies.ts';
+import { guard, guardSteps, uncompared } from './guard.ts';
+
+describe('a start', () => {
+  const emptyOn = (...nodes: readonly string[]): Partial<Copies> => ({
+    startsEmpty: async (_, __, node) => (nodes.includes(node) ? `${node} is empty` : null),
+  });
+  const start = (database: DatabaseView, copies: Partial<Copies>, node = 'node-1', keepsMemory = false) =>
+    refusalOf({ does: 'start', database, node, keepsMemory }, copies);
+  const lost = activeBackup(['dead', 'backup', 'backup'], 1, { promotedBy: 'Manager' });
+
+  it('of an empty primary is refused until the others follow another one', async () => {
+    expect(await start(lost, emptyOn('node-1'))).toBe(
+      'Data would be lost. node-1 is empty, so node-2 and node-3 would lose all rows. Wait until Manager has promoted a backup. Repair it first if it cannot.',
+    );
+    expect(await start(activeBackup(['dead', 'active', 'backup'], 2), emptyOn('node-1'))).toBeNull();
+  });
+
+  it('passes for a primary with its data, for an empty follower, and for a node that is only resumed', async () => {
+    expect([
+      await start(lost, emptyOn('node-2', 'node-3')),
+      await start(activeBackup(['dead', 'silent', 'backup']), emptyOn('node-2'), 'node-2'),
+      await start(lost, emptyOn('node-1'), 'node-1', true),
+    ]).toEqual([null, null, null]);
+  });
+
+  it.for([false, true])('is refused while the manager wants to replace the primary; resumed: %s', async (resumed) => {
+    const replaced = activeBackup(['dead', 'active', 'backup'], 2, { promotedBy: 'Manager' });
+    expect(await start(replaced, { givenUp: async () => 'it counts as down' }, 'node-1', resumed)).toContain(
+      'but it counts as down. node-1 could be promoted without the writes that it has missed. Repair node-2 first.',
+    );
+    expect(await start(replaced, { givenUp: async () => null }, 'node-1', resumed)).toBeNull();
+  });
+
+  it('that nobody has asked for is refused if the recipe does not say what the primary keeps', async () => {
+    const implied = (database: DatabaseView) =>
+      refusalOf({ does: 'start', database, node: 'node-1', isImplied: true }, { isDiskUnknown: true });
+    expect(await implied(lost)).toContain('If it does not, node-2 and node-3 would lose all rows');
+    expect([
+      await start(lost, { isDiskUnknown: true }),
+      await implied({ ...lost, promotesInSync: true }),
+      await implied(activeBackup(['dead', 'active', 'backup'], 2)),
+      await implied(activeBackup(['dead', 'dead'])),
+    ]).toEqual([null, null, null, null]);
+  });
+
+  it('counts copies that are down, unless they are empty, too', async () => {
+    const down = activeBackup(['dead', 'dead']);
+    expect(await start(down, emptyOn('node-1'))).toContain('node-2 would lose all rows if it is');
+    expect(await start(down, emptyOn('node-1', 'node-2'))).toBeNull();
+    expect(await start(activeBackup(['dead', 'silent']), emptyOn('node-1', 'node-2'))).toContain('node-2 would lose');
+  });
+
+  it('of a running primary is refused if its files or a write show that nothing is saved', async () => {
+    const running = activeBackup(['active', 'backup']);
+    const unsaved = loses('saves nothing');
+    expect(await start(running, emptyOn('node-1'))).toContain('would start again without its writes');
+    expect(await start(running, { ...emptyOn(), unsaved })).toContain('node-1 saves nothing');
+    expect(await start(running, { unsaved }, 'node-2')).toBeNull();
+  });
+
+  it('is refused for a node that would take over at once, also if it is new or only resumed', async () => {
+    const takesOver: Copies['takesOver'] = async (_, { source, keeper }) => ({
+      what: `${keeper} replaces ${source}`,
+      instead: 'Do not.',
+    });
+    const database = activeBackup(['active', 'silent']);
+    expect(await start(database, { takesOver }, 'node-2', true)).toContain('node-2 replaces node-1');
+    expect(await start(database, { takesOver }, 'node-3')).toContain('node-3 replaces node-1');
+    expect(await start(database, { takesOver })).toBeNull();
+  });
+});
+
+describe('a node that a manager prefers', () => {
+  const beats = (...sources: readonly string[]): Partial<Copies> => ({
+    takesOver: async (_, { source, keeper }) =>
+      sources.includes(source) ? { what: `${keeper} replaces ${source}`, instead: 'Do not.' } : null,
+  });
+
+  it('is not reunited with a primary that it would replace', async () => {
+    const change = { does: 'reunite', database: activeBackup(['active', 'silent']), node: 'node-2' } as const;
+    expect(await refusalOf(change, beats('node-1'))).toContain('node-2 replaces node-1');
+    expect(await refusalOf(change, beats())).toBeNull();
+  });
+
+  it('is not cut off for a time if it would replace whichever node succeeds it', async () => {
+    const database = activeBackup(['active', 'backup', 'backup']);
+    const change = { does: 'reunite', database, node: 'node-1', after: ['node-2', 'node-3'] } as const;
+    expect(await refusalOf(change, beats('node-2', 'node-3'))).toContain('by itself. node-1 replaces node-2');
+    expect(await refusalOf(change, beats('node-2'))).toBeNull();
+  });
+
+  it('does not start before the last primary if all are down', async () => {
+    const change = { does: 'start', database: activeBackup(['dead', 'dead']), node: 'node-2' } as const;
+    const after = (last: string) =>
+      refusalOf(change, { ...beats('node-1'), wasPromoted: async (_, node) => node === last });
+    expect(await after('node-1')).toContain('Bring the other nodes back without node-2');
+    expect(await after('node-2')).toBeNull();
+  });
+});
+
+describe('a stop', () => {
+  const inMemory: Partial<Copies> = { startsEmpty: async (_, __, node) => `${node} saves nothing` };
+  const current: Partial<Copies> = { ...inMemory, lacks: async () => null };
+  const stop = (conditions: readonly SyncCondition[], copies: Partial<Copies>, ...nodes: readonly number[]) => {
+    const database = activeBackup(conditions, 1, { promotedBy: 'Manager' });
+    return refusalOf({ does: 'stop', database, nodes: nodes.map((one) => `node-${one}`) }, copies);
+  };
+  const healthy = ['active', 'backup', 'backup'] as const;
+
+  it('of all nodes is refused if the primary has data, and its files or a write show that none is saved', async () => {
+    expect(await stop(healthy, current, 1, 2, 3)).toContain('node-1 saves nothing');
+    expect(await stop(healthy, { unsaved: loses('forgets') }, 1, 2, 3)).toContain('node-1 forgets');
+    expect(await stop(healthy, { ...current, isEmpty: async () => true }, 1, 2, 3)).toBeNull();
+    expect(await stop(healthy, {}, 1, 2, 3)).toBeNull();
+  });
+
+  it('of the primary passes if each successor has everything, and of a follower always', async () => {
+    const lacks: Copies['lacks'] = async (_, { keeper }) => (keeper === 'node-3' ? 'node-3 lacks rows' : null);
+    expect(await stop(healthy, current, 1)).toBeNull();
+    expect(await stop(healthy, { ...inMemory, lacks }, 1)).toContain('node-3 lacks rows');
+    expect(await stop(healthy, inMemory, 2)).toBeNull();
+  });
+
+  it('without a primary keeps the last follower, unless that primary has its writes on disk', async () => {
+    const lost = ['dead', 'backup', 'backup'] as const;
+    expect(await stop(lost, current, 2)).toBeNull();
+    expect(await stop(lost, current, 2, 3)).toContain('node-2 saves nothing');
+    const startsEmpty: Copies['startsEmpty'] = async (_, __, node) => (node === 'node-1' ? null : 'It is empty');
+    expect(await stop(lost, { startsEmpty }, 2, 3)).toBeNull();
+  });
+
+  it('of a primary that hangs is refused, since it cannot be compared', async () => {
+    const down = activeBackup(['dead', 'backup']);
+    const replicas = down.replicas.map((one) => (one.answers ? one : { ...one, kind: 'frozen' as const }));
+    const change = { does: 'stop', database: { ...down, replicas }, nodes: ['node-1'] } as const;
+    expect(await refusalOf(change, current)).toContain('it is unknown which of its writes');
+  });
+});
+
+it('counts what only a primary that is down has, in a promotion', async () => {
+  const change = { does: 'promote', database: activeBackup(['dead', 'backup']), heir: 'node-2' } as const;
+  expect(await refusalOf(change, {})).toBeNull();
+  expect(await refusalOf(change, { unreplicated: loses('has a table') })).toContain('node-1 has a table');
+});
+
+describe('erasing a copy', () => {
+  const erase = (conditions: readonly SyncCondition[], node: string, copies: Partial<Copies>) =>
+    refusalOf({ does: 'erase', database: activeBackup(conditions), node }, copies);
+  const keptBy = (node: string): Partial<Copies> => ({
+    lacks: async (_, { keeper }) => (keeper === node ? null : `${keeper} lacks rows`),
+  });
+
+  it('without a primary passes if the product can show that another follower has everything', async () => {
+    const lost = ['dead', 'backup', 'backup', 'backup'] as const;
+    expect(await erase(lost, 'node-2', keptBy('node-4'))).toContain('node-2 may have the newest copy');
+    expect(await erase(lost, 'node-2', { ...keptBy('node-4'), compares: 'servers' })).toBeNull();
+    expect(await erase(lost, 'node-2', { ...keptBy('none'), compares: 'servers' })).toContain('node-3 lacks rows');
+    expect(await erase(['dead', 'backup'], 'node-2', { compares: 'servers' })).toContain('may have the only copy');
+  });
+
+  it('compares a stopped server only if the product reads its files, and never a node that has ended', async () => {
+    const copies = { ...keptBy('node-2'), compares: 'running nodes' } as const;
+    expect(await erase(['stopped', 'active'], 'node-1', copies)).toBeNull();
+    expect(await erase(['stopped', 'active'], 'node-1', { ...copies, compares: 'servers' })).toContain('is unknown');
+    expect(await erase(['dead', 'active'], 'node-1', copies)).toContain('node-1 is not running, so it is unknown');
+  });
+
+  it('passes for one whose files show nothing of its own, apart from what is not replicated', async () => {
+    const hasNothingOwn = async () => true;
+    expect(await erase(['dead', 'active'], 'node-1', { hasNothingOwn })).toBeNull();
+    expect(await erase(['dead', 'active'], 'node-1', { hasNothingOwn, unreplicated: loses('has a table') })).toContain(
+      'node-1 has a table',
+    );
+  });
+});
+
+describe('the guard', () => {
+  const database = twoBackups();
+  const replace = (keeper: string): Change => ({ does: 'replace', database, source: 'node-1', keeper });
+  const asked = { changes: [replace('node-2'), replace('node-3')], copies: staleOn('node-3'), consent: noConsent };
+
+  it('says what is lost, how to keep it, and how to accept the loss', async () => {
+    await expect(guard(operator, { ...asked, consent: { force: false, howToForce: '--force' } })).rejects.toMatchObject(
+      {
+        code: 'input/invalid',
+        reason: 'loses-data',
+        message: 'Data would be lost. node-3 lacks rows of node-1.',
+        fix: 'Save them on node-1 first. To accept the loss: --force',
+      },
+    );
+  });
+
+  it('prefers the advice of the product, which can depend on the changes that lose writes', async () => {
+    await expect(guard(operator, { ...asked, instead: 'Wait.' })).rejects.toMatchObject({ fix: 'Wait.' });
+    const instead = (losing: readonly Change[]) => `Leave out ${losing.length}.`;
+    await expect(guard(operator, { ...asked, instead })).rejects.toMatchObject({ fix: 'Leave out 1.' });
+  });
+
+  it('reports the outcome in its step, and takes no replica for current that it cannot compare', async () => {
+    const forced = (copies: Copies | undefined) =>
+      guardSteps('guard', { ...asked, copies, consent: { force: true, howToForce: null } })[0]?.run(
+        operator,
+        {} as Task,
+      );
+    expect(await forced(staleOn())).toBe('No write is at risk.');
+    expect(await forced(undefined)).toMatch(
+      /^Lost by force: It is unknown whether node-2 has the writes of node-1\. It is/,
+    );
+  });
+
+  it.for<[string | undefined, Change[]]>([
+    [undefined, []],
+    ['Check that node-2 has every write', [replace('node-2'), { does: 'promote', database, heir: 'node-2' }]],
+    ['Check that each successor has every write', asked.changes],
+    ['Check that each successor has every write', [{ does: 'promote', database }]],
+    [
+      'Check what only node-2 has',
+      [
+        { does: 'erase', database, node: 'node-2' },
+        { does: 'remove', node: 'node-2' },
+      ],
+    ],
+  ])('names its step: %s', ([title, changes]) => {
+    expect(guardSteps('guard', { ...asked, changes })[0]?.title).toBe(title);
+  });
+
+  it.for<[string, Change]>([
+    ['node-1 has a table.', { does: 'demote', database, node: 'node-1' }],
+    ['node-1 has a table.', { does: 'crash', database, node: 'node-1', returnsAsItWas: false }],
+    ['node-1 has a table. node-1 saves nothing.', { does: 'crash', database, node: 'node-1', returnsAsItWas: true }],
+    ['node-1 has an instance.', { does: 'remove', node: 'node-1' }],
+  ])('counts what is not replicated: %s', async ([lost, change]) => {
+    const stored: Copies['stored'] = (_, node) => loses('has an instance')(operator, database, node);
+    const copies = { unreplicated: loses('has a table'), unsaved: loses('saves nothing'), stored };
+    expect(await refusalOf(change, copies)).toBe(`Data would be lost. ${lost} Save it.`);
+    expect(await refusalOf(change)).toBeNull();
+  });
+
+  it.for(['promote', 'erase', 'start', 'reunite', 'stop'] as const)(
+    'trusts a majority to keep the writes: %s',
+    async (does) => {
+      const copies = {
+        ...uncompared,
+        startsEmpty: async () => 'Empty',
+        takesOver: async () => ({ what: 'All', instead: '' }),
+      };
+      for (const node of ['node-1', 'node-2'])
+        expect(
+          await refusalOf({ does, database: threeVoters(), node, heir: node, nodes: [node] } as Change, copies),
+        ).toBeNull();
+    },
+  );
+});

@@ -1,0 +1,63 @@
+import { expect, it } from 'vitest';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import { withCopies } from '../../../../test/fakes/shared/judged.ts';
+import { activeBackup, cluster, dqlite } from '../../../../test/fakes/shared/replicas.ts';
+import { byPacemaker, membership, noReplica, threeVoters, twoBackups } from '../../../../test/fakes/shared/states.ts';
+import { refuseJoin, whyCannotLeave, whyNoJoin, whyStillNeeded } from './membership.ts';
+
+const unformed = withCopies(cluster(['up']), { 'node-1': noReplica });
+
+it('lets a node join if each database works, or has not formed yet', () => {
+  const view = { databases: [cluster(['up', 'up', 'silent']), twoBackups(), unformed] };
+  expect(whyNoJoin(view)).toBeNull();
+  expect(() => refuseJoin(view)).not.toThrow();
+});
+
+it.for<[string, string, DatabaseView]>([
+  ['is split', 'Repair the cluster', activeBackup(['active', 'active'])],
+  ['does not respond', 'Start its nodes', cluster(['silent', 'silent'])],
+  [
+    'has no active copy',
+    'Promote a backup',
+    withCopies(activeBackup(['dead', 'backup', 'backup']), { 'node-3': noReplica }),
+  ],
+  ['has no active copy', 'Wait until Pacemaker has promoted', activeBackup(['dead', 'backup'], 1, byPacemaker)],
+  ['has no leader', 'Wait until one is elected', cluster(['up', 'up'], false)],
+  ['has no quorum: 1 of 3 voters works, 2 are needed', 'recover the quorum', cluster(['up', 'silent', 'silent'])],
+  ['has no quorum: 2 of 4 voters work, 3 are needed', 'Start or repair', cluster(['up', 'up', 'silent', 'silent'])],
+])('refuses a join if a database %s: %s', ([why, advice, database]) => {
+  const view = { databases: [membership(), database] };
+  const message = `No node can join, because OVN NB ${why}.`;
+  expect(whyNoJoin(view)).toBe(`OVN NB ${why}`);
+  expect(() => refuseJoin(view)).toThrow(
+    expect.objectContaining({ code: 'input/invalid', field: 'node', message, fix: expect.stringContaining(advice) }),
+  );
+});
+
+const vote = 'node-2 is kept, because OVN NB has no quorum without its vote';
+
+it.for<[string, DatabaseView, erase: string | null, leave: string | null]>([
+  ['one of three voters', threeVoters(), null, null],
+  ['the leader of four working voters', cluster(['silent', 'up', 'up', 'up', 'up']), null, null],
+  ['one of two voters', cluster(['up', 'up']), vote, null],
+  ['one of the last two of three voters', cluster(['up', 'up', 'silent']), vote, vote],
+  ['the voter that is down', cluster(['up', 'silent', 'up']), null, null],
+  ['a stand-by without a quorum', dqlite(['up', 'up', 'gone'], false, ['voter', 'stand-by']), null, null],
+  ['without a replica', withCopies(cluster(['silent', 'up']), { 'node-2': noReplica }), null, null],
+  [
+    'not observed',
+    cluster(['silent', 'silent']),
+    'node-2 is kept, because it is unknown whether OVN NB needs it',
+    null,
+  ],
+  ['a backup', twoBackups(), null, null],
+  [
+    'the primary',
+    activeBackup(['backup', 'active'], 2),
+    'node-2 is kept, because it is the active server of OVN NB',
+    null,
+  ],
+])('decides whether a new node can be erased, or can leave, if it is %s', ([, database, erase, leave]) => {
+  const view = { databases: [database] };
+  expect([whyStillNeeded(view, 'node-2'), whyCannotLeave(view, 'node-2')]).toEqual([erase, leave]);
+});

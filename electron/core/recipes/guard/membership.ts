@@ -1,0 +1,73 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { plural } from '../../../../shared/text/sentences.ts';
+import { copyWords } from '../../../../shared/verdict/copy-words.ts';
+import { tallyOf } from '../../../../shared/verdict/quorum.ts';
+import { replicaOn } from '../promote-by-hand.ts';
+import { afterLeaving } from '../../../../shared/verdict/resizing.ts';
+
+const formedIn = ({ databases }: Pick<LabView, 'databases'>) =>
+  databases.filter(({ replicas }) => replicas.some(({ kind }) => kind !== 'none'));
+
+/** The guard in front of a join, in every recipe. @throws LabError 'input/invalid' unless each database has a quorum or one primary */
+export function refuseJoin(view: Pick<LabView, 'databases'>): void {
+  for (const database of formedIn(view)) {
+    const [why, fix] = obstacleIn(database) ?? [];
+    if (fix !== undefined)
+      throw new LabError('input/invalid', `No node can join, because ${database.short} ${why}.`, {
+        field: 'node',
+        fix,
+      });
+  }
+}
+
+/** Why {@link refuseJoin} would refuse, or null. */
+export function whyNoJoin(view: Pick<LabView, 'databases'>): string | null {
+  const database = formedIn(view).find((one) => obstacleIn(one) !== null);
+  return database === undefined ? null : `${database.short} ${obstacleIn(database)?.[0]}`;
+}
+
+function obstacleIn(database: DatabaseView): readonly [why: string, fix: string] | null {
+  const { state, answering, voters, needed } = tallyOf(database);
+  if (state === 'quorum') return null;
+  if (state === 'split') return ['is split', 'Repair the cluster first.'];
+  if (state === 'unknown') return ['does not respond', 'Start its nodes, or try again in a few seconds.'];
+  if (!hasVotes(database)) {
+    const { missing, backup } = copyWords(database);
+    const { promotedBy } = database;
+    const wait = `Wait until ${promotedBy} has promoted a ${backup}. Repair it first if it cannot.`;
+    return [`has no ${missing}`, promotedBy === undefined ? `Promote a ${backup} first.` : wait];
+  }
+  if (state === 'no-leader') return [`has no ${database.traits.words.leader}`, 'Wait until one is elected.'];
+  return [
+    `has no quorum: ${answering} of ${voters} voters ${plural(answering, 'works', 'work')}, ${needed} ${plural(needed, 'is', 'are')} needed`,
+    'Start or repair the other members first. If they are gone for good, recover the quorum.',
+  ];
+}
+
+/**
+ * The guard in front of a retry or an undo that erases a new node. Such a node can have its vote before its join has ended.
+ * @returns why the cluster may not work without this node's disk, or null
+ */
+export function whyStillNeeded(view: Pick<LabView, 'databases'>, node: string): string | null {
+  for (const database of formedIn(view)) {
+    if (replicaOn(database, node)?.kind === 'none') continue;
+    const { state, members, voting, needed, leader } = tallyOf(database);
+    if (state === 'unknown') return `${node} is kept, because it is unknown whether ${database.short} needs it`;
+    if (!hasVotes(database) && leader === node)
+      return `${node} is kept, because it is ${copyWords(database).theActive} of ${database.short}`;
+    if (hasVotes(database) && members.includes(node) && voting.filter((one) => one !== node).length < needed)
+      return `${node} is kept, because ${database.short} has no quorum without its vote`;
+  }
+  return null;
+}
+
+/** The guard in front of an undo that lets a new node leave. @returns why the remaining voters would have no quorum, or null */
+export function whyCannotLeave({ databases }: Pick<LabView, 'databases'>, node: string): string | null {
+  const database = databases.filter(hasVotes).find((one) => {
+    const tally = tallyOf(one);
+    return tally.state !== 'unknown' && tally.members.includes(node) && !afterLeaving(tally, node).hasQuorum;
+  });
+  return database === undefined ? null : `${node} is kept, because ${database.short} has no quorum without its vote`;
+}

@@ -1,0 +1,145 @@
+import { compareNames } from '../../../shared/text/name-order.ts';
+import { LabError } from '../../../shared/errors.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
+import type { Found } from '../../engines/found.ts';
+import type { Need, NodeSpec } from '../../engines/specs.ts';
+import { label, labLabels } from '../../engines/labels.ts';
+import type { Step, StepOf } from '../steps/step.ts';
+import type { Subnets } from '../../engines/subnets.ts';
+import type { LabNow } from './lab.ts';
+import type { NetworkRole } from './recipe.ts';
+
+/** A node and its addresses. The last byte of each address is 10 + the number of the node. */
+export interface NodeAddresses<R extends string = string> {
+  /** Short name, e.g. `node-2`. */
+  readonly node: string;
+  readonly number: number;
+  /** By the role of the network, e.g. `172.28.31.12` for `mgmt`. */
+  readonly address: Readonly<Record<R, string>>;
+}
+
+/** The addresses of a node, by its name, e.g. `node-2`. */
+export function placeOf<R extends string>(node: string, subnets: Subnets<R>): NodeAddresses<R> {
+  const number = Number(node.replace('node-', ''));
+  const addresses = Object.entries<string>(subnets).map(([role, prefix]) => [role, `${prefix}.${10 + number}`]);
+  return { node, number, address: Object.fromEntries(addresses) as Record<R, string> };
+}
+
+/**
+ * The nodes that a deploy has to set up. All containers are created before the first one is started. So if one has ever run, the others exist,
+ * too, and a missing one was removed on purpose.
+ */
+export function requestedNodes(request: LabRequest, found: Found): readonly string[] {
+  const existing = found.nodes.map((node) => node.node);
+  const hasRun = found.nodes.some((node) => node.state !== 'created');
+  const requested = hasRun ? [] : Array.from({ length: request.nodes }, (_, index) => `node-${index + 1}`);
+  return [...new Set([...existing, ...requested])].toSorted(compareNames);
+}
+
+/** @throws LabError 'source/silent' if the lab was not observed, so its members are unknown */
+export function viewOf({ view }: LabNow): LabView {
+  if (view !== null) return view;
+  throw new LabError('source/silent', 'The members of the lab are unknown, because no node is running.');
+}
+
+/** The first steps of every deploy: the image and the networks. @param image folder in `resources/images/` */
+export function imageAndNetworkSteps(
+  request: LabRequest,
+  subnets: Subnets,
+  image: string,
+  { image: tag, networks }: NodeKind,
+): readonly Step[] {
+  return [
+    { kind: 'image', id: 'image', title: 'Prepare the node image', timeout: 1_800_000, image, tag, vm: request.vm },
+    {
+      kind: 'networks',
+      id: 'networks',
+      title: networks.length === 1 ? 'Create the network' : 'Create the networks',
+      timeout: 60_000,
+      networks: networks.map(({ role, internal }) => ({
+        name: `${request.name}-${role}`,
+        lab: request.name,
+        role,
+        subnet: `${subnets[role]}.0/24`,
+        internal,
+        labels: labLabels(request, { role }),
+      })),
+    },
+  ];
+}
+
+/** What all nodes of a recipe have in common. */
+export interface NodeKind {
+  /** Name in the engine. */
+  readonly image: string;
+  readonly networks: readonly NetworkRole[];
+  readonly needs: readonly Need[];
+  /** See `NodeSpec.ipv6`. */
+  readonly ipv6?: true;
+  /** Maximum number of processes and threads. */
+  readonly pids: number;
+  readonly environment?: (place: NodeAddresses) => Readonly<Record<string, string>>;
+  /** The host name of a node, and the other names that it knows. */
+  readonly names?: (place: NodeAddresses) => Pick<NodeSpec, 'hostname' | 'hosts'>;
+  /** A folder that is kept in a volume, so that the container can be replaced by one with another image. */
+  readonly data?: string;
+  /** New containers use the existing volumes. */
+  readonly takesOver?: boolean;
+  /** In addition to those that every node has. */
+  readonly labels?: Readonly<Record<string, string>>;
+}
+
+/**
+ * Creates the missing containers of these nodes, and starts all.
+ * @param first short name of a node that is started before the others
+ */
+export function nodesStep(
+  request: LabRequest,
+  places: readonly NodeAddresses[],
+  kind: NodeKind,
+  first?: string,
+): StepOf<'nodes'> {
+  const one = places.length === 1 ? places[0] : undefined;
+  return {
+    kind: 'nodes',
+    id: one === undefined ? 'nodes' : `nodes:${one.node}`,
+    title: one === undefined ? `Start ${places.length} nodes` : `Start ${one.node}`,
+    timeout: Math.max(120_000, places.length * 12_000),
+    nodes: places.map((place) => nodeSpec(request, place, kind)),
+    ...(first === undefined ? {} : { first }),
+  };
+}
+
+/** The container of a node. */
+export function nodeSpec(request: LabRequest, place: NodeAddresses, kind: NodeKind): NodeSpec {
+  const networks = kind.networks.map(({ role }) => ({
+    name: `${request.name}-${role}`,
+    address: place.address[role] ?? '',
+  }));
+  return {
+    name: `${request.name}-${place.node}`,
+    lab: request.name,
+    node: place.node,
+    ...kind.names?.(place),
+    image: kind.image,
+    networks,
+    needs: kind.needs,
+    ...(kind.ipv6 ? { ipv6: true } : {}),
+    memoryMiB: request.memoryMiB,
+    pids: kind.pids,
+    ...(request.vm ? { vm: true } : {}),
+    ...(kind.data === undefined
+      ? {}
+      : {
+          volumes: [{ name: `${request.name}-${place.node}-data`, path: kind.data }],
+          takesOver: kind.takesOver === true,
+        }),
+    environment: kind.environment?.(place) ?? {},
+    labels: {
+      ...labLabels(request, { role: 'node', node: place.node }),
+      ...kind.labels,
+      [label.addresses]: JSON.stringify(Object.fromEntries(networks.map(({ name, address }) => [name, address]))),
+    },
+  };
+}

@@ -1,0 +1,52 @@
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { LabRequest, Setting } from '../../../shared/model/request.ts';
+import type { Found } from '../../engines/found.ts';
+import type { Subnets } from '../../engines/subnets.ts';
+
+/** Everything a plan is made from: what the user asked for, what exists, and what was observed. */
+export interface Lab<R extends string = string> extends LabNow {
+  readonly request: LabRequest;
+  readonly subnets: Subnets<R>;
+  /** Tag of `Recipe.image` in the engine; for a new member of an upgraded lab, the tag of the next version. */
+  readonly image: string;
+  /** Tags of `Recipe.otherImages`, by folder. */
+  readonly otherImages?: ReadonlyMap<string, string>;
+}
+
+/** What exists of a lab. */
+export interface LabNow {
+  /** Its containers and networks. */
+  readonly found: Found;
+  /** A fresh observation; null if no node is running. */
+  readonly view: LabView | null;
+}
+
+/** An action that was started on a lab. */
+export interface ActionRequest extends Lab {
+  /** The node it was started on; null for an action of the whole lab. */
+  readonly node: string | null;
+  /** Complete, and valid for the action's parameters. */
+  readonly settings: Readonly<Record<string, Setting>>;
+  /** Tag of `Recipe.upgrade.image`, if the recipe has one. */
+  readonly nextImage?: string;
+  /** Nodes whose containers already have that image. */
+  readonly upgraded?: readonly string[];
+  /** This is a retry: the plan leaves out what the first attempt has done. */
+  readonly again?: true;
+  /** What `RecipeAction.givesUp` said before an earlier attempt, which has passed its checks. */
+  readonly gaveUp?: readonly string[];
+}
+
+/** An action that was started on a node. */
+export interface NodeActionRequest extends ActionRequest {
+  readonly node: string;
+}
+
+/** A node that is to leave its lab. */
+export interface Leaving {
+  readonly node: string;
+  /** Also if the node does not respond, or its data would be lost. */
+  readonly force: boolean;
+  /** A new node with its name follows at once. */
+  readonly isReplaced?: true;
+}

@@ -1,0 +1,66 @@
+import type { WireError } from '../../../shared/errors.ts';
+import type { ImageState } from '../../../shared/model/recipe.ts';
+import type { Images } from '../../engines/images/images.ts';
+import type { Catalogue } from './catalogue.ts';
+
+/**
+ * Names of the images that are built in advance, without duplicates and in the order of their recipes. Those of folders never are.
+ * @param withUpgrades also the images to which nodes can be upgraded
+ */
+export function nodeImages(recipes: Catalogue, withUpgrades = false): readonly string[] {
+  const compiled = [...recipes.values()].filter(({ version }) => version === undefined);
+  const names = compiled.flatMap(({ image, upgrade, otherImages = [] }) => [
+    ...[image, ...otherImages],
+    ...(withUpgrades && upgrade !== undefined ? [upgrade.image] : []),
+  ]);
+  return [...new Set(names)];
+}
+
+/**
+ * Builds images in this order. The first one is built alone, since most users deploy it first. The others follow two at a time: one can
+ * unpack packages while the other downloads. A failure does not stop the others.
+ * @returns the errors, by the name of the image
+ */
+export async function makeImages(
+  names: readonly string[],
+  build: (name: string) => Promise<unknown>,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, unknown>> {
+  const failures = new Map<string, unknown>();
+  const work = async (queue: string[]) => {
+    for (let name = queue.shift(); name !== undefined && !signal.aborted; name = queue.shift())
+      await build(name).catch((error: unknown) => failures.set(name, error));
+  };
+  await work(names.slice(0, 1));
+  const rest = names.slice(1);
+  await Promise.all([work(rest), work(rest)]);
+  return failures;
+}
+
+/**
+ * Calls `push` with the image state of each recipe, or why one of its images could not be built: at once and after each possible change. Returns a function that stops this.
+ * @param onEngine calls its listener at once and after each change of the engine or the recipes, and returns a function that stops this
+ */
+export function watchImages(
+  images: Images,
+  recipes: Catalogue,
+  onEngine: (listener: () => void) => () => void,
+  push: (states: Readonly<Record<string, ImageState | WireError>>) => void,
+): () => void {
+  let latest = 0;
+  const update = async () => {
+    const request = ++latest;
+    const states = [...recipes.values()].map(async ({ info: { kind }, image, otherImages = [] }) => {
+      const failures = await Promise.all([image, ...otherImages].map((name) => images.failure(name)));
+      return [kind, failures.find((failure) => failure !== null) ?? (await images.state(image))] as const;
+    });
+    const all = Object.fromEntries(await Promise.all(states));
+    // Skip outdated results: a later request may finish first.
+    if (request === latest) push(all);
+  };
+  const undo = [onEngine(() => void update()), images.onChange(() => void update())];
+  return () => {
+    latest++;
+    for (const one of undo) one();
+  };
+}

@@ -1,0 +1,49 @@
+import { auxiliaryRole } from '../../engines/labels.ts';
+import type { Step, StepOf } from '../steps/step.ts';
+import { commandsStep } from './commands.ts';
+import { hasDiskFaults, installFaults } from './disk.ts';
+import type { Lab } from './lab.ts';
+import type { Recipe } from './recipe.ts';
+import { hasBegun } from './upgrade.ts';
+import { versionOf } from './versions.ts';
+
+type Setup = Pick<Recipe, 'image' | 'versions' | 'disk'>;
+
+/** The name of the image with which the nodes of a lab are created. */
+export const imageOf = ({ image, versions }: Setup, request: Pick<Lab['request'], 'settings'>): string =>
+  versions !== undefined && versionOf(versions, request) === versions.other.is ? versions.other.image : image;
+
+/** Adds to a plan what the settings `version` and `diskFaults` need in new nodes, before any server starts there. */
+export function withNodeSetup(recipe: Setup, lab: Lab, steps: readonly Step[]): readonly Step[] {
+  let follows = false;
+  return steps.flatMap((step): readonly Step[] => {
+    const isNext = follows;
+    follows = false;
+    if (step.kind === 'image' && step.image === recipe.image) return [{ ...step, image: imageOf(recipe, lab.request) }];
+    if (step.kind === 'commands' && isNext) {
+      const later = { ...step };
+      delete later.asNodesStart;
+      return [later];
+    }
+    const setup = step.kind === 'nodes' ? setupOf(recipe, lab, step) : null;
+    follows = setup !== null;
+    return setup === null ? [step] : [step, setup];
+  });
+}
+
+function setupOf({ versions, disk }: Setup, { request, found, view }: Lab, step: StepOf<'nodes'>): Step | null {
+  const install =
+    versions && versionOf(versions, request) === 'previous' && hasBegun(versions, view) ? versions : undefined;
+  const isNew = (node: string) =>
+    step.replaces?.includes(node) === true || found.nodes.every((one) => one.node !== node || one.state === 'created');
+  const chains = step.nodes
+    .filter(({ labels }) => auxiliaryRole(labels) === null)
+    .map(({ node }) => [
+      ...((isNew(node) ? install?.install?.(node) : undefined) ?? []),
+      ...(disk !== undefined && hasDiskFaults(request) ? installFaults(disk, node) : []),
+    ]);
+  if (chains.flat().length === 0) return null;
+  const title =
+    install === undefined ? 'Prepare the faults of disks' : `Install ${install.current}, as the others have it`;
+  return commandsStep(`setup:${step.id}`, title, chains, { timeout: 180_000 });
+}

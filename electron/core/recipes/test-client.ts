@@ -1,0 +1,109 @@
+import type { Millis } from '../../../shared/model/lab.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
+import type { ExecOptions, ExecResult } from '../../engines/node-access.ts';
+import type { Subnets } from '../../engines/subnets.ts';
+import type { NodeSockets } from '../../engines/nodes/node-sockets.ts';
+
+/** How long a client waits for the first response of a server, and for each later one, in ms. */
+export const clientTimeouts = { greeting: 3000, request: 2000 } as const;
+
+export type ClientTimeouts = Readonly<Record<keyof typeof clientTimeouts, number>>;
+
+/** The same for a client that was given more time, because links are slow. */
+export const timeoutsOf = ({ timeoutFactor = 1 }: Pick<ClientNode, 'timeoutFactor'>): ClientTimeouts => ({
+  greeting: clientTimeouts.greeting * timeoutFactor,
+  request: clientTimeouts.request * timeoutFactor,
+});
+
+/** The node that a test client runs on. Any number of nodes can have one. */
+export interface ClientNode {
+  readonly request: LabRequest;
+  readonly subnets: Subnets;
+  /** Nodes with a copy of the database, sorted by name. */
+  readonly nodes: readonly string[];
+  readonly node: string;
+  /** Opens connections from this node. */
+  readonly sockets: NodeSockets;
+  /** Runs a command in any node of the lab. Slow nodes get more time. @throws LabError 'node/not-running' | 'engine/*' */
+  readonly exec: (node: string, words: readonly string[], options: ExecOptions) => Promise<ExecResult>;
+  /** How many times as long as usual it waits for a response. */
+  readonly timeoutFactor?: number;
+}
+
+/** An address that clients write to. `node` is null if the address moves between nodes. */
+export interface Remote {
+  /** E.g. `tcp:172.28.31.11:6641`. */
+  readonly address: string;
+  readonly node: string | null;
+}
+
+/** Writes to a product with the addresses, login and certificates of its clients. */
+export interface TestClient {
+  /** All servers that could accept writes, or the one address that clients know. */
+  readonly remotes: readonly Remote[];
+  /**
+   * The server of the client's own node, by a way that needs no network. A node that is disconnected has lost its address, but its server can
+   * still accept writes. Default: that of `remotes`.
+   */
+  readonly local?: Remote;
+  /**
+   * Each request is a process. It then gets fewer of them, and a drill only reads from the servers with the role `copy`.
+   */
+  readonly isCostly?: true;
+  /** Starts to connect. Reports no event before it has returned. */
+  connect(remote: Remote, events: ConnectionEvents): Connection;
+  /** Lets the node remove these series if Quorate is killed. Without it, the next drill removes them. */
+  cleanUpIfKilled?(series: readonly string[]): void;
+}
+
+/**
+ * - `leader`, `follower`: a member of a cluster that reports whether it leads. Only the leader gets writes.
+ * - `forwarder`: a member of a cluster that passes writes on to a leader, which it does not name.
+ * - `copy`: is only read, and says nothing about who leads.
+ * - `standalone`: gets writes, and refuses them unless it is the active server.
+ */
+export type ServerRole = 'leader' | 'follower' | 'forwarder' | 'copy' | 'standalone';
+
+export interface ConnectionEvents {
+  /** The server has responded for the first time, or its role has changed. Null: it does not have the database. */
+  serves(role: ServerRole | null): void;
+  /** The time at which the next data arrived in the node, if the socket knows it. This process can be late. */
+  arrived(at: Millis | null): void;
+  /** The connection broke, or could not be opened. */
+  ended(): void;
+}
+
+/**
+ * A connection to one server. A series is the numbered writes of one client; its name consists of lower-case letters,
+ * digits and dots. Each write is a record of its own, so that lost ones can be named.
+ *
+ * A method that returns was acknowledged. One that throws LabError 'source/unreadable' was refused, with the server's
+ * message. After 'source/silent' the result is unknown: the server can still commit it.
+ */
+export interface Connection {
+  /** Writes the mark of a series. It can be there already. */
+  mark(series: string): Promise<void>;
+  /**
+   * Writes only if the server has the mark. So a paused server that resumes after the clean-up refuses the writes
+   * that are still in its input.
+   * @returns false if the mark is missing
+   */
+  write(series: string, n: number): Promise<boolean>;
+  /** Whether this server has a write. */
+  read(series: string, n: number): Promise<boolean>;
+  /** The numbers of all writes on this server, by series. A series with only its mark has none. */
+  list(): Promise<ReadonlyMap<string, ReadonlySet<number>>>;
+  /** Removes everything that these series have written. They need not exist. */
+  cleanUp(series: readonly string[]): Promise<void>;
+  close(): void;
+}
+
+/** For {@link Connection.list}. @param records their series and number; anything else than a number is a mark */
+export function bySeries(records: readonly (readonly [string, unknown])[]): ReadonlyMap<string, ReadonlySet<number>> {
+  const found = new Map<string, Set<number>>();
+  for (const [series, n] of records) {
+    const numbers = found.get(series) ?? new Set();
+    found.set(series, Number.isInteger(Number(n)) ? numbers.add(Number(n)) : numbers);
+  }
+  return found;
+}

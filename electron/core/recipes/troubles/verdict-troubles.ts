@@ -1,0 +1,117 @@
+import type { WarningCode } from '../../../../shared/model/warning-codes.ts';
+import {
+  canLose,
+  cannotLose,
+  copiesInSync,
+  headlineHas,
+  noOtherCause,
+  noRestartForLinks,
+  noServerWarning,
+  onlyWarnings,
+} from './claims.ts';
+import type { Move, Trouble, Who } from './trouble.ts';
+
+// These troubles test the verdict instead of the advice: their sequel takes the place of a repair.
+
+/** The verdict about a trouble, and the kills that confirm it. */
+export type Margin = Pick<Trouble, 'expect' | 'claims' | 'stableMs' | 'sequel'>;
+
+/** Writes survive the loss of any node. */
+export const anyNode: Margin = { expect: 1, sequel: [{ kill: 'leader', survives: true }] };
+
+/** Writes only survive the loss of a follower. */
+export const onlyFollowers: Margin = {
+  expect: 'followers',
+  claims: [canLose('followers')],
+  sequel: [{ kill: 'leader', survives: false }],
+};
+
+/** Writes work, but need each of these nodes. */
+export const needs = (...remaining: readonly Who[]): Margin => ({
+  expect: 0,
+  claims: [cannotLose(...remaining)],
+  // Without its last node, a lab has no client either.
+  sequel: remaining.join() === 'leader' ? [] : [{ kill: 'leader', survives: false }],
+});
+
+/** Writes fail already. */
+export const outage: Margin = { expect: 'no-writes', sequel: [] };
+
+/** Where a person promotes: writes stop with the primary, and go on without a loss once this script has run on `other`. */
+export const afterPromotion = (promote: string, inSync: number, followerIs: 'running' | 'lost'): Margin => ({
+  expect: 'followers',
+  claims: [copiesInSync(inSync), canLose('other')],
+  sequel: [
+    ...(followerIs === 'running' ? [{ kill: 'follower', survives: true } as const] : []),
+    { kill: 'leader', survives: false },
+    { on: 'other', run: promote },
+    { writeOn: ['other'] },
+  ],
+});
+
+type Staging = Pick<Trouble, 'name' | 'title' | 'nodes' | 'settings' | 'stage'>;
+
+interface MarginTrouble extends Staging {
+  readonly margin: Margin;
+  /** The warning that names the cause. Without it, none may blame a server. */
+  readonly warning?: WarningCode;
+  /** Other warnings that are true, at least for a moment. */
+  readonly also?: readonly WarningCode[];
+}
+
+/** A trouble whose margin is confirmed by one more kill. */
+export function marginTrouble({ margin, warning, also = [], ...staging }: MarginTrouble): Trouble {
+  const invariants = [noOtherCause([warning ?? [], also].flat())];
+  if (warning !== undefined) return { ...staging, ...margin, invariants, says: { code: warning } };
+  const claims = [...(margin.claims ?? []), noServerWarning(also)];
+  return { ...staging, ...margin, invariants, claims, says: {}, mayHeal: true };
+}
+
+interface ExactTrouble extends Staging, Margin, Pick<Trouble, 'slowdown'> {
+  readonly headline: string;
+  /** All of its warnings. The default is `link/cut`. */
+  readonly warnings?: readonly WarningCode[];
+  /** See {@link onlyWarnings}. */
+  readonly symptoms?: readonly WarningCode[];
+}
+
+/** A trouble whose headline and warnings are known exactly, and must not flicker, as they easily do under faults of links. */
+export function exactTrouble({
+  headline,
+  warnings = ['link/cut'],
+  symptoms,
+  claims = [],
+  ...rest
+}: ExactTrouble): Trouble {
+  return {
+    says: warnings.length === 0 ? null : {},
+    claims: [headlineHas(headline), onlyWarnings(warnings, symptoms), ...claims],
+    invariants: [noRestartForLinks],
+    stableMs: 8000,
+    sequel: [],
+    ...rest,
+  };
+}
+
+type LinkMove = Extract<Move, { linkTo: Who }>;
+
+/** Cuts the links between two sides, or only a port or a network of them. */
+export const cutLinks = (on: Who, linkTo: Who, fault: Partial<LinkMove['fault']> = {}): LinkMove => ({
+  on,
+  linkTo,
+  fault: { delayMs: 0, loss: 100, ...fault },
+});
+
+/** Delays the packets between all members. */
+export const delayLinks = (delayMs: number): Move => cutLinks('all', 'all', { delayMs, loss: 0 });
+
+const blackholeRoutes = (verb: 'add' | 'del'): Move => ({
+  on: 'follower',
+  run: `for peer in $leaderAddress $otherAddress; do ip route ${verb} blackhole "$peer"; done`,
+});
+
+/** Blocks a follower's routes to its peers. Unlike a cut link, Quorate can only learn of this by observing the lab. */
+export const dropRoutes: Move = blackholeRoutes('add');
+
+/** Undoes {@link dropRoutes}. */
+export const restoreRoutes: Move = blackholeRoutes('del');

@@ -1,0 +1,74 @@
+import { describe, expect, it } from 'vitest';
+import type { RequestInput } from '../../../shared/model/request.ts';
+import { recipes } from '../../products/index.ts';
+import { labChanges, type PresentLab } from './lab-changes.ts';
+import { readLabFile } from './lab-file.ts';
+import { findRecipe, readRequest } from './request.ts';
+import { labFileOf, labFileText } from './write-lab-file.ts';
+
+const read = (input: Partial<RequestInput>) =>
+  readRequest({ recipe: 'lxd', name: 'a', ...input }, { recipes, taken: [] });
+const infoOf = (recipe: string) => findRecipe(recipe, { recipes }).info;
+const voters = { do: 'max-voters', with: { value: '5' } };
+const none = { needsReplace: [], add: 0, remove: [], actions: [] };
+
+function labOf(input: Partial<RequestInput>, ...numbers: readonly number[]): PresentLab {
+  const request = read(input);
+  return { request, members: numbers.map((number) => `node-${number}`), actions: request.then ?? [] };
+}
+
+const changes = (lab: PresentLab, file: Partial<RequestInput>) =>
+  labChanges(lab, read(file), infoOf(file.recipe ?? 'lxd'));
+
+describe('an edited lab file', () => {
+  it('adds nodes, or removes those with the highest numbers', () => {
+    expect(changes(labOf({}, 1, 2, 3), { nodes: 5 })).toEqual({ ...none, add: 2 });
+    expect(changes(labOf({}, 1, 3, 4, 7), { nodes: 2 })).toEqual({ ...none, remove: ['node-7', 'node-4'] });
+  });
+
+  it('runs only its new actions, and counts the nodes that earlier ones have added', () => {
+    const then = [{ do: 'add-member' }];
+    expect(changes(labOf({ then }, 1, 2, 3, 4), { then: [...then, voters] })).toMatchObject({
+      ...none,
+      actions: [voters],
+    });
+  });
+
+  it.each<[Partial<RequestInput>, string[]]>([
+    [{ then: [voters], settings: { offlineThreshold: 33 } }, ['settings.offlineThreshold']],
+    [{ then: [voters], memoryMiB: 999, on: 'podman' }, ['memoryMiB', 'on']],
+    [{ then: [voters], recipe: 'incus' }, ['recipe']],
+    [{ then: [{ ...voters, with: { value: 3 } }] }, ['then.0']],
+    [{}, ['then.0']],
+  ])('needs a new lab for %j', (file, keys) => {
+    expect(changes(labOf({ then: [voters] }, 1, 2, 3), file).needsReplace.map(({ key }) => key)).toEqual(keys);
+  });
+
+  it('does not differ from a lab that is older than a setting', () => {
+    const lab = labOf({}, 1, 2, 3);
+    expect(changes({ ...lab, request: { ...lab.request, settings: {} } }, {})).toEqual(none);
+  });
+});
+
+describe('an exported lab file', () => {
+  const exported = (lab: PresentLab) => labFileText(labFileOf(lab, infoOf(lab.request.recipe)));
+
+  it.each([...recipes.keys()])('of %s has no defaults, and does not differ from its lab', (recipe) => {
+    const lab = labOf({ recipe }, 1, 2, 3, 4);
+    expect(exported(lab)).toBe(`recipe: ${recipe}\nname: a\nnodes: 4\n`);
+    expect(changes(lab, readLabFile(exported(lab)).input ?? {})).toEqual(none);
+  });
+
+  it('keeps settings, texts and actions', () => {
+    const preseed =
+      'config:\n  # no: "yes"\n  images.auto_update_interval: "6"\n  core.https_address: $ADDRESS:8443\ncluster:\n  server_name: $NODE\n  enabled: true\n';
+    const lab = labOf(
+      { on: 'podman', memoryMiB: 999, settings: { bootstrapPreseed: preseed }, then: [{ do: 'add-member' }, voters] },
+      1,
+      2,
+      3,
+      4,
+    );
+    expect(read(readLabFile(exported(lab)).input ?? {})).toEqual(lab.request);
+  });
+});

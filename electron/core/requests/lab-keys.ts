@@ -1,0 +1,85 @@
+import { readAmount, type Wanted } from '../../../shared/amounts/read-amount.ts';
+import { memoryLimits, nextLimit, nodeLimits } from '../../../shared/model/request.ts';
+import { onlyWritten, optional, required, section } from '../../lib/files/shape/section.ts';
+import { listOf, mapped, refined, type Shape } from '../../lib/files/shape/shape.ts';
+import { amount, settingValue, settingValues, text, truth } from '../../lib/files/shape/values.ts';
+
+/** A wrong value stays as it was typed, for `readRequest`: the limits depend on the recipe, and an option can replace the value. */
+function checkedLater(wanted: Wanted): Shape<number | string> {
+  const { what, schema } = amount(wanted);
+  const typed = mapped(settingValue, (value) => {
+    const read = readAmount(value, wanted);
+    return 'value' in read ? read.value : typeof value === 'number' ? value : String(value);
+  });
+  return { ...typed, what, schema };
+}
+
+const action = refined(
+  section(
+    'an action of `then`',
+    {
+      do: required(text, 'An action of the recipe, `add-member` or `remove-member`.'),
+      on: optional(text, null, 'Its node, if it needs one.'),
+      with: optional(settingValues, null, 'Its settings.'),
+    },
+    { synonyms: { action: 'do', node: 'on', settings: 'with' } },
+  ),
+  { do: '' },
+  // A wrong action stays in the list, so that the ones after it keep their numbers.
+  (values, spot) => ({ do: '', ...onlyWritten(values, spot) }),
+);
+
+/** The keys that describe a lab, in a lab file and in the front matter of a walkthrough. */
+export const labKeys = {
+  recipe: required(
+    text,
+    'The name of a recipe, or the path of its folder. A path such as `./nats` begins at this file.',
+  ),
+  nodes: optional(
+    checkedLater({ unit: '', ...nodeLimits }),
+    null,
+    'The number of nodes. Each recipe has its own default and maximum.',
+  ),
+  memoryMiB: optional(checkedLater(memoryLimits), null, 'The memory limit of each node. Default: that of the recipe.'),
+  settings: optional(
+    settingValues,
+    null,
+    'Settings of the recipe. A choice can also be written as the app calls it, e.g. `tls` for `ssl`.',
+  ),
+  then: optional(
+    listOf(action, 'a list of actions', { most: nextLimit }),
+    null,
+    `Up to ${nextLimit} actions that run one after another once the lab is healthy.`,
+  ),
+};
+
+/** What people write for {@link labKeys}. */
+export const labSynonyms = { memory: 'memoryMiB', mem: 'memoryMiB', ram: 'memoryMiB' };
+
+const { recipe, then, ...others } = labKeys;
+
+/** A lab file, which has the same options as `quorate deploy`. */
+export const labFileShape = section(
+  'a lab file',
+  {
+    recipe,
+    name: optional(
+      { ...text, schema: { type: 'string', pattern: '^[a-z]([a-z0-9-]*[a-z0-9])?$', maxLength: 32 } },
+      null,
+      'The name of the lab: at most 32 lower-case letters, digits and `-`. Default: the next free name.',
+    ),
+    ...others,
+    on: optional(
+      text,
+      null,
+      'Where the lab runs: `docker`, `podman`, a Docker context, `vm` or `incus:NAME`. Default: the engine that is found first.',
+    ),
+    vm: optional(
+      truth,
+      null,
+      'The nodes are virtual machines: with `on: incus:NAME` on that cluster, otherwise on this computer.',
+    ),
+    then,
+  },
+  { synonyms: labSynonyms },
+);

@@ -1,0 +1,150 @@
+import { isAbsolute, resolve } from 'node:path';
+import * as v from 'valibot';
+import { needAmount } from '../../../shared/amounts/read-amount.ts';
+import { fromWireError, LabError, suggesting } from '../../../shared/errors.ts';
+import {
+  memoryLimits,
+  nodeLimitsOf,
+  offersBothKinds,
+  requestInput,
+  type LabRequest,
+  type RequestInput,
+} from '../../../shared/model/request.ts';
+import { freeName, nextFree, suggestName, invalidNameReason } from '../../lib/names.ts';
+import { AllErrors, joinErrors } from '../../lib/all-errors.ts';
+import { didYouMean } from '../../lib/did-you-mean.ts';
+import { collectSettings, shorten } from './read-settings.ts';
+import { readFollowUps, type RecipeRules } from './read-next.ts';
+import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
+
+/** What is needed to validate a request. */
+export interface RequestContext {
+  readonly recipes: Catalogue<RecipeRules>;
+  /** Names of existing labs. */
+  readonly taken: readonly string[];
+}
+
+/**
+ * Validates a request and fills in all defaults.
+ * @throws LabError 'input/invalid' | 'input/unknown' | 'input/taken' with `field`, the reason, and a fix if there is one.
+ * If several values are invalid, the rest is in `others`
+ */
+export function readRequest(input: RequestInput, context: RequestContext): LabRequest {
+  const parsed = v.safeParse(requestInput, input);
+  if (!parsed.success) throw parsed.issues.map(wrongType).reduce(joinErrors);
+  const { recipe: asked, recipeVersion, name, nodes, memoryMiB, settings, on, vm, then } = parsed.output;
+  const recipe = recipeFor({ recipe: asked, recipeVersion }, context);
+  const { info } = recipe;
+  const { kind } = info;
+  const errors = new AllErrors();
+  const nodeBounds = { unit: '', ...nodeLimitsOf(info) };
+  const request = {
+    name: errors.of(() => (name === undefined ? freeName(kind, context.taken) : readName(name, context.taken)), ''),
+    recipe: kind,
+    ...(recipe.version === undefined ? {} : { recipeVersion: recipe.version }),
+    // With the most nodes, no action after the deploy is refused only because this number is.
+    nodes: errors.of(() => needAmount(nodes ?? info.defaultNodes, nodeBounds, 'nodes'), nodeBounds.max),
+    memoryMiB: errors.of(
+      () => needAmount(memoryMiB ?? info.memoryMiB ?? memoryLimits.default, memoryLimits, 'memoryMiB'),
+      0,
+    ),
+    settings: collectSettings(settings ?? {}, info.parameters, errors),
+    ...errors.of(() => readPlace(on, vm), {}),
+  };
+  const areValid = errors.all.length === 0;
+  const inTexts = new AllErrors();
+  inTexts.of(() => recipe.check?.(request), undefined);
+  // Some conflicts are only there because a default has replaced what was refused. Mistakes within a text do not depend on other settings.
+  for (const error of inTexts.all) if (areValid || error.at !== undefined) errors.add(fromWireError(error));
+  const next = readFollowUps(then ?? [], areValid ? recipe : { info }, request, errors);
+  errors.end();
+  return next.length === 0 ? request : { ...request, then: next };
+}
+
+/** `Runs` asks the engine itself. Without a place, virtual machines are those of this computer. */
+function readPlace(on: string | undefined, vm = false): Pick<LabRequest, 'on' | 'vm'> {
+  if (!vm) return on === undefined ? {} : { on };
+  if (on === undefined || on === 'vm') return { on: 'vm' };
+  if (offersBothKinds(on)) return { on, vm };
+  throw new LabError('input/invalid', `"${shorten(on)}" has no virtual machines.`, {
+    field: 'vm',
+    reason: 'no-machines',
+    fix: 'They run on this computer (`--on vm`) and on Incus clusters (`--on incus:NAME --vm`).',
+  });
+}
+
+function wrongType(issue: v.BaseIssue<unknown>): LabError {
+  const field = v.getDotPath(issue) ?? 'request';
+  if (issue.type !== 'strict_object' || issue.expected !== 'never')
+    return new LabError('input/invalid', `\`${field}\` has the wrong type: ${issue.message}`, { field });
+  const fix = 'Available options: recipe, name, nodes, memoryMiB, settings, on, vm, then.';
+  return new LabError('input/unknown', `There is no option \`${field}\`.`, { field, fix });
+}
+
+/** Also finds it in capitals, and as Asian keyboards type it. */
+const recipeNamed = (name: string, recipes: RequestContext['recipes']): RecipeRules | undefined =>
+  recipes.get(name.normalize('NFKC').toLowerCase());
+
+/** The recipe that the input of a deploy names. @throws LabError 'input/*' */
+export function recipeFor(
+  { recipe, recipeVersion }: Pick<RequestInput, 'recipe' | 'recipeVersion'>,
+  context: Pick<RequestContext, 'recipes'>,
+): RecipeRules {
+  if (recipeVersion === undefined) return findRecipe(recipe, context);
+  const version = knownRecipeOf(context.recipes, { recipe, recipeVersion });
+  if (version !== undefined) return version;
+  throw new LabError('input/unknown', `This version of the recipe "${shorten(recipe)}" is not on this machine.`, {
+    field: 'recipe',
+    fix: 'Deploy it from its folder.',
+  });
+}
+
+/** Whether a recipe is named by its folder. Not by `//host/share`: Windows would log in there because a file or a link says so. */
+export const isRecipePath = (name: string): boolean => /^(\.\.?([/\\]|$)|\/(?![/\\])|[a-z]:[/\\])/i.test(name);
+
+function recipeInFolder(path: string, { folders, base }: RequestContext['recipes']): RecipeRules {
+  if (folders !== undefined && (base !== undefined || isAbsolute(path)))
+    return folders.inFolder(resolve(base ?? '', path));
+  throw new LabError('input/unknown', `It is not known in which folder "${shorten(path)}" begins.`, {
+    field: 'recipe',
+    fix: 'Add the recipe, and write its name here. Or pass this file to the command line, which knows its path.',
+  });
+}
+
+/** @param name or a path @throws LabError 'input/unknown' with the most similar name, 'input/invalid' with the mistakes of a folder */
+export function findRecipe(name: string, { recipes }: Pick<RequestContext, 'recipes'>): RecipeRules {
+  if (isRecipePath(name)) return recipeInFolder(name, recipes);
+  const recipe = recipeNamed(name, recipes);
+  if (recipe !== undefined) return recipe;
+  if ([...recipes.keys()].includes(name))
+    throw new LabError('input/invalid', `Quorate's copy of the recipe "${name}" cannot be read.`, {
+      field: 'recipe',
+      fix: 'Add its folder again.',
+    });
+  const near = didYouMean(name, [...recipes.keys()]);
+  const all = `Available recipes: ${[...recipes.keys()].join(', ')}.`;
+  throw new LabError('input/unknown', `There is no recipe "${shorten(name)}".`, {
+    field: 'recipe',
+    fix: near === null ? all : `Did you mean ${near}? ${all}`,
+  });
+}
+
+function readName(name: string, taken: readonly string[]): string {
+  const refuse = (why: string) => {
+    const better = suggestName(name);
+    const fix = better === null ? {} : suggesting(taken.includes(better) ? nextFree(better, taken) : better);
+    return new LabError('input/invalid', `"${shorten(name)}" is not a valid lab name: ${why}.`, {
+      field: 'name',
+      ...fix,
+    });
+  };
+  const why = invalidNameReason(name);
+  if (why !== null) throw refuse(why);
+  if (taken.includes(name)) {
+    throw new LabError('input/taken', `A lab named ${name} already exists.`, {
+      field: 'name',
+      ...suggesting(nextFree(name, taken)),
+    });
+  }
+  return name;
+}

@@ -1,0 +1,42 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { diskSize } from '../../../../shared/text/disk-size.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
+import { on } from '../../recipes/commands.ts';
+import type { Operator } from '../../steps/step.ts';
+
+/** What must stay free, because database servers stop when their disk is full. */
+const reserveBytes = 64 * 2 ** 20;
+
+/** A file system, and the nodes that write to it. */
+export interface SharedDisk {
+  readonly nodes: readonly string[];
+  readonly freeBytes: number;
+}
+
+/** Containers with the same kernel and the same size of file system share one disk. Each virtual machine has its own. */
+export async function readDisks(
+  operator: Pick<Operator, 'run'>,
+  nodes: readonly string[],
+): Promise<readonly SharedDisk[]> {
+  const script = 'stat --file-system --format "%a %S %b-$(cat /proc/sys/kernel/random/boot_id)" /var/tmp';
+  const lines = await Promise.all(nodes.map((node) => operator.run(on(node, 'sh', '-c', script))));
+  const disks = new Map<string, SharedDisk>();
+  for (const [index, node] of nodes.entries()) {
+    const [blocks, blockSize, id = ''] = lines[index]?.split(' ') ?? [];
+    disks.set(id, { nodes: [...(disks.get(id)?.nodes ?? []), node], freeBytes: Number(blocks) * Number(blockSize) });
+  }
+  return [...disks.values()];
+}
+
+/** @throws LabError 'input/invalid' unless each node can write this many bytes more */
+export function refuseFullDisk(name: string, bytesPerNode: number, disks: readonly SharedDisk[]): void {
+  for (const { nodes, freeBytes } of disks) {
+    const needed = bytesPerNode * nodes.length + reserveBytes;
+    if (needed <= freeBytes) continue;
+    throw new LabError(
+      'input/invalid',
+      `Loading ${name} needs about ${diskSize(needed)} on the disk of ${listed(nodes)}, which has ${diskSize(freeBytes)} free. Nothing was changed.`,
+      { field: 'file', fix: 'Free some disk space on the engine, or load less.' },
+    );
+  }
+}

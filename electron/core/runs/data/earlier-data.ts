@@ -1,0 +1,64 @@
+import { createReadStream } from 'node:fs';
+import { mkdir, open, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { LabError } from '../../../../shared/errors.ts';
+import { hasCode, replaceFile } from '../../../lib/files/drafts.ts';
+import type { ByteChunks } from '../../../engines/nodes/stream-file.ts';
+
+const folderIn = (stateFolder: string): string => join(stateFolder, 'earlier-data');
+
+/** The file with the data that one load replaces, `earlier-data/LAB-MILLISECONDS.db` in the state folder. */
+export class EarlierData {
+  readonly path: string;
+  isWritten = false;
+
+  constructor(
+    private readonly stateFolder: string,
+    private readonly lab: string,
+  ) {
+    this.path = join(folderIn(stateFolder), `${lab}-${Date.now()}.db`);
+  }
+
+  /** The file only appears when it is complete. @throws LabError */
+  async write(content: ByteChunks): Promise<void> {
+    try {
+      await mkdir(folderIn(this.stateFolder), { recursive: true, mode: 0o700 });
+      await replaceFile(this.path, content, 0o600);
+      const file = await open(this.path, 'r+');
+      await file.sync().finally(() => file.close());
+    } catch (cause) {
+      if (cause instanceof LabError) throw cause;
+      const message = `The present data could not be kept in ${this.path}: ${(cause as Error).message}.`;
+      throw new LabError('command/failed', message, { cause });
+    }
+    this.isWritten = true;
+  }
+
+  async *read(): AsyncGenerator<Uint8Array> {
+    yield* createReadStream(this.path, { highWaterMark: 2 ** 19 });
+  }
+
+  /** For a load that has not replaced the data in the end. */
+  async remove(): Promise<void> {
+    await rm(this.path, { force: true });
+    this.isWritten = false;
+  }
+
+  /** Removes the files of the lab's earlier loads. */
+  removeOlder(): Promise<void> {
+    return removeEarlierData(this.stateFolder, this.lab, this.path);
+  }
+}
+
+/** Removes the files of a lab. @param except the path of one that stays */
+export async function removeEarlierData(stateFolder: string, lab: string, except?: string): Promise<void> {
+  const folder = folderIn(stateFolder);
+  const names = await readdir(folder).catch((error: unknown) => {
+    if (hasCode(error, 'ENOENT', 'ENOTDIR')) return [];
+    throw error;
+  });
+  for (const name of names) {
+    const path = join(folder, name);
+    if (/^(.+)-\d+\.db(?:\.next)?$/.exec(name)?.[1] === lab && path !== except) await rm(path, { force: true });
+  }
+}

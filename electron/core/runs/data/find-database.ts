@@ -1,0 +1,35 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { requestOf } from '../../labs/request-of.ts';
+import { recipeOf } from '../../recipes/catalogue.ts';
+import type { RecipeData } from '../../recipes/data/data.ts';
+import { viewOf } from '../../recipes/lab-objects.ts';
+import type { Lab } from '../../recipes/lab.ts';
+import type { Recipe } from '../../recipes/recipe.ts';
+import type { RunsDeps } from '../deps.ts';
+import { readLab } from '../read-lab.ts';
+import { dataOf, requireWriter } from './refusals.ts';
+
+/** The database of a lab that `quorate data` saves and loads, as it was just observed. */
+export interface LabDatabase {
+  readonly lab: Lab;
+  readonly data: RecipeData;
+  readonly title: string;
+  /** The node that takes its writes. */
+  readonly writer: string;
+}
+
+/** @param checkRecipe called before the nodes are queried, which can take long @throws LabError 'input/*' */
+export async function findDatabase(
+  deps: RunsDeps,
+  name: string,
+  checkRecipe?: (recipe: Recipe) => void,
+): Promise<LabDatabase> {
+  const found = await deps.labs.find(name);
+  const recipe = recipeOf(deps.recipes, requestOf(name, found), found);
+  const data = dataOf(recipe, name);
+  checkRecipe?.(recipe);
+  const title = recipe.info.databases.find(({ id }) => id === data.database)?.title;
+  if (title === undefined) throw new LabError('internal', `${recipe.info.kind} has no database ${data.database}.`);
+  const lab = await readLab(deps, name);
+  return { lab, data, title, writer: requireWriter(viewOf(lab), data.database) };
+}

@@ -1,0 +1,93 @@
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { LabError } from '../../../../shared/errors.ts';
+import { linkedLab } from '../../../../test/fakes/shared/linked.ts';
+import { cluster } from '../../../../test/fakes/shared/replicas.ts';
+import type { Step } from '../../steps/step.ts';
+import { EarlierData, removeEarlierData } from './earlier-data.ts';
+import { loadOrRollBack } from './load.ts';
+
+const steps = (...ids: string[]) => ids.map((id) => ({ id }) as Step);
+
+function stateWith(files: Record<string, string>) {
+  const state = mkdtempSync(join(tmpdir(), 'quorate-load-'));
+  onTestFinished(() => rmSync(state, { recursive: true }));
+  const folder = join(state, 'earlier-data');
+  mkdirSync(folder);
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  return { state, kept: () => readdirSync(folder).map((name) => readFileSync(join(folder, name), 'utf8')) };
+}
+
+it.for([
+  [/^$/, 'replace', true, ['replaced']],
+  [/^prepare/, '', true, ['previous']],
+  [/^settled/, 'replace writer:1 undo:1', true, ['previous']],
+  [/^replace|^undo:1/, 'replace writer:1 undo:1 writer:2 undo:2', true, ['previous']],
+  [/^replace|^undo/, 'replace writer:1 undo:1 writer:2 undo:2 writer:3 undo:3', false, ['previous', 'replaced']],
+  [/^replace|^writer/, 'replace writer:1', false, ['previous', 'replaced']],
+] as const)('if the steps %s fail, a cancel waits for "%s"', async ([failing, uninterrupted, isBack, files]) => {
+  const { state, kept } = stateWith({ 'a-1.db': 'previous' });
+  const earlier = new EarlierData(state, 'a');
+  const load = {
+    prepare: steps('prepare', 'keep'),
+    replace: steps('replace'),
+    confirm: [],
+    rollBack: () => steps('undo'),
+  };
+  const finished: string[] = [];
+  const run = async (all: readonly Step[]) => {
+    for (const { id } of all) {
+      if (failing.test(id)) throw new LabError('command/failed', `${id} failed.`);
+      if (id === 'keep') await earlier.write([Buffer.from('replaced')]);
+    }
+  };
+  const finish = (all: readonly Step[]) => {
+    expect(kept(), 'what a kill would leave').toContain('replaced');
+    finished.push(...all.map(({ id }) => id));
+    return run(all);
+  };
+  const conducted = loadOrRollBack(load, 'nb', linkedLab([cluster(['up', 'up', 'up'])], []), earlier);
+  const error = await conducted.conduct({ run, finish }).then(
+    () => '',
+    ({ message }: Error) => message,
+  );
+  expect(error).toMatch(failing);
+  expect([finished.join(' '), conducted.isBack(), kept()]).toEqual([uninterrupted, isBack, files]);
+});
+
+it('keeps nothing of a file whose stream breaks', async () => {
+  const { state, kept } = stateWith({});
+  const earlier = new EarlierData(state, 'a');
+  function* broken() {
+    yield Buffer.from('half');
+    throw new LabError('node/not-running', 'node-1 has stopped.');
+  }
+  await expect(earlier.write(broken())).rejects.toThrow('node-1 has stopped.');
+  expect([earlier.isWritten, kept()]).toEqual([false, []]);
+});
+
+it('does not remove the files of a lab whose name begins alike', async () => {
+  const { state, kept } = stateWith({ 'pg-1700000000000.db': 'pg', 'pg-1-1700000000000.db': 'pg-1' });
+  await removeEarlierData(state, 'pg');
+  expect(kept()).toEqual(['pg-1']);
+});
+
+it('does not take an observation from before the switch as proof that the lab works', async () => {
+  const database = cluster(['up', 'up', 'up']);
+  const seenAt = (observedAt: number) =>
+    linkedLab([{ ...database, replicas: database.replicas.map((one) => ({ ...one, observedAt })) }], []);
+  const before = seenAt(Date.now());
+  const missing: (string | null)[] = [];
+  const run = async (all: readonly Step[]) => {
+    for (const step of all)
+      if (step.kind === 'wait') missing.push(step.unmet(before), step.unmet(seenAt(Date.now() + 1)));
+  };
+  const load = { prepare: [], replace: [], confirm: [], rollBack: () => [] };
+  await loadOrRollBack(load, database.id, before, new EarlierData(stateWith({}).state, 'a')).conduct({
+    run,
+    finish: run,
+  });
+  expect(missing).toEqual(['node-1 has not responded since the load', null]);
+});

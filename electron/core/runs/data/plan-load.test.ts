@@ -1,0 +1,54 @@
+import { expect, it } from 'vitest';
+import type { DataRequest } from '../../../../shared/model/data.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import { polledLabs } from '../../../../test/fakes/runs/polled-labs.ts';
+import { toyRecipe } from '../../../../test/fakes/runs/toy-recipe.ts';
+import { ToyRuns } from '../../../../test/fakes/runs/toy-runs.ts';
+import { linkedLab } from '../../../../test/fakes/shared/linked.ts';
+import { cluster } from '../../../../test/fakes/shared/replicas.ts';
+import { readDescription } from '../../recipes/data/description.ts';
+import { scriptedData } from '../../recipes/data/scripted-data.ts';
+import type { RunsDeps } from '../deps.ts';
+import { planLoad } from './plan-load.ts';
+import { DataTransfer } from './transfer.ts';
+
+const writable = cluster(['up', 'up']);
+const unwritable = { ...writable, outage: { why: 'The disk is full' } };
+const refusal = 'cannot load data now. The disk is full. Nothing was changed.';
+const request: DataRequest = { lab: 'a', inputs: [{ name: 'shop.db', isFolder: false }], bytes: 1, add: false };
+
+async function backendWith(database: DatabaseView): Promise<RunsDeps> {
+  const toy = new ToyRuns();
+  await toy.deploy();
+  const data = scriptedData({ database: database.id, accepts: [], save: '', check: '', prepare: null, load: '' });
+  const tag = async (name: string) => name;
+  toy.engine.onAttach = (workspace) => {
+    const freeBytes = '0';
+    workspace.onInput(() => workspace.print(freeBytes));
+    workspace.onInputEnd(() => workspace.exit(0));
+  };
+  return {
+    engine: toy.engine,
+    labs: polledLabs(toy.engine, async () => linkedLab([database], [])),
+    images: { tag, ensure: tag },
+    recipes: new Map([['toy', { ...toyRecipe, info: { ...toyRecipe.info, databases: [database] }, data }]]),
+    closeTerminals: () => 0,
+  };
+}
+
+it('takes no file for a lab whose clients cannot write, but still opens it for a save', async () => {
+  const backend = await backendWith(unwritable);
+  await expect(DataTransfer.open(backend, request)).rejects.toThrow(refusal);
+  const save = await DataTransfer.open(backend, { ...request, inputs: [] });
+  await save.close();
+});
+
+it('refuses a checked file if the lab has become unwritable since the check', async () => {
+  const checked = { preview: readDescription(''), plan: () => ({}) };
+  const load = async (database: DatabaseView) => {
+    const transfer = { name: 'shop.db', request, checked } as unknown as DataTransfer;
+    return planLoad(await backendWith(database), transfer, { ignoreErrors: false, stateFolder: 'unused' });
+  };
+  await expect(load(unwritable)).rejects.toThrow(refusal);
+  await expect(load(writable)).resolves.toMatchObject({ kind: 'load-data' });
+});

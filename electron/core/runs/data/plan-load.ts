@@ -1,0 +1,87 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { LoadResult } from '../../../../shared/model/data.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
+import { withFindings } from '../../recipes/data/description.ts';
+import { viewOf } from '../../recipes/lab-objects.ts';
+import type { Step } from '../../steps/step.ts';
+import type { RunsDeps } from '../deps.ts';
+import { readLab } from '../read-lab.ts';
+import { containersOf } from '../recovery/open-changes.ts';
+import type { Conducted, RunPlan } from '../run-plan.ts';
+import { EarlierData } from './earlier-data.ts';
+import { findDatabase } from './find-database.ts';
+import { loadOrRollBack } from './load.ts';
+import { dataOf, findWriter, refuseDataLoss, refuseUnwritable } from './refusals.ts';
+import { required, type DataTransfer } from './transfer.ts';
+
+/** The kind and the title of the run that loads these files. */
+export const loadRun = ({ name, request: { lab, add } }: DataTransfer) =>
+  ({ kind: 'load-data', lab, title: add ? `Add ${name} to ${lab}` : `Load ${name} into ${lab}` }) as const;
+
+/** Plans the load of checked files into the lab as it is now. @throws LabError 'input/*' */
+export async function planLoad(
+  deps: RunsDeps,
+  transfer: DataTransfer,
+  { ignoreErrors, stateFolder }: { readonly ignoreErrors: boolean; readonly stateFolder: string },
+): Promise<RunPlan> {
+  const run = loadRun(transfer);
+  const checked = required(transfer.checked);
+  if (!ignoreErrors) refuseDataLoss(transfer.name, checked.preview);
+  const { lab, data, writer } = await findDatabase(deps, run.lab);
+  refuseUnwritable(viewOf(lab));
+  const earlierData = new EarlierData(stateFolder, run.lab);
+  const open = { title: run.title, containers: containersOf(lab.found), rest: { do: 'load-data' } } as const;
+  let result: LoadResult = { ...checked.preview, earlierData: earlierData.path };
+  const load = checked.plan({
+    lab,
+    writer,
+    earlierData,
+    openWorkspace: (node) => transfer.openWorkspace(node, lab),
+    report: (found) => {
+      if (!ignoreErrors) refuseDataLoss(transfer.name, found);
+      result = withFindings(result, found);
+    },
+    noteSwitch: async (hasBegun) =>
+      hasBegun ? deps.openChanges?.note(run.lab, open) : deps.openChanges?.forget(run.lab),
+  });
+  transfer.checked = null;
+  const conducted = loadOrRollBack(load, data.database, viewOf(lab), earlierData);
+  let isLoaded = false;
+  const conduct: Conducted['conduct'] = async (conductor) => {
+    try {
+      await conducted.conduct(conductor);
+      isLoaded = true;
+    } finally {
+      if (conducted.isBack()) await deps.openChanges?.forget(run.lab);
+      // The clean-up must end while this run has the lab's lock. `data.close` reports its failure, which does not undo the load.
+      await transfer.close().catch(() => undefined);
+    }
+  };
+  return {
+    ...run,
+    steps: [],
+    conducted: { ...conducted, conduct },
+    loaded: () => (isLoaded ? result : null),
+    replan: async () => null,
+    closeTerminals: () => 0,
+  };
+}
+
+/** Completes a load whose members had begun to switch to the new data. */
+export async function planRestOfLoad(deps: RunsDeps, lab: string, title: string): Promise<RunPlan> {
+  const { recipe, ...present } = await readLab(deps, lab);
+  const away = present.found.nodes.filter(({ state }) => state !== 'running').map(({ node }) => node);
+  const { database, switchOver } = dataOf(recipe, lab);
+  if (switchOver !== undefined && away.length > 0)
+    throw new LabError('input/invalid', `The load needs all nodes, also ${listed(away)}.`, {
+      fix: 'Start or resume them first.',
+    });
+  const unmet = (view: LabView) => (findWriter(view, database) === null ? 'no single server takes writes' : null);
+  const steps: readonly Step[] = [
+    ...(switchOver?.(present) ?? []),
+    { kind: 'wait', id: 'writer', title: 'Wait until a server takes writes', timeout: 180_000, unmet, script: [] },
+  ];
+  const ended = async () => deps.openChanges?.forget(lab);
+  return { kind: 'finish', lab, title, steps, ended, replan: async () => null, closeTerminals: () => 0 };
+}

@@ -1,0 +1,118 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { errorCountWords, errorWords, type DataPreview, type DataRequest } from '../../../../shared/model/data.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { memoryLimits, type LabRequest } from '../../../../shared/model/request.ts';
+import { canWrite } from '../../../../shared/verdict/can-write.ts';
+import { tallyOf } from '../../../../shared/verdict/quorum.ts';
+import { writingNode } from '../../../../shared/verdict/roles.ts';
+import type { RecipeData } from '../../recipes/data/data.ts';
+import type { Recipe } from '../../recipes/recipe.ts';
+
+/** MiB to which the advice is rounded up. */
+const memoryStep = 128;
+/** The need is only an estimate, and the user will go on to work with the data. */
+const headroom = 1.5;
+
+/** @throws LabError 'input/invalid' if the recipe cannot save and load */
+export function dataOf({ info, data }: Pick<Recipe, 'info' | 'data'>, lab: string): RecipeData {
+  if (data !== undefined) return data;
+  throw new LabError(
+    'input/invalid',
+    `${lab} cannot save or load data: its recipe ${info.kind} does not say how ${info.title} does that.`,
+    {
+      field: 'lab',
+      fix: "Use the product's own tools in a node, or take a snapshot of the whole lab.",
+    },
+  );
+}
+
+/** @throws LabError 'input/invalid' if the recipe cannot load several files, a folder, or on top of its data */
+export function refuseUnsupported(recipe: Pick<Recipe, 'info' | 'data'>, { lab, inputs, add }: DataRequest): void {
+  const { accepts } = dataOf(recipe, lab);
+  const refusal = (why: string, fix: string) =>
+    new LabError('input/invalid', `The recipe ${recipe.info.kind} ${why}. Nothing was changed.`, {
+      field: 'file',
+      fix,
+    });
+  if (add && !accepts.includes('add')) throw refusal('can only replace all of its data', 'Leave out `--add`.');
+  if (inputs.length > 1 && !accepts.includes('several-files'))
+    throw refusal('loads one file, which has all of its data', 'Choose one file.');
+  const folder = inputs.find(({ isFolder }) => isFolder);
+  if (folder !== undefined && !accepts.includes('archives'))
+    throw refusal(`loads a file, but ${folder.name} is a folder`, 'Choose the file in it.');
+}
+
+/** @throws LabError 'input/invalid' with the errors that lose data, if there are any */
+export function refuseDataLoss(name: string, { errors, fix }: Pick<DataPreview, 'errors' | 'fix'>): void {
+  const losses = errors.filter(({ losesData }) => losesData);
+  if (losses.length === 0) return;
+  throw new LabError(
+    'input/invalid',
+    `Reading ${name} gave ${errorCountWords(losses.length, true)}. Nothing was changed.`,
+    {
+      field: 'file',
+      detail: losses.map(errorWords).join('\n'),
+      fix: `${fix ?? 'Correct the file.'} To load the rest anyway, add \`--ignore-errors\`.`,
+    },
+  );
+}
+
+/** A server that has all writes of the database with this id; null if there is none, or if the cluster is split. */
+export function findWriter(view: LabView, id: string): string | null {
+  const database = view.databases.find((one) => one.id === id);
+  if (database === undefined) return null;
+  // A leader that cannot commit still has the newest data, which is worth saving.
+  const [leader = null, another] = tallyOf(database).leaders;
+  return writingNode(view, database) ?? (another === undefined ? leader : null);
+}
+
+/** The same. @throws LabError 'input/invalid' if there is none, or several */
+export function requireWriter(view: LabView, id: string): string {
+  const writer = findWriter(view, id);
+  if (writer !== null) return writer;
+  const [lab, database] = [view.name, view.databases.find((one) => one.id === id)];
+  const leaders = database === undefined ? [] : tallyOf(database).leaders;
+  const servers = leaders.length > 1 ? 'Several servers' : 'No server';
+  throw new LabError(
+    'input/invalid',
+    `${servers} of ${database?.short ?? lab} ${leaders.length > 1 ? 'take' : 'takes'} writes, so it is not known which data is current.`,
+    { field: 'lab', fix: repairFirst(lab) },
+  );
+}
+
+/** @throws LabError 'input/invalid' if a write would fail, or would have no effect */
+export function refuseUnwritable(view: LabView): void {
+  const writability = canWrite(view, []);
+  if (writability.can) return;
+  throw new LabError('input/invalid', `${view.name} cannot load data now. ${writability.why}. Nothing was changed.`, {
+    field: 'lab',
+    fix: repairFirst(view.name),
+  });
+}
+
+/** @param needed MiB for each node @throws LabError 'input/invalid' with the `--memory` that would do */
+export function refuseTooLarge(
+  file: string,
+  needed: number,
+  { name, recipe }: Pick<LabRequest, 'name' | 'recipe'>,
+  nodes: readonly Pick<LabView['nodes'][number], 'auxiliary' | 'memoryLimitMiB'>[],
+): void {
+  // An engine reports 0 for a node without a limit.
+  const limited = nodes.filter(({ auxiliary, memoryLimitMiB }) => auxiliary === undefined && memoryLimitMiB > 0);
+  const memoryMiB = Math.min(...limited.map(({ memoryLimitMiB }) => memoryLimitMiB));
+  if (needed <= memoryMiB) return;
+  const enough = Math.min(memoryLimits.max, Math.ceil((needed * headroom) / memoryStep) * memoryStep);
+  throw new LabError(
+    'input/invalid',
+    `${file} needs about ${needed} MiB of memory in each node, and those of ${name} have ${memoryMiB} MiB. Nothing was changed.`,
+    {
+      field: 'file',
+      fix:
+        needed > memoryLimits.max
+          ? `No lab is large enough: \`--memory\` can be at most ${memoryLimits.max}.`
+          : `Deploy a lab with more memory, on Home or with \`quorate deploy ${recipe} --memory ${enough}\``,
+    },
+  );
+}
+
+const repairFirst = (lab: string) => `Repair ${lab} first. Its warnings say what is wrong.`;

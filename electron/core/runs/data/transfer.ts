@@ -1,0 +1,162 @@
+import { LabError } from '../../../../shared/errors.ts';
+import {
+  inputWords,
+  type DataPart,
+  type DataPreview,
+  type DataRequest,
+  type SavedData,
+} from '../../../../shared/model/data.ts';
+import { uploadLimits } from '../../../../shared/model/upload.ts';
+import { allEnded } from '../../../lib/all-ended.ts';
+import { copyFrame } from '../../../engines/nodes/copy-frames.ts';
+import { CopyIn } from '../../../engines/nodes/copy-in.ts';
+import { DataWorkspace } from '../../../engines/nodes/data-workspace.ts';
+import type { ByteChunks } from '../../../engines/nodes/stream-file.ts';
+import { placeFiles } from '../../recipes/data/commands.ts';
+import { dataTimeoutMs, type CheckedData, type DataServer } from '../../recipes/data/data.ts';
+import { withFindings } from '../../recipes/data/description.ts';
+import { viewOf } from '../../recipes/lab-objects.ts';
+import { plainOperator } from '../../steps/plain-operator.ts';
+import type { RunsDeps } from '../deps.ts';
+import { readDisks, refuseFullDisk } from './disk-space.ts';
+import { findDatabase, type LabDatabase } from './find-database.ts';
+import { refuseTooLarge, refuseUnsupported, refuseUnwritable } from './refusals.ts';
+
+/** One save or load, from the first byte to the removal of its workspaces. No file is ever whole in the backend's memory. */
+export class DataTransfer {
+  /** The names of the user's files, for messages. */
+  readonly name: string;
+  /** The result of {@link preview}. */
+  checked: (Pick<CheckedData, 'plan'> & { readonly preview: DataPreview }) | null = null;
+  readonly #workspaces: DataWorkspace[] = [];
+  readonly #listeners = new Set<(text: string) => void>();
+  readonly #closing = new AbortController();
+  #server!: DataServer;
+  #copy: CopyIn | null = null;
+  #saved: AsyncGenerator<string> | null = null;
+  #closed: Promise<void> | null = null;
+
+  private constructor(
+    private readonly deps: RunsDeps,
+    private readonly database: LabDatabase,
+    readonly request: DataRequest,
+  ) {
+    this.name = inputWords(request.inputs.map(({ name }) => name));
+  }
+
+  /** @throws LabError 'input/*' for all that is known before the files are sent */
+  static async open(deps: RunsDeps, request: DataRequest): Promise<DataTransfer> {
+    const database = await findDatabase(deps, request.lab, (recipe) => refuseUnsupported(recipe, request));
+    const transfer = new DataTransfer(deps, database, request);
+    try {
+      await transfer.#start();
+    } catch (error) {
+      await transfer.close();
+      throw error;
+    }
+    return transfer;
+  }
+
+  /** Calls the listener with what the node is doing. @returns a function that removes it */
+  watch(listener: (text: string) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** Resolves when the node has room for more. @throws LabError */
+  async write({ entry, base64 }: DataPart): Promise<void> {
+    const copy = required(this.#copy);
+    if (entry !== undefined) {
+      const path = Buffer.from(entry.path);
+      await copy.send(entry.isFolder ? copyFrame('D', 0o755, path) : copyFrame('F', 0o644, path));
+    }
+    if (base64 !== '') await copy.send(copyFrame('B', 0, Buffer.from(base64, 'base64')));
+  }
+
+  /** Has the product read the files that were written. @throws LabError 'input/*' if the lab cannot load them */
+  async preview(): Promise<DataPreview> {
+    const { name, request } = this;
+    const { data, lab, title } = this.database;
+    const server = this.#server;
+    server.note(`Checking ${name}`);
+    await required(this.#copy).end();
+    this.#copy = null;
+    const names = request.inputs.map((input) => input.name);
+    const unpacked = await placeFiles(server, names, { unpacks: data.accepts.includes('archives') });
+    const { nodes } = viewOf(lab);
+    const requireMemory = (memoryMiB: number) => refuseTooLarge(name, memoryMiB, lab.request, nodes);
+    const checked = await data.check(server, { name, add: request.add, requireMemory });
+    const { diskMiB, ...description } = withFindings(checked.description, unpacked);
+    requireMemory(description.memoryMiB);
+    if (diskMiB > 0) {
+      const members = nodes.flatMap((node) =>
+        node.state === 'running' && node.auxiliary === undefined ? node.name : [],
+      );
+      refuseFullDisk(name, diskMiB * 2 ** 20, await readDisks(server.operator, members));
+    }
+    this.checked = { plan: (context) => checked.plan(context), preview: { database: title, ...description } };
+    return this.checked.preview;
+  }
+
+  /** Has the product write its file, which {@link read} then returns. @throws LabError 'command/*' */
+  async save(): Promise<SavedData> {
+    const { data, title } = this.database;
+    this.#server.note(`Saving the data on ${this.#server.workspace.node}`);
+    const { format, has, leftOut, notes, content } = await data.save(this.#server);
+    this.#saved = base64Parts(content);
+    return { database: title, format, has, leftOut, notes };
+  }
+
+  /** The next part of the saved file in Base64, or null at its end. @throws LabError */
+  async read(): Promise<string | null> {
+    const next = await required(this.#saved).next();
+    return next.done === true ? null : next.value;
+  }
+
+  /** Opens a workspace that is closed with this transfer. @throws LabError */
+  async openWorkspace(name: string, { found } = this.database.lab): Promise<DataWorkspace> {
+    const node = found.nodes.find((one) => one.node === name);
+    if (node === undefined) throw new LabError('engine/not-found', `${name} does not exist.`);
+    const workspace = await DataWorkspace.open({ engine: this.deps.engine, node }, this.database.data.workspace ?? {});
+    this.#workspaces.push(workspace);
+    return workspace;
+  }
+
+  /** Ends what still runs, and removes the workspaces. Later calls get the same result. @throws LabError 'command/*' */
+  close(): Promise<void> {
+    const close = async () => {
+      this.#closing.abort();
+      await this.#copy?.cancel();
+      await allEnded(this.#workspaces.map((workspace) => workspace.close()));
+    };
+    return (this.#closed ??= close());
+  }
+
+  async #start(): Promise<void> {
+    const { lab, writer } = this.database;
+    const isLoad = this.request.inputs.length > 0;
+    if (isLoad) refuseUnwritable(viewOf(lab));
+    const workspace = await this.openWorkspace(writer);
+    const { signal } = this.#closing;
+    const operator = plainOperator(this.deps.engine, lab.found, signal, dataTimeoutMs);
+    const note = (text: string) => this.#listeners.forEach((listener) => listener(text));
+    this.#server = { lab, workspace, operator, signal, note };
+    if (!isLoad) return;
+    refuseFullDisk(this.name, this.request.bytes, [{ nodes: [writer], freeBytes: workspace.freeBytes }]);
+    this.#copy = await CopyIn.start(workspace.place, { path: `${workspace.folder}/in`, name: '.' });
+    await this.#copy.send(copyFrame('D', 0o755));
+  }
+}
+
+/** The result of an earlier call of a transfer. @throws LabError 'input/invalid' if the client has not made that call */
+export function required<T>(value: T | null): T {
+  if (value === null) throw new LabError('input/invalid', 'The calls of this transfer are out of order.');
+  return value;
+}
+
+async function* base64Parts(content: ByteChunks): AsyncGenerator<string> {
+  const { chunkBytes } = uploadLimits;
+  for await (const { buffer, byteOffset, length } of content)
+    for (let at = 0; at < length; at += chunkBytes)
+      yield Buffer.from(buffer, byteOffset, length).toString('base64', at, at + chunkBytes);
+}

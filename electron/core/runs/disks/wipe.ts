@@ -1,0 +1,71 @@
+import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
+import { copyWords } from '../../../../shared/verdict/copy-words.ts';
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { commandsStep, on } from '../../recipes/commands.ts';
+import type { Disk } from '../../recipes/disk.ts';
+import { acceptLosses } from '../../recipes/guard/accept.ts';
+import type { Loss } from '../../recipes/guard/copies.ts';
+import { guardSteps } from '../../recipes/guard/guard.ts';
+import { viewOf } from '../../recipes/lab-objects.ts';
+import type { Step } from '../../steps/step.ts';
+import type { LabWithRecipe } from '../read-lab.ts';
+
+/** Erases the data of running nodes, which then crash and start without it. @throws LabError 'input/invalid' */
+export function wipeSteps(lab: LabWithRecipe, disk: Disk, nodes: readonly string[], force: boolean): readonly Step[] {
+  const { request, recipe } = lab;
+  const { databases } = viewOf(lab);
+  const consent = { force, howToForce: `\`quorate disk ${request.name} ${nodes.join(' ')} --wipe --force\`` };
+  acceptLosses(
+    databases.flatMap((database) => lossesOf(database, nodes)),
+    consent,
+    null,
+  );
+  const changes = databases.flatMap((database) => nodes.map((node) => ({ does: 'erase', database, node }) as const));
+  const erasing = (node: string) =>
+    disk.parts.flatMap(({ folders, user }) => {
+      const asUser = user === null ? [] : ['setpriv', `--reuid=${user}`, `--regid=${user}`, '--init-groups'];
+      // A running server creates files meanwhile, so `rm` cannot remove every folder at its first attempt.
+      const script =
+        'cd "$0" 2>/dev/null || exit 0; for _ in 1 2 3; do find . -xdev -mindepth 1 -delete && exit; done; ! find . -xdev -type f | grep .';
+      return folders.map((folder) => on(node, ...asUser, 'sh', '-c', script, folder));
+    });
+  const act = (action: 'kill' | 'start', title: string) =>
+    nodes.map((node): Step => ({
+      kind: 'node',
+      id: `${action}:${node}`,
+      title: `${title} ${node}`,
+      timeout: 120_000,
+      node,
+      action,
+      addresses: [],
+    }));
+  return [
+    ...guardSteps('compare', { changes, copies: recipe.copies?.(lab), consent }),
+    ...nodes.flatMap((node) => disk.beforeWipe?.({ ...lab, node, force }, consent) ?? []),
+    commandsStep('wipe', `Erase the data of ${listed(nodes)}`, nodes.map(erasing), { noWayBack: { mustFinish: true } }),
+    ...act('kill', 'Kill'),
+    ...act('start', 'Start'),
+  ];
+}
+
+/** Unlike a removal, a wipe hands nothing over, and the cluster goes on counting the node. */
+export function lossesOf(database: DatabaseView, nodes: readonly string[]): readonly Loss[] {
+  const { short, withoutQuorum } = database;
+  const { members, voting, leaders, needed } = quorumOf(database);
+  if (!hasVotes(database))
+    return leaders
+      .filter((node) => nodes.includes(node))
+      .map((node) => ({
+        what: `${node} is ${copyWords(database).theActive} of ${short}, so its last writes are on no other node, and the others may copy it when it is empty`,
+        instead: `Wipe a ${copyWords(database).backup} instead.`,
+      }));
+  const left = voting.filter((node) => !nodes.includes(node)).length;
+  if (withoutQuorum !== undefined || left >= needed || !members.some((node) => nodes.includes(node))) return [];
+  return [
+    {
+      what: `Fewer than a majority of ${short} would keep their copy: ${left} of ${members.length}`,
+      instead: 'Repair or add a member first.',
+    },
+  ];
+}

@@ -1,0 +1,23 @@
+import { LabError } from '../../../shared/errors.ts';
+import { nodeLimits } from '../../../shared/model/request.ts';
+import type { Found } from '../../engines/found.ts';
+
+/**
+ * The lowest free name for a new node.
+ * @param left nodes that the cluster still lists although their containers are gone. With one of them, a lab does not become healthy after a node
+ * was added
+ * @throws LabError 'input/invalid' if there is such a node, or if the lab already has the maximum number of nodes
+ */
+export function freeNode(found: Found, left: readonly string[], max: number = nodeLimits.usual): string {
+  const [first] = left;
+  if (first !== undefined) {
+    throw new LabError('input/invalid', `${first} is still a member of the cluster, but its container is gone.`, {
+      field: 'node',
+      fix: `Remove ${first}, then add a node.`,
+    });
+  }
+  for (let number = nodeLimits.min; number <= max; number++) {
+    if (!found.nodes.some(({ node }) => node === `node-${number}`)) return `node-${number}`;
+  }
+  throw new LabError('input/invalid', `This lab can have at most ${max} nodes.`, { field: 'nodes' });
+}

@@ -1,0 +1,188 @@
+import { spawnSync } from 'node:child_process';
+import { appendFile, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { maxHistoryEntries, type HistoryEntry, type LabHistory } from '../../../../shared/model/history.ts';
+import type { Step } from '../../steps/step.ts';
+import { damagedFiles } from '../../../lib/state/damaged-files.ts';
+import { LiveRun } from '../live-run.ts';
+import type { RunPlan } from '../run-plan.ts';
+import { ToyRuns } from '../../../../test/fakes/runs/toy-runs.ts';
+import { entriesOf, withEntry } from './history-file.ts';
+import { History } from './history.ts';
+import { DirectChanges } from './direct-changes.ts';
+import { keepRun } from './run-entries.ts';
+
+let folder = '';
+let toy: ToyRuns;
+let history: History;
+let actions: DirectChanges;
+
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'quorate-history-'));
+  vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  toy = new ToyRuns();
+  history = new History(folder);
+  toy.onRun = (run) => keepRun(history, toy.engine, run);
+  const labs = {
+    find: (lab: string) => toy.engine.list(lab),
+    inspect: () => Promise.reject(new Error('Not observed.')),
+  };
+  const tag = () => Promise.resolve('quorate/net:1');
+  actions = new DirectChanges({ engine: toy.engine, labs, images: { ensure: tag, tag } }, history);
+});
+afterEach(async () => {
+  await written();
+  vi.restoreAllMocks();
+  await rm(folder, { recursive: true });
+});
+
+/** A run reports its end in the next turn of the event loop. */
+const written = () => setImmediate().then(() => history.written());
+/** What a process that starts later reads. */
+const entries = () => written().then(async () => (await new History(folder).read('a')).entries);
+const linesOf = (entry?: HistoryEntry) => entry?.rows.flatMap(({ lines }) => lines);
+const entry = (id: string, more: Partial<HistoryEntry> = {}): HistoryEntry => ({
+  id,
+  kind: 'action',
+  title: id,
+  state: 'done',
+  startedAt: Date.now(),
+  endedAt: null,
+  rows: [],
+  ...more,
+});
+
+/** Runs steps that the toy recipe does not have. */
+async function run(kind: RunPlan['kind'], title: string, steps: readonly Step[], more = {}): Promise<void> {
+  const plan = { kind, title, steps, ...more, lab: 'a', replan: () => Promise.resolve(null), closeTerminals: () => 0 };
+  const unused = () => Promise.reject(new Error('Not used.'));
+  const deps = { engine: toy.engine, images: { ensure: unused }, labs: { waitFor: unused }, record: () => undefined };
+  const live = new LiveRun(title, plan, deps);
+  keepRun(history, toy.engine, live);
+  await live.run();
+}
+
+it('has the deploy, kills, starts and actions, and only the commands that ran', async () => {
+  await toy.deploy();
+  await actions.onNode('a', 'node-1', 'kill');
+  await actions.onNode('a', 'node-1', 'kill');
+  await expect(actions.onNode('a', 'node-1', 'pause')).rejects.toThrow('not running');
+  await actions.onLab('a', 'start');
+  await actions.onNode('a', 'node-2', 'cut');
+  toy.answer = () => ({ exitCode: 1 });
+  await toy.action({ action: 'set', settings: { value: 'y' } });
+  const [deploy, ...later] = await entries();
+  expect([deploy?.title, deploy?.state, linesOf(deploy)?.at(-1)]).toEqual(['Deploy a', 'done', 'form']);
+  expect(later.map((one) => [one.title, one.state, linesOf(one)])).toEqual([
+    ['Kill node-1', 'done', ['docker kill a-node-1']],
+    ['Start all nodes', 'done', ['docker start a-node-1']],
+    ['Disconnect node-2', 'done', ['docker network disconnect a-mgmt a-node-2']],
+    [expect.stringContaining('set'), 'failed', ['set y']],
+  ]);
+});
+
+it('says why the engine refused an action', async () => {
+  await toy.deploy();
+  toy.engine.fail('kill');
+  await expect(actions.onNode('a', 'node-1', 'kill')).rejects.toThrow();
+  const failed = { state: 'failed', error: 'The engine could not kill.', rows: [{ state: 'failed' }] };
+  expect((await entries()).at(-1)).toMatchObject(failed);
+});
+
+it('is removed with its lab, also if the deploy is undone', async () => {
+  await toy.deploy();
+  expect(await entries()).toHaveLength(1);
+  await toy.runs.done((await toy.runs.destroy('a')).runId);
+  await written();
+  expect(await readdir(folder)).toEqual([]);
+
+  toy.answer = () => ({ exitCode: 1 });
+  const { id } = await toy.deploy();
+  expect(await entries()).toMatchObject([{ state: 'failed' }]);
+  await toy.undo(id);
+  await written();
+  expect(await readdir(folder)).toEqual([]);
+});
+
+it('does not show a new lab what an earlier one of its name did', async () => {
+  history.keep('a', entry('earlier', { startedAt: 1 }));
+  await toy.deploy();
+  expect((await entries()).map(({ title }) => title)).toEqual(['Deploy a']);
+});
+
+it('times lines that are one piece of work once, and leaves out the snapshots of walkthroughs', async () => {
+  const lines = ['one', 'two'].map((line) => ({ on: 'engine', line }));
+  const save: Step = { kind: 'work', id: 'save', title: 'Save', timeout: 1000, lines, run: () => Promise.resolve() };
+  await run('take-snapshot', 'Take snapshot step-1-39e9b7 of a', [save], { snapshot: 'step-1-39e9b7' });
+  await run('take-snapshot', 'Take snapshot healthy of a', [save], { snapshot: 'healthy' });
+  expect(await entries()).toMatchObject([{ title: 'Take snapshot healthy of a', rows: [{ lines: ['one', 'two'] }] }]);
+});
+
+it('never stores a secret', async () => {
+  await toy.deploy();
+  toy.answer = (words) => (words === 'token' ? { stdout: 'swordfish\n' } : {});
+  const token = { node: 'node-1', words: ['token'], capture: { name: 'token', secret: true } };
+  const joining = { node: 'node-2', words: ['join', { captured: 'token' }] };
+  const steps = [token, joining].map((command): Step => ({
+    kind: 'commands',
+    id: command.node,
+    title: '',
+    timeout: 1000,
+    chains: [[command]],
+  }));
+  await run('action', 'Join', steps);
+  expect(toy.typed).toContain('join swordfish');
+  expect(linesOf((await entries()).at(-1))?.at(-1)).toBe('join ••••••');
+  expect(await readFile(join(folder, 'a.jsonl'), 'utf8')).not.toContain('swordfish');
+});
+
+it('shows what another process does, and that it was killed', async () => {
+  const seen: LabHistory[] = [];
+  const stop = history.watch('a', (value) => seen.push(value));
+  await expect.poll(() => seen).toEqual([{ entries: [] }]);
+  const other = new History(folder);
+  other.keep('a', entry('theirs'));
+  await expect.poll(() => seen.at(-1)?.entries).toMatchObject([{ id: 'theirs' }]);
+  const { pid } = spawnSync(process.execPath, ['--version']);
+  const row = { on: 'engine', lines: ['x'], state: 'running', startedAt: 1, endedAt: null } as const;
+  const line = { ...entry('killed', { state: 'running' }), rows: [row], version: 1, pid };
+  await appendFile(join(folder, 'a.jsonl'), `${JSON.stringify(line)}\n`);
+  await expect
+    .poll(() => seen.at(-1)?.entries[1])
+    .toMatchObject({ state: 'interrupted', rows: [{ state: 'interrupted' }] });
+  stop();
+});
+
+it('keeps lines of a later version, and a damaged file aside', async () => {
+  await writeFile(join(folder, 'a.jsonl'), '{"version":2}\n{"version":1,"id":"to');
+  await toy.deploy();
+  expect(await entries()).toHaveLength(1);
+  expect(await readFile(join(folder, 'a.jsonl'), 'utf8')).toMatch(/^\{"version":2\}\n/);
+  expect(await damagedFiles(folder)).toHaveLength(1);
+});
+
+it('keeps the deploy and the newest changes', () => {
+  const line = (one: HistoryEntry) => JSON.stringify({ ...one, version: 1, pid: 1 });
+  const changes = Array.from({ length: maxHistoryEntries }, (_, index) => entry(String(index), { startedAt: index }));
+  const text = [entry('deploy', { kind: 'deploy', startedAt: -1 }), ...changes].map(line).join('\n');
+  const ids = entriesOf(withEntry(text, entry('new')).text).map(({ id }) => id);
+  expect([ids.length, ...ids.slice(0, 2), ids.at(-1)]).toEqual([maxHistoryEntries + 1, 'deploy', '1', 'new']);
+});
+
+it('does not fail a change whose history cannot be written, and says so', async () => {
+  await writeFile(join(folder, 'file'), '');
+  history = new History(join(folder, 'file'));
+  expect((await toy.deploy()).state).toBe('done');
+  await written();
+  expect(process.stderr.write).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('could not be written'));
+  expect((await history.read('a')).error).toBeDefined();
+});
+
+it('keeps the order of changes that started in the same millisecond', () => {
+  const [first, second] = [entry('first', { state: 'running', startedAt: 1 }), entry('second', { startedAt: 1 })];
+  const { text } = withEntry(withEntry(withEntry(null, first).text, second).text, { ...first, state: 'done' });
+  expect(entriesOf(text).map(({ id }) => id)).toEqual(['first', 'second']);
+});

@@ -1,0 +1,99 @@
+import { describe, expect, it } from 'vitest';
+import { dockerLines } from '../../engines/docker/lines.ts';
+import type { RequestInput } from '../../../shared/model/request.ts';
+import type { Ability } from '../../engines/specs.ts';
+import { RunsOnFake } from '../../../test/fakes/runs/runs-on-fake.ts';
+import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
+import { ToyRuns } from '../../../test/fakes/runs/toy-runs.ts';
+
+function toyWithout(...abilities: readonly Ability[]): ToyRuns {
+  const toy = new ToyRuns();
+  const lacks = [{ abilities, message: 'It cannot.', why: 'No way.', fix: '' }];
+  Object.assign(toy.engine.traits, { lacks, lines: dockerLines('docker', lacks) });
+  return toy;
+}
+
+it('refuses a deploy before its first step if the engine cannot do it', async () => {
+  const toy = toyWithout('networks');
+  await expect(toy.deploy()).rejects.toMatchObject({ code: 'engine/refused', message: 'It cannot. No way.' });
+  expect(toy.events).toEqual([]);
+});
+
+it('shows no limit in a command that the engine cannot set', async () => {
+  const { steps } = await toyWithout('memory-limit').deploy();
+  const line = steps.find(({ id }) => id === 'nodes')?.commands[0]?.line;
+  expect(line).toContain('--pids-limit');
+  expect(line).not.toContain('--memory');
+});
+
+describe('a note about the engine', () => {
+  const ovn = { recipe: 'microovn', name: 'a' };
+  const refusal = { code: 'engine/refused', message: 'It cannot. No way.', fix: '`mend it`' };
+
+  function fakeWithout(...abilities: readonly Ability[]): RunsOnFake {
+    const fake = new RunsOnFake();
+    Object.assign(fake.engine.traits, {
+      lacks: [{ abilities, message: 'It cannot.', why: 'No way.', fix: 'mend it' }],
+    });
+    return fake;
+  }
+
+  it.each<[Ability, RequestInput]>([
+    ['internal-traffic', ovn],
+    ['internal-traffic', { recipe: 'ovn-raft', settings: { demo: false } }],
+    ['internal-traffic', { recipe: 'lxd' }],
+    ['traffic', { recipe: 'postgres' }],
+    ['tun', { recipe: 'ovn-pacemaker' }],
+    ['downloads', { recipe: 'postgres' }],
+    ['nodes', { recipe: 'postgres', nodes: 1 }],
+    ['containers', { recipe: 'lxd', settings: { instances: true } }],
+  ])('without %s refuses the check and the deploy of %j', async (ability, input) => {
+    const fake = fakeWithout(ability);
+    await expect(fake.runs.check(input)).rejects.toMatchObject(refusal);
+    await expect(fake.runs.deploy(input)).rejects.toMatchObject(refusal);
+    expect([fake.events, await fake.everything()]).toEqual([[], 0]);
+  });
+
+  it.each<[Ability, RequestInput]>([
+    ['internal-traffic', { recipe: 'postgres' }],
+    ['internal-traffic', { recipe: 'ovn-active-backup' }],
+    ['internal-traffic', { ...ovn, nodes: 1 }],
+    ['internal-traffic', { ...ovn, settings: { form: false } }],
+    ['tun', { recipe: 'postgres' }],
+    ['downloads', ovn],
+    ['containers', { recipe: 'lxd' }],
+    ['pause', ovn],
+  ])('without %s does not refuse %j', async (ability, input) => {
+    await expect(fakeWithout(ability).runs.check(input)).resolves.toMatchObject({ recipe: input.recipe });
+  });
+
+  it('is read again, so that a deploy works after the fix', async () => {
+    const fake = fakeWithout('internal-traffic');
+    const health = await fake.engine.health();
+    fake.engine.health = () => {
+      Object.assign(fake.engine.traits, { lacks: [] });
+      return Promise.resolve(health);
+    };
+    expect((await fake.deploy('microovn')).state).toBe('done');
+  });
+
+  it('sends the lab to another engine that can run it, unless the request names the engine', async () => {
+    const fake = fakeWithout('internal-traffic');
+    const others = [fakeWithout('tun').engine, new FakeEngine()] as const;
+    others[1].imageTags.add('quorate/microovn:1');
+    others[1].onExec = fake.engine.onExec;
+    fake.engine.alternatives = () => Promise.resolve({ others, dockerFix: null });
+    await expect(fake.runs.deploy({ ...ovn, on: 'podman' })).rejects.toMatchObject(refusal);
+    await fake.deploy('microovn');
+    const labs = await Promise.all([fake.engine, ...others].map((engine) => engine.list('a')));
+    expect(labs.map(({ nodes }) => nodes.length)).toEqual([0, 0, 3]);
+  });
+
+  it('also says how to start an installed Docker', async () => {
+    const fake = fakeWithout('internal-traffic');
+    fake.engine.alternatives = () => Promise.resolve({ others: [], dockerFix: '`service docker start`' });
+    await expect(fake.runs.deploy(ovn)).rejects.toMatchObject({
+      fix: '`mend it`, or to use Docker instead: `service docker start`',
+    });
+  });
+});

@@ -1,0 +1,172 @@
+import { describe, expect, it } from 'vitest';
+import { LabError } from '../../../shared/errors.ts';
+import { folderWith } from '../../../test/fakes/own-recipes.ts';
+import { fileWith, raftLine, StatusLab } from '../../../test/fakes/recipe-folders/status-lab.ts';
+import { OpenChanges } from './recovery/open-changes.ts';
+import { Runs } from './runs.ts';
+
+const file = fileWith(`databases: { raft: { kind: majority, status: raft } }
+join: [{ title: Check, on: leader, check: true, run: check }, { title: Join, run: join }, { title: Tune, run: tune }]
+leave: [{ title: Leave, on: peer, run: leave }]
+recoverQuorum: { steps: [{ title: Check, check: true, run: check }, { title: Alone, run: alone }, { title: Tune, run: tune }] }`);
+
+/** Real runs on a Raft cluster that node-1 leads while it has a majority. The recipe's scripts change the voters, unless they are `failing`. */
+async function cluster(size: number, ...killed: readonly number[]) {
+  const lab = new StatusLab(file, size);
+  const { engine } = lab;
+  const failing = new Set<string>();
+  let voters = Array.from({ length: size }, (_, index) => index + 1);
+  let running = voters.filter((one) => !killed.includes(one));
+  const leader = () => (voters.filter((one) => running.includes(one)).length * 2 > voters.length ? 1 : null);
+  lab.says = (_, n) => (voters.includes(n) ? raftLine(n, leader(), voters) : { role: 'none' });
+  const observed = engine.onExec;
+  engine.onExec = (exec) => {
+    const { command, options, node } = exec;
+    if (command[2]?.startsWith('sv status')) return observed(exec);
+    const [script, n] = [options.stdin?.trim() ?? '', Number((options.environment?.['node'] ?? node.node).slice(5))];
+    if (failing.has(script)) return { exitCode: 1, stderr: `no ${script}` };
+    if (script === 'join') [voters, lab.unmarked] = [[...voters, n], [n]];
+    if (script === 'leave') voters = voters.filter((one) => one !== n);
+    if (script === 'alone') voters = [n];
+    if (command[0] === 'touch') lab.unmarked = [];
+    return {};
+  };
+  await lab.start(...killed);
+  const nodes = async () => (await engine.list('a')).nodes;
+  const inspect = async () => {
+    running = (await nodes()).filter(({ state }) => state === 'running').map(({ node }) => Number(node.slice(5)));
+    await lab.follow();
+    return (await lab.now(20_000)).view;
+  };
+  const runs = new Runs({
+    engine,
+    labs: {
+      find: (name) => engine.list(name),
+      inspect,
+      waitFor: async (_lab, unmet) => {
+        const words = unmet(await inspect());
+        if (words !== null) throw new LabError('step/timeout', words);
+      },
+      hold: () => () => undefined,
+      setRun: () => undefined,
+      record: () => undefined,
+    },
+    images: { tag: async () => 'i', ensure: async () => 'i' },
+    recipes: new Map([[file.name, lab.recipe]]),
+    openChanges: new OpenChanges(folderWith()),
+    closeTerminals: () => 0,
+  });
+  const done = async (begun: Promise<{ readonly runId: string }>) => runs.done((await begun).runId);
+  return {
+    lab,
+    runs,
+    failing,
+    nodes,
+    done,
+    replace: (node = 'node-3') => done(runs.replaceMember('a', node, false)),
+    recover: (force = true) =>
+      done(runs.action('a', { action: 'recover-quorum', node: 'node-1', settings: { force } })),
+  };
+}
+
+describe('member add', () => {
+  it('is refused without a quorum', async () => {
+    const { runs } = await cluster(3, 2, 3);
+    await expect(runs.addMember('a')).rejects.toThrow('No node can join, because raft has no quorum: 1 of 3');
+  });
+
+  it.each([
+    ['removes the node after it has left', ['tune'], 'undone', 1],
+    ['keeps a node whose vote the quorum needs', ['tune', 'leave'], 'failed', 2],
+  ])('has an undo that %s', async (_title, scripts, state, count) => {
+    const { runs, failing, done, nodes } = await cluster(1);
+    for (const script of scripts) failing.add(script);
+    const { id } = await done(runs.addMember('a'));
+    await runs.undo(id);
+    expect([(await runs.done(id)).state, (await nodes()).length]).toEqual([state, count]);
+  });
+
+  it('is not undone if another voter has failed, so that the quorum needs the new one', async () => {
+    const { lab, runs, failing, done, nodes } = await cluster(2);
+    failing.add('tune');
+    const { id } = await done(runs.addMember('a'));
+    await lab.engine.nodes.kill(await lab.idOf(2));
+    await runs.undo(id);
+    expect((await runs.done(id)).error?.message).toContain('node-3 is kept');
+    expect(await nodes()).toHaveLength(3);
+  });
+});
+
+describe('member replace', () => {
+  it.each(['node-1', 'node-3'])('runs the checks of the join before it touches %s', async (node) => {
+    const { failing, replace, nodes } = await cluster(3);
+    const before = await nodes();
+    failing.add('check');
+    expect((await replace(node)).error).toMatchObject({
+      code: 'input/invalid',
+      message: expect.stringContaining('no check'),
+    });
+    expect(await nodes()).toEqual(before);
+  });
+
+  it.each(['finish', 'destroy'] as const)('keeps the old disk after a failure, until %s', async (verb) => {
+    const { runs, failing, replace, done } = await cluster(3);
+    failing.add('tune');
+    expect((await replace()).error?.fix).toContain('The old disk of node-3 is kept');
+    expect(await runs.snapshots('a')).toMatchObject([{ complete: true, nodes: [{ name: 'node-3' }] }]);
+    failing.clear();
+    expect((await done(runs[verb]('a'))).error).toBeUndefined();
+    expect(await runs.snapshots('a')).toEqual([]);
+  });
+
+  it('can restore the old disk without touching the other nodes', async () => {
+    const { lab, runs, failing, replace, done, nodes } = await cluster(3);
+    await lab.engine.copyInto(await lab.idOf(3), [{ path: '/note', content: 'old', mode: 0o600 }]);
+    const [first, second] = await nodes();
+    failing.add('tune');
+    const { id } = await replace();
+    const name = (await runs.snapshots('a'))[0]?.name ?? '';
+    await expect(runs.restoreSnapshot('a', name)).rejects.toThrow('has a node of that name');
+    await runs.undo(id);
+    await done(runs.restoreSnapshot('a', name));
+    expect(await nodes()).toEqual([first, second, expect.objectContaining({ state: 'stopped' })]);
+    expect(Buffer.from((await lab.engine.copyFrom(await lab.idOf(3), '/note')) ?? []).toString()).toBe('old');
+  });
+});
+
+describe('recover-quorum', () => {
+  it.each(['check', 'alone'])('lets the lost nodes start again if `%s` fails', async (script) => {
+    const { runs, failing, recover, nodes } = await cluster(3, 2, 3);
+    failing.add(script);
+    expect((await recover()).state).toBe('failed');
+    expect(await nodes()).toHaveLength(3);
+    await expect(runs.guardNodes('a', 'start')).resolves.toBeUndefined();
+  });
+
+  it('keeps the others turned off once the survivor is alone, until `finish` deletes them', async () => {
+    const { runs, failing, recover, nodes, done } = await cluster(5, 3, 4, 5);
+    failing.add('tune');
+    expect((await recover()).error?.fix).toContain('still have their disks');
+    expect((await nodes()).filter(({ state }) => state === 'stopped')).toHaveLength(4);
+    await expect(runs.guardNodes('a', 'start', ['node-2'])).rejects.toThrow('could form a second cluster');
+    await expect(runs.addMember('a')).rejects.toThrow('has not run to its end');
+    failing.clear();
+    expect((await done(runs.finish('a'))).error).toBeUndefined();
+    expect(await nodes()).toHaveLength(1);
+  });
+
+  it('asks the guard again in the retry of a refused run', async () => {
+    const { runs, recover, done } = await cluster(3, 2, 3);
+    expect((await done(runs.retry((await recover(false)).id))).error?.reason).toBe('loses-data');
+  });
+
+  it('asks the guard again if a lost node has run since the failure', async () => {
+    const { lab, failing, recover } = await cluster(3, 2, 3);
+    failing.add('alone');
+    await recover();
+    await lab.engine.nodes.start(await lab.idOf(2));
+    await lab.engine.nodes.kill(await lab.idOf(2));
+    failing.clear();
+    expect((await recover(false)).error?.reason).toBe('loses-data');
+  });
+});

@@ -1,0 +1,147 @@
+import * as v from 'valibot';
+import { LabError } from '../../../../shared/errors.ts';
+import { actionsToFollow } from '../../../../shared/model/member-actions.ts';
+import { quoted } from '../../../../shared/verdict/remedy.ts';
+import {
+  followUpStates,
+  type FollowUp,
+  type FollowUpState,
+  type LabRequest,
+} from '../../../../shared/model/request.ts';
+import type { Engine } from '../../../engines/engine.ts';
+import type { Found } from '../../../engines/found.ts';
+import { label } from '../../../engines/labels.ts';
+import { requestOf } from '../../labs/request-of.ts';
+import type { RunsDeps } from '../deps.ts';
+import { nodesWithImage } from '../node-images.ts';
+import { readNewest, writeEverywhere } from './node-records.ts';
+import { knownRecipeOf } from '../../recipes/catalogue.ts';
+
+/**
+ * Stores which of the actions after a deploy have run. A label of the lab lists the actions, but labels cannot be changed. So their states are in
+ * this file on every node. It is outside of `/var/lib/lxd` etc., because these folders belong to the products.
+ */
+const path = '/var/lib/quorate/follow-ups.json';
+
+const schema = v.object({
+  /** Increases with each change. A node that missed a change has a lower number. */
+  seq: v.pipe(v.number(), v.integer()),
+  states: v.array(v.picklist(followUpStates)),
+});
+
+/** The actions after the deploy of a lab, with their states. */
+export interface FollowUpList {
+  readonly request: LabRequest;
+  readonly actions: readonly FollowUp[];
+  /** Of the latest change. */
+  readonly seq: number;
+}
+
+/** Milliseconds for a lab to say whether it is complete. */
+const inspectTimeout = 10_000;
+
+/**
+ * The states as stored on the nodes. They are written as soon as the nodes run, and are lost with their containers. So if the lab is complete,
+ * but no node has the file, the states are unknown.
+ */
+export async function readFollowUps(
+  { labs, engine, recipes }: Pick<RunsDeps, 'labs' | 'engine' | 'recipes'>,
+  lab: string,
+): Promise<FollowUpList> {
+  const found = await labs.find(lab);
+  const request = requestOf(lab, found);
+  const { then: actions = [] } = request;
+  if (actions.length === 0) return { request, actions: [], seq: 0 };
+  const recipe = knownRecipeOf(recipes, request, found);
+  const stored = await readNewest(engine, found, path, schema);
+  const isUnknown = stored === null && (await couldHaveStarted({ labs, engine }, lab, found, recipe?.upgrade?.image));
+  const known = recipe === undefined ? [] : actionsToFollow(recipe.info);
+  const states = actions.map((action, index) => ({
+    ...action,
+    title: known.find(({ id }) => id === action.do)?.title ?? action.do,
+    state: stored?.states[index] ?? (isUnknown ? 'unknown' : 'todo'),
+  }));
+  return { request, actions: states, seq: stored?.seq ?? 0 };
+}
+
+/** The actions of a lab that does not exist yet. */
+export function newFollowUps(request: LabRequest): FollowUpList {
+  const actions = (request.then ?? []).map((action) => ({ ...action, title: action.do, state: 'todo' as const }));
+  return { request, actions, seq: 0 };
+}
+
+/** Stores the states on every node of a lab. @throws LabError if this fails on all nodes */
+export async function writeStates(
+  engine: Pick<Engine, 'list' | 'copyInto'>,
+  lab: string,
+  states: { readonly seq: number; readonly states: readonly FollowUpState[] },
+): Promise<void> {
+  await writeEverywhere(engine, lab, path, states);
+}
+
+/**
+ * Reads the states before a container is replaced, which could be the last one that has them.
+ * @returns a function that writes them to all nodes afterwards. If that fails on all nodes, the states are lost
+ */
+export async function preserveStates(
+  engine: Pick<Engine, 'list' | 'copyFrom' | 'copyInto'>,
+  lab: string,
+): Promise<() => Promise<void>> {
+  const found = await engine.list(lab);
+  const stored = (requestOf(lab, found).then ?? []).length === 0 ? null : await readNewest(engine, found, path, schema);
+  return async () => {
+    if (stored !== null) await writeStates(engine, lab, stored).catch(() => undefined);
+  };
+}
+
+/** Whether an action could have been started although no node has the states. Impossible if the lab was never set up. */
+async function couldHaveStarted(
+  { labs, engine }: Pick<RunsDeps, 'labs' | 'engine'>,
+  lab: string,
+  { nodes }: Found,
+  nextImage: string | undefined,
+): Promise<boolean> {
+  if (nodes.length === 0) return (await engine.volumes.list(lab)).length > 0;
+  // An interrupted upgrade can have removed the only container with the states.
+  if (nextImage !== undefined) {
+    const next = { folder: nextImage, tag: `quorate/${nextImage}:any` };
+    if (nodesWithImage(nodes, await engine.images.list(), next).length > 0) return true;
+  }
+  // Recreated by a run that was killed before it could write the states.
+  if (nodes.some(({ labels }) => labels[label.again] !== undefined)) return true;
+  if (nodes.some(({ state }) => state === 'created')) return false;
+  return (await labs.inspect(lab, { timeout: inspectTimeout })).state !== 'incomplete';
+}
+
+/**
+ * The index of the action that `quorate finish` continues with.
+ * @param from number of the action that the user chose, starting with 1; one more than there are actions skips all
+ * @throws LabError 'input/invalid' with field `from` if there is no such action, or if the user must choose one because an action was
+ * interrupted or the states are unknown
+ */
+export function firstToRun({ request, actions }: FollowUpList, from: number | undefined): number {
+  const refuse = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'from', fix });
+  const count = actions.length;
+  const finish = (at: number) => quoted(request.name, { do: 'finish', from: at });
+  if (from !== undefined) {
+    if (from >= 1 && from <= count + 1) return from - 1;
+    throw count === 0
+      ? refuse(`${request.name} has no actions after the deploy.`, 'Leave out `--from`.')
+      : refuse(`There is no action ${from}.`, `Use 1 to ${count}, or ${count + 1} to skip all.`);
+  }
+  const begun = actions.findIndex(({ state }) => state === 'begun');
+  if (begun >= 0) {
+    throw refuse(
+      `"${actions[begun]?.title}" was interrupted. It is unknown how much of it was done.`,
+      `To repeat it: ${finish(begun + 1)}. To skip it: ${finish(begun + 2)}`,
+    );
+  }
+  if (actions.some(({ state }) => state === 'unknown')) {
+    throw refuse(
+      `It is unknown which actions ran after the deploy: ${actions.map(({ title }) => title).join(', ')}.`,
+      `Choose where to continue, from 1 to ${count}, e.g. ${finish(1)}. To skip all: ${finish(count + 1)}`,
+    );
+  }
+  const next = actions.findIndex(({ state }) => state === 'todo');
+  return next < 0 ? count : next;
+}

@@ -1,0 +1,47 @@
+import { assertNever } from '../../../../shared/errors.ts';
+import { planRestOfLoad } from '../data/plan-load.ts';
+import type { RunsDeps } from '../deps.ts';
+import type { Plans } from '../plans.ts';
+import { planReplace, planRestOfReplace } from '../replace-member.ts';
+import type { RunPlan } from '../run-plan.ts';
+import { inspectLab } from '../read-lab.ts';
+
+/** Before a run changes a lab. A record that does not apply now is removed, since this run could make it apply by chance. */
+export async function noteOpenChange({ openChanges, labs }: RunsDeps, lab: string, { open }: RunPlan): Promise<void> {
+  if (open !== undefined) await openChanges?.note(lab, open);
+  else if ((await openChanges?.of(lab, () => labs.find(lab))) === null) await openChanges?.forget(lab);
+}
+
+/** What `finish` does after a change that was interrupted past its point of no return. Null if there was none. */
+export async function planRest(deps: RunsDeps, plans: Plans, lab: string): Promise<RunPlan | null> {
+  const { rest, title = '' } = (await deps.openChanges?.of(lab, () => deps.labs.find(lab))) ?? {};
+  switch (rest?.do) {
+    case undefined:
+      return planHalfRemoved(deps, plans, lab);
+    case 'replace-member':
+      return planRestOfReplace(deps, plans, lab, rest.node);
+    case 'action':
+      return plans.action(lab, { action: rest.action, node: rest.node ?? undefined, settings: rest.settings });
+    case 'load-data':
+      return planRestOfLoad(deps, lab, title);
+    default:
+      return assertNever(rest);
+  }
+}
+
+/** A node that a replacement has taken out of a cluster cannot come back with its data. The guard judges the rest again. */
+async function planHalfRemoved(deps: RunsDeps, plans: Plans, lab: string): Promise<RunPlan | null> {
+  const node = (await deps.openChanges?.notYetRemoved(lab, () => deps.labs.find(lab))) ?? null;
+  if (node === null) return null;
+  const { view } = await inspectLab(deps, lab);
+  const hasLeft = view?.databases.some(({ replicas }) =>
+    replicas.some(
+      ({ answers, leads, servers }) =>
+        answers &&
+        leads === true &&
+        servers.length > 0 &&
+        servers.every((one) => one.node !== null && one.node !== node),
+    ),
+  );
+  return hasLeft === true ? planReplace(deps, plans, lab, { node, force: false }) : null;
+}

@@ -1,0 +1,108 @@
+import { compareNames } from '../../../../shared/text/name-order.ts';
+import { totalBytes } from '../../../../shared/text/disk-size.ts';
+import { LabError, suggesting } from '../../../../shared/errors.ts';
+import type { Snapshot } from '../../../../shared/model/snapshot.ts';
+import type { Engine, Engines } from '../../../engines/engine.ts';
+import type { FoundSnapshot } from '../../../engines/found.ts';
+import { allEnded } from '../../../lib/all-ended.ts';
+import { didYouMean } from '../../../lib/did-you-mean.ts';
+import { freeName, suggestName, invalidNameReason } from '../../../lib/names.ts';
+import { isOfProof } from './of-proofs.ts';
+import { parseRecord } from './record.ts';
+import { knownRecipeOf, type Catalogue } from '../../recipes/catalogue.ts';
+
+type SnapshotEngine = Pick<Engines, 'snapshots'>;
+
+/** The snapshots of one lab or of all labs, newest first. */
+export async function listSnapshots(
+  engine: SnapshotEngine,
+  recipes: Catalogue,
+  lab?: string,
+): Promise<readonly Snapshot[]> {
+  const found = await engine.snapshots.list(lab, { measure: true });
+  return found
+    .map((snapshot) => describe(snapshot, recipes))
+    .toSorted((a, b) => b.takenAt - a.takenAt || compareNames(a.name, b.name));
+}
+
+function describe(found: FoundSnapshot, recipes: Catalogue): Snapshot {
+  const record = parseRecord(found.record);
+  const recipe = record?.request.recipe ?? '';
+  return {
+    lab: found.lab,
+    name: found.name,
+    takenAt: record?.takenAt ?? 0,
+    recipe,
+    recipeTitle: (record && knownRecipeOf(recipes, record.request, record))?.info.title ?? recipe,
+    nodes: (record?.nodes ?? []).map(({ spec, state, cut }) => ({ name: spec.node, state, cut: cut.length > 0 })),
+    bytes: totalBytes(found.saved.map(({ bytes, unmeasured }) => ({ bytes: unmeasured ? null : bytes }))),
+    complete: isComplete(found),
+    ...(found.underWay === 'restore' ? { restoring: true } : {}),
+    ...(isOfProof(found) ? { proof: true } : {}),
+  };
+}
+
+/** Whether the snapshot contains all nodes. It does not if taking it was interrupted. */
+export function isComplete({ record, saved }: FoundSnapshot): boolean {
+  const nodes = parseRecord(record)?.nodes;
+  return nodes !== undefined && nodes.every(({ spec }) => saved.some(({ node }) => node === spec.node));
+}
+
+/** @throws LabError 'input/unknown' with the names of the existing snapshots */
+export async function findSnapshot(engine: SnapshotEngine, lab: string, name: string): Promise<FoundSnapshot> {
+  const all = await engine.snapshots.list(lab);
+  const found = all.find((snapshot) => snapshot.name === name);
+  if (found !== undefined) return found;
+  const names = all.map((snapshot) => snapshot.name);
+  const near = didYouMean(name, names);
+  const known = names.length === 0 ? `${lab} has no snapshots.` : `Its snapshots are ${names.join(', ')}.`;
+  throw new LabError('input/unknown', `${lab} has no snapshot named ${name}.`, {
+    field: 'name',
+    fix: near === null ? known : `Did you mean ${near}?`,
+  });
+}
+
+/** The name for a new snapshot: the requested one, otherwise the next free one. @throws LabError 'input/invalid' | 'input/taken' */
+export async function nameOfNew(engine: SnapshotEngine, lab: string, asked?: string): Promise<string> {
+  const taken = (await engine.snapshots.list(lab)).map(({ name }) => name);
+  if (asked === undefined) return freeName('snapshot', taken);
+  const why = invalidNameReason(asked);
+  if (why !== null) {
+    const better = suggestName(asked);
+    throw new LabError('input/invalid', `"${asked}" cannot be the name of a snapshot: ${why}.`, {
+      field: 'name',
+      ...(better === null ? {} : suggesting(better)),
+    });
+  }
+  if (taken.includes(asked))
+    throw new LabError('input/taken', `${lab} already has a snapshot named ${asked}.`, {
+      field: 'name',
+      fix: `Choose another name, or remove it first: \`quorate snapshot remove ${lab} ${asked}\``,
+    });
+  return asked;
+}
+
+/** Marks an interrupted restore as ended. Called when the user changes the lab: a later finish must not restore it then. */
+export async function forgetRestore(engine: Pick<Engine, 'snapshots'>, lab: string): Promise<void> {
+  for (const snapshot of await engine.snapshots.list(lab))
+    if (snapshot.underWay === 'restore') await engine.snapshots.note(snapshot, null);
+}
+
+/** Cleans up if a backend was killed while it took a snapshot: resumes the nodes it had paused, and removes incomplete snapshots. */
+export async function clearInterrupted(
+  engine: Pick<Engine, 'snapshots' | 'list' | 'nodes'>,
+  lab: string,
+): Promise<void> {
+  for (const snapshot of await engine.snapshots.list(lab)) {
+    if (snapshot.underWay === 'take') {
+      const saved = parseRecord(snapshot.record)?.nodes ?? [];
+      const ran = saved.filter(({ state }) => state === 'running').map(({ spec }) => spec.node);
+      const paused = (await engine.list(lab)).nodes.filter(
+        ({ node, state }) => state === 'paused' && ran.includes(node),
+      );
+      await allEnded(paused.map(({ id }) => engine.nodes.unpause(id)));
+      await engine.snapshots.note(snapshot, null);
+    }
+    if (!isComplete(snapshot)) await engine.snapshots.remove(snapshot);
+  }
+}

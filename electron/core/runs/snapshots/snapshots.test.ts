@@ -1,0 +1,240 @@
+import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { deferred } from '../../../lib/deferred.ts';
+import { RunsOnFake } from '../../../../test/fakes/runs/runs-on-fake.ts';
+import { actOnNode } from '../../../engines/node-actions.ts';
+import { linksFound } from '../../../engines/links.ts';
+import type { LabLink } from '../../../../shared/model/link.ts';
+import type { RunView } from '../../../../shared/model/run.ts';
+
+let fake: RunsOnFake;
+beforeEach(async () => {
+  fake = new RunsOnFake();
+  await fake.deploy('ovn-raft');
+});
+
+const path = '/etc/note';
+const nodes = async () => (await fake.engine.list('a')).nodes;
+const idOf = async (name: string) => (await nodes()).find(({ node }) => node === name)?.id ?? '';
+const states = async () => Object.fromEntries((await nodes()).map(({ node, state }) => [node, state]));
+
+async function write(content: string): Promise<void> {
+  for (const { id } of await nodes()) await fake.engine.copyInto(id, [{ path, content, mode: 0o600 }]);
+}
+async function read(): Promise<readonly string[]> {
+  const files = await Promise.all((await nodes()).map(({ id }) => fake.engine.copyFrom(id, path)));
+  return files.map((bytes) => Buffer.from(bytes ?? []).toString());
+}
+async function act(node: string, action: 'stop' | 'pause' | 'cut'): Promise<void> {
+  const labs = { find: (lab: string) => fake.engine.list(lab) };
+  await actOnNode({ engine: fake.engine, labs }, 'a', node, action);
+}
+async function take(name?: string): Promise<RunView> {
+  return fake.runs.done((await fake.runs.takeSnapshot('a', name)).runId);
+}
+async function restore(name: string): Promise<RunView> {
+  return fake.runs.done((await fake.runs.restoreSnapshot('a', name)).runId);
+}
+/** Simulates a backend that is killed during this call to the engine, and starts another backend. */
+async function killedIn(method: 'save' | 'unpause' | 'create' | 'start' | 'remove', begin: () => Promise<unknown>) {
+  const { nodes, snapshots } = fake.engine;
+  const inside = deferred();
+  const call = method === 'save' ? vi.spyOn(snapshots, method) : vi.spyOn(nodes, method);
+  call.mockImplementation(() => {
+    inside.resolve();
+    return new Promise<never>(() => undefined);
+  });
+  await begin();
+  await inside.promise;
+  call.mockRestore();
+  fake.runs = fake.makeRuns();
+}
+
+describe('taking a snapshot', () => {
+  it('pauses all nodes, saves them and resumes them', async () => {
+    fake.engine.calls.length = 0;
+    expect(await take()).toMatchObject({
+      kind: 'take-snapshot',
+      state: 'done',
+      title: 'Take snapshot snapshot-1 of a',
+    });
+    const calls = fake.engine.calls
+      .filter((call) => /^(pause|saveNode|unpause)/.test(call))
+      .map((call) => call.split(' ')[0]);
+    expect(calls).toEqual([...Array(3).fill('pause'), ...Array(3).fill('saveNode'), ...Array(3).fill('unpause')]);
+    expect(await fake.runs.snapshots('a')).toMatchObject([{ name: 'snapshot-1', recipe: 'ovn-raft', complete: true }]);
+  });
+
+  it('leaves no snapshot and resumes all nodes if one of them cannot be saved', async () => {
+    fake.engine.fail('saveNode', 2);
+    const run = await take();
+    expect(run.state).toBe('failed');
+    await fake.runs.undo(run.id);
+    expect(await fake.runs.snapshots()).toEqual([]);
+    expect(await states()).toEqual({ 'node-1': 'running', 'node-2': 'running', 'node-3': 'running' });
+  });
+
+  it('refuses a name that is taken or invalid, and says what to do', async () => {
+    await take('one');
+    await expect(take('one')).rejects.toMatchObject({ code: 'input/taken', field: 'name' });
+    await expect(take('Before the Upgrade!')).rejects.toMatchObject({ fix: 'Use before-the-upgrade' });
+    expect((await take()).title).toContain('snapshot-1');
+    expect((await take()).title).toContain('snapshot-2');
+  });
+
+  it('refuses a lab that is only partly deployed', async () => {
+    const network = (await fake.engine.list('a')).networks[0]?.name ?? '';
+    await fake.engine.nodes.create(
+      {
+        name: 'a-node-4',
+        lab: 'a',
+        node: 'node-4',
+        image: 'quorate/ovn:1',
+        needs: [],
+        memoryMiB: 1,
+        pids: 1,
+        networks: [{ name: network, address: '' }],
+        environment: {},
+        labels: {},
+      },
+      new AbortController().signal,
+    );
+    await expect(take()).rejects.toMatchObject({ message: 'a is only partly deployed: node-4 never started.' });
+  });
+
+  it('leaves paused nodes if it is killed, and the next snapshot resumes them', async () => {
+    await killedIn('save', () => fake.runs.takeSnapshot('a', 'one'));
+    expect(await states()).toEqual({ 'node-1': 'paused', 'node-2': 'paused', 'node-3': 'paused' });
+    expect(await fake.runs.snapshots()).toMatchObject([{ name: 'one', complete: false }]);
+    expect((await take('two')).state).toBe('done');
+    expect(await states()).toEqual({ 'node-1': 'running', 'node-2': 'running', 'node-3': 'running' });
+    expect((await fake.runs.snapshots()).map(({ name }) => name)).toEqual(['two']);
+  });
+
+  it('keeps the snapshot if it is killed after saving all nodes, and a finish resumes them', async () => {
+    await killedIn('unpause', () => fake.runs.takeSnapshot('a', 'one'));
+    expect(Object.values(await states())).toContain('paused');
+    await fake.runs.done((await fake.runs.finish('a')).runId);
+    expect(await states()).toEqual({ 'node-1': 'running', 'node-2': 'running', 'node-3': 'running' });
+    expect(await fake.runs.snapshots()).toMatchObject([{ name: 'one', complete: true }]);
+  });
+});
+
+describe('restoring a snapshot', () => {
+  it('restores the files of that moment', async () => {
+    await write('then');
+    await take('one');
+    await write('later');
+    expect((await restore('one')).state).toBe('done');
+    expect(await read()).toEqual(['then', 'then', 'then']);
+  });
+
+  it('restores all nodes in their earlier states', async () => {
+    await act('node-1', 'cut');
+    await act('node-2', 'pause');
+    await act('node-3', 'stop');
+    await take('one');
+    await fake.engine.nodes.remove(await idOf('node-1'));
+    await fake.engine.nodes.start(await idOf('node-3'));
+    await restore('one');
+    expect(await states()).toEqual({ 'node-1': 'running', 'node-2': 'paused', 'node-3': 'stopped' });
+    expect((await nodes()).map(({ attached }) => attached.length)).toEqual([0, 2, 2]);
+  });
+
+  it('removes a node that was added later', async () => {
+    await take('one');
+    await fake.runs.done((await fake.runs.addMember('a')).runId);
+    expect(Object.keys(await states())).toHaveLength(4);
+    await restore('one');
+    expect(Object.keys(await states())).toEqual(['node-1', 'node-2', 'node-3']);
+  });
+
+  it('restores a destroyed lab with its networks', async () => {
+    await write('then');
+    await take('one');
+    const before = (await fake.engine.list('a')).networks.map(({ name, subnet }) => ({ name, subnet }));
+    const destroyed = await fake.runs.destroy('a', true);
+    expect((await fake.runs.done(destroyed.runId)).receipt).toMatchObject({ remained: [] });
+    expect(await fake.everything()).toBe(0);
+    expect((await restore('one')).state).toBe('done');
+    expect((await fake.engine.list('a')).networks.map(({ name, subnet }) => ({ name, subnet }))).toEqual(before);
+    expect(await read()).toEqual(['then', 'then', 'then']);
+  });
+
+  it("changes nothing if another network now uses the lab's addresses", async () => {
+    await take('one');
+    const { subnet = '' } = (await fake.engine.list('a')).networks[0] ?? {};
+    await fake.runs.done((await fake.runs.destroy('a', true)).runId);
+    fake.engine.addForeignNetwork('theirs', subnet);
+    await expect(restore('one')).rejects.toMatchObject({
+      code: 'engine/subnet-taken',
+      message: `The network ${subnet} is used by theirs. Nothing was changed.`,
+    });
+  });
+
+  it.each(['remove', 'create', 'start'] as const)(
+    'can be finished, repeated or followed by a destroy if it is killed in %s',
+    async (method) => {
+      await write('then');
+      await take('one');
+      await killedIn(method, () => fake.runs.restoreSnapshot('a', 'one'));
+      expect(await fake.runs.snapshots('a')).toMatchObject([{ name: 'one', restoring: true }]);
+      const finished = await fake.runs.done((await fake.runs.finish('a')).runId);
+      expect([finished.state, finished.title]).toEqual(['done', 'Finish restoring a to one']);
+      expect(await read()).toEqual(['then', 'then', 'then']);
+      expect((await fake.runs.snapshots('a')).map(({ restoring }) => restoring)).toEqual([undefined]);
+      await killedIn(method, () => fake.runs.restoreSnapshot('a', 'one'));
+      expect((await restore('one')).state).toBe('done');
+      await killedIn(method, () => fake.runs.restoreSnapshot('a', 'one'));
+      await fake.runs.done((await fake.runs.destroy('a')).runId);
+      expect([await fake.everything(), await fake.runs.snapshots()]).toEqual([0, []]);
+    },
+  );
+
+  it('is not continued by a finish if the lab was changed after the interruption', async () => {
+    await take('one');
+    await killedIn('start', () => fake.runs.restoreSnapshot('a', 'one'));
+    for (const { id } of await nodes()) await fake.engine.nodes.start(id);
+    await fake.runs.done((await fake.runs.addMember('a')).runId);
+    await fake.runs.done((await fake.runs.finish('a')).runId);
+    expect(Object.keys(await states())).toHaveLength(4);
+  });
+
+  it('suggests an existing snapshot if the name is unknown', async () => {
+    await take('before-upgrade');
+    await expect(restore('before-upgrad')).rejects.toMatchObject({ fix: 'Did you mean before-upgrade?' });
+  });
+});
+
+describe('snapshots and their lab', () => {
+  it('are removed together, and the receipt lists the snapshots', async () => {
+    await take('one');
+    const { receipt } = await fake.runs.done((await fake.runs.destroy('a')).runId);
+    expect(receipt?.removed).toContainEqual({ kind: 'snapshot', name: 'one' });
+    expect(await fake.runs.snapshots()).toEqual([]);
+  });
+
+  it('keep the name in use while snapshots of a destroyed lab exist', async () => {
+    await take('one');
+    await fake.runs.done((await fake.runs.destroy('a', true)).runId);
+    await expect(fake.runs.deploy({ recipe: 'ovn-raft', name: 'a' })).rejects.toMatchObject({
+      code: 'input/taken',
+      message: 'There are still snapshots of an earlier lab named a.',
+    });
+    await fake.runs.removeSnapshot('a', 'one');
+    expect((await fake.deploy('ovn-raft')).state).toBe('done');
+  });
+});
+
+it('a restore brings back exactly the lasting faults of links that the snapshot had', async () => {
+  const cut = { from: 'node-1', to: 'node-2', delayMs: 0, loss: 100, network: 'mgmt' };
+  const set = (...links: readonly LabLink[]) =>
+    fake.engine.links.change('a', () => links, { signal: new AbortController().signal });
+  await take('whole');
+  await set(cut, { ...cut, to: 'node-3', until: Date.now() + 60_000 });
+  await take('split');
+  await set({ ...cut, from: 'node-3' });
+  await restore('split');
+  expect(linksFound(await fake.engine.list('a'))).toEqual([cut]);
+  await restore('whole');
+  expect(linksFound(await fake.engine.list('a'))).toEqual([]);
+});

@@ -1,0 +1,169 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { nodeLines } from '../../../../shared/node-lines.ts';
+import { takeTitle } from '../../../../shared/model/snapshot.ts';
+import type { Engine } from '../../../engines/engine.ts';
+import type { FoundNode } from '../../../engines/found.ts';
+import type { NetworkSpec, NodeSpec } from '../../../engines/specs.ts';
+import type { EngineLines } from '../../../engines/traits.ts';
+import { label } from '../../../engines/labels.ts';
+import { refuseLacking } from '../../../engines/lacks.ts';
+import { recordVolume, savedVolume } from '../../../engines/snapshot-names.ts';
+import { allEnded } from '../../../lib/all-ended.ts';
+import { guard, uncompared } from '../../recipes/guard/guard.ts';
+import { plainOperator } from '../../steps/plain-operator.ts';
+import type { StepOf } from '../../steps/step.ts';
+import { linksFound } from '../../../engines/links.ts';
+import { labelledAddresses } from '../../../engines/nodes/addresses.ts';
+import type { RunsDeps } from '../deps.ts';
+import { readLab, type LabWithRecipe } from '../read-lab.ts';
+import type { RunPlan } from '../run-plan.ts';
+import type { SavedNode, SnapshotRecord } from './record.ts';
+import { settledIn } from './settled.ts';
+import { ownerOf } from '../../../engines/owner.ts';
+import { thisProcess } from '../../../lib/is-alive.ts';
+
+/** Milliseconds for all nodes. The data of LXD's nodes can contain instances and images. */
+const timeout = 900_000;
+
+/** Saves all nodes of a lab at the same moment. @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if they cannot be paused */
+export async function planTake(deps: RunsDeps, lab: string, name: string, force: boolean): Promise<RunPlan> {
+  const plan = async () => {
+    // Whether a chassis is connected is only known a moment after the lab is first observed.
+    await deps.labs.inspect(lab, { timeout: 1500, warnings: true });
+    const present = await readLab(deps, lab);
+    const step = saveStep(deps, present, name);
+    if (!force) await refuseUnsaved(deps, present, name);
+    return [step];
+  };
+  return {
+    kind: 'take-snapshot',
+    lab,
+    title: takeTitle(lab, name),
+    snapshot: name,
+    steps: await plan(),
+    replan: plan,
+    closeTerminals: () => 0,
+  };
+}
+
+/** A restore starts every server from its files. @throws LabError 'input/invalid' if those of a primary lack its writes */
+async function refuseUnsaved({ engine }: RunsDeps, lab: LabWithRecipe, name: string): Promise<void> {
+  // The other checks of a start would write to the lab that is to be saved.
+  const startsEmpty = lab.recipe.copies?.(lab).startsEmpty;
+  if (startsEmpty === undefined) return;
+  await guard(plainOperator(engine, lab.found), {
+    changes: (lab.view?.databases ?? []).flatMap((database) =>
+      database.replicas.map(({ node }) => ({ does: 'start', database, node }) as const),
+    ),
+    copies: { ...uncompared, startsEmpty },
+    consent: { force: false, howToForce: `\`quorate snapshot take ${lab.request.name} ${name} --force\` in a shell` },
+    instead: 'A snapshot only holds files, so store the writes on disk first.',
+  });
+}
+
+/** @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if its nodes cannot be paused */
+export function refuseUnsaveable(engine: Pick<Engine, 'traits'>, lab: string, nodes: readonly FoundNode[]): void {
+  const unstarted = nodes.filter(({ state }) => state === 'created').map(({ node }) => node);
+  if (nodes.length === 0 || unstarted.length > 0) {
+    const why = nodes.length === 0 ? 'it has no nodes' : `${unstarted.join(', ')} never started`;
+    throw new LabError('input/invalid', `${lab} is only partly deployed: ${why}.`, {
+      field: 'lab',
+      fix: `Finish it first: \`quorate finish ${lab}\``,
+    });
+  }
+  if (nodes.some(({ state }) => state === 'running')) refuseLacking(engine, ['pause']);
+}
+
+/** The step that takes a snapshot. @throws LabError of {@link refuseUnsaveable} */
+export function saveStep(
+  { engine }: RunsDeps,
+  lab: LabWithRecipe,
+  name: string,
+  proof?: SnapshotRecord['proof'],
+): StepOf<'work'> {
+  const { nodes } = lab.found;
+  refuseUnsaveable(engine, lab.request.name, nodes);
+  const snapshot = { lab: lab.request.name, name };
+  const running = nodes.filter(({ state }) => state === 'running');
+  return {
+    kind: 'work',
+    id: 'save',
+    title: nodes.length === 1 ? 'Save the node' : `Pause and save ${nodes.length} nodes`,
+    timeout,
+    lines: linesOf(lab, name, engine.traits.lines).map((line) => ({ on: 'engine', line })),
+    run: async ({ signal, note }) => {
+      await engine.snapshots.begin(
+        snapshot,
+        JSON.stringify({ ...recordOf(lab, Date.now()), taker: thisProcess(), proof }),
+      );
+      await engine.snapshots.note(snapshot, 'take');
+      const begun = performance.now();
+      try {
+        await allEnded(running.map(({ id }) => engine.nodes.pause(id)));
+        await allEnded(nodes.map(({ id }) => engine.snapshots.save(id, snapshot, signal)));
+      } finally {
+        await allEnded(running.map(({ id }) => engine.nodes.unpause(id)));
+      }
+      await engine.snapshots.note(snapshot, null);
+      const seconds = ((performance.now() - begun) / 1000).toFixed(1);
+      if (running.length > 0) note(`paused for ${seconds} s`);
+    },
+    undo: async () => {
+      await engine.snapshots.note(snapshot, null);
+      await engine.snapshots.remove(snapshot);
+    },
+  };
+}
+
+/** The commands a user would type for the same result. */
+export function linesOf({ found, request, image }: LabWithRecipe, name: string, lines: EngineLines): readonly string[] {
+  const snapshot = { lab: request.name, name };
+  const { nodes } = found;
+  const running = nodes.filter(({ state }) => state === 'running').map((node) => node.name);
+  const each = (verb: 'pause' | 'resume') =>
+    running.length === 0 ? [] : nodeLines(lines.actions, verb, running.join(' '));
+  return [
+    lines.record('create', recordVolume(snapshot)),
+    ...each('pause'),
+    ...nodes.flatMap((node) => [
+      ...volumesOf(node).map((volume) => lines.copyVolume(volume, savedVolume(volume, snapshot), image)),
+      lines.saveDisk(node, snapshot),
+    ]),
+    ...each('resume'),
+  ];
+}
+
+const volumesOf = ({ labels }: FoundNode): readonly string[] => JSON.parse(labels[label.volumes] ?? '[]') as string[];
+
+/** The record of a snapshot of all nodes. */
+export function recordOf({ recipe, ...lab }: LabWithRecipe, takenAt: number): SnapshotRecord {
+  const { request, found, view } = lab;
+  // Pretend that no node was ever started: the plan of a deploy then creates all nodes, with their networks and volumes.
+  const unstarted = found.nodes.map((node) => ({ ...node, state: 'created' as const }));
+  const plan = recipe.deploy({ ...lab, image: '', found: { ...found, nodes: unstarted }, view: null });
+  // A recipe that is a folder needs no approval in the labs of the user, also after they were destroyed.
+  const owner = ownerOf(found).owner?.name;
+  const withOwner = (network: NetworkSpec) =>
+    owner === undefined ? network : { ...network, labels: { ...network.labels, [label.owner]: owner } };
+  const specs = new Map<string, NodeSpec>();
+  const networks: NetworkSpec[] = [];
+  for (const step of plan) {
+    if (step.kind === 'nodes') for (const spec of step.nodes) specs.set(spec.node, spec);
+    if (step.kind === 'networks') networks.push(...step.networks.map(withOwner));
+  }
+  const nodes = found.nodes.map((node): SavedNode => {
+    const spec = specs.get(node.node);
+    if (spec === undefined) throw new LabError('internal', `The plan of ${request.name} does not know ${node.node}.`);
+    const labels = Object.fromEntries(Object.entries(node.labels).filter(([key]) => key !== label.idle));
+    return {
+      spec: { ...spec, labels },
+      state: node.state === 'running' || node.state === 'paused' ? node.state : 'stopped',
+      cut: [...labelledAddresses(node).keys()].filter(
+        (network) => !node.attached.some((attached) => attached.network === network),
+      ),
+    };
+  });
+  const settled = view === null ? { leading: [], answering: {}, members: {} } : settledIn(view);
+  const links = linksFound(found).filter(({ until }) => until === undefined);
+  return { version: 1, takenAt, request, networks, nodes, settled, ...(links.length === 0 ? {} : { links }) };
+}

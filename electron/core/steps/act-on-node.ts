@@ -1,0 +1,50 @@
+import { LabError } from '../../../shared/errors.ts';
+import { actOnNode } from '../../engines/node-actions.ts';
+import { begin, end, type StepRecord } from './execution-record.ts';
+import { idOf, type Execution } from './execution.ts';
+import type { StartFile, StepOf } from './step.ts';
+
+/** Runs a step of the kind `node`. @throws LabError */
+export async function runNodeStep(step: StepOf<'node'>, record: StepRecord, execution: Execution): Promise<void> {
+  const { engine, lab } = execution;
+  const { node, action, file } = step;
+  if (file !== undefined) record.note = await writeFirst(file, node, execution);
+  record.commands.forEach(begin);
+  execution.changed();
+  try {
+    await actOnNode({ engine, labs: { find: () => engine.list(lab) } }, lab, node, action);
+  } catch (error) {
+    for (const command of record.commands) end(command, error);
+    throw error;
+  }
+  for (const command of record.commands) {
+    command.exitCode = 0;
+    end(command);
+  }
+  if (action === 'kill') execution.running.delete(node);
+  if (action === 'start' || action === 'resume') execution.running.add(node);
+}
+
+/** @returns whether there was anything to undo @throws LabError */
+export async function undoNodeStep({ node, undo }: StepOf<'node'>, { engine, lab }: Execution): Promise<boolean> {
+  if (undo === undefined) return false;
+  const found = await engine.list(lab);
+  // Clients would reach it in its old role.
+  if (undo === 'reconnect' && found.nodes.some((one) => one.node === node && one.state === 'running')) return false;
+  await actOnNode({ engine, labs: { find: () => Promise.resolve(found) } }, lab, node, undo);
+  return true;
+}
+
+/** @returns what was done, in words */
+async function writeFirst({ path, mode, edit }: StartFile, node: string, execution: Execution): Promise<string> {
+  const { engine } = execution;
+  const id = idOf(execution, node);
+  try {
+    const old = await engine.copyFrom(id, path);
+    await engine.copyInto(id, [{ path, mode, content: edit(new TextDecoder().decode(old ?? undefined)) }]);
+    return `Wrote ${path} first.`;
+  } catch (error) {
+    if (!(error instanceof LabError) || error.code === 'cancelled') throw error;
+    return `${path} could not be written first: ${error.message}`;
+  }
+}

@@ -1,0 +1,40 @@
+import { LabError } from '../../../shared/errors.ts';
+import { label } from '../../engines/labels.ts';
+import { currentOwner } from '../../engines/owner.ts';
+import type { StepRecord } from './execution-record.ts';
+import type { Execution } from './execution.ts';
+import { createAndRecord } from './create-and-record.ts';
+import type { StepOf } from './step.ts';
+import { skipCommand, track } from './track.ts';
+
+/** Creates networks one after the other. If two processes use the same lab name at the same time, the first network decides which one gets it. */
+export async function makeNetworks(step: StepOf<'networks'>, record: StepRecord, execution: Execution): Promise<void> {
+  const owner = currentOwner();
+  for (const [index, planned] of step.networks.entries()) {
+    // Not part of the plan, which can be exported as a script for others.
+    const network = { ...planned, labels: { ...planned.labels, [label.owner]: owner } };
+    const command = record.commands[index];
+    execution.signal.throwIfAborted();
+    if (execution.networks.has(network.name)) await skipCommand(command);
+    else {
+      await track(command, execution, () =>
+        createAndRecord(record, network.name, execution, (signal) =>
+          execution.engine.networks.create(network, signal),
+        ).catch((error: unknown) => explainConflict(error, network.name, execution)),
+      );
+    }
+  }
+}
+
+/** Says who owns the existing network of that name. */
+async function explainConflict(error: unknown, name: string, execution: Execution): Promise<never> {
+  if (!(error instanceof LabError) || error.code !== 'engine/conflict') throw error;
+  const { networks } = await execution.engine.list(execution.lab);
+  const options = { cause: error, field: 'name', ...(error.detail === undefined ? {} : { detail: error.detail }) };
+  throw networks.some((network) => network.name === name)
+    ? new LabError('input/taken', `A lab named ${execution.lab} already exists.`, options)
+    : new LabError('engine/conflict', `A network named ${name} already exists, but does not belong to Quorate.`, {
+        ...options,
+        fix: 'Choose another name for the lab.',
+      });
+}

@@ -1,0 +1,84 @@
+import type { NodeSpec } from '../../engines/specs.ts';
+import { label } from '../../engines/labels.ts';
+import type { StepRecord } from './execution-record.ts';
+import { allEnded } from '../../lib/all-ended.ts';
+import { idOf, type Execution } from './execution.ts';
+import { createAndRecord } from './create-and-record.ts';
+import type { StepOf } from './step.ts';
+import { skipCommand, track } from './track.ts';
+
+/**
+ * Creates all missing containers at the same time, then starts the ones that are not running. `first` starts before the others; idle
+ * nodes are never started.
+ */
+export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execution: Execution): Promise<void> {
+  const { nodes, replaces = [] } = step;
+  const commands = record.commands.slice(replaces.length);
+  const count = nodes.length;
+  record.note = execution.engine.traits.note ?? record.note;
+  await allEnded(
+    replaces.map((node, index) =>
+      track(record.commands[index], execution, async () => {
+        await execution.engine.nodes.remove(idOf(execution, node));
+        execution.ids.delete(node);
+        execution.running.delete(node);
+      }),
+    ),
+  );
+  const missing = await missingNetworks(nodes, execution);
+  const creations = nodes.map((spec, index) => {
+    const command = commands[index];
+    const id = execution.ids.get(spec.node);
+    const networks = missing.get(spec.node) ?? [];
+    if (id !== undefined && networks.length === 0) return skipCommand(command);
+    if (id !== undefined)
+      return track(command, execution, async () => {
+        for (const { name, address } of networks) await execution.engine.nodes.connect(id, name, address);
+      });
+    return track(command, execution, async () => {
+      const create = (signal: AbortSignal) => execution.engine.nodes.create(spec, signal);
+      const made = replaces.includes(spec.node)
+        ? create(AbortSignal.timeout(step.timeout))
+        : createAndRecord(record, spec.name, execution, create);
+      execution.ids.set(spec.node, await made);
+    });
+  });
+  await allEnded(creations);
+  execution.signal.throwIfAborted();
+  const starts = nodes.map(({ node, labels }, index) => ({
+    node,
+    start: async () => {
+      const isIdle = labels[label.idle] !== undefined;
+      const command = commands[count + index];
+      if (execution.running.has(node) || isIdle) await skipCommand(command);
+      else await track(command, execution, () => execution.engine.nodes.start(idOf(execution, node)));
+      if (isIdle) return;
+      execution.running.add(node);
+      execution.starting.get(node)?.resolve(true);
+    },
+  }));
+  const isFirst = ({ node }: { readonly node: string }) => node === step.first;
+  await allEnded(starts.filter(isFirst).map(({ start }) => start()));
+  execution.signal.throwIfAborted();
+  await allEnded(starts.filter((one) => !isFirst(one)).map(({ start }) => start()));
+}
+
+/**
+ * Networks that still have to be connected to a container, by node. They are connected one after the other, and the backend may have been
+ * killed in between. This only applies to containers that never ran: if a node has run and lacks a network, a user disconnected it.
+ */
+async function missingNetworks(
+  specs: readonly NodeSpec[],
+  execution: Execution,
+): Promise<ReadonlyMap<string, NodeSpec['networks']>> {
+  if (specs.every(({ node }) => !execution.ids.has(node) || execution.running.has(node))) return new Map();
+  const { nodes } = await execution.engine.list(execution.lab);
+  return new Map(
+    nodes
+      .filter(({ state }) => state === 'created')
+      .map(({ node, attached }) => {
+        const wanted = specs.find((spec) => spec.node === node)?.networks ?? [];
+        return [node, wanted.filter(({ name }) => !attached.some(({ network }) => network === name))];
+      }),
+  );
+}

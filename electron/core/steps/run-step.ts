@@ -1,0 +1,171 @@
+import type { LabLink } from '../../../shared/model/link.ts';
+import { assertNever, LabError } from '../../../shared/errors.ts';
+import { prepareImage } from '../../engines/images/prepare-image.ts';
+import { allEnded } from '../../lib/all-ended.ts';
+import { runNodeStep } from './act-on-node.ts';
+import { idOf, type Execution } from './execution.ts';
+import { addOutput, begin, end, freshCommand, type StepRecord } from './execution-record.ts';
+import { makeNetworks } from './make-networks.ts';
+import { makeNodes } from './make-nodes.ts';
+import { runChains } from './run-chains.ts';
+import { runProcedure } from './run-procedure.ts';
+import type { OnCommand, StepOf } from './step.ts';
+import { track } from './track.ts';
+
+/** Runs one step. Nothing is still running when it returns or throws. @throws LabError */
+export async function runStep(record: StepRecord, execution: Execution): Promise<void> {
+  const timeoutFactor = execution.engine.traits.timeoutFactor ?? 1;
+  const step = { ...record.step, timeout: record.step.timeout * timeoutFactor };
+  switch (step.kind) {
+    case 'image':
+      return ensureImage(step, record, execution);
+    case 'networks':
+      return makeNetworks(step, record, execution);
+    case 'nodes':
+      return makeNodes(step, record, execution);
+    case 'commands':
+      return runChains(step, record, execution);
+    case 'procedure':
+      return runProcedure(step, record, execution);
+    case 'copy':
+      return copyFiles(step, record, execution);
+    case 'wait':
+      return waitFor(step, record, execution);
+    case 'power-cut':
+      return cutPower(step, record, execution);
+    case 'node':
+      return runNodeStep(step, record, execution);
+    case 'work':
+      return doWork(step, record, execution);
+    case 'remove-nodes':
+    case 'remove-networks':
+    case 'remove-volumes':
+      return removeAll(step, record, execution);
+    default:
+      return assertNever(step);
+  }
+}
+
+async function ensureImage(step: StepOf<'image'>, record: StepRecord, execution: Execution): Promise<void> {
+  await track(record.commands[0], execution, async (command) => {
+    await prepareImage(
+      execution,
+      step,
+      (line) => {
+        addOutput(command, `${line}\n`);
+        record.note = line;
+        execution.changed();
+      },
+      execution.signal,
+    );
+    record.note = step.tag;
+  });
+}
+
+async function copyFiles(step: StepOf<'copy'>, record: StepRecord, execution: Execution): Promise<void> {
+  const files = await Promise.all(
+    step.paths.map(async (path) => {
+      const content = await execution.engine.copyFrom(idOf(execution, step.from), path);
+      if (content === null) throw new LabError('command/failed', `${step.from} has no file ${path}.`);
+      return { path, content, mode: 0o600 };
+    }),
+  );
+  execution.signal.throwIfAborted();
+  await allEnded(
+    step.to.map((to, index) => {
+      const own = record.commands.slice(index * step.paths.length, (index + 1) * step.paths.length);
+      own.forEach(begin);
+      return execution.engine.copyInto(idOf(execution, to), files).then(
+        () => own.forEach((command) => end(command)),
+        (error: unknown) => {
+          own.forEach((command) => end(command, error));
+          throw error;
+        },
+      );
+    }),
+  );
+}
+
+async function waitFor(step: StepOf<'wait'>, record: StepRecord, execution: Execution): Promise<void> {
+  let result = '';
+  const unmet: typeof step.unmet = (view) => {
+    const words = step.unmet(view);
+    if (words !== null) return words;
+    result = step.tells?.(view) ?? '';
+    for (const [name, value] of Object.entries(step.captures?.(view) ?? {})) execution.record.captured.set(name, value);
+    return null;
+  };
+  await execution.labs.waitFor(execution.lab, unmet, {
+    timeout: step.timeout,
+    signal: execution.signal,
+    onUnmet: (words) => {
+      record.note = words;
+      execution.changed();
+    },
+  });
+  record.note = result;
+}
+
+async function cutPower(step: StepOf<'power-cut'>, record: StepRecord, execution: Execution): Promise<void> {
+  await allEnded(
+    step.nodes.map((node, index) =>
+      track(record.commands[index], execution, async () => {
+        await execution.engine.nodes.kill(idOf(execution, node));
+        execution.running.delete(node);
+      }),
+    ),
+  );
+}
+
+async function doWork(step: StepOf<'work'>, record: StepRecord, execution: Execution): Promise<void> {
+  const { signal, changed } = execution;
+  const note = (words: string) => {
+    record.note = words;
+    changed();
+  };
+  const onCommand: OnCommand = (line, done) => {
+    const command = freshCommand({ on: 'engine', line }, false);
+    record.commands.push(command);
+    // The step gets the failure from its own call.
+    track(command, execution, () => done).catch(() => undefined);
+  };
+  const planned = [...record.commands];
+  planned.forEach(begin);
+  try {
+    await step.run({ signal, note, changed }, onCommand);
+    for (const command of planned) {
+      command.exitCode = 0;
+      end(command);
+    }
+  } catch (error) {
+    planned.forEach((command) => end(command, error));
+    throw error;
+  }
+}
+
+async function removeAll(
+  step: StepOf<'remove-nodes' | 'remove-networks' | 'remove-volumes'>,
+  record: StepRecord,
+  execution: Execution,
+): Promise<void> {
+  const { engine } = execution;
+  if (step.kind === 'remove-nodes' && step.keepVolumes !== true) await forgetLinks(step.nodes, execution);
+  const removals =
+    step.kind === 'remove-nodes'
+      ? step.nodes.map((node) => async () => {
+          const id = execution.ids.get(node);
+          if (id !== undefined) await engine.nodes.remove(id, { keepVolumes: step.keepVolumes === true });
+          execution.ids.delete(node);
+          execution.running.delete(node);
+        })
+      : step.kind === 'remove-networks'
+        ? step.networks.map((name) => () => engine.networks.remove(name))
+        : step.volumes.map((name) => () => engine.volumes.remove(name));
+  await allEnded(removals.map((remove, index) => track(record.commands[index], execution, remove)));
+}
+
+/** Ends the faults of links of nodes that go for good. Otherwise a later node with the same name and address would have them. */
+async function forgetLinks(nodes: readonly string[], { engine, lab, signal }: Execution): Promise<void> {
+  const stays = ({ from, to }: LabLink) => !nodes.includes(from) && !nodes.includes(to);
+  await engine.links.change(lab, (links) => links.filter(stays), { signal });
+}

@@ -1,0 +1,91 @@
+import { shellLine } from '../../../shared/text/shell-line.ts';
+import { assertNever, LabError } from '../../../shared/errors.ts';
+import type { ScriptLines } from '../../engines/traits.ts';
+import { commandParts, variableName } from './command-line.ts';
+import { ledger } from './ledger.ts';
+import type { NodeCommand, Step } from './step.ts';
+
+export interface ScriptOptions {
+  readonly lab: string;
+  readonly lines: ScriptLines;
+  /** What the script does, for the comment at its start. */
+  readonly title: string;
+}
+
+/**
+ * A plan as a POSIX shell script, for a machine with the engine and the node image. Captured values become shell variables, and waits
+ * become commands that wait. Chains run one after the other: this is slower, but easier to follow.
+ */
+export function toScript(steps: readonly Step[], options: ScriptOptions): string {
+  const hasVolumes = steps.some(
+    (step) => step.kind === 'nodes' && step.nodes.some(({ volumes = [] }) => volumes.length > 0),
+  );
+  const head = [
+    '#!/bin/sh',
+    `# ${options.title}`,
+    '# To remove the lab:',
+    ...options.lines.removeLab(options.lab, hasVolumes).map((line) => `#   ${line}`),
+    'set -eu',
+  ];
+  const body = steps.flatMap((step) => ['', `# ${step.title}`, ...noteLines(step), ...stepLines(step, options)]);
+  return [...head, ...body, ''].join('\n');
+}
+
+/** The step's remark as comments, e.g. the form of the command in older documentation. */
+function noteLines({ note }: Step): readonly string[] {
+  return note === undefined ? [] : note.split('\n').map((line) => `# ${line}`);
+}
+
+function stepLines(step: Step, options: ScriptOptions): readonly string[] {
+  const { lines, lab } = options;
+  switch (step.kind) {
+    case 'image':
+      return [
+        `${lines.findImage(step.tag, step.vm)} >/dev/null 2>&1 || {`,
+        `  echo ${shellLine([`The image ${step.tag} is missing. Deploy this recipe once with Quorate, or load the image with \`${lines.loadImage}\`.`])} >&2`,
+        '  exit 1',
+        '}',
+      ];
+    case 'nodes':
+      return [
+        ...step.nodes.flatMap((node) => lines.createNode(node)),
+        lines.startAll(step.nodes.map((node) => node.name)),
+      ];
+    case 'commands':
+      return step.chains.flat().map((command) => execLine(command, options));
+    case 'wait':
+      return step.script.map((command) => execLine(command, options));
+    case 'procedure':
+      throw new LabError('internal', `The step "${step.title}" cannot be part of a script.`);
+    case 'copy':
+    case 'networks':
+    case 'work':
+    case 'node':
+    case 'power-cut':
+    case 'remove-nodes':
+    case 'remove-networks':
+    case 'remove-volumes':
+      return ledger(step, lines, lab).map(({ line }) => line);
+    default:
+      return assertNever(step);
+  }
+}
+
+/**
+ * One command, with its here-document. A failure ends the script (`set -e`), and so does the success of a command that is expected to
+ * fail. The last line of captured output is extracted in a separate command, because a pipe would hide the exit code.
+ */
+function execLine(command: NodeCommand, { lines, lab }: ScriptOptions): string {
+  const { open, body } = commandParts(command);
+  const line = `${lines.exec(`${lab}-${command.node}`, body !== null)} ${open}`;
+  const document = body === null ? '' : `\n${body}`;
+  if (command.refused === true) {
+    const words = shellLine([`Expected failure, but it succeeded: ${command.words.join(' ')}`]);
+    return `# This command is expected to fail:\nif ${line}; then echo ${words} >&2; exit 1; fi${document}`;
+  }
+  if (command.capture === undefined) return `${line}${document}`;
+  const variable = variableName(command.capture.name);
+  const kept = `${variable}=$(${line}${document}${body === null ? '' : '\n'})`;
+  if (command.capture.last !== true) return kept;
+  return `${kept}\n${variable}=$(printf '%s\\n' "$${variable}" | tail -n 1)`;
+}

@@ -1,0 +1,12 @@
+import { portTransport } from '../lib/rpc/port-transport.ts';
+import { serveClient } from '../lib/rpc/rpc-server.ts';
+import { createWorkbench, startOptions } from '../backend/workbench.ts';
+
+/** Entry of the backend process of the desktop app. It serves one client on each port that the main process sends. */
+const workbench = createWorkbench(startOptions());
+
+process.parentPort.on('message', ({ data, ports }) => {
+  const port = ports[0];
+  if (data.connect === true && port !== undefined) serveClient(portTransport(port), workbench.handlers);
+  else if (data.end === true) void workbench.close().then(() => process.exit(0));
+});

@@ -1,0 +1,25 @@
+import { LabError } from '../../../shared/errors.ts';
+
+/** What the output of apt and of the engine says, and the remedy. The first match counts. */
+const fixes: readonly (readonly [RegExp, string])[] = [
+  [
+    /No space left on device|don't have enough free space/i,
+    'The disk is full. Free some space, then deploy again. `quorate doctor --clean` removes old images.',
+  ],
+  [
+    /Temporary failure resolving|Could not resolve|Could not connect|Unable to connect|Failed to fetch/,
+    'Containers cannot download Debian packages. Check the network, DNS and proxy of the engine, then deploy again.',
+  ],
+  [
+    /stat dist\/|"\/dist": not found/,
+    'The programs for the nodes are not built. Run `npm run build` in the clone, then deploy again.',
+  ],
+];
+
+/** Adds a remedy to the error of a failed build. Returns any other error as it is. */
+export function withBuildFix(error: unknown): unknown {
+  if (!(error instanceof LabError) || error.code !== 'image/build-failed' || error.fix !== undefined) return error;
+  const { code, message, detail = '' } = error;
+  const fix = fixes.find(([pattern]) => pattern.test(detail))?.[1] ?? 'The output says why. A deploy builds it again.';
+  return new LabError(code, message, { cause: error, detail, fix });
+}

@@ -1,0 +1,122 @@
+import { randomUUID } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { LabError } from '../../../shared/errors.ts';
+import { shellLine } from '../../../shared/text/shell-line.ts';
+import type { Attached } from '../node-access.ts';
+import { packTar } from '../../lib/tar.ts';
+import { withTimeout } from '../../lib/with-timeout.ts';
+import { packageRoot } from '../../lib/package-root.ts';
+import type { CopyPlace } from './copy-program.ts';
+import { streamIntoNode, streamOutput, type ByteChunks } from './stream-file.ts';
+
+/** What a recipe needs in its workspaces. */
+export interface WorkspaceSetup {
+  /** The command prefix that runs its scripts as another user than root. */
+  readonly asUser?: readonly string[];
+  /** Programs by their file names. They are copied into the workspace, so that labs with older images have them too. */
+  readonly programs?: () => ReadonlyMap<string, string>;
+  /** A script that runs before the workspace is removed. */
+  readonly discard?: string | null;
+}
+
+/** Opening and closing can each include dropping a large scratch database. */
+const timeoutMs = 180_000;
+
+/** Unpacks the programs from the start of stdin. The rest of stdin keeps the workspace alive. */
+const bootstrap =
+  'umask 022; mkdir -p "$0/bin" && head -c "$1" | tar -xm -C "$0/bin" && exec "$0/bin/data-workspace" hold; rm -rf "$0"; exit 1';
+
+/** Reads the programs in a folder below `resources/`. */
+export function programsIn(...path: readonly string[]): ReadonlyMap<string, string> {
+  const folder = join(packageRoot, 'resources', ...path);
+  return new Map(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'utf8')]));
+}
+
+/**
+ * A folder in a node for the files of one save or load. The node removes it by itself if this process is killed.
+ * `resources/node-programs/data/data-workspace` describes its layout.
+ */
+export class DataWorkspace {
+  readonly folder = `/var/tmp/quorate-data.${randomUUID().slice(0, 8)}`;
+  /** The free space on its disk when it was opened. */
+  freeBytes = 0;
+  #holder!: Attached;
+  #exited!: Promise<number | null>;
+  #stderr = '';
+
+  private constructor(readonly place: CopyPlace) {}
+
+  /** @throws LabError 'node/not-running' | 'command/*' | 'engine/*' */
+  static async open(place: CopyPlace, setup: WorkspaceSetup): Promise<DataWorkspace> {
+    const workspace = new DataWorkspace(place);
+    await workspace.#start(await packPrograms(setup));
+    return workspace;
+  }
+
+  /** The short name of its node. */
+  get node(): string {
+    return this.place.node.node;
+  }
+
+  /** The command that runs a script of the recipe. With `complete`, the script goes on if this process is killed. */
+  scriptCommand(mode: 'run' | 'complete', script: string): readonly string[] {
+    return [`${this.folder}/bin/data-workspace`, mode, script.trim()];
+  }
+
+  /** The command that gives the received files their names, and makes them the arguments of later scripts. */
+  unpackCommand(names: readonly string[], unpacks: boolean): readonly string[] {
+    return [`${this.folder}/bin/data-unpack`, unpacks ? 'unpack' : 'keep', ...names];
+  }
+
+  /** Streams what a script prints. @throws LabError */
+  read(script: string, signal: AbortSignal): AsyncIterable<Uint8Array> {
+    return streamOutput(this.place, this.scriptCommand('run', script), signal);
+  }
+
+  /** Stores the only input file. @throws LabError */
+  receive(content: ByteChunks): Promise<void> {
+    return streamIntoNode(this.place, `${this.folder}/in/0`, content);
+  }
+
+  /** Ends its scripts and removes it. A node that is paused or stopped does that later. @throws LabError 'command/*' */
+  async close(): Promise<void> {
+    const { engine, node } = this.place;
+    this.#holder.endInput();
+    if ((await engine.look(node.id))?.state !== 'running') return;
+    const exitCode = await withTimeout(this.#exited, timeoutMs, () => this.#failure('command/timeout', 'removed'));
+    if (exitCode !== 0 && exitCode !== null) throw this.#failure('command/failed', 'removed');
+  }
+
+  async #start(programs: Buffer): Promise<void> {
+    const { engine, node } = this.place;
+    const command = ['sh', '-c', bootstrap, this.folder, String(programs.length)];
+    const holder = (this.#holder = await engine.attach(node.id, command, { tty: false }));
+    const ready = new Promise<Uint8Array>((resolve) => holder.onData(resolve));
+    holder.onError((bytes) => (this.#stderr = (this.#stderr + Buffer.from(bytes).toString()).slice(-4000)));
+    this.#exited = new Promise((resolve) => holder.onEnd(resolve));
+    holder.write(programs);
+    const first = await withTimeout(Promise.race([ready, this.#exited]), timeoutMs, () => {
+      holder.endInput();
+      return this.#failure('command/timeout', 'created');
+    });
+    if (first === null || typeof first === 'number') throw this.#failure('command/failed', 'created');
+    this.freeBytes = Number(Buffer.from(first).toString());
+  }
+
+  #failure(code: 'command/failed' | 'command/timeout', what: 'created' | 'removed'): LabError {
+    const limit = code === 'command/timeout' ? ` within ${timeoutMs / 1000} s` : '';
+    const message = `The temporary data in ${this.folder} on ${this.node} could not be ${what}${limit}.`;
+    return new LabError(code, message, { detail: this.#stderr });
+  }
+}
+
+function packPrograms({ asUser = [], programs, discard }: WorkspaceSetup): Promise<Buffer> {
+  const all = new Map([
+    ...(programs?.() ?? []),
+    ...programsIn('node-programs', 'data'),
+    ['as-owner', `#!/bin/sh\nexec ${shellLine(asUser)} "$@"\n`],
+    ['discard-data', discard ?? ''],
+  ]);
+  return packTar([...all].map(([path, text]) => ({ path, content: Buffer.from(text), mode: 0o755 })));
+}

@@ -1,0 +1,38 @@
+import { LabError } from '../../../shared/errors.ts';
+import { quoted } from '../../../shared/verdict/remedy.ts';
+import type { LabListing } from '../engine.ts';
+import type { FoundNode } from '../found.ts';
+import { unknownLab, unknownNode } from '../../lib/unknown.ts';
+
+/**
+ * The error for a command that has ended without an exit code. Its node may still run: Quorate's agent in it, or the connection, can end alone.
+ * @param during e.g. `during the copy`
+ */
+export async function lostCommand(engine: LabListing, { lab, node, id }: FoundNode, during: string): Promise<LabError> {
+  const { nodes, missing } = await engine.list(lab).catch(() => ({ nodes: [], missing: ['no response'] }));
+  const state = nodes.find((one) => one.id === id)?.state;
+  if (state === undefined && missing.length > 0)
+    return new LabError('engine/unreachable', `The engine of ${node} stopped responding ${during}.`);
+  if (state === undefined || state === 'stopped') return new LabError('node/not-running', `${node} stopped ${during}.`);
+  return new LabError('command/failed', `The connection to ${node} broke ${during}. The node is still ${state}.`, {
+    fix: 'Try again. If it happens again, check whether the node is out of memory.',
+  });
+}
+
+/** The nodes of a lab in any state; at least one. @throws LabError 'input/unknown' | 'engine/*' */
+export async function nodesOfLab(engine: LabListing, lab: string): Promise<readonly FoundNode[]> {
+  const { nodes, missing } = await engine.list(lab);
+  if (nodes.length === 0 && missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
+  if (nodes.length === 0) throw unknownLab(lab);
+  return nodes;
+}
+
+/** A node whose streams can be used. @throws LabError 'input/unknown' | 'node/not-running' | 'engine/*' */
+export async function runningNodeOf(engine: LabListing, lab: string, name: string): Promise<FoundNode> {
+  const nodes = await nodesOfLab(engine, lab);
+  const node = nodes.find((candidate) => candidate.node === name);
+  if (!node) throw unknownNode(lab, name, nodes);
+  if (node.state === 'running') return node;
+  const fix = quoted(lab, { do: node.state === 'paused' ? 'resume' : 'start', nodes: [name] });
+  throw new LabError('node/not-running', `${name} is ${node.state}.`, { fix });
+}

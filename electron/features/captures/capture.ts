@@ -1,0 +1,128 @@
+import { setImmediate } from 'node:timers/promises';
+import { toWireError } from '../../../shared/errors.ts';
+import { captureLimits, type CaptureEnd, type CaptureRequest } from '../../../shared/model/capture.ts';
+import { byteSize } from '../../../shared/text/capture-words.ts';
+import { pcapSizes } from '../../lib/pcap.ts';
+import type { Cuts } from './cuts.ts';
+import { endsOf, type LabFacts } from './decode/decoder.ts';
+import { readHeaders } from './decode/headers.ts';
+import type { LabLooks } from './lab-looks.ts';
+import { takeOldest } from './taps/merge.ts';
+import { Sightings } from './taps/sightings.ts';
+import type { Packet, Tap } from './taps/tap.ts';
+
+export interface CaptureParts {
+  readonly request: CaptureRequest;
+  readonly facts: LabFacts;
+  /** They listen already. */
+  readonly taps: readonly Tap[];
+  readonly looks: LabLooks;
+  /** Resolves when a tap has changed, or after this many milliseconds. */
+  readonly changed: (most: number) => Promise<void>;
+  readonly onNote: (text: string) => void;
+}
+
+type Cause = Omit<CaptureEnd, 'dropped'>;
+
+/** A running capture: the packets of its taps by time, each once, until a limit is reached. */
+export class Capture {
+  readonly facts: LabFacts;
+  readonly cuts: Cuts;
+  #packets = 0;
+  #bytes: number = pcapSizes.header;
+  #isFull = false;
+  #cause: Cause | null = null;
+  #ending: Promise<CaptureEnd> | null = null;
+  readonly #timer: NodeJS.Timeout;
+  readonly #sightings: Sightings | null;
+
+  constructor(private readonly parts: CaptureParts) {
+    const { request, taps, looks, onNote } = parts;
+    this.facts = parts.facts;
+    this.cuts = looks.cuts;
+    this.#sightings = new Set(taps.map(({ point }) => point.node)).size > 1 ? new Sightings() : null;
+    const { seconds = captureLimits.seconds.usual } = request;
+    const atLimit = () => this.#end({ reason: 'limit', text: `The time limit of ${seconds} s was reached.` });
+    this.#timer = setTimeout(atLimit, seconds * 1000);
+    looks.follow(taps, { onNote, onEnd: (reason, text) => this.#end({ reason, text }) });
+  }
+
+  get packets(): number {
+    return this.#packets;
+  }
+  /** Of a file with these packets. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Ends it, unless it has ended. What was captured by then can still be read. Resolves when no tcpdump is left. */
+  stop(): Promise<CaptureEnd> {
+    return this.#finish({ reason: 'stopped', text: 'The capture was stopped.' });
+  }
+
+  #end(cause: Cause): void {
+    void this.#finish(cause);
+  }
+
+  #finish(cause: Cause): Promise<CaptureEnd> {
+    this.#cause ??= cause;
+    this.#ending ??= this.#stopTaps(cause);
+    return this.#ending;
+  }
+
+  async #stopTaps(cause: Cause): Promise<CaptureEnd> {
+    const { taps, looks } = this.parts;
+    clearTimeout(this.#timer);
+    looks.close();
+    const results = await Promise.allSettled(taps.map((tap) => tap.stop()));
+    const failure = results.find((result) => result.status === 'rejected');
+    const counts = taps.flatMap(({ dropped }) => dropped ?? []);
+    const sum = counts.reduce((a, b) => a + b, 0);
+    const dropped = sum === 0 && counts.length < taps.length ? null : sum;
+    if (failure === undefined) return { ...cause, dropped };
+    return { reason: 'failed', text: `${cause.text} ${toWireError(failure.reason).message}`, dropped };
+  }
+
+  /** For one reader. While it does not ask for more, the taps are paused. */
+  async *batches(): AsyncGenerator<readonly Packet[]> {
+    const { taps, changed } = this.parts;
+    try {
+      while (!this.#isFull) {
+        const isLast = this.#cause !== null && taps.every(({ hasEnded }) => hasEnded);
+        const { packets, dueIn } = takeOldest(taps, performance.now());
+        const batch = packets.filter((packet) => this.#isWanted(packet) && this.#fits(packet));
+        if (batch.length > 0) yield batch;
+        if (dueIn === null && isLast) return;
+        if (dueIn !== 0 && packets.length === 0) await changed(dueIn ?? 100);
+        // After a stall of this process, all taps get to read before a packet counts as overdue.
+        await setImmediate();
+      }
+    } finally {
+      await this.stop();
+    }
+  }
+
+  #isWanted(packet: Packet): boolean {
+    const { request, facts, looks } = this.parts;
+    if (request.link === true) {
+      const { from, to } = endsOf(readHeaders(packet.bytes), facts.nodeAt);
+      const nodes = request.nodes.length > 0 ? request.nodes : looks.nodes;
+      if (from === to || !nodes.includes(from) || !nodes.includes(to)) return false;
+    }
+    return this.#sightings?.isFirst(packet) ?? true;
+  }
+
+  /** Counts a packet, if there is room for it. */
+  #fits({ bytes: { length } }: Packet): boolean {
+    if (this.#isFull) return false;
+    const { bytes = captureLimits.bytes.usual, packets = Infinity } = this.parts.request;
+    const fits = this.#bytes + pcapSizes.record + length <= bytes;
+    if (fits) [this.#packets, this.#bytes] = [this.#packets + 1, this.#bytes + pcapSizes.record + length];
+    this.#isFull = !fits || this.#packets === packets;
+    const limit = fits
+      ? `limit of ${packets} ${packets === 1 ? 'packet' : 'packets'}`
+      : `size limit of ${byteSize(bytes)}`;
+    if (this.#isFull) this.#end({ reason: 'limit', text: `The ${limit} was reached.` });
+    return fits;
+  }
+}

@@ -1,0 +1,124 @@
+import { LabError } from '../../../shared/errors.ts';
+import { captureLimits, type CaptureRequest } from '../../../shared/model/capture.ts';
+import type { Engine, Engines } from '../../engines/engine.ts';
+import { netImage, type Images } from '../../engines/images/images.ts';
+import type { Labs } from '../../core/labs/labs.ts';
+import { requestOf } from '../../core/labs/request-of.ts';
+import { deferred } from '../../lib/deferred.ts';
+import { withFallback, withTimeout } from '../../lib/with-timeout.ts';
+import type { Recipe } from '../../core/recipes/recipe.ts';
+import { Capture } from './capture.ts';
+import { LabLooks } from './lab-looks.ts';
+import { capturePointsOf, type CapturePoint } from './capture-points.ts';
+import { switchSource } from './taps/switch-source.ts';
+import { Tap, type TapSource } from './taps/tap.ts';
+import { tcpdumpCommand } from './taps/tcpdump.ts';
+import { knownRecipeOf, type Catalogue } from '../../core/recipes/catalogue.ts';
+
+export interface CaptureDeps {
+  readonly engine: Pick<Engines, 'of'>;
+  readonly labs: Pick<Labs, 'find'>;
+  readonly images: Pick<Images, 'ensure'>;
+  readonly recipes: Catalogue<Pick<Recipe, 'ports' | 'version'>>;
+  /** Milliseconds between two looks at the lab. Default 1000. */
+  readonly lookPause?: number;
+}
+
+export interface CaptureWork {
+  /** Only cancels the start. */
+  readonly signal: AbortSignal;
+  /** Lines of the image's build, if there is one. */
+  readonly onProgress?: (line: string) => void;
+  /** A node was left out, or is gone while others are left. */
+  readonly onNote: (text: string) => void;
+}
+
+/** Starts a capture, and resolves when it listens everywhere. If that fails, nothing is left running. */
+export type OpenCapture = (lab: string, request: CaptureRequest, work: CaptureWork) => Promise<Capture>;
+
+/** Seconds until tcpdump must listen. It also runs this much longer than asked, unless it is stopped. */
+const startSeconds = 120;
+
+/** See {@link OpenCapture}. @throws LabError 'input/*' | 'node/not-running' | 'command/*' | 'image/*' | 'engine/*' | 'cancelled' */
+export async function openCapture(
+  deps: CaptureDeps,
+  ...[lab, request, work]: Parameters<OpenCapture>
+): Promise<Capture> {
+  const find = () => deps.labs.find(lab);
+  const found = await find();
+  const { points, notes } = capturePointsOf(lab, found, request);
+  const deployed = requestOf(lab, found);
+  const ports = knownRecipeOf(deps.recipes, deployed, found)?.ports?.(deployed) ?? [];
+  const open = await sourcesOn(await deps.engine.of(lab), deps, request, work);
+  let wake = () => {};
+  const started = await Promise.allSettled(
+    points.map(async (point) => new Tap({ node: point.node, network: point.network }, await open(point), () => wake())),
+  );
+  const taps = started.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
+  try {
+    for (const one of started) if (one.status === 'rejected') throw one.reason;
+    await allListening(taps, work.signal);
+  } catch (error) {
+    await Promise.allSettled(taps.map((tap) => tap.stop()));
+    throw error;
+  }
+  for (const note of notes) work.onNote(note);
+  const looks = new LabLooks({ lab, find, points, pause: deps.lookPause ?? 1000 }, found);
+  const changed = async (most: number) => {
+    const woken = deferred();
+    wake = () => woken.resolve();
+    await withFallback(woken.promise, most, undefined);
+  };
+  return new Capture({ request, facts: { nodeAt: looks.nodeAt, ports }, taps, looks, changed, onNote: work.onNote });
+}
+
+/** How to listen at a point on this engine. */
+async function sourcesOn(
+  engine: Engine,
+  { images }: CaptureDeps,
+  { filter = '', seconds = captureLimits.seconds.usual }: CaptureRequest,
+  { onProgress = () => {}, signal }: CaptureWork,
+): Promise<(point: CapturePoint) => Promise<TapSource>> {
+  if (engine.traits.hasSidecars !== true)
+    return async ({ node, fullName }) => {
+      const stream = await engine.networks.tap?.(fullName, node);
+      if (stream !== undefined && filter.trim() === '') return switchSource(stream);
+      stream?.destroy();
+      throw stream === undefined ? noCaptures() : noFilters();
+    };
+  const image = await images.ensure(netImage, onProgress, signal, engine);
+  return ({ found: node, fullName }) => {
+    const command = tcpdumpCommand(node.macs?.[fullName] ?? 'unknown', Math.ceil(seconds) + startSeconds, filter);
+    // The signal would kill it. A tap is stopped instead, so that tcpdump says what it has dropped.
+    const never = new AbortController().signal;
+    return engine.sidecars.run({ node, purpose: 'capture', image, command, needs: ['net-raw'] }, never);
+  };
+}
+
+const noCaptures = () =>
+  new LabError('input/invalid', 'Quorate cannot capture packets where this lab runs.', {
+    field: 'lab',
+    fix: 'Deploy the lab on Docker, on Podman, on an Incus cluster or with `--on vm`.',
+  });
+
+const noFilters = () =>
+  new LabError('input/invalid', 'Virtual machines are captured at their switch, which has no filters.', {
+    field: 'filter',
+    fix: 'Capture without one, and filter the packets with Wireshark or `tcpdump -r`.',
+  });
+
+async function allListening(taps: readonly Tap[], signal: AbortSignal): Promise<void> {
+  const late = () => new LabError('command/timeout', `tcpdump did not listen within ${startSeconds} s.`);
+  const listen = async (tap: Tap) => {
+    if (!(await tap.listening)) throw refusalOf(tap);
+  };
+  await withTimeout(Promise.all(taps.map(listen)), startSeconds * 1000, late, { signal });
+}
+
+/** tcpdump opens the interface first, and names it in errors about that. All its later errors before it listens are about the filter. */
+function refusalOf({ complaint, point }: Tap): LabError {
+  const isFilter = complaint.startsWith('tcpdump: ') && !/^tcpdump: (\S+: |Couldn't )/.test(complaint);
+  if (!isFilter) return new LabError('command/failed', `Cannot capture on ${point.node}.`, { detail: complaint });
+  const fix = 'Filters are those of `man pcap-filter`, e.g. `tcp port 22` or `not arp`.';
+  return new LabError('input/invalid', complaint, { field: 'filter', fix });
+}

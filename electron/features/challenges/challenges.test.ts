@@ -1,0 +1,19 @@
+import { expect, it, vi } from 'vitest';
+import type { Handlers } from '../../lib/rpc/door.ts';
+import { Challenges, type ChallengeParts } from './challenges.ts';
+import { concealing } from './conceal.ts';
+
+it('destroys a lab although its commands cannot be read, and its result cannot be stored', async () => {
+  const [unreachable, full] = [new Error('no response'), new Error('disk full')];
+  const notStored = vi.fn();
+  const challenges = new Challenges({
+    records: { list: () => [{ lab: 'quiz', state: 'running', goals: [] }] },
+    engine: { list: () => Promise.reject(unreachable) },
+    history: { read: () => Promise.resolve({ entries: [] }) },
+    results: { keep: () => Promise.reject(full), notStored },
+  } as unknown as ChallengeParts);
+  const open = { calls: { 'lab.destroy': () => Promise.resolve({ runId: 'a' }) }, topics: {} } as unknown as Handlers;
+  const { calls } = concealing(open, challenges);
+  expect(await calls['lab.destroy']({ lab: 'quiz' }, new AbortController().signal)).toEqual({ runId: 'a' });
+  expect(notStored.mock.calls).toEqual([[unreachable], [full]]);
+});

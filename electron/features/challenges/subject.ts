@@ -1,0 +1,22 @@
+import type { RecipeFile } from '../../core/recipe-folders/format/recipe-file.ts';
+import type { RecipeStore } from '../../core/recipe-folders/recipe-store.ts';
+import { troublesOf } from '../../core/recipe-folders/troubles.ts';
+import type { Recipe } from '../../core/recipes/recipe.ts';
+import type { Trouble } from '../../core/recipes/troubles/trouble.ts';
+import { testedOf, type Tested } from '../trials/scripted/tested.ts';
+
+/** A recipe as `recipe test` knows it. */
+export interface Subject {
+  readonly tested: Tested;
+  readonly troubles: readonly Trouble[];
+  /** Null if it is built in. */
+  readonly file: RecipeFile | null;
+}
+
+/** Null if the recipe has no client by which a repair could be judged. */
+export function subjectOf(recipes: Pick<RecipeStore, 'fileOf'>, recipe: Recipe): Subject | null {
+  const { info, troubles } = recipe;
+  if (troubles !== undefined) return { tested: testedOf(info, troubles), troubles: troubles.troubles, file: null };
+  const file = recipes.fileOf(recipe);
+  return file?.canary == null ? null : { tested: file, troubles: troublesOf(file), file };
+}

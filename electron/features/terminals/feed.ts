@@ -1,0 +1,67 @@
+import type { WireError } from '../../../shared/errors.ts';
+import { terminalCredit } from '../../../shared/rpc/terminal-stream.ts';
+import type { TerminalSink } from '../../lib/rpc/door.ts';
+
+/** Sends terminal output to one attached page, as far as its credit allows, and queues the rest. */
+export class Feed {
+  readonly #sink: TerminalSink;
+  #queue: Uint8Array[] = [];
+  #queuedBytes = 0;
+  #sentBytes = 0;
+  #isWaiting = true;
+  #end: { readonly error: WireError | null } | null = null;
+
+  constructor(sink: TerminalSink) {
+    this.#sink = sink;
+  }
+
+  /** Whether bytes wait for credit, so that the program should be paused. False while the feed waits for its snapshot. */
+  get lags(): boolean {
+    return !this.#isWaiting && this.#queuedBytes > 0;
+  }
+
+  /** Sends the snapshot of the screen, then everything that was pushed since the feed was created. */
+  begin(snapshot: Uint8Array): void {
+    this.#queue.unshift(snapshot);
+    this.#queuedBytes += snapshot.length;
+    this.#isWaiting = false;
+    this.#send();
+  }
+
+  push(bytes: Uint8Array): void {
+    this.#queue.push(bytes);
+    this.#queuedBytes += bytes.length;
+    this.#send();
+  }
+
+  /** Gives back credit, at most as much as was used. */
+  ack(byteCount: number): void {
+    this.#sentBytes = Math.max(0, this.#sentBytes - byteCount);
+    this.#send();
+  }
+
+  /** Ends the stream of the page after everything queued was sent. */
+  finish(error: WireError | null): void {
+    this.#end = { error };
+    this.#send();
+  }
+
+  #send(): void {
+    while (!this.#isWaiting) {
+      const next = this.#queue[0];
+      if (!next) break;
+      const credit = terminalCredit.windowBytes - this.#sentBytes;
+      if (credit <= 0) return;
+      const piece = next.subarray(0, credit);
+      if (piece.length === next.length) this.#queue.shift();
+      else this.#queue[0] = next.subarray(piece.length);
+      this.#queuedBytes -= piece.length;
+      if (piece.length === 0) continue;
+      this.#sentBytes += piece.length;
+      this.#sink.data(piece);
+    }
+    if (this.#isWaiting || !this.#end) return;
+    this.#isWaiting = true;
+    this.#sink.end(this.#end.error);
+  }
+}

@@ -1,0 +1,268 @@
+import { randomUUID } from 'node:crypto';
+import { LabError, toWireError } from '../../../shared/errors.ts';
+import type { TerminalInfo } from '../../../shared/model/terminal.ts';
+import type { Engine } from '../../engines/engine.ts';
+import type { EngineEvent, FoundNode } from '../../engines/found.ts';
+import type { Attached } from '../../engines/node-access.ts';
+import type { TerminalSink, TerminalSource } from '../../lib/rpc/door.ts';
+import { unknownLab, unknownNode } from '../../lib/unknown.ts';
+import { foregroundCommand, terminalVariable } from './busy.ts';
+import { LabShells } from './lab-shells.ts';
+import type { ScreenSize } from './screen.ts';
+import { hookEnvironment } from './shell-hooks.ts';
+import { Terminal } from './terminal.ts';
+
+/** A login shell, so that it reads the profile of the node. */
+const shell = ['bash', '-l'];
+
+/** Exit codes of a shell whose node has ended (128 + SIGHUP, SIGKILL, SIGTERM). The engine may still report the node as running. */
+const codesOfDeadNodes: readonly (number | null)[] = [null, 129, 137, 143];
+
+const environment = { TERM: 'xterm-256color', COLORTERM: 'truecolor', LANG: 'C.UTF-8', ...hookEnvironment };
+
+export interface OpenTerminal extends ScreenSize {
+  readonly lab: string;
+  readonly node: string;
+  /** Chosen by the page. The same lab, node and key lead to the same shell again. */
+  readonly key: string;
+}
+
+/** Called when a command starts in a terminal. */
+type OnEntered = (lab: string, node: string, text: string) => void;
+
+type TerminalEngine = Pick<Engine, 'list' | 'attach' | 'exec' | 'events'>;
+
+/**
+ * The terminals of all labs. They stay when pages are closed or their nodes are restarted, until they are closed, their shell exits, or
+ * their node is removed.
+ */
+export class Terminals {
+  readonly shells: LabShells;
+  readonly #engine: TerminalEngine;
+  readonly #onEntered: OnEntered | undefined;
+  readonly #byId = new Map<string, Terminal>();
+  readonly #opening = new Map<string, Promise<Terminal>>();
+  /** Labs whose nodes are being replaced by new ones with the same names. */
+  readonly #beingReplaced = new Set<string>();
+  #events: AbortController | null = null;
+
+  constructor(deps: { readonly engine: TerminalEngine; readonly onEntered?: OnEntered }) {
+    this.#onEntered = deps.onEntered;
+    this.#engine = deps.engine;
+    this.shells = new LabShells(deps.engine, (lab) => this.#of(lab));
+  }
+
+  /** @throws LabError 'input/unknown' if there is no such node, 'engine/unreachable' */
+  async open(request: OpenTerminal): Promise<TerminalInfo> {
+    const key = JSON.stringify([request.lab, request.node, request.key]);
+    let opening = this.#opening.get(key);
+    if (!opening) {
+      opening = this.#create(request);
+      this.#opening.set(key, opening);
+      const forget = () => this.#opening.delete(key);
+      opening.then((terminal) => this.#onceClosed(terminal, forget), forget);
+    }
+    const terminal = await opening;
+    await terminal.resize({ cols: request.cols, rows: request.rows });
+    return terminal.info;
+  }
+
+  list(lab: string): readonly TerminalInfo[] {
+    return this.#of(lab).map((terminal) => terminal.info);
+  }
+
+  /** @throws LabError 'input/unknown' */
+  watch(terminalId: string, onInfo: (info: TerminalInfo) => void): () => void {
+    return this.#find(terminalId).watch(onInfo);
+  }
+
+  /** @throws LabError 'input/unknown' */
+  attach(terminalId: string, sink: TerminalSink): TerminalSource {
+    return this.#find(terminalId).attach(sink);
+  }
+
+  async resize(terminalId: string, size: ScreenSize): Promise<void> {
+    await this.#find(terminalId).resize(size);
+  }
+
+  /** The command in the foreground, if there is one. */
+  async busy(terminalId: string): Promise<{ busy: boolean; command: string }> {
+    const terminal = this.#find(terminalId);
+    if (terminal.state !== 'open') return { busy: false, command: '' };
+    const node = await this.#node(terminal.lab, terminal.node);
+    const command = await foregroundCommand(this.#engine, node.id, terminalId);
+    return { busy: command !== '', command };
+  }
+
+  /** Ends the shell and everything in it. Succeeds if the terminal is already closed. */
+  async close(terminalId: string): Promise<void> {
+    await this.#byId.get(terminalId)?.close(null);
+  }
+
+  /** Closes all terminals of a lab or of one node, without waiting until they have ended. Returns how many there were. */
+  closeAll(lab: string, node?: string): number {
+    const terminals = this.#of(lab).filter((terminal) => node === undefined || terminal.node === node);
+    for (const terminal of terminals) void terminal.close(null).catch(() => undefined);
+    return terminals.length;
+  }
+
+  /** Keeps the terminals of a lab open while its nodes are replaced by new ones with the same names. Returns a function that ends this. */
+  hold(lab: string): () => void {
+    this.#beingReplaced.add(lab);
+    return () => {
+      this.#beingReplaced.delete(lab);
+      for (const terminal of this.#of(lab)) if (terminal.state === 'waiting') void this.#restart(terminal);
+    };
+  }
+
+  /** Called when an engine was found: follows its events, and starts shells in the terminals that wait. */
+  engineReady(): void {
+    if (this.#byId.size === 0) return;
+    // The previous engine is gone, so its events have ended or are about to.
+    this.#events?.abort();
+    this.#listen();
+    for (const terminal of this.#byId.values()) if (terminal.state === 'waiting') void this.#restart(terminal);
+  }
+
+  /** Ends all shells when the backend ends. */
+  async dispose(): Promise<void> {
+    this.#events?.abort();
+    await Promise.allSettled([...this.#byId.values()].map((terminal) => terminal.close(null)));
+  }
+
+  async #create({ lab, node, key, cols, rows }: OpenTerminal): Promise<Terminal> {
+    await this.#node(lab, node);
+    const terminal: Terminal = new Terminal({
+      terminalId: randomUUID(),
+      key,
+      lab,
+      node,
+      size: { cols, rows },
+      onCommand: (text) => {
+        this.#onEntered?.(lab, node, text);
+        return this.shells.started(terminal, text);
+      },
+      onIdle: () => this.shells.becameIdle(),
+    });
+    this.#byId.set(terminal.terminalId, terminal);
+    this.#onceClosed(terminal, () => {
+      this.#byId.delete(terminal.terminalId);
+      if (this.#byId.size === 0) this.#events?.abort();
+    });
+    this.#listen();
+    try {
+      await this.#start(terminal);
+    } catch (thrown) {
+      await terminal.close(toWireError(thrown));
+      throw thrown;
+    }
+    if (terminal.state === 'waiting') terminal.printNotice(`${node} is not running. The shell opens when it starts.`);
+    return terminal;
+  }
+
+  /** Starts a shell if the node is running. Otherwise the terminal keeps waiting. */
+  async #start(terminal: Terminal): Promise<void> {
+    const node = await this.#node(terminal.lab, terminal.node);
+    if (node.state !== 'running' || terminal.state !== 'waiting') return;
+    const size = terminal.size;
+    let attached: Attached;
+    try {
+      attached = await this.#engine.attach(node.id, shell, {
+        tty: true,
+        ...size,
+        environment: { ...environment, [terminalVariable]: terminal.terminalId },
+      });
+    } catch (thrown) {
+      if (toWireError(thrown).code === 'node/not-running') return;
+      throw thrown;
+    }
+    // In the meantime the terminal was closed, or another event has started a shell.
+    if (terminal.state !== 'waiting') return await attached.kill();
+    terminal.run(attached, (exitCode) => void this.#ended(terminal, node.since, exitCode));
+    this.shells.opened(terminal, node.id);
+    if (terminal.size !== size) await attached.resize(terminal.size.cols, terminal.size.rows);
+  }
+
+  /** Called when a shell has ended, by itself or because its node has ended. */
+  async #ended(terminal: Terminal, startedAt: number | null, exitCode: number | null): Promise<void> {
+    const { nodes, missing } = await this.#engine.list(terminal.lab);
+    const node = nodes.find((candidate) => candidate.node === terminal.node);
+    const isGone = node === undefined && missing.length === 0 && !this.#beingReplaced.has(terminal.lab);
+    const isSameRun = node?.state === 'running' && node.since === startedAt;
+    if (isGone || (isSameRun && !codesOfDeadNodes.includes(exitCode))) return terminal.close(null);
+    terminal.waitForNode();
+    terminal.printNotice(`The shell ended because ${terminal.node} stopped. A new one opens when it starts.`);
+    // An engine lists a node as running until it has cleaned up, and would print its own error in place of a shell.
+    if (isSameRun && !(await this.#responds(node.id))) return;
+    await this.#restart(terminal);
+  }
+
+  async #responds(nodeId: string): Promise<boolean> {
+    return await this.#engine.exec(nodeId, ['true'], { timeout: 10_000 }).then(
+      ({ exitCode }) => exitCode === 0,
+      () => false,
+    );
+  }
+
+  async #restart(terminal: Terminal): Promise<void> {
+    if (terminal.state !== 'waiting') return;
+    try {
+      await this.#start(terminal);
+    } catch (thrown) {
+      const error = toWireError(thrown);
+      // Keep waiting if there is no engine (`engineReady` tries again) or if the node is being replaced (the new node's start does).
+      if (error.code !== 'engine/unreachable' && !this.#beingReplaced.has(terminal.lab)) await terminal.close(error);
+      return;
+    }
+    // This is printed before the prompt, since output of the shell arrives in a later turn of the event loop.
+    if (isOpen(terminal)) terminal.printNotice(`${terminal.node} is running. This is a new shell.`);
+  }
+
+  #listen(): void {
+    if (this.#events && !this.#events.signal.aborted) return;
+    const events = new AbortController();
+    this.#events = events;
+    const ended = () => {
+      if (this.#events === events) this.#events = null;
+    };
+    this.#engine.events((event) => this.#onEvent(event), ended, events.signal).catch(ended);
+  }
+
+  #onEvent(event: EngineEvent): void {
+    if (event.kind !== 'node') return;
+    const terminals = this.#of(event.lab).filter((terminal) => terminal.node === event.name);
+    if (event.action === 'destroy' && !this.#beingReplaced.has(event.lab))
+      for (const terminal of terminals) void terminal.close(null).catch(() => undefined);
+    if (['start', 'unpause', 'reachable'].includes(event.action))
+      for (const terminal of terminals) void this.#restart(terminal);
+  }
+
+  #onceClosed(terminal: Terminal, act: () => void): void {
+    terminal.watch((info) => {
+      if (info.state === 'closed') act();
+    });
+  }
+
+  #of(lab: string): Terminal[] {
+    return [...this.#byId.values()].filter((terminal) => terminal.lab === lab);
+  }
+
+  #find(terminalId: string): Terminal {
+    const terminal = this.#byId.get(terminalId);
+    if (!terminal) throw new LabError('input/unknown', 'This terminal is closed.', { field: 'terminalId' });
+    return terminal;
+  }
+
+  async #node(lab: string, node: string): Promise<FoundNode> {
+    const { nodes, missing } = await this.#engine.list(lab);
+    const found = nodes.find((candidate) => candidate.node === node);
+    if (found) return found;
+    if (missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
+    throw nodes.length === 0 ? unknownLab(lab) : unknownNode(lab, node, nodes);
+  }
+}
+
+/** A function, since TypeScript would otherwise assume that an earlier check of the state still holds. */
+function isOpen(terminal: Terminal): boolean {
+  return terminal.state === 'open';
+}

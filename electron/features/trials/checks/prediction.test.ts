@@ -1,0 +1,25 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import { labOf } from '../../../../test/fakes/shared/judged.ts';
+import { cluster } from '../../../../test/fakes/shared/replicas.ts';
+import { predict, steadyView } from './prediction.ts';
+
+const viewOf = (more = {}) =>
+  ({ ...labOf([{ ...cluster(['up', 'up', 'up']), ...more }]), warnings: [], at: 0 }) as unknown as LabView;
+
+it('takes no headline as a prediction while a check of clients has begun to fail', async () => {
+  vi.useFakeTimers({ now: 0 });
+  onTestFinished(() => void vi.useRealTimers());
+  const [failsAt, confirmedAt] = [1000, 4000];
+  const confirmed = new Promise((resolve) => setTimeout(resolve, confirmedAt));
+  const labs = {
+    waitFor: () => new Promise(() => {}),
+    inspect: async (_: string, { warnings = false }) => {
+      if (warnings && Date.now() >= failsAt) await confirmed;
+      return Date.now() < confirmedAt ? viewOf() : viewOf({ outage: { why: 'node-1 refuses clients' } });
+    },
+  };
+  const view = steadyView({ labs } as never, 'a', { signal: new AbortController().signal, steady: 2000 });
+  await vi.advanceTimersByTimeAsync(7000);
+  expect(predict(await view, null).predicted).toBe(false);
+});

@@ -1,0 +1,57 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { clientsOf, pass } from '../../../../test/fakes/trials/drill.ts';
+import { TestServers } from '../../../../test/fakes/trials/servers.ts';
+import type { Clients } from './clients.ts';
+
+let servers: TestServers;
+let clients: Clients;
+const resultsOn = (index: number) => clients.onNodes[index]?.report(0).writes.map(({ result }) => result) ?? [];
+
+/** node-1 is active, and node-2 its backup. */
+beforeEach(async () => {
+  vi.useFakeTimers({ now: 0 });
+  servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
+  servers.of('node-2').readOnly = true;
+  clients = clientsOf(servers, ['node-1', 'node-2']);
+  for (const client of clients.onNodes) client.start({ reads: true });
+  await pass(900);
+});
+afterEach(() => {
+  clients.close();
+  vi.useRealTimers();
+});
+
+test('stays with its own server, also if that refuses writes, and reads the rows of all clients there', () => {
+  expect([resultsOn(0), resultsOn(1)]).toEqual([Array(5).fill('acknowledged'), Array(5).fill('refused')]);
+  expect(clients.onNodes[1]?.report(0).reads.at(-1)?.has).toEqual({
+    'node-1': [[1, expect.any(Number)]],
+    'node-2': [],
+  });
+});
+
+test('calls a write without an answer unknown, and does not send it again', async () => {
+  servers.of('node-1').hold();
+  await pass(2200);
+  servers.of('node-1').release();
+  await pass(200);
+  expect(resultsOn(0).slice(5)).toEqual(['unknown', 'acknowledged']);
+  expect(servers.of('node-1').rows.map(({ n }) => n)).toEqual(['mark', '1', '2', '3', '4', '5', '6', '7']);
+});
+
+test('calls a write refused if it could not be sent', async () => {
+  servers.of('node-1').die();
+  await pass(1000);
+  expect(resultsOn(0).slice(5)).toEqual(['refused', 'refused']);
+  expect(clients.onNodes[0]?.history.why).toBe('No connection to node-1.');
+});
+
+test('does not write its mark again after it was stopped', async () => {
+  servers.of('node-1').hold();
+  await pass(200);
+  clients.stop();
+  expect(clients.areWaiting).toBe(true);
+  servers.of('node-1').rows = [];
+  servers.of('node-1').release();
+  await pass(1000);
+  expect([servers.of('node-1').rows, clients.areWaiting]).toEqual([[], false]);
+});

@@ -1,0 +1,143 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { Writer } from './writer.ts';
+import { pass } from '../../../../test/fakes/trials/drill.ts';
+import { TestServers } from '../../../../test/fakes/trials/servers.ts';
+import type { TestClient } from '../../../core/recipes/test-client.ts';
+
+let servers: TestServers;
+let writer: Writer;
+const dialled: string[] = [];
+
+function openWriter(options = {}): Writer {
+  const { remotes, connect } = servers.client();
+  const opened = new Writer({
+    node: 'node-2',
+    series: 'd1',
+    pace: 200,
+    client: {
+      remotes,
+      connect: (remote, events) => {
+        dialled.push(remote.address);
+        return connect(remote, events);
+      },
+    },
+
+    onChange: () => {},
+    onServer: () => {},
+    ...options,
+  });
+  opened.open();
+  return opened;
+}
+
+/** Writes to a cluster of three nodes for a second. node-1 leads. */
+beforeEach(async () => {
+  vi.useFakeTimers();
+  servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
+  writer = openWriter();
+  await pass(200);
+  await writer.ask((connection) => connection.mark('d1'));
+  writer.write();
+  await pass(1000);
+  dialled.length = 0;
+});
+
+afterEach(() => {
+  writer.close();
+  vi.useRealTimers();
+});
+
+test('opens few new connections during a long election, because they would slow down the nodes', async () => {
+  servers.of('node-1').die();
+  const others = [servers.of('node-2'), servers.of('node-3')];
+  for (const server of others) server.hold();
+  await pass(16_000);
+  expect(dialled.filter((name) => name === 'node-2').length).toBeLessThanOrEqual(16);
+
+  for (const server of others) server.release();
+  servers.lead('node-2');
+  const elected = Date.now();
+  await pass(400);
+  const first = writer.history.acknowledged(elected)[0];
+  expect((first?.endedAt ?? Infinity) - elected).toBeLessThanOrEqual(200);
+});
+
+test('without reads, finds a new leader that has given up its connection during a partition', async () => {
+  writer.close();
+  writer = openWriter({ reads: false });
+  writer.write();
+  await pass(1000);
+  servers.of('node-3').forgetClients();
+  servers.lead(null);
+  await pass(400);
+  servers.lead('node-3');
+  const elected = Date.now();
+  await pass(2000);
+  expect(writer.history.acknowledged(elected)).not.toEqual([]);
+});
+
+test('keeps its one connection to a forwarder that waits for a leader', async () => {
+  writer.close();
+  const never = () => new Promise<never>(() => {});
+  const connect = vi.fn<TestClient['connect']>((_remote, events) => {
+    queueMicrotask(() => events.serves('forwarder'));
+    return { mark: never, write: never, read: never, list: never, cleanUp: never, close: () => {} };
+  });
+  const client = { remotes: [{ address: 'unix:/a', node: 'node-2' }], connect };
+  writer = new Writer({ node: 'node-2', series: 'd1', pace: 200, client, onChange: () => {}, onServer: () => {} });
+  writer.open();
+  writer.write();
+  await pass(5000);
+  expect(connect).toHaveBeenCalledOnce();
+});
+
+test('does not give up the writes of a slow leader for a newer connection', async () => {
+  servers.of('node-1').hold();
+  await pass(1000);
+  servers.of('node-1').release();
+  await pass(200);
+  expect(writer.history.failed).toEqual([]);
+  expect(writer.history.writes.length).toBeGreaterThan(10);
+});
+
+test('after a promotion, a server that is slow for a moment keeps its writes, and none goes to the frozen one', async () => {
+  writer.close();
+  servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
+  const [frozen, promoted] = [servers.of('node-1'), servers.of('node-2')];
+  promoted.readOnly = true;
+  writer = openWriter();
+  await pass(200);
+  await writer.ask((connection) => connection.mark('d1'));
+  writer.write();
+  await pass(1000);
+  frozen.silent = true;
+  promoted.readOnly = false;
+  await pass(3000);
+  const since = Date.now();
+  promoted.hold();
+  await pass(1200);
+  promoted.release();
+  await pass(3000);
+  expect(writer.history.failed.filter(({ sentAt }) => sentAt >= since)).toEqual([]);
+});
+
+test('tells a write that a server may still commit from one that no server has taken', async () => {
+  servers.of('node-1').hold();
+  await pass(2300);
+  expect(writer.history.failed[0]?.result).toBe('unknown');
+  servers.of('node-1').die();
+  await pass(400);
+  expect(writer.history.failed.at(-1)).toMatchObject({ result: 'refused', why: 'No leader among node-2, node-3.' });
+});
+
+test('does not call servers silent that end each connection, as they do for a wrong password', async () => {
+  const { remotes } = servers.client();
+  const connect: TestClient['connect'] = (_, events) => {
+    setTimeout(events.ended);
+    return { close: () => {} } as never;
+  };
+  writer.close();
+  writer = openWriter({ client: { remotes, connect } });
+  await pass(500);
+  await expect(writer.ask((connection) => connection.mark('d1'))).rejects.toThrow('cannot connect to any server');
+});

@@ -1,0 +1,81 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { PathView } from '../../../../shared/model/drill.ts';
+import type { LabView, Millis } from '../../../../shared/model/lab.ts';
+import type { WriterOptions } from '../clients/writer.ts';
+import { isInterrupted } from './data-path.ts';
+import { Laps } from './laps.ts';
+import { instability } from '../checks/stable.ts';
+import type { DrillSubject } from './subject.ts';
+
+/** Follows what a lab does during a drill: records the events after the fault, and says what has not settled yet. */
+export class Failover {
+  #latest: LabView | null = null;
+  /** Null before the fault. */
+  laps: Laps | null = null;
+
+  constructor(private readonly subject: DrillSubject) {}
+
+  get isObserved(): boolean {
+    return this.#latest !== null;
+  }
+
+  see(view: LabView): void {
+    this.#latest = view;
+  }
+
+  /** To be called right before the fault. @param isToldOfLeaders whether {@link onServer} hears of each new leader */
+  begin(at: Millis, isToldOfLeaders: boolean): Laps {
+    if (this.#latest === null) throw new LabError('internal', 'The lab was not observed before the fault.');
+    const { database, moves } = this.subject;
+    return (this.laps = new Laps(at, database.id, this.#ignoredNode(), this.#latest, { moves, isToldOfLeaders }));
+  }
+
+  /** Records what the canary's connections have seen. */
+  readonly onServer: WriterOptions['onServer'] = (what, { node, address }, at) => {
+    const { target, asked } = this.subject;
+    if (what === 'closed') {
+      if (node === null || node === target) this.laps?.add('closed', `Connection to ${node ?? address} closed`, at);
+    } else if (what === 'wrote') {
+      // A server that accepts a write is active, even if no observer has seen that yet.
+      if (node !== null && node !== target) this.laps?.leads(node, at, false);
+    } else if (node !== null) this.laps?.leads(node, at, asked.fault === 'process');
+  };
+
+  /** Records the events that the latest view shows. */
+  record(): void {
+    const [laps, view] = [this.laps, this.#latest];
+    if (laps === null || view === null) return;
+    const node = view.nodes.find(({ name }) => name === this.subject.target);
+    if (node?.state !== 'running' || node.cut) laps.add('broken', this.subject.done, view.at);
+    laps.see(view);
+  }
+
+  /** Why the roles are not stable, or traffic has not left the broken node. Null if all is done. */
+  unsettled(path: PathView | null): string | null {
+    return this.#instability(this.#ignoredNode()) ?? this.#unmoved(path);
+  }
+
+  /** Also records since when the roles are stable. */
+  #instability(ignored: string | null): string | null {
+    const view = this.#latest;
+    if (view === null) return 'The state of the lab is unknown.';
+    const reason = instability(view, this.subject.database.id, ignored);
+    if (reason !== null) this.laps?.drop('settled');
+    else this.laps?.addAfterFault('settled', 'Cluster stable', view.at);
+    return reason;
+  }
+
+  #unmoved(path: PathView | null): string | null {
+    const [{ moves, target }, view] = [this.subject, this.#latest];
+    if (moves[0] === undefined || view === null) return null;
+    const stays = moves.find(({ nodeIn }) => nodeIn(view) === null || nodeIn(view) === target);
+    if (stays !== undefined) return `The ${stays.kind} ${stays.name} has not moved yet.`;
+    return isInterrupted(path) ? `Pings through the ${moves[0].kind} fail.` : null;
+  }
+
+  /** The broken node, whose view of the roles does not count. Null if a supervisor restarts its server. */
+  #ignoredNode(): string | null {
+    const { remedy, target } = this.subject;
+    return remedy === null ? null : target;
+  }
+}

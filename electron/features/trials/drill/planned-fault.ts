@@ -1,0 +1,64 @@
+import type { DrillView, Fault } from '../../../../shared/model/drill.ts';
+import type { NodeAction } from '../../../../shared/model/node-action.ts';
+import { nodeLines } from '../../../../shared/node-lines.ts';
+import type { Engine } from '../../../engines/engine.ts';
+import type { FoundNode } from '../../../engines/found.ts';
+import { refuseLacking } from '../../../engines/lacks.ts';
+import type { ClientSpec } from '../../../core/recipes/recipe.ts';
+import { commandLine } from '../../../core/steps/command-line.ts';
+import type { NodeCommand } from '../../../core/steps/step.ts';
+
+/** The fault of a drill. */
+export interface PlannedFault {
+  /** E.g. `Kill node-1`. */
+  readonly title: string;
+  /** Shown once it is done, e.g. `node-1 killed`. */
+  readonly done: string;
+  /** What is done to the node, or typed in it. */
+  readonly by: NodeAction | NodeCommand;
+  /** The commands that end it, as a user would type them. Null if a supervisor restarts the server. */
+  readonly remedy: DrillView['remedy'] | null;
+  /** Starts the killed server, if no supervisor does. */
+  readonly start?: NodeCommand;
+}
+
+/** Commands in nodes, as a drill shows them. */
+export const linesOf = (commands: readonly NodeCommand[]): DrillView['remedy'] =>
+  commands.map((command) => ({ on: command.node, line: commandLine(command) }));
+
+/** @throws LabError 'engine/refused' if the engine cannot make it */
+export function planFault(
+  fault: Fault,
+  node: FoundNode,
+  engine: Pick<Engine, 'traits'>,
+  server: Pick<ClientSpec, 'killServer' | 'startServer'>,
+): PlannedFault {
+  const name = node.node;
+  const typed = (action: NodeAction) => {
+    const addresses = node.attached.map((one) => ({ ...one, connected: fault !== 'cut' }));
+    return nodeLines(engine.traits.lines.actions, action, node.name, addresses).map((line) => ({ on: 'engine', line }));
+  };
+  switch (fault) {
+    case 'kill':
+      return { title: `Kill ${name}`, done: `${name} killed`, by: fault, remedy: typed('start') };
+    case 'pause':
+      refuseLacking(engine, ['pause']);
+      return { title: `Pause ${name}`, done: `${name} paused`, by: fault, remedy: typed('resume') };
+    case 'cut':
+      return {
+        title: `Disconnect ${name} from its networks`,
+        done: `${name} disconnected`,
+        by: fault,
+        remedy: typed('reconnect'),
+      };
+    case 'process': {
+      const start = server.startServer?.(name);
+      return {
+        title: `Kill the database server on ${name}`,
+        done: `Database server on ${name} killed`,
+        by: server.killServer(name),
+        ...(start === undefined ? { remedy: null } : { start, remedy: linesOf([start]) }),
+      };
+    }
+  }
+}

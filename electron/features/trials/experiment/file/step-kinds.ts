@@ -1,0 +1,221 @@
+import { linkAmounts, partitionShapes } from '../../../../../shared/model/link.ts';
+import type { NodeAction } from '../../../../../shared/model/node-action.ts';
+import { shown } from '../../../../../shared/text/printable.ts';
+import { onlyWritten, optional, required, section, type Written } from '../../../../lib/files/shape/section.ts';
+import { listOf, mapped, refined, shortOrLong, suggest } from '../../../../lib/files/shape/shape.ts';
+import type { Section, Shape, Spot } from '../../../../lib/files/shape/shape.ts';
+import { amount, phrase, settingValues, truth } from '../../../../lib/files/shape/values.ts';
+import { didYouMean } from '../../../../lib/did-you-mean.ts';
+import { scheduleLimits, type ScheduleStep, type StepWork } from './schedule.ts';
+import { slowDisk } from '../../../../../shared/model/disk.ts';
+
+/** A step without its places. Null if it is not clear what it does. */
+export type ReadStep = (StepWork & Pick<ScheduleStep, 'nodes' | 'as'>) | null;
+
+/** Reports a mistake in the value of a key of the step. */
+type Refuse = (key: string, message: string, fix?: string) => null;
+
+/** A step whose first key says what it is. @param convert gets the values that are written and right */
+function kind<K extends Section['keys']>(
+  keys: K,
+  convert: (values: Written<ReturnType<typeof section<K>>['blank']>, refuse: Refuse, spot: Spot) => ReadStep,
+): Shape<ReadStep> {
+  return refined(section(`a step with \`${Object.keys(keys)[0]}\``, keys), null, (values, spot) => {
+    const refuse: Refuse = (key, message, fix) => {
+      spot.found.refuse([...spot.path, key], [message, fix], 0);
+      return null;
+    };
+    const written = onlyWritten(values, spot);
+    const read = convert(written, refuse, spot);
+    const { as } = written as { readonly as?: string };
+    return read === null || as === undefined ? read : { ...read, as };
+  });
+}
+
+const node: Shape<string> = {
+  ...phrase(63),
+  what: 'node',
+  schema: { type: 'string', examples: ['leader', 'follower', 'node-1'] },
+};
+
+const split = (names: string): readonly string[] => names.match(/[^ ,]+/g) ?? [];
+
+/** A list of nodes, or a text with spaces or commas between them. */
+const nodes = shortOrLong(
+  mapped(phrase(200), split),
+  mapped(listOf(phrase(200), 'a list of nodes'), (all) => all.flatMap(split)),
+);
+
+const as = optional(
+  phrase(63),
+  null,
+  'A name by which later steps mean the node of this step, whatever role it has then.',
+);
+const network = optional(phrase(200), null, 'Only in this network, e.g. `mgmt`.');
+const delay = amount({ ...linkAmounts.delay, needsUnit: true });
+
+const wait = kind(
+  {
+    wait: required(
+      amount({ unit: 'ms', min: 0, max: scheduleLimits.waits, fractions: true, needsUnit: true }),
+      'Lets the clients write for this time, e.g. `5s`.',
+    ),
+  },
+  ({ wait: ms }) => (ms === undefined ? null : { kind: 'wait', ms, nodes: [] }),
+);
+
+const shapeOrSides = shortOrLong(phrase(1000), listOf(nodes, 'a list of sides'));
+
+const partition = kind(
+  {
+    partition: required(
+      {
+        ...shapeOrSides,
+        what: `${partitionShapes.map((shape) => `\`${shape}\``).join(', ')}, or a list of sides`,
+        schema: { anyOf: [{ enum: partitionShapes }, shapeOrSides.schema] },
+      },
+      'Splits the lab, and replaces the earlier cuts. `ring` needs four members. With sides, e.g. `[node-1, [node-2, node-3]]`, the members that are not named form one more.',
+    ),
+    on: optional(node, null, 'The node of `isolate`, `bridge` or `one-way`. Default: `leader`.'),
+    as,
+    network,
+  },
+  ({ partition: given, on, network }, refuse) => {
+    if (given === undefined) return null;
+    const common = { kind: 'partition', ...(network === undefined ? {} : { network }) } as const;
+    const shape = partitionShapes.find((name) => name === given);
+    if (shape !== undefined && shape !== 'ring') return { ...common, shape, sizes: [], nodes: [on ?? 'leader'] };
+    if (shape === undefined && typeof given === 'string' && didYouMean(given, partitionShapes) !== null)
+      return refuse('partition', `"${shown(given)}" is not a shape.`, suggest(given, partitionShapes, 'The shapes'));
+    if (on !== undefined) refuse('on', '`on` is for the shapes isolate, bridge and one-way.');
+    if (shape !== undefined) return { ...common, shape, sizes: [], nodes: [] };
+    // As on the command line: `node-1 node-2,node-3`.
+    const sides = typeof given === 'string' ? given.replaceAll(/ ?, ?/g, ',').split(/[ |]+/).map(split) : given;
+    if (sides.flat().length === 0) return refuse('partition', '`partition` names no node.');
+    return { ...common, shape: 'groups', sizes: sides.map(({ length }) => length), nodes: sides.flat() };
+  },
+);
+
+const link = kind(
+  {
+    link: required(
+      { ...nodes, what: 'two nodes, or `all`' },
+      'Makes a link bad, e.g. `[node-1, node-2]`. Without a fault, it repairs the link.',
+    ),
+    delay: optional(delay, null, 'In each direction, e.g. `50ms`.'),
+    jitter: optional(delay, null, 'How much the delay varies. At most `delay`.'),
+    loss: optional(amount(linkAmounts.loss), null, 'The share of the packets that are dropped.'),
+    rate: optional(amount(linkAmounts.rate), null, 'The most that passes, e.g. `1mbit`.'),
+    cut: optional(truth, null, 'Drops all packets.'),
+    port: optional(amount(linkAmounts.port), null, 'Only this TCP or UDP port.'),
+    network,
+    oneWay: optional(truth, null, 'Only from the first node to the second.'),
+  },
+  (values, refuse, { path, found }) => {
+    const { link: ends, delay: delayMs = 0, jitter: jitterMs, loss = 0, rate: rateKbit, port, network } = values;
+    const { cut, oneWay = false } = values;
+    if (jitterMs !== undefined && jitterMs > delayMs && found.wasRead([...path, 'delay']))
+      refuse('jitter', `A jitter of ${jitterMs} ms needs a delay of at least ${jitterMs} ms.`);
+    if (ends === undefined) return null;
+    const isAll = ends.join() === 'all';
+    if (!isAll && ends.length !== 2)
+      return refuse('link', '`link` needs two nodes, or `all`.', 'Write `link: [node-1, node-2]`.');
+    if (isAll && oneWay) refuse('oneWay', '`oneWay` needs two nodes.');
+    const fault = { delayMs, loss: cut === true ? 100 : loss, jitterMs, rateKbit, port, network };
+    return { kind: 'link', fault, oneWay, nodes: isAll ? [] : ends };
+  },
+);
+
+const action = kind(
+  {
+    do: required(
+      { ...phrase(63), what: 'action', schema: { $ref: '#/$defs/action' } },
+      'Runs an action of the recipe.',
+    ),
+    on: optional(node, null, 'The node of the action, if it needs one.'),
+    as,
+    with: optional(settingValues, null, 'The settings of the action.'),
+  },
+  ({ do: action, on, with: settings = {} }) =>
+    action === undefined ? null : { kind: 'action', action, settings, nodes: on === undefined ? [] : [on] },
+);
+
+const kill = kind(
+  {
+    kill: required(node, 'The same as `quorate kill`.'),
+    power: optional(truth, null, 'As a power failure: what was not synced is lost.'),
+    as,
+  },
+  ({ kill: name, power }) => {
+    if (name === undefined) return null;
+    return power === true
+      ? { kind: 'disk', fault: { is: 'power' }, nodes: [name] }
+      : { kind: 'node', action: 'kill', nodes: [name] };
+  },
+);
+
+const disk = kind(
+  {
+    disk: required(node, 'The same as `quorate disk`. `heal` ends its faults.'),
+    slow: optional(amount({ ...slowDisk, needsUnit: true }), null, 'Each sync takes this much longer, e.g. `300ms`.'),
+    full: optional(truth, null, 'No file of the servers can grow.'),
+    errors: optional(truth, null, 'Each sync fails.'),
+    wipe: optional(
+      truth,
+      null,
+      'Erases the data of its servers. `recover`, or the end of the experiment, replaces the node.',
+    ),
+    as,
+  },
+  ({ disk: name, slow: slowMs, full, errors, wipe }, refuse, { path, found }) => {
+    const faults = {
+      ...(slowMs === undefined ? {} : { slowMs }),
+      ...(full === true && { full }),
+      ...(errors === true && { errors }),
+    };
+    const lasts = Object.keys(faults).length > 0;
+    if (lasts && wipe === true) return refuse('wipe', '`wipe` cannot be used with another fault.');
+    if (!lasts && wipe !== true)
+      return found.wasRead([...path, 'slow'])
+        ? refuse('disk', '`disk` needs a fault.', 'Add `slow: 300ms`, or `full`, `errors` or `wipe` with `true`.')
+        : null;
+    return name === undefined
+      ? null
+      : { kind: 'disk', fault: lasts ? { is: 'bad', ...faults } : { is: 'wipe' }, nodes: [name] };
+  },
+);
+
+const nodeSteps: Readonly<Record<string, NodeAction>> = {
+  stop: 'stop',
+  pause: 'pause',
+  cut: 'cut',
+  start: 'start',
+  restart: 'restart',
+  resume: 'resume',
+  reconnect: 'reconnect',
+};
+
+const onNode = (key: string, action: NodeAction) =>
+  kind({ [key]: required(node, `The same as \`quorate ${key}\`.`), as }, (values) => {
+    const name = (values as Readonly<Record<string, string>>)[key];
+    return name === undefined ? null : { kind: 'node', action, nodes: [name] };
+  });
+
+/** The steps that have keys, by the key that says what they are. */
+export const stepKinds: ReadonlyMap<string, Shape<ReadStep>> = new Map([
+  ['wait', wait],
+  ['partition', partition],
+  ['link', link],
+  ['do', action],
+  ['disk', disk],
+  ['kill', kill],
+  ...Object.entries(nodeSteps).map(([key, one]) => [key, onNode(key, one)] as const),
+]);
+
+/** The steps that are one word, each with its help. */
+export const plainSteps = {
+  heal: 'Puts the links back as they were before the experiment, and ends its faults of disks.',
+  failover:
+    'Where a person promotes: if the leader is down or has no majority on its side, promotes the best standby on the largest other side. Elsewhere: waits until a client on the largest side can write.',
+  recover: 'Ends all faults, waits until all servers are back, and makes an old primary follow the new one.',
+} as const;

@@ -1,0 +1,34 @@
+import { upgradeId } from '../../../../shared/model/recipe.ts';
+import type { ActionRequest } from '../../../core/recipes/lab.ts';
+import { upgradeOrder } from '../../../core/recipes/upgrade.ts';
+import type { Versions } from '../../../core/recipes/versions.ts';
+import type { ScheduleStep } from './file/schedule.ts';
+import type { NamedExperiment } from './file/sources.ts';
+
+const wait: ScheduleStep = { kind: 'wait', ms: 2000, nodes: [] };
+
+/**
+ * The upgrade of a whole lab as an experiment, which measures how long writes stop and counts those that are lost.
+ * @param asked its settings are only those that the user has given, and apply to each node
+ * @throws LabError 'input/invalid' if there is nothing to upgrade
+ */
+export function upgradeExperiment(versions: Versions, asked: ActionRequest): NamedExperiment {
+  const upgrades = upgradeOrder(versions, asked).map(({ node, settings }): ScheduleStep => ({
+    kind: 'action',
+    action: upgradeId,
+    settings: { ...asked.settings, ...settings },
+    nodes: [node],
+  }));
+  const { product, previous, current } = versions;
+  return {
+    name: upgradeId,
+    file: upgradeId,
+    isUpgrade: true,
+    mistakes: [],
+    experiment: {
+      title: `Upgrade ${product} from ${previous} to ${current}`,
+      description: 'One node after the other, in the documented order.',
+      schedule: { steps: [wait, ...upgrades, wait] },
+    },
+  };
+}

@@ -1,0 +1,66 @@
+import { diskTitle, type DiskFault } from '../../../../shared/model/disk.ts';
+import { listed } from '../../../../shared/text/sentences.ts';
+import { breakSteps } from '../../../core/runs/disks/break-disks.ts';
+import { healDisks } from '../../../core/runs/disks/heal-disks.ts';
+import type { RunPlan } from '../../../core/runs/run-plan.ts';
+import type { Stage } from '../stage.ts';
+import type { Trial } from '../trial.ts';
+
+/** Plans the replacement of a node, for the lab as it is now. @throws LabError 'input/*' */
+export type PlanReplace = (node: string) => Promise<RunPlan>;
+
+/** Makes the faults of disks in a trial, and ends them. The end only needs the record, so another process can do it. */
+export class Disks {
+  constructor(
+    private readonly stage: Stage,
+    private readonly trial: Trial,
+    private readonly planReplace: PlanReplace,
+  ) {}
+
+  /** @param force a wipe may erase the user's data @throws LabError */
+  async break(nodes: readonly string[], fault: DiskFault, force: boolean): Promise<void> {
+    const { stage, trial } = this;
+    const steps = await breakSteps(trial.deps, trial.name, { nodes, fault, force });
+    const guards = steps.filter(({ kind }) => kind === 'procedure');
+    await stage.run(guards);
+    // Each of them can end a server.
+    for (const node of nodes) await trial.faults.aimAt(node);
+    const { disks = [], wiped = [] } = trial.record;
+    if (fault.is === 'bad') await trial.note({ disks: [...disks, ...nodes] });
+    if (fault.is === 'wipe') await trial.note({ wiped: [...wiped, ...nodes] });
+    const from = Date.now();
+    await stage.run(
+      steps.filter((step) => !guards.includes(step)),
+      { whole: true },
+    );
+    for (const node of nodes)
+      trial.timeline.onNode(node, fault.is === 'power' ? 'kill' : fault.is, diskTitle(fault, node), from);
+  }
+
+  /** Ends the faults that last. @throws LabError */
+  async heal(): Promise<void> {
+    const { stage, trial } = this;
+    const { disks = [] } = trial.record;
+    if (disks.length === 0) return;
+    await stage.work('disks', `Heal the disk of ${listed([...new Set(disks)])}`, () =>
+      healDisks(trial.deps, trial.name, disks),
+    );
+    for (const node of disks) trial.timeline.ended(node, 'bad');
+    await trial.note({ disks: [] });
+  }
+
+  /** Replaces the nodes that were wiped. @throws LabError */
+  async replaceWiped(): Promise<void> {
+    const { stage, trial } = this;
+    for (const node of new Set(trial.record.wiped)) {
+      let plan: RunPlan | undefined = await this.planReplace(node);
+      for (; plan !== undefined; plan = await plan.becomes?.()) {
+        await stage.run(plan.steps, { whole: true });
+        await plan.nodesMade?.();
+      }
+      await trial.followContainers();
+      trial.timeline.ended(node, 'wipe');
+      await trial.note({ wiped: trial.record.wiped?.filter((one) => one !== node) ?? [] });
+    }
+  }
+}

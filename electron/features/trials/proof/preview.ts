@@ -1,0 +1,68 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { ProofAsked, ProofPreview } from '../../../../shared/model/proof.ts';
+import { unknownNode } from '../../../lib/unknown.ts';
+import { plainOperator } from '../../../core/steps/plain-operator.ts';
+import type { RunsDeps } from '../../../core/runs/deps.ts';
+import { inspectTimeout } from '../../../core/runs/read-lab.ts';
+import { refuseDuringProof } from '../../../core/runs/snapshots/of-proofs.ts';
+import { refuseUnsaveable } from '../../../core/runs/snapshots/take.ts';
+import { chooseNodes } from './choose-nodes.ts';
+import { heldDaemons, heldWords } from './held-daemons.ts';
+import { headlineOf } from '../checks/prediction.ts';
+import { tallyOf } from '../../../../shared/verdict/quorum.ts';
+import type { Change } from '../../../core/recipes/guard/changes.ts';
+import { guard } from '../../../core/recipes/guard/guard.ts';
+import type { Consent } from '../../../core/recipes/losses.ts';
+import type { OpenTrials } from '../open-trials.ts';
+import { readTrialLab, type TrialLab } from '../trial-lab.ts';
+
+/** A lab with a fresh view that has all warnings. @throws LabError 'input/invalid' if its recipe has no test client */
+export async function readWarned(deps: RunsDeps, name: string): Promise<TrialLab> {
+  await deps.labs.inspect(name, { timeout: inspectTimeout, warnings: true });
+  return readTrialLab(deps, name);
+}
+
+/** How a user accepts that a proof erases their data. */
+export const consentTo = (lab: string, force: boolean): Consent => ({
+  force,
+  howToForce: `\`quorate prove ${lab} --force\` in a shell`,
+});
+
+/** The part of the guard that writes nothing. @throws LabError 'input/invalid' */
+async function refuseUnreplicated({ engine }: RunsDeps, lab: TrialLab): Promise<void> {
+  const changes = lab.view.databases.flatMap((database) =>
+    tallyOf(database).leaders.map((node): Change => ({ does: 'crash', database, node, returnsAsItWas: false })),
+  );
+  const consent = consentTo(lab.request.name, false);
+  await guard(plainOperator(engine, lab.found), { changes, copies: lab.recipe.copies?.(lab), consent });
+}
+
+/**
+ * What a proof would do. Changes nothing.
+ * @throws LabError 'input/*' | 'engine/refused' if it is not possible
+ */
+export async function previewProof(
+  deps: RunsDeps,
+  name: string,
+  { nodes: asked, force = false }: Omit<ProofAsked, 'limit'>,
+  open: OpenTrials,
+): Promise<ProofPreview> {
+  const { nodes: all } = await deps.labs.find(name);
+  const unknown = asked.find((one) => !all.some(({ node }) => node === one));
+  if (unknown !== undefined) throw unknownNode(name, unknown, all);
+  await refuseDuringProof(deps.engine, name);
+  await open.refuseOthers(name, { nodes: all });
+  refuseUnsaveable(deps.engine, name, all);
+  const lab = await readWarned(deps, name);
+  const { view, canary, found, recipe } = lab;
+  if (!force) await refuseUnreplicated(deps, lab);
+  const held = await heldDaemons(deps.engine, found);
+  const { nodes, skipped } = chooseNodes(view, canary.database, { asked, troubled: held.map(({ node }) => node) });
+  if (nodes.length === 0)
+    throw new LabError('input/invalid', `${name} has no node that a proof could kill.`, {
+      field: 'lab',
+      detail: skipped.map(({ node, why }) => `${node}: ${why}`).join('\n'),
+    });
+  const database = recipe.info.databases.find(({ id }) => id === canary.database)?.title ?? canary.database;
+  return { lab: name, headline: headlineOf(view).text, database, nodes, skipped, held: held.map(heldWords) };
+}

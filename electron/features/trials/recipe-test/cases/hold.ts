@@ -1,0 +1,32 @@
+import { mainDatabase, type RecipeFile } from '../../../../core/recipe-folders/format/recipe-file.ts';
+import { checkOf, type FolderCase, type FolderTrying } from '../case.ts';
+import { mustRun } from '../../scripted/services.ts';
+import { shapeOf } from '../../scripted/shape.ts';
+import { writtenLab } from '../writing/faults.ts';
+
+/** The guard relies on `holdWrites` while it compares and erases an old primary. */
+export function holdCases(recipe: RecipeFile): readonly FolderCase[] {
+  const { promote, words } = mainDatabase(recipe);
+  return promote === null ? [] : [{ id: 'data/hold', title: `Hold the writes of the ${words.leader}`, run: tryHold }];
+}
+
+async function tryHold(trying: FolderTrying): Promise<void> {
+  const { recipe, report } = trying;
+  const { holdWrites, releaseWrites, user } = mainDatabase(recipe);
+  const [what, claimed] = ['write after `holdWrites`', 'none is acknowledged'];
+  if (holdWrites === null || releaseWrites === null) {
+    const happened =
+      'the recipe has no `holdWrites`, so clients must be stopped before an old primary rejoins, or a write can be erased';
+    return report({ what, claimed, happened, result: 'warning' });
+  }
+  const client = await writtenLab(trying, shapeOf(recipe));
+  const { lab, roles } = client;
+  const leader = roles.pick('leader');
+  const run = (title: string, text: string) => mustRun(lab, leader, title, { text, user, kind: 'node' });
+  await run('holdWrites', holdWrites);
+  const writes = await Promise.all(lab.members.map((node) => client.run('write', node, { n: client.next() })));
+  await run('releaseWrites', releaseWrites);
+  report(checkOf(what, claimed, writes.some(({ exitCode }) => exitCode === 0) ? 'one was' : null));
+  const wrong = (await client.write()) === null ? 'no write works' : null;
+  report(checkOf('write after `releaseWrites`', 'it works', wrong, client.lastFailure));
+}

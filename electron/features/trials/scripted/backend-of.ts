@@ -1,0 +1,69 @@
+import { LabError } from '../../../../shared/errors.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Engines } from '../../../engines/engine.ts';
+import { subnetsOf } from '../../../engines/subnets.ts';
+import type { RecipeFile } from '../../../core/recipe-folders/format/recipe-file.ts';
+import { membersIn } from '../../../core/recipe-folders/plans/members.ts';
+import { leaveSteps } from '../../../core/recipe-folders/plans/remove.ts';
+import { memberValues, network, scriptWords } from '../../../core/recipe-folders/run-script.ts';
+import { execute } from '../../../core/steps/execute.ts';
+import { ExecutionRecord } from '../../../core/steps/execution-record.ts';
+import { withStep, type Backend, type ScriptCall } from './backend.ts';
+
+/** The backend for a test of this recipe on real engines. @param file null if it is built in */
+export function backendOf(
+  file: RecipeFile | null,
+  given: Pick<Backend, 'client' | 'openTrials'> & { readonly engine: Pick<Engines, 'list' | 'exec' | 'of'> },
+): Backend {
+  const { client, engine, openTrials } = given;
+  return {
+    client,
+    engine,
+    openTrials,
+    runScript: (view, node, script, limits) => {
+      const id = view.nodes.find(({ name }) => name === node)?.id;
+      if (id === undefined) return Promise.reject(new LabError('node/not-running', `${node} does not exist.`));
+      const environment = { ...valuesOf(file, view, node, script), ...script.values };
+      return engine.exec(id, scriptWords(script.text, script.user, limits.timeout), { ...limits, environment });
+    },
+    leave: async (view, node, signal) => {
+      if (file === null) throw new LabError('internal', 'Only a folder has the steps of leave.');
+      await leave(file, await engine.of(view.name), { view, node }, signal);
+    },
+  };
+}
+
+function valuesOf(file: RecipeFile | null, view: LabView, node: string, { kind }: ScriptCall): Record<string, string> {
+  const addressOf = (name: string | null) => view.nodes.find((one) => one.name === name)?.addresses[0]?.address ?? '';
+  const withAddresses = (all: readonly string[]) => memberValues(all.map((one) => [one, addressOf(one)]));
+  if (file === null) {
+    // The nodes of a folder have the first two in their environment.
+    const all = view.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
+    return { node, address: addressOf(node), ...withAddresses(all) };
+  }
+  if (kind === 'node') return {};
+  const { all, leader } = membersIn(file, view);
+  const values = withAddresses(all);
+  return kind === 'client' ? values : { ...values, leader: leader ?? '', leaderAddress: addressOf(leader) };
+}
+
+/** No call runs only a part of a removal, so its steps are executed here. They are all commands. */
+async function leave(
+  file: RecipeFile,
+  engine: Awaited<ReturnType<Engines['of']>>,
+  { view, node }: { readonly view: LabView; readonly node: string },
+  signal: AbortSignal,
+): Promise<void> {
+  const found = await engine.list(view.name);
+  const subnets = subnetsOf(found, [network.role]);
+  if (subnets === null) throw new LabError('engine/not-found', `The network of ${view.name} is missing.`);
+  const steps = leaveSteps(file, { request: view.request, subnets, found, view, image: '', node, force: false });
+  const record = new ExecutionRecord(steps, engine.traits.lines, view.name);
+  const unused = () => Promise.reject(new LabError('internal', 'The steps of leave need no image and no wait.'));
+  const deps = { engine, images: { ensure: unused }, labs: { waitFor: unused } };
+  try {
+    await execute(record, deps, { signal, found, changed: () => undefined });
+  } catch (error) {
+    throw withStep(error, record.views());
+  }
+}

@@ -1,0 +1,68 @@
+import { fromWireError, LabError } from '../../../../shared/errors.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { StepView } from '../../../../shared/model/run.ts';
+import type { Client } from '../../../../shared/rpc/rpc.ts';
+import type { LabListing } from '../../../engines/engine.ts';
+import type { ExecResult } from '../../../engines/node-access.ts';
+import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
+import type { OpenTrials } from '../open-trials.ts';
+
+/** A script of the recipe, with the variables that it gets apart from those of its lab and node. */
+export interface ScriptCall {
+  readonly text: string;
+  readonly user: string | null;
+  /** `node`: e.g. a status. `client`: of the canary. `step`: it also gets the leader. */
+  readonly kind: 'node' | 'client' | 'step';
+  readonly values?: Readonly<Record<string, string>>;
+}
+
+/** What a test uses of Quorate. */
+export interface Backend {
+  readonly client: Pick<Client, 'call' | 'subscribe'>;
+  readonly engine: Pick<LabListing, 'list'>;
+  readonly openTrials: Pick<OpenTrials, 'write' | 'forget'>;
+  /** Runs a script as the recipe's labs do. `timeout` is in ms. @throws LabError 'node/not-running' | 'cancelled' | 'engine/*' */
+  runScript(
+    view: LabView,
+    node: string,
+    script: ScriptCall,
+    limits: { readonly timeout: number; readonly signal: AbortSignal },
+  ): Promise<ExecResult>;
+  /** Runs the steps of `leave` for a node, and keeps the node. @throws LabError of the step */
+  leave(view: LabView, node: string, signal: AbortSignal): Promise<void>;
+}
+
+/** Waits for the end of a run. @throws LabError of the run, see {@link withStep}; 'cancelled' */
+export async function finished({ client }: Backend, runId: string, signal: AbortSignal): Promise<readonly StepView[]> {
+  let steps: readonly StepView[] = [];
+  try {
+    await waitForRun(client, runId, signal, (run) => (steps = run.steps));
+    return steps;
+  } catch (error) {
+    throw withStep(error, steps);
+  }
+}
+
+/** An error with the title of the step that has failed, and with what its command has printed. Secrets are masked in both. */
+export function withStep(error: unknown, steps: readonly StepView[]): unknown {
+  const step = steps.find(({ state }) => state === 'failed');
+  if (step?.error === undefined) return error;
+  const output = step.commands.find(({ state }) => state === 'failed')?.output ?? '';
+  const message = `${step.title}: ${step.error.message}`;
+  return fromWireError({ ...step.error, message, ...(output === '' ? {} : { detail: output }) });
+}
+
+/** Destroys a lab with its snapshots. Nothing cancels this. @returns the names of what is left */
+export async function removeLab(backend: Backend, lab: string): Promise<readonly string[]> {
+  const { client, engine } = backend;
+  try {
+    const { runId } = await client.call('lab.destroy', { lab });
+    await finished(backend, runId, new AbortController().signal);
+  } catch (error) {
+    // A cancelled deploy has removed it already.
+    if (!(error instanceof LabError) || error.code !== 'input/unknown') throw error;
+  }
+  await backend.openTrials.forget(lab);
+  const [{ nodes, networks }, snapshots] = await Promise.all([engine.list(lab), client.call('snapshot.list', { lab })]);
+  return [...nodes, ...networks, ...snapshots].map(({ name }) => name);
+}

@@ -1,0 +1,53 @@
+import { LabError } from '../../../../shared/errors.ts';
+import { allEnded } from '../../../lib/all-ended.ts';
+import type { ScriptCall } from './backend.ts';
+import type { TestedLab } from './tested-lab.ts';
+import type { ExecResult } from '../../../engines/node-access.ts';
+
+/** Milliseconds for a script that causes or ends a fault. */
+const faultTimeout = 60_000;
+
+/** Runs a script that has to succeed. @param title for the error @throws LabError 'command/failed' | 'command/timeout' */
+export async function mustRun(lab: TestedLab, node: string, title: string, script: ScriptCall): Promise<string> {
+  return requireSuccess(await lab.run(node, script, faultTimeout), node, title);
+}
+
+/** What a script has printed. @throws LabError as {@link mustRun} */
+export function requireSuccess(
+  { exitCode, stdout, stderr, timedOut }: ExecResult,
+  node: string,
+  title: string,
+): string {
+  if (exitCode === 0) return stdout;
+  const detail = `${stdout}${stderr}`;
+  if (timedOut) throw new LabError('command/timeout', `${title} did not end on ${node}.`, { detail });
+  throw new LabError('command/failed', `${title} ended with exit code ${exitCode} on ${node}.`, { detail });
+}
+
+const stopActive = `for service in $services; do
+  if systemctl is-active "$service" >/dev/null; then systemctl stop "$service" >&2; echo "$service"; fi
+done`;
+
+const start = 'for service in $services; do systemctl start "$service"; done';
+
+/** Stops those of these services that run, the last one first, since it may need the earlier ones. The lab's `repair` starts them again. */
+export function stopServices(lab: TestedLab, nodes: readonly string[], services: readonly string[]): Promise<void> {
+  const script = (text: string, names: readonly string[]): ScriptCall => ({
+    text,
+    user: null,
+    kind: 'node',
+    values: { services: names.toReversed().join(' ') },
+  });
+  const stopped = new Map<string, readonly string[]>();
+  const stopOn = async (node: string) => {
+    const printed = await mustRun(lab, node, 'systemctl stop', script(stopActive, services));
+    stopped.set(node, printed.trim().split('\n'));
+  };
+  const startOn = async (node: string) => {
+    await mustRun(lab, node, 'systemctl start', script(start, stopped.get(node) ?? []));
+  };
+  return lab.change(
+    () => allEnded(nodes.map(stopOn)),
+    () => allEnded(nodes.map(startOn)),
+  );
+}

@@ -1,0 +1,88 @@
+import { labLinks } from '../../../../shared/links/reach.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { EntityView, LabView } from '../../../../shared/model/lab.ts';
+import type { LabLink } from '../../../../shared/model/link.ts';
+import type { Quorum } from '../../../../shared/model/quorum.ts';
+import type { LabFacts } from '../../../../shared/public/index.ts';
+import { quorumOf } from '../../../../shared/verdict/quorum.ts';
+import { summaryOf } from '../../../../shared/verdict/summary.ts';
+import { verdictOf } from '../../../../shared/verdict/verdict.ts';
+import { databaseKeys } from '../../../core/public-json/database.ts';
+import { isList, keysOf, publish, type AnyKeys, type Keys, type Leaf } from '../../../core/public-json/keys.ts';
+import { entityKeys, labKeys, labLinkKeys, type JudgedView } from '../../../core/public-json/lab.ts';
+
+interface ViewFacts extends Omit<JudgedView, 'entities'> {
+  readonly databases: readonly (DatabaseView & { readonly quorum: Quorum })[];
+  readonly entities: readonly EntityView[];
+  readonly links: readonly LabLink[];
+}
+
+const factKeys: Keys<ViewFacts, LabFacts> = {
+  ...labKeys,
+  databases: [
+    {
+      ...databaseKeys,
+      quorum: {
+        state: 'text',
+        votes: 'boolean',
+        voters: 'number',
+        needed: 'number',
+        answering: 'number',
+        canLose: 'number',
+        leader: 'text',
+        leaders: ['text'],
+        members: ['text'],
+        term: 'number',
+      },
+    },
+  ],
+  entities: [entityKeys],
+  links: [labLinkKeys],
+};
+
+/** All checks of a step ask the same view. */
+const known = new WeakMap<LabView, LabFacts>();
+
+/** The public form of a view, which is all that conditions can see. */
+export function factsOf(view: LabView): LabFacts {
+  const facts =
+    known.get(view) ??
+    publish<ViewFacts, LabFacts>(factKeys, {
+      ...view,
+      databases: view.databases.map((database) => ({ ...database, quorum: quorumOf(database) })),
+      entities: view.entities?.entities ?? [],
+      links: labLinks(view),
+      verdict: summaryOf(view),
+      headline: verdictOf(view, view.at),
+    });
+  known.set(view, facts);
+  return facts;
+}
+
+/** What a name in a condition stands for: a value, a list, or an object. */
+export type Field = Leaf | { readonly items: Fields } | { readonly fields: Fields };
+
+/** Fields by their names. */
+export type Fields = Readonly<Record<string, Field | undefined>>;
+
+function fieldOf(keys: AnyKeys): Field {
+  if (typeof keys === 'string') return keys;
+  return isList(keys) ? { items: fieldsOf(keys[0]) } : { fields: fieldsOf(keys) };
+}
+
+/** A text in a list is an item with that name, so that a condition can ask whether the list has it. */
+const fieldsOf = (keys: AnyKeys): Fields =>
+  typeof keys === 'string' || isList(keys)
+    ? { name: 'text' }
+    : Object.fromEntries(Object.entries(keys).map(([name, entry]) => [name, fieldOf(keysOf(entry))]));
+
+/** The fields that conditions can use. */
+export const allFields: Fields = fieldsOf(factKeys as AnyKeys);
+
+/** Whether a field is a list. @param path without the names of items, e.g. `databases.replicas.cutFrom` */
+export function isListAt(path: string): boolean {
+  const inside = (field: Field | undefined, key: string) =>
+    typeof field === 'object' ? ('items' in field ? field.items : field.fields)[key] : undefined;
+  const field = path.split('.').reduce(inside, { fields: allFields });
+  return typeof field === 'object' && 'items' in field;
+}

@@ -1,0 +1,95 @@
+import type { List, Paragraph, PhrasingContent, RootContent, Table } from 'mdast';
+import type { Block } from '../../../../shared/walkthrough/walkthrough.ts';
+import { hasBoxes, readBoxes, warnOfMissingBox } from './boxes.ts';
+import { readFence, readMarkedCommand } from './fence.ts';
+import { withFolds, type Content, type Fold } from './folds.ts';
+import { readInline, wordsOf } from './inline.ts';
+import { looksLikeCommand } from './commands/prompts.ts';
+import type { Reading } from './reading.ts';
+import { checksOf, questionsOf } from '../tasks.ts';
+
+/** Converts the contents of a quote or a list item. */
+function readNodes(nodes: readonly RootContent[], reading: Reading): readonly Block[] {
+  return readBlocks(withFolds(nodes, reading.problems), reading);
+}
+
+/** Converts the contents of a step. */
+export function readBlocks(contents: readonly Content[], reading: Reading): readonly Block[] {
+  return contents.flatMap((node): readonly Block[] => {
+    switch (node.type) {
+      case 'paragraph':
+        return readParagraph(node, reading);
+      case 'heading':
+        return [{ type: 'heading', content: readInline(node.children, reading) }];
+      case 'code':
+        return readFence(node, reading);
+      case 'pre':
+        return [{ type: 'sample', text: node.text }];
+      case 'fold':
+        return [readFold(node, reading)];
+      case 'blockquote':
+        return [{ type: 'quote', blocks: readNodes(node.children, reading) }];
+      case 'table':
+        return [readTable(node, reading)];
+      case 'list':
+        return hasBoxes(node) ? readBoxes(node, reading) : [readList(node, reading)];
+      case 'footnoteDefinition': {
+        const label: Block = { type: 'paragraph', content: [{ type: 'text', text: `[${node.label ?? ''}]` }] };
+        return [{ type: 'quote', blocks: [label, ...readNodes(node.children, reading)] }];
+      }
+      default:
+        return [];
+    }
+  });
+}
+
+/** Killercoda marks a command within a text: `` `ls`{{exec}} ``. It becomes a block after that text. */
+function readParagraph({ children, position }: Paragraph, reading: Reading): readonly Block[] {
+  const commands: Block[] = [];
+  const phrases = children.map((node, index): PhrasingContent => {
+    const code = children[index - 1];
+    if (node.type !== 'text' || code?.type !== 'inlineCode') return node;
+    const [mark, action = ''] = /^\{\{([^{}]*)\}\}/.exec(node.value) ?? [];
+    if (mark === undefined) return node;
+    commands.push(...readMarkedCommand(code.value, action.trim(), (code.position ?? position)?.start, reading));
+    return { ...node, value: node.value.slice(mark.length) };
+  });
+  const content = readInline(phrases, reading);
+  const words = wordsOf(content).trim();
+  const [command] = commands;
+  if (command?.type === 'command' && command.text === words) return commands;
+  if (commands.length === 0 && /^(?:node-\d+|\S+@\S+)?\$ /.test(words) && looksLikeCommand(words, reading))
+    reading.problems.warn(
+      position?.start,
+      'This looks like a command, but it is only text.',
+      'Put it in a fence that names its node, e.g. ```bash node-1.',
+    );
+  return words === '' ? commands : [{ type: 'paragraph', content }, ...commands];
+}
+
+function readFold({ summary, children, at }: Fold, reading: Reading): Block {
+  const title = wordsOf(readInline(summary, reading)).trim();
+  const blocks = readBlocks(children, reading);
+  const fix = 'Move it before or after the `<details>`.';
+  for (const { line } of checksOf(blocks))
+    reading.problems.add({ line, column: 1 }, 'A check cannot be folded away in `<details>`.', fix);
+  if (questionsOf(blocks).length > 0) reading.problems.add(at, 'A question cannot be folded away in `<details>`.', fix);
+  // oxlint-disable-next-line quorate/own-words -- the words of the author
+  const type = !/^hint/i.test(title) && /solution|answer/i.test(title) ? 'solution' : 'hint';
+  return title.toLowerCase() === type ? { type, blocks } : { type, title: title === '' ? 'Details' : title, blocks };
+}
+
+function readTable({ children }: Table, reading: Reading): Block {
+  const [head = [], ...rows] = children.map((row) => row.children.map((cell) => readInline(cell.children, reading)));
+  return { type: 'table', head, rows };
+}
+
+function readList({ children, ordered, start }: List, reading: Reading): Block {
+  for (const item of children) warnOfMissingBox(item, reading);
+  return {
+    type: 'list',
+    ordered: ordered === true,
+    ...(typeof start === 'number' && start !== 1 ? { start } : {}),
+    items: children.map((item) => readNodes(item.children, reading)),
+  };
+}

@@ -1,0 +1,176 @@
+import type { List, ListItem, PhrasingContent } from 'mdast';
+import type { Block, Check, Choice, Inline } from '../../../../shared/walkthrough/walkthrough.ts';
+import { readCondition } from '../checks/conditions.ts';
+import { looksLikeCondition, whyNoField } from './check-fields.ts';
+import { readInline, wordsOf } from './inline.ts';
+import type { Reading } from './reading.ts';
+import { whyAlwaysTrue, whyNeverTrue, whyUnlikely } from './field-values.ts';
+import { refuseUnknownWord } from './node-names.ts';
+import type { Add } from './problems.ts';
+import { scanShell } from './commands/shell-text.ts';
+import { isSql, sqlClientOf } from './commands/sql.ts';
+import { whyNotTypable } from './commands/typable.ts';
+
+/** Whether a list consists of checks or choices. */
+export const hasBoxes = ({ children }: List): boolean => children.some(({ checked }) => typeof checked === 'boolean');
+
+/** Converts a list with boxes. Items with an `[x]` among them are the choices of a question, all others are checks. */
+export function readBoxes({ children }: List, reading: Reading): readonly Block[] {
+  for (const item of children) {
+    const at = item.position?.start;
+    reading.boxes.add(at?.line ?? 0);
+    if (typeof item.checked !== 'boolean') reading.problems.add(at, 'This item has no `[ ]`, unlike the others.');
+  }
+  const items = children.filter(({ checked }) => typeof checked === 'boolean');
+  return groupsOf(items).map((group): Block => {
+    if (group.some(endsInCondition) || !group.some(({ checked }) => checked === true))
+      return { type: 'checks', checks: group.flatMap((item) => readCheck(item, reading)) };
+    if (group.length === 1)
+      reading.problems.warn(group[0]?.position?.start, 'This is read as a question with only one answer.');
+    return { type: 'question', id: reading.nextId('question'), choices: group.map((one) => readChoice(one, reading)) };
+  });
+}
+
+/** Markdown joins lists that only an empty line separates, e.g. checks and a question after them. */
+function groupsOf(items: readonly ListItem[]): readonly (readonly ListItem[])[] {
+  if (!items.some(({ checked }) => checked === true)) return [items];
+  return runsOf(items, (one, next) => endsInCondition(one) === endsInCondition(next)).flatMap((run) => {
+    const lists = runsOf(run, (one, next) => (next.position?.start.line ?? 0) - (one.position?.end.line ?? 0) < 2);
+    const areQuestions = lists.every((list) => list.length > 1 && list.some(({ checked }) => checked === true));
+    return areQuestions ? lists : [run];
+  });
+}
+
+function runsOf<T>(items: readonly T[], belongTogether: (one: T, next: T) => boolean): readonly (readonly T[])[] {
+  const runs: T[][] = [];
+  for (const item of items) {
+    const run = runs.at(-1);
+    const last = run?.at(-1);
+    if (last !== undefined && belongTogether(last, item)) run?.push(item);
+    else runs.push([item]);
+  }
+  return runs;
+}
+
+/** The text of an item, without a full stop or a comment after the code at its end. */
+function phrasesOf({ children: [first] }: ListItem): readonly PhrasingContent[] {
+  if (first?.type !== 'paragraph') return [];
+  const isFiller = (node: PhrasingContent) =>
+    (node.type === 'text' && /^[\s.]*$/.test(node.value)) || (node.type === 'html' && node.value.startsWith('<!--'));
+  const end = first.children.findLastIndex((node) => !isFiller(node));
+  return first.children[end]?.type === 'inlineCode' ? first.children.slice(0, end + 1) : first.children;
+}
+
+/** A choice can be a condition, or name one in its reason, so a check has its own words before it, and no colon. */
+function endsInCondition(item: ListItem): boolean {
+  const phrases = phrasesOf(item);
+  const last = phrases.at(-1);
+  const hasReason = phrases.slice(0, -1).some((node) => node.type === 'text' && /:\s+\S/.test(node.value));
+  return phrases.length > 1 && !hasReason && last?.type === 'inlineCode' && looksLikeCondition(last.value);
+}
+
+/** Finds a check whose box was forgotten. */
+export function warnOfMissingBox(item: ListItem, reading: Reading): void {
+  if (!endsInCondition(item)) return;
+  const message = 'This item ends in a condition, but it is not checked.';
+  reading.problems.warn(item.position?.start, message, 'To make it a check, begin it with `- [ ] `.');
+}
+
+function refuseMore(item: ListItem, reading: Reading): void {
+  if (item.children.length === 1 && item.children[0]?.type === 'paragraph') return;
+  const fix = 'Move what is indented below it out of the list.';
+  reading.problems.add(item.position?.start, 'This item must be one paragraph.', fix);
+}
+
+function readChoice(item: ListItem, reading: Reading): Choice {
+  refuseMore(item, reading);
+  const [first] = item.children;
+  const content = readInline(first?.type === 'paragraph' ? first.children : [], reading);
+  const right = item.checked === true;
+  const last = phrasesOf(item).at(-1);
+  if (last?.type === 'inlineCode' && content.length > 1 && looksLikeCondition(last.value))
+    reading.problems.warn(
+      item.position?.start,
+      'This is read as an answer to a question, so its condition is not checked.',
+      'If it is a check, put a sentence between it and the answers.',
+    );
+  const at = content.findIndex((part) => part.type === 'text' && /:\s/.test(part.text));
+  const part = content[at];
+  if (part?.type !== 'text') return { content, why: null, right };
+  const colon = part.text.search(/:\s/);
+  const text = (words: string): readonly Inline[] => (words === '' ? [] : [{ type: 'text', text: words }]);
+  const why = capitalised([...text(part.text.slice(colon + 1).trimStart()), ...content.slice(at + 1)]);
+  return { content: [...content.slice(0, at), ...text(part.text.slice(0, colon))], why, right };
+}
+
+function capitalised([first, ...rest]: readonly Inline[]): readonly Inline[] {
+  if (first?.type !== 'text') return first === undefined ? [] : [first, ...rest];
+  return [{ type: 'text', text: first.text.charAt(0).toUpperCase() + first.text.slice(1) }, ...rest];
+}
+
+function readCheck(item: ListItem, reading: Reading): readonly Check[] {
+  const { problems } = reading;
+  refuseMore(item, reading);
+  const phrases = phrasesOf(item);
+  const place = item.position?.start;
+  const last = phrases.at(-1);
+  if (last?.type !== 'inlineCode') {
+    const fix = 'End it with one, e.g. `members.node-2`. For a question, mark the right answer with `[x]`.';
+    if (codesIn(readInline(phrases, reading)).some(looksLikeCondition))
+      problems.add(place, 'The condition of a check must be at its end, and plain code.');
+    else problems.add(place, 'This check has no condition.', fix);
+    return [];
+  }
+  if (item.checked === true)
+    problems.add(place, 'This check is ticked already.', 'Write `[ ]`. An `[x]` marks the right answer to a question.');
+  const words = phrases.slice(0, -1);
+  const joint = words.at(-1);
+  const other = words.findLast((node) => node.type === 'inlineCode');
+  if (other !== undefined && looksLikeCondition(other.value)) {
+    const isJoined = joint?.type === 'text' && /^[\s,&+|]*(?:and|or)?\s*$/i.test(joint.value);
+    const fix = 'Write a check for each of them.';
+    problems[isJoined ? 'add' : 'warn'](other.position?.start, 'Only the last condition of a check counts.', fix);
+  }
+  const content = readInline(words, reading);
+  if (wordsOf(content).trim() === '') problems.add(place, 'This check does not say what is to be reached.');
+  const at = last.position?.start;
+  checkCondition(
+    last.value,
+    reading,
+    (...why) => problems.add(at, ...why),
+    (...why) => problems.warn(at, ...why),
+  );
+  return [{ id: reading.nextId('check'), content: trimmed(content), condition: last.value, line: place?.line ?? 1 }];
+}
+
+const codesIn = (content: readonly Inline[]): readonly string[] =>
+  content.flatMap((part) => ('content' in part ? codesIn(part.content) : part.type === 'code' ? [part.text] : []));
+
+/** Without the space before the condition. */
+function trimmed(content: readonly Inline[]): readonly Inline[] {
+  const last = content.at(-1);
+  return last?.type === 'text' ? [...content.slice(0, -1), { type: 'text', text: last.text.trimEnd() }] : content;
+}
+
+/** Reports what keeps the condition of a check from working as it is meant. */
+function checkCondition(text: string, reading: Reading, add: Add, warn: Add): void {
+  const condition = readCondition(text);
+  if (typeof condition === 'string') return add(condition);
+  if (condition.kind === 'command') {
+    refuseUnknownWord(condition.node, reading, add);
+    for (const { why } of whyNotTypable(condition.command)) add(...why);
+    const { bare, missing } = scanShell(condition.command);
+    if (bare.trim() === '') warn('This command is a comment, so the check is always done.');
+    else if (missing !== null) add(`This command lacks ${missing}.`);
+    else if (isSql(condition.command, '', reading))
+      add(
+        'This is SQL, but a shell would run it.',
+        `Pass it to ${sqlClientOf(reading)?.program ?? 'the client of a database'}.`,
+      );
+    return;
+  }
+  const why = whyNoField(condition, reading) ?? whyNeverTrue(condition, reading);
+  if (why !== null) return add(...why);
+  const doubt = whyAlwaysTrue(condition, reading) ?? whyUnlikely(condition, reading);
+  if (doubt !== null) warn(...doubt);
+}

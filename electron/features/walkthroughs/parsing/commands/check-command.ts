@@ -1,0 +1,56 @@
+import { didYouMean } from '../../../../lib/did-you-mean.ts';
+import type { Add } from '../problems.ts';
+import { looksLikeCommand } from './prompts.ts';
+import type { Reading } from '../reading.ts';
+import { scanShell } from './shell-text.ts';
+import { variablesIn } from '../../variables.ts';
+
+/** Reports what a command on a node would do otherwise than it seems to. */
+export function checkCommand(
+  { node, text }: { readonly node: string; readonly text: string },
+  reading: Reading,
+  add: Add,
+  warn: Add,
+): void {
+  const { bare, missing, expanded } = scanShell(text);
+  if (reading.removed.has(node)) warn(`An earlier command removes ${node}.`);
+  if (missing !== null) warn(`This command lacks ${missing}.`);
+  if ([...text.matchAll(/\\[ \t]+$/gm)].some(({ index }) => bare[index] === '_' && /\s/.test(bare[index - 1] ?? '')))
+    warn('A space after `\\` keeps this command from continuing in the next line.', 'Remove the space.');
+  const [, sign, rest = ''] = /^(> |\$(?=[a-z]))(.*)/.exec(text) ?? [];
+  if (sign !== undefined && !rest.startsWith('.') && looksLikeCommand(rest, reading))
+    warn(`\`${sign.trim()}\` is not read as a prompt here.`, 'If it is one, write `$` and a space.');
+  checkVariables(text, expanded, reading, add, warn);
+}
+
+/** Variables that a shell sets itself. */
+const ofShell = /^(?:_|PWD|OLDPWD|HOME|PATH|USER|HOSTNAME|SHELL|RANDOM|SECONDS|REPLY|IFS|E?UID|PPID|BASH\w*)$/;
+
+/** Finds variables that would be empty. Unknown ones in capitals can belong to the node, e.g. `$PGDATA`. */
+function checkVariables(text: string, expanded: ReadonlySet<string>, reading: Reading, add: Add, warn: Add): void {
+  const { saved, assigned, nodes } = reading;
+  const own = assignedIn(text);
+  for (const name of variablesIn(text)) {
+    if (saved.has(name) || own.has(name) || nodes.includes(`$${name}`) || name === 'lab' || ofShell.test(name))
+      continue;
+    // Any two short names are similar.
+    const near = name.length > 2 && !assigned.has(name) ? didYouMean(name, [...saved]) : null;
+    const message = `No earlier command saves $${name}.`;
+    if (near !== null) add(message, `Did you mean $${near}?`);
+    else if (assigned.has(name) && expanded.has(name))
+      warn(
+        `$${name} is set by another command, which can run in another shell.`,
+        `Put both in one fence, or print the value in one with \`save=${name}\`.`,
+      );
+    else if (expanded.has(name) && (/[a-z]/.test(name) || name === 'PASSWORD'))
+      warn(message, `Write a value, or add \`save=${name}\` to the command that prints it.`);
+  }
+  for (const name of own) assigned.add(name);
+}
+
+/** Rather too many names than too few: all words after `read`, for example. */
+function assignedIn(text: string): ReadonlySet<string> {
+  const set = text.match(/\b\w+(?=\+?=)/g) ?? [];
+  const listed = text.match(/\b(?:for|select|getopts|read|readarray|mapfile|local|declare|printf -v)\b[^\n;]*/g) ?? [];
+  return new Set([...set, ...listed.flatMap((words) => words.match(/(?<![$\w{])\w+/g) ?? [])]);
+}

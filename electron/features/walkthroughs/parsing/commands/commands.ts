@@ -1,0 +1,123 @@
+import type { TextPosition } from '../../../../../shared/errors.ts';
+import type { Block, CommandBlock } from '../../../../../shared/walkthrough/walkthrough.ts';
+import { checkCommand } from './check-command.ts';
+import { isSession, isShell, type FenceWords } from '../fence-words.ts';
+import { refuseUnknownNode } from '../node-names.ts';
+import { readOwn } from './own-command.ts';
+import type { Add, Why } from '../problems.ts';
+import { looksLikeCommand, readPassages, type Passage } from './prompts.ts';
+import type { Reading } from '../reading.ts';
+import { scanShell } from './shell-text.ts';
+import { isSql, sqlClientOf, sqlPassages } from './sql.ts';
+import { whyNotTypable } from './typable.ts';
+
+/** A text that is meant to run. */
+export interface Asked extends FenceWords {
+  readonly on: string;
+  readonly text: string;
+  readonly at: TextPosition;
+  /** The line of the file in which the text begins. */
+  readonly firstLine: number;
+  /** Only the default node makes it a command. If it cannot run, it is shown, and the file can still be used. */
+  readonly isGuess: boolean;
+}
+
+/** Converts a text into the commands that are typed, and samples of what they printed. Options such as `save` belong to the last command. */
+export function readCommands(asked: Asked, reading: Reading): readonly Block[] {
+  const { on, text, at, firstLine, language, isGuess } = asked;
+  const { problems } = reading;
+  const add: Add = (...why) => problems.add(at, ...why);
+  const placeOf = (line: number) => ({ line: firstLine + line, column: 1 });
+  const isOwn = on === 'quorate';
+  if (!isOwn) refuseUnknownNode(on, reading, add);
+  if (isOwn && asked.save !== null) add('Only the output of a command on a node can be saved.');
+  const isQuery = !isOwn && isSql(text, language, reading);
+  const parts = isQuery
+    ? sqlPassages(text, asked.save !== null, reading)
+    : readPassages(text, isSession(language), reading, (line, why) => problems.warn(placeOf(line), ...why));
+  const passages = isOwn ? parts.flatMap(oneByOne) : parts;
+  const commands = passages.filter(({ is }) => is === 'command');
+  const whole = whyNotRun(asked, commands, isQuery, reading);
+  const faults = [
+    ...(whole === null ? [] : [{ place: at, why: whole }]),
+    ...commands
+      .flatMap((one) => faultsOf(one, asked, reading).map(({ line, why }) => ({ line: one.line + line, why })))
+      .map(({ line, why }) => ({ place: isQuery ? at : placeOf(line), why })),
+  ];
+  for (const { place, why } of faults)
+    if (isGuess) problems.warn(place, `${why[0]} The block is only shown.`, why[1]);
+    else problems.add(place, ...why);
+  if (isGuess && faults.length > 0) return [{ type: 'sample', text }];
+  return passages.map((passage): Block => {
+    if (passage.is === 'output') return { type: 'sample', text: passage.text.trimEnd() };
+    const isLast = passage === commands.at(-1);
+    const line = passage === commands[0] ? at.line : firstLine + passage.line;
+    const node = isGuess && reading.nodes.includes(passage.host ?? '') ? (passage.host ?? on) : on;
+    const options = { save: isLast ? asked.save : null, fails: isLast && asked.fails, volatile: asked.volatile };
+    return commandOf({ ...options, node: isOwn ? null : node, text: passage.text, line }, faults.length === 0, reading);
+  });
+}
+
+function commandOf(
+  command: Omit<CommandBlock, 'type' | 'id' | 'action'>,
+  isReadable: boolean,
+  reading: Reading,
+): CommandBlock {
+  const at = { line: command.line, column: 1 };
+  const add: Add = (...why) => reading.problems.add(at, ...why);
+  const { text, node } = command;
+  if (node !== null) checkCommand({ node, text }, reading, add, (...why) => reading.problems.warn(at, ...why));
+  const action = node === null && isReadable ? readOwn(command, reading, add) : null;
+  // It cannot use its own output, so the name is only known from here on.
+  if (command.save !== null) reading.saved.add(command.save);
+  return { ...command, type: 'command', id: reading.nextId('command'), action };
+}
+
+/** No shell runs Quorate's own commands, so each is a block. */
+function oneByOne(passage: Passage): readonly Passage[] {
+  if (passage.is === 'output') return [passage];
+  return [...passage.text.matchAll(/(?:\\\n|.)+/g)]
+    .filter(([text]) => scanShell(text).bare.trim() !== '')
+    .map(({ index, 0: text }) => ({
+      ...passage,
+      text: text.replaceAll(/ *\\\n\s*/g, ' '),
+      line: passage.line + passage.text.slice(0, index).split('\n').length - 1,
+    }));
+}
+
+function whyNotRun(
+  { text, language }: Asked,
+  commands: readonly Passage[],
+  isQuery: boolean,
+  reading: Reading,
+): Why | null {
+  const { recipe } = reading;
+  if (text.trim() === '') return ['This command is empty.'];
+  if (commands.every((command) => scanShell(command.text).bare.trim() === ''))
+    return ['This command has only comments, so it does nothing.', 'If `#` is the prompt of root, remove it.'];
+  if (isQuery && recipe !== null && sqlClientOf(reading) === null)
+    return [`This is SQL, but ${recipe.title} has no SQL client.`, 'Write the command that passes it to a database.'];
+  const isData =
+    /^\s*(?:[\w.-]+:(?:\s|$)|\{\s*"|\[\s*["{\n]|\[[\w.-]+\]\s*\n|---|<[?\w]|[\w.]+ = |(?:import|def) |print\()/.test(
+      text,
+    );
+  if (isData && !isShell(language) && !isQuery && !looksLikeCommand(text, reading))
+    return [
+      `This is ${language === '' ? 'the text of a file' : language}, but a shell would run it.`,
+      "To write a file, put it between `cat > FILE <<'EOF'` and `EOF`. To only show it, leave out the node.",
+    ];
+  return null;
+}
+
+function faultsOf(
+  { text, host }: Passage,
+  { on, isGuess }: Asked,
+  { nodes }: Reading,
+): ReturnType<typeof whyNotTypable> {
+  const faults = whyNotTypable(on === 'quorate' ? text.replace('quorate', '') : text);
+  if (host === undefined || host === on || isGuess || !nodes.includes(host)) return faults;
+  return [
+    ...faults,
+    { line: 0, why: [`This prompt is of ${host}, but the fence names ${on}.`, 'Write a fence for each node.'] },
+  ];
+}

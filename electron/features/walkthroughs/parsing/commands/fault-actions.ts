@@ -1,0 +1,60 @@
+import { needAmount } from '../../../../../shared/amounts/read-amount.ts';
+import { maxSeed } from '../../../../../shared/model/experiment.ts';
+import type { LabAction } from '../../../../../shared/walkthrough/walkthrough.ts';
+import { wordsOf } from '../../../../../shared/links/partition.ts';
+import { shippedExperiments, unknownExperiment } from '../../../trials/experiment/file/sources.ts';
+import { readFault, readPartition, readSeconds } from '../../../../core/links/link-input.ts';
+import type { LinkOptions, PartitionOptions } from '../../../../core/links/link-input.ts';
+import { parse, tooMany } from './options.ts';
+
+type Action<V> = Extract<LabAction, { readonly verb: V }>;
+
+const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
+
+/** The words after `quorate link $lab`. @throws LabError | TypeError about an option */
+export function linkOf(args: string[]): Action<'link'> | string {
+  const amounts = { delay: text, jitter: text, loss: text, rate: text, port: text, for: text };
+  const { values, positionals } = parse(args, { ...amounts, cut: flag, 'one-way': flag, network: text });
+  const [from, to, ...more] = positionals;
+  if (from === undefined || to === undefined) return '`quorate link` needs two nodes.';
+  if (more.length > 0) return tooMany(more);
+  const options = values as LinkOptions;
+  const fault = { ...readFault(options), network: options.network };
+  const ends = [{ from, to }, ...(values['one-way'] === true ? [] : [{ from: to, to: from }])];
+  return { verb: 'link', links: ends.map((one) => ({ ...one, ...fault })), ...readSeconds(options) };
+}
+
+/** The words after `quorate partition $lab`. @throws LabError | TypeError about an option */
+export function partitionOf(args: string[]): Action<'partition'> {
+  // `parseArgs` has no options whose value can be left out.
+  const words = args.flatMap((word, at) =>
+    /^--(?:isolate|bridge|one-way)$/.test(word) && (args[at + 1] ?? '-').startsWith('-') ? [word, 'leader'] : [word],
+  );
+  const shapes = { isolate: text, bridge: text, 'one-way': text, ring: flag };
+  const { values, positionals } = parse(words, { ...shapes, network: text, for: text });
+  const options = { ...values, oneWay: values['one-way'] } as PartitionOptions;
+  const network = options.network === undefined ? {} : { network: options.network };
+  return { verb: 'partition', partition: readPartition(positionals, options), ...network, ...readSeconds(options) };
+}
+
+/** The words after `quorate experiment $lab`. A walkthrough is one file, so it cannot name another. @throws LabError | TypeError */
+export function experimentOf(args: string[]): Action<'experiment'> | string {
+  const { values, positionals } = parse(args, { seed: text, yes: { ...flag, short: 'y' } });
+  const { seed } = values;
+  const [name, ...more] = positionals;
+  if (more.length > 0) return tooMany(more);
+  if (typeof seed === 'string' && name === undefined)
+    return {
+      verb: 'experiment',
+      source: { seed: needAmount(seed, { unit: '', min: 0, max: maxSeed }, '--seed') },
+    };
+  if (seed !== undefined || name === undefined) return '`quorate experiment` needs either a name or `--seed`.';
+  if (!shippedExperiments().has(name)) throw unknownExperiment(name);
+  return { verb: 'experiment', source: { shipped: name } };
+}
+
+/** The nodes and roles that an action on links names. */
+export function nodesOfLinks(action: Action<'link' | 'partition'>): readonly string[] {
+  if (action.verb === 'link') return [...new Set(action.links.flatMap(({ from, to }) => [from, to]))];
+  return wordsOf(action.partition);
+}

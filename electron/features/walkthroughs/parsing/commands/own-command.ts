@@ -1,0 +1,82 @@
+import { LabError } from '../../../../../shared/errors.ts';
+import { nodeLimits, type LabRequest, type RequestInput } from '../../../../../shared/model/request.ts';
+import type { CommandBlock, LabAction } from '../../../../../shared/walkthrough/walkthrough.ts';
+import { readRequestedAction } from '../../../../core/requests/read-next.ts';
+import { isRecipePath, readRequest } from '../../../../core/requests/request.ts';
+import { nodeNames, refuseUnknownWord, isAuxiliary, isRole } from '../node-names.ts';
+import type { Add } from '../problems.ts';
+import { nodesOfLinks } from './fault-actions.ts';
+import { readAction } from './quorate-action.ts';
+import type { Reading } from '../reading.ts';
+import { variablesIn } from '../../variables.ts';
+import { neededRecipe } from '../../needed-recipe.ts';
+
+/** Converts one of Quorate's own commands, and checks it against the lab as it is at that point. Null if it has a mistake. */
+export function readOwn(
+  { text, fails }: Pick<CommandBlock, 'text' | 'fails'>,
+  reading: Reading,
+  add: Add,
+): LabAction | null {
+  const action = readAction(text);
+  if (typeof action === 'string') {
+    add(action);
+    return null;
+  }
+  const { recipe, nodes, removed } = reading;
+  for (const name of variablesIn(text))
+    if (reading.saved.has(name)) add(`Commands of Quorate cannot use saved outputs such as $${name}.`);
+  if (action.verb === 'deploy') return readDeploy(action.input, reading, add);
+  if (recipe?.canResize === false && action.verb.endsWith('-member'))
+    add(`Nodes cannot be added to or removed from ${recipe.title}.`);
+  if (action.verb === 'add-member') {
+    const added = nodeNames(nodeLimits.max).find((name) => !nodes.includes(name) || removed.has(name));
+    if (added !== undefined && !removed.delete(added)) nodes.push(added);
+  } else if (action.verb === 'replace-member' && removed.has(action.node)) {
+    removed.delete(action.node);
+  } else if (action.verb === 'do') {
+    if (recipe !== null) refuseUnknownAction(action, reading, recipe, add);
+  } else for (const word of wordsIn(action)) if (!isAuxiliary(word, reading)) refuseUnknownWord(word, reading, add);
+  if (action.verb === 'remove-member' && !fails) removed.add(action.node);
+  return action;
+}
+
+function wordsIn(action: LabAction): readonly string[] {
+  if (action.verb === 'capture') return action.request.nodes;
+  if (action.verb === 'link' || action.verb === 'partition') return nodesOfLinks(action);
+  if (action.verb === 'drill') return [action.asked.target];
+  return 'node' in action && action.node !== null ? [action.node] : [];
+}
+
+/** What comes after this command is about the new lab. */
+function readDeploy(input: RequestInput, reading: Reading, add: Add): LabAction | null {
+  try {
+    const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes: reading.recipes, taken: [] });
+    const named = isRecipePath(input.recipe) ? { recipe, recipeVersion } : { recipe };
+    const info = neededRecipe(reading.recipes, named);
+    if (info !== undefined) reading.replaceLab(info, nodes);
+    const asked = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? '']);
+    return {
+      verb: 'deploy',
+      needs: { ...named, nodes, settings: Object.fromEntries(asked) as LabRequest['settings'] },
+    };
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    add(error.message, error.fix);
+    return null;
+  }
+}
+
+function refuseUnknownAction(
+  { id, node, settings }: Extract<LabAction, { verb: 'do' }>,
+  { nodes }: Reading,
+  recipe: NonNullable<Reading['recipe']>,
+  add: Add,
+): void {
+  try {
+    const known = node !== null && isRole(node, { recipe }) ? [...nodes, node] : nodes;
+    readRequestedAction(recipe, known, { action: id, settings, ...(node === null ? {} : { node }) });
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    add(error.message, error.fix);
+  }
+}

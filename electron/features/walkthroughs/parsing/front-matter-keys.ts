@@ -1,0 +1,72 @@
+import { numberIn } from '../../../../shared/amounts/read-amount.ts';
+import { optional, required, section } from '../../../lib/files/shape/section.ts';
+import { listOf, mapOf, mapped, refined, type Shape } from '../../../lib/files/shape/shape.ts';
+import type { Tree } from '../../../lib/files/shape/tree.ts';
+import { amount, phrase, text, truth, word } from '../../../lib/files/shape/values.ts';
+import { labKeys, labSynonyms } from '../../../core/requests/lab-keys.ts';
+
+const isText = (tree: Tree) => tree.kind === 'leaf' && typeof tree.value === 'string';
+const isCount = (tree: Tree) => tree.kind === 'leaf' && Number.isInteger(numberIn(tree.text)) && /^\d/.test(tree.text);
+const isMap = (tree: Tree) => tree.kind === 'map';
+
+/** Generators of web sites have this key, too, and some take other values than text. */
+const summary: Shape<string | null> = {
+  ...phrase(),
+  read: (tree, spot) =>
+    tree.kind === 'leaf' && typeof tree.value !== 'boolean' && /[^\s\p{Cc}]/u.test(tree.text)
+      ? phrase().read(tree, spot)
+      : null,
+};
+
+const place = refined({ ...text, what: '`vm`', schema: { const: 'vm' } }, '', (on, { path, found }) => {
+  if (on !== 'vm' && found.wasRead(path))
+    found.unreadable(path, found.placeOfValue(path), [
+      'A walkthrough cannot choose where its lab runs, except with `on: vm`.',
+    ]);
+  return on;
+});
+
+const nodeName = word('name for a node', /^(?!lab$)[A-Za-z_]\w*$/, 'letters, digits and `_`, but not `lab`');
+
+/** All spellings of the key `node`. */
+export const nodeKey = /^(?:default[-_]?)?node$/i;
+
+/** The lines between `---` at the top of a walkthrough. */
+export const frontMatterShape = section(
+  'the front matter of a walkthrough',
+  {
+    title: required(phrase(), 'Its name on Home.'),
+    minutes: required(amount({ unit: 'min', min: 0.01, max: 600, fractions: true }), 'How long it takes.'),
+    ...labKeys,
+    on: optional(place, null, 'The lab needs virtual machines.'),
+    vm: optional(truth, null, 'The same as `on: vm`.'),
+    summary: optional(summary, null, 'The text of its card on Home. Default: the first paragraph.'),
+    node: optional(
+      { ...text, what: 'node' },
+      null,
+      'Makes every fence of a shell a command on this node, unless it names another. Can also be written `defaultNode`.',
+    ),
+    find: optional(
+      mapped(mapOf(nodeName, text, 'fields by name'), (all) => Object.fromEntries(all)),
+      {},
+      'Names for nodes that are looked up in the lab. With `leader: databases.nb.quorum.leader`, `$leader` can stand wherever a node can.',
+    ),
+    learned: optional(listOf(phrase(), 'a list of sentences'), [], 'Shown at the end.'),
+  },
+  {
+    synonyms: { ...labSynonyms, Memory: 'memoryMiB', RAM: 'memoryMiB' },
+    spellings: { node: nodeKey },
+    resembles: {
+      title: isText,
+      minutes: isCount,
+      recipe: isText,
+      nodes: isCount,
+      node: (tree) => tree.kind === 'leaf' && tree.text.startsWith('node-'),
+      memoryMiB: isCount,
+      settings: isMap,
+      then: (tree) => tree.kind === 'list' && tree.items.some(isMap),
+      find: isMap,
+      learned: (tree) => tree.kind === 'list',
+    },
+  },
+);

@@ -1,0 +1,85 @@
+import type { PhrasingContent } from 'mdast';
+import type { Inline } from '../../../../shared/walkthrough/walkthrough.ts';
+import { readTag, type Tag } from './html.ts';
+import { readImage, readLink } from './links.ts';
+import type { Reading } from './reading.ts';
+
+const text = (words: string): readonly Inline[] => [{ type: 'text', text: words }];
+
+/** Converts the text of a paragraph, list item or cell. */
+export function readInline(nodes: readonly PhrasingContent[], reading: Reading): readonly Inline[] {
+  /** The elements of HTML that are open, each with what it contains so far. */
+  const open: { readonly tag: Tag; readonly content: Inline[] }[] = [];
+  const all: Inline[] = [];
+  const add = (parts: readonly Inline[]) => (open.at(-1)?.content ?? all).push(...parts);
+  for (const node of nodes) {
+    const tag = node.type === 'html' ? readTag(node.value, reading.markdown) : null;
+    const last = open.at(-1);
+    if (tag === null) add(readPhrase(node, reading));
+    else if (tag.name === 'img') add(readImage(tag.attribute('src') ?? '', tag.attribute('alt') ?? ''));
+    else if (!Object.hasOwn(elements, tag.name)) add(/^(?:su[bp]|span|u|wbr)$/.test(tag.name) ? [] : text(' '));
+    else if (!tag.closes && !open.some((one) => one.tag.name === tag.name)) open.push({ tag, content: [] });
+    else if (tag.closes && last?.tag.name === tag.name) {
+      open.pop();
+      add(readElement(last.tag, last.content, node, reading));
+    }
+  }
+  return [...all, ...open.flatMap(({ content }) => content)];
+}
+
+const elements: Readonly<Record<string, 'code' | 'strong' | 'emphasis' | 'deleted' | 'link'>> = {
+  kbd: 'code',
+  code: 'code',
+  tt: 'code',
+  samp: 'code',
+  b: 'strong',
+  strong: 'strong',
+  i: 'emphasis',
+  em: 'emphasis',
+  var: 'emphasis',
+  s: 'deleted',
+  del: 'deleted',
+  a: 'link',
+};
+
+function readElement(tag: Tag, content: readonly Inline[], end: PhrasingContent, reading: Reading): readonly Inline[] {
+  const type = elements[tag.name] ?? 'emphasis';
+  if (type === 'code') return [{ type, text: wordsOf(content) }];
+  if (type === 'link') return readLink(tag.attribute('href') ?? '', content, end.position?.start, reading);
+  return [{ type, content }];
+}
+
+function readPhrase(node: PhrasingContent, reading: Reading): readonly Inline[] {
+  const addressOf = (name: string) => reading.markdown.definitions.get(name) ?? '';
+  switch (node.type) {
+    case 'text':
+      return text(node.value.replaceAll('\n', ' '));
+    case 'inlineCode':
+      return [{ type: 'code', text: node.value }];
+    case 'break':
+      return text(' ');
+    case 'strong':
+    case 'emphasis':
+      return [{ type: node.type, content: readInline(node.children, reading) }];
+    case 'delete':
+      return [{ type: 'deleted', content: readInline(node.children, reading) }];
+    case 'link':
+    case 'linkReference': {
+      const url = node.type === 'link' ? node.url : addressOf(node.identifier);
+      return readLink(url, readInline(node.children, reading), node.position?.start, reading);
+    }
+    case 'image':
+      return readImage(node.url, node.alt ?? '');
+    case 'imageReference':
+      return readImage(addressOf(node.identifier), node.alt ?? '');
+    case 'footnoteReference':
+      return text(`[${node.label ?? node.identifier}]`);
+    case 'html':
+      return node.value.startsWith('<!--') ? [] : text(node.value);
+  }
+}
+
+/** The plain words of a text. */
+export function wordsOf(content: readonly Inline[]): string {
+  return content.map((part) => ('content' in part ? wordsOf(part.content) : part.text)).join('');
+}

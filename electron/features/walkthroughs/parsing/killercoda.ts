@@ -1,0 +1,122 @@
+import { realpath } from 'node:fs/promises';
+import { dirname, isAbsolute, join, relative, sep } from 'node:path';
+import * as v from 'valibot';
+import { LabError } from '../../../../shared/errors.ts';
+import { writeYaml } from '../../../lib/files/write-yaml.ts';
+import { readTextFile } from '../../../lib/files/read-text-file.ts';
+import { convertText, fenced } from './killercoda-text.ts';
+
+const text = v.optional(v.string());
+const pageFiles = v.object({
+  title: text,
+  text,
+  verify: text,
+  foreground: text,
+  background: text,
+  courseData: text,
+  code: text,
+});
+/** `index.json`, as in the repository killercoda/scenario-examples. `courseData` and `code` are Katacoda's names of the scripts. */
+const scenario = v.object({
+  title: v.string(),
+  description: text,
+  details: v.object({
+    intro: v.optional(pageFiles),
+    steps: v.optional(v.array(pageFiles), []),
+    finish: v.optional(pageFiles),
+    assets: v.optional(v.unknown()),
+  }),
+});
+
+/** What Killercoda's pages can do and walkthroughs cannot. */
+const unconverted: readonly (readonly [RegExp, string])[] = [
+  [/\{\{exec(?:ute)? interrupt/, 'presses Ctrl-C before a command. Here each command has to end by itself.'],
+  [/\{\{TRAFFIC_|\[\[HOST\d*_/, 'uses an address that only Killercoda fills in. Replace or remove it.'],
+  [/\{\{exec(?:ute)? HOST[2-9]/, 'runs a command on another machine. Change its node.'],
+];
+
+/**
+ * Converts a scenario of Killercoda into the text of a walkthrough. `notes` says what has to be done by hand.
+ * @param path its folder, or its `index.json`
+ * @throws LabError 'input/invalid' if it is no scenario, or names a file that is missing or outside its folder
+ */
+export async function importKillercoda(
+  path: string,
+  recipe: string,
+): Promise<{ text: string; notes: readonly string[] }> {
+  const index = path.endsWith('.json') ? path : join(path, 'index.json');
+  const { title, description, details } = parse((await readTextFile(index, 'the scenario')).text, index);
+  const folder = await realpath(dirname(index));
+  const notes = details.assets === undefined ? [] : ['Its `assets` were not copied. Create these files with commands.'];
+  const { intro, steps, finish } = details;
+  const pages = [
+    ...(intro === undefined ? [] : [{ title: 'Introduction', ...intro }]),
+    ...steps,
+    ...(finish === undefined ? [] : [{ title: 'Finish', ...finish }]),
+  ];
+  const parts: string[] = [];
+  for (const [number, one] of pages.entries()) {
+    const name = (one.title ?? '').replaceAll(/\s+/g, ' ').trim() || `Step ${number + 1}`;
+    parts.push(`## ${name}`);
+    for (const script of [one.background ?? one.courseData, one.foreground ?? one.code]) {
+      const source = await readWithin(folder, script);
+      if (/^\s*[^#\s]/m.test(source)) parts.push('First prepare the node:', fenced('bash node-1', asScript(source)));
+    }
+    const page = await readWithin(folder, one.text);
+    const body = convertText(page);
+    for (const [pattern, what] of unconverted) if (pattern.test(page)) notes.push(`"${name}" ${what}`);
+    parts.push(body);
+    const verify = await readWithin(folder, one.verify);
+    if (verify === '') continue;
+    const lines = verify.split('\n').filter((line) => !/^\s*(?:#|$)/.test(line));
+    // A condition has one line.
+    const isPlain = lines.length === 1 && !verify.includes('`');
+    const command = isPlain ? lines.join('').trim() : `bash <(base64 -d <<< ${Buffer.from(verify).toString('base64')})`;
+    const check = `- [ ] The step is done \`node-1$ ${command}\``;
+    if (/[`~]{3}[\w-]+ node-1$/m.test(body))
+      parts.push(...(isPlain ? [] : ['This script checks the step:', fenced('text', verify)]), check);
+    else {
+      parts.push(`<!--\n${check.replaceAll('-->', '-- >')}\n-->`);
+      notes.push(
+        `"${name}" has no command that fulfils its check, so the check is in a comment. Add a solution, then remove the comment.`,
+      );
+    }
+  }
+  const front = {
+    title,
+    minutes: Math.min(600, 2 * pages.length),
+    recipe,
+    ...(description ? { summary: description } : {}),
+  };
+  return { text: `---\n${writeYaml(front)}---\n\n${parts.join('\n\n')}\n`, notes };
+}
+
+/** In a shell of its own, so that its `exit` does not close the learner's terminal. */
+const asScript = (source: string) => `bash <<'END_OF_SCRIPT'\n${source}\nEND_OF_SCRIPT`;
+
+function parse(json: string, index: string): v.InferOutput<typeof scenario> {
+  const fix = 'It needs a `title`, and `details` with `steps` that each name their `text`.';
+  try {
+    return v.parse(scenario, JSON.parse(json));
+  } catch (error) {
+    const why = v.isValiError(error)
+      ? `\`${v.getDotPath(error.issues[0]) ?? 'title'}\` is missing or wrong`
+      : 'it is not JSON';
+    throw new LabError('input/invalid', `${index} is not a scenario of Killercoda: ${why}.`, { fix, cause: error });
+  }
+}
+
+/** The scenario of somebody else must not copy other files of the user into the walkthrough. */
+async function readWithin(folder: string, name: string | undefined): Promise<string> {
+  if (name === undefined || name === '') return '';
+  const path = await realpath(join(folder, name)).catch(() => join(folder, name));
+  const inside = relative(folder, path);
+  if (inside.split(sep)[0] === '..' || isAbsolute(inside))
+    throw new LabError('input/invalid', `The scenario names "${name}", which is outside its folder.`);
+  try {
+    return (await readTextFile(path, 'the file')).text.trim();
+  } catch (error) {
+    if (error instanceof LabError && error.reason === 'empty-file') return '';
+    throw error;
+  }
+}

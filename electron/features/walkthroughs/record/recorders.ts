@@ -1,0 +1,69 @@
+import { fromWireError, LabError } from '../../../../shared/errors.ts';
+import type { WalkthroughDraft } from '../../../../shared/walkthrough/walkthrough.ts';
+import type { FileStore } from '../storage/file-store.ts';
+import { Recorder, type RecorderDeps } from './recorder.ts';
+
+/** The labs that are recorded at the moment. */
+export class Recorders {
+  readonly #recorders = new Map<string, Recorder>();
+  readonly #watchers = new Set<{ readonly lab: string; readonly push: (since: number | null) => void }>();
+
+  constructor(
+    private readonly deps: RecorderDeps,
+    private readonly files: Pick<FileStore, 'keepDraft'>,
+  ) {}
+
+  /**
+   * Resolves when the recording has begun. Does nothing if the lab is recorded already. The recording ends by itself if the lab is destroyed.
+   * @throws LabError 'input/unknown' if there is no such lab
+   */
+  async begin(lab: string): Promise<void> {
+    if (this.#recorders.has(lab)) return;
+    await new Promise<void>((resolve, reject) => {
+      const recorder: Recorder = new Recorder(lab, this.deps, resolve, (error) => {
+        if (this.#recorders.get(lab) === recorder) this.#close(lab);
+        if (error === null) resolve();
+        else reject(fromWireError(error));
+      });
+      this.#recorders.set(lab, recorder);
+    });
+    this.#notify(lab);
+  }
+
+  /**
+   * Ends a recording. It continues if its draft cannot be written.
+   * @throws LabError 'input/unknown' if the lab is not recorded, 'engine/*' if the nodes cannot be read
+   */
+  async end(lab: string): Promise<WalkthroughDraft> {
+    const recorder = this.#recorders.get(lab);
+    if (recorder === undefined)
+      throw new LabError('input/unknown', `${lab} is not being recorded.`, { field: 'lab', fix: 'Start a recording.' });
+    const text = await recorder.draft();
+    const path = await this.files.keepDraft(lab, text);
+    this.#close(lab);
+    return { text, path };
+  }
+
+  /** Calls back with the time since when a lab is recorded, or null, then after each change. Returns a function that stops this. */
+  watch(lab: string, push: (since: number | null) => void): () => void {
+    const watcher = { lab, push };
+    this.#watchers.add(watcher);
+    push(this.#recorders.get(lab)?.since ?? null);
+    return () => this.#watchers.delete(watcher);
+  }
+
+  close(): void {
+    for (const lab of [...this.#recorders.keys()]) this.#close(lab);
+  }
+
+  #close(lab: string): void {
+    this.#recorders.get(lab)?.close();
+    this.#recorders.delete(lab);
+    this.#notify(lab);
+  }
+
+  #notify(lab: string): void {
+    const since = this.#recorders.get(lab)?.since ?? null;
+    for (const watcher of this.#watchers) if (watcher.lab === lab) watcher.push(since);
+  }
+}

@@ -1,0 +1,72 @@
+import type { Client } from '../../../../shared/rpc/rpc.ts';
+import type { CheckView } from '../../../../shared/walkthrough/view.ts';
+import type { CommandBlock, WalkthroughStep } from '../../../../shared/walkthrough/walkthrough.ts';
+import { LiveChecks } from './live-checks.ts';
+import type { StepCommands } from './step-commands.ts';
+import { checksOf, tasksOf } from '../tasks.ts';
+
+type CheckViews = Readonly<Record<string, CheckView>>;
+
+interface StepChecksDeps {
+  readonly client: Pick<Client, 'subscribe'>;
+  readonly commands: Pick<StepCommands, 'shell' | 'states'>;
+  /** Whether the command of a condition is allowed to run. */
+  readonly mayRun: (condition: string) => boolean;
+}
+
+/** The checks of the step that is shown. */
+export class StepChecks {
+  readonly #wereDone = new Map<string, CheckView>();
+  #live: LiveChecks | null = null;
+  #views: CheckViews = {};
+
+  constructor(
+    private readonly deps: StepChecksDeps,
+    private readonly onChange: () => void,
+  ) {}
+
+  /** By id. Empty while no step is asked. */
+  get views(): CheckViews {
+    return this.#views;
+  }
+
+  areDone({ blocks }: WalkthroughStep): boolean {
+    return checksOf(blocks).every(({ id }) => this.#views[id]?.state === 'done');
+  }
+
+  /** Begins to ask the checks of a step, instead of those of the previous one. */
+  ask(step: WalkthroughStep): void {
+    this.stop();
+    const checks = checksOf(step.blocks);
+    if (checks.length === 0) return;
+    const { client, commands, mayRun } = this.deps;
+    const onChange = (views: CheckViews) => {
+      this.#views = this.#withPassed(step, views);
+      this.onChange();
+    };
+    this.#live = new LiveChecks({ shell: commands.shell, client, checks, mayRun, onChange });
+    this.#views = this.#live.views;
+  }
+
+  stop(): void {
+    this.#live?.close();
+    this.#live = null;
+    this.#views = {};
+  }
+
+  /** Forgets which checks were done, because the lab has returned to an earlier time. */
+  forget(): void {
+    this.#wereDone.clear();
+  }
+
+  /** A check that was done stays so once a later task has begun. That task can undo it, e.g. start what an earlier one stopped. */
+  #withPassed({ blocks }: WalkthroughStep, views: CheckViews): CheckViews {
+    for (const [id, view] of Object.entries(views)) if (view.state === 'done') this.#wereDone.set(id, view);
+    const hasBegun = (command: CommandBlock) => this.deps.commands.states.of(command).state !== 'todo';
+    const tasks = tasksOf(blocks);
+    const current = tasks.findLastIndex(({ commands, checks }) => checks.length > 0 && commands.some(hasBegun));
+    const earlier = tasks.slice(0, Math.max(0, current)).flatMap(({ checks }) => checks);
+    const kept = [...this.#wereDone].filter(([id]) => earlier.some((check) => check.id === id));
+    return { ...views, ...Object.fromEntries(kept) };
+  }
+}

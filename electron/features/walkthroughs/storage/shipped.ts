@@ -1,0 +1,47 @@
+import { readdir } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { LabError } from '../../../../shared/errors.ts';
+import { readTextFile } from '../../../lib/files/read-text-file.ts';
+import { packageRoot } from '../../../lib/package-root.ts';
+import { didYouMean } from '../../../lib/did-you-mean.ts';
+import { course } from './course.ts';
+
+/** Folder of the walkthroughs that are part of Quorate. */
+export const shippedFolder = join(packageRoot, 'resources', 'walkthroughs');
+
+const order = course.flatMap(({ names }) => names);
+
+/** The walkthrough that follows in the course. Null after the last one, and for a file of the user. */
+export const nextInCourse = (name: string): string | null =>
+  order.includes(name) ? (order[order.indexOf(name) + 1] ?? null) : null;
+
+/** Whether a name means a file of the user. Names of shipped walkthroughs have neither slashes nor dots. */
+export const isFile = (name: string): boolean => /[./\\]/.test(name);
+
+/** Names of the shipped walkthroughs, in the order of the course. */
+export async function shippedNames(folder = shippedFolder): Promise<readonly string[]> {
+  return [...(await shippedFiles(folder)).keys()].sort((a, b) => order.indexOf(a) - order.indexOf(b));
+}
+
+async function shippedFiles(folder: string): Promise<ReadonlyMap<string, string>> {
+  const files = (await readdir(folder)).filter((file) => file.endsWith('.md')).sort();
+  return new Map(files.map((file) => [basename(file, '.md').replace(/^\d+-/, ''), join(folder, file)]));
+}
+
+/** The path of a walkthrough. @throws LabError 'input/unknown' with the most similar name */
+export async function pathOf(name: string, folder = shippedFolder): Promise<string> {
+  if (isFile(name)) return name;
+  const files = await shippedFiles(folder);
+  const path = files.get(name);
+  if (path !== undefined) return path;
+  const near = didYouMean(name, [...files.keys()]);
+  throw new LabError('input/unknown', `There is no walkthrough "${name}".`, {
+    field: 'name',
+    fix: near === null ? `Available: ${[...files.keys()].join(', ')}.` : `Did you mean ${near}?`,
+  });
+}
+
+/** @throws LabError 'input/invalid' if the file cannot be read */
+export async function textOf(path: string): Promise<string> {
+  return (await readTextFile(path, 'the walkthrough', 'name')).text;
+}

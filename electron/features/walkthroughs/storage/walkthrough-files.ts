@@ -1,0 +1,91 @@
+import { watch } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { toWireError } from '../../../../shared/errors.ts';
+import { askedLabs } from '../../../../shared/walkthrough/rights.ts';
+import type { Walkthrough, WalkthroughFile } from '../../../../shared/walkthrough/walkthrough.ts';
+import type { RequestContext } from '../../../core/requests/request.ts';
+import { readWalkthrough } from '../parsing/read-walkthrough.ts';
+import { isFile, pathOf, shippedFolder, shippedNames, textOf } from './shipped.ts';
+import { checksOf, commandsOf } from '../tasks.ts';
+import { readCondition } from '../checks/conditions.ts';
+import { neededRecipe } from '../needed-recipe.ts';
+import { beside } from '../../../core/recipes/catalogue.ts';
+
+/** Milliseconds to wait after a change: editors write a file in several steps. */
+const settleTime = 100;
+
+/** The files of walkthroughs, those of Quorate and those of the user. */
+export class WalkthroughFiles {
+  constructor(
+    private readonly recipes: RequestContext['recipes'],
+    private readonly folder = shippedFolder,
+  ) {}
+
+  /** Names of the shipped walkthroughs, in the order in which they are shown. */
+  names(): Promise<readonly string[]> {
+    return shippedNames(this.folder);
+  }
+
+  /** @throws LabError 'input/unknown' | 'input/invalid' if there is no such file */
+  async read(name: string): Promise<WalkthroughFile> {
+    const path = await pathOf(name, this.folder);
+    const recipes = beside(this.recipes, dirname(path));
+    const { walkthrough, problems, warnings } = readWalkthrough(await textOf(path), recipes);
+    return {
+      walkthrough,
+      problems,
+      warnings,
+      ...(walkthrough === null ? {} : { labs: askedLabs(walkthrough, (needs) => neededRecipe(recipes, needs)) }),
+      shipped: !isFile(name),
+      commands: walkthrough === null ? [] : commandsIn(walkthrough),
+    };
+  }
+
+  /** Calls back with a file as it is now, then after each change. Returns a function that stops this. */
+  watch(name: string, onFile: (file: WalkthroughFile) => void): () => void {
+    let timer: NodeJS.Timeout | null = null;
+    let isOpen = true;
+    let last = '';
+    const read = async () => {
+      const file = await this.read(name).catch((thrown: unknown): WalkthroughFile => {
+        const { message } = toWireError(thrown);
+        return { walkthrough: null, problems: [{ line: 1, column: 1, message }], shipped: !isFile(name), commands: [] };
+      });
+      // It changed while it was read, perhaps before it was written completely. It is read again.
+      if (timer !== null) return;
+      const text = JSON.stringify(file);
+      if (isOpen && text !== last) onFile(file);
+      last = text;
+    };
+    const watching = pathOf(name, this.folder).then((path) => {
+      if (!isOpen) return null;
+      // The folder, since many editors replace the file.
+      return watch(dirname(path), { persistent: false }, (_event, changed) => {
+        if (changed !== null && changed !== basename(path)) return;
+        timer ??= setTimeout(() => {
+          timer = null;
+          void read();
+        }, settleTime);
+      }).on('error', () => undefined);
+    });
+    // `read` says what is wrong with the file.
+    void watching.then(read, read);
+    return () => {
+      isOpen = false;
+      if (timer !== null) clearTimeout(timer);
+      void watching.then((watcher) => watcher?.close()).catch(() => undefined);
+    };
+  }
+}
+
+/** Everything that a walkthrough can run in a lab. */
+export function commandsIn({ steps }: Walkthrough): WalkthroughFile['commands'] {
+  return steps.flatMap(({ blocks }) => [
+    ...commandsOf(blocks).map(({ node, text }) => ({ on: node ?? 'quorate', text, byItself: false })),
+    ...checksOf(blocks).flatMap((check) => {
+      const condition = readCondition(check.condition);
+      if (typeof condition === 'string' || condition.kind === 'view') return [];
+      return [{ on: condition.node, text: condition.command, byItself: true }];
+    }),
+  ]);
+}

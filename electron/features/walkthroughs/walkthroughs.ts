@@ -1,0 +1,133 @@
+import { LabError, toWireError } from '../../../shared/errors.ts';
+import type { CallInput, CallOutput } from '../../../shared/rpc/rpc.ts';
+import type { WalkthroughView } from '../../../shared/walkthrough/view.ts';
+import type { WalkthroughCard, WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
+import type { WalkthroughsDeps } from './deps.ts';
+import { Recorders } from './record/recorders.ts';
+import { jumpTo } from './session/change-lab.ts';
+import { solveStep } from './session/solve-step.ts';
+import { Sessions } from './sessions.ts';
+import { startWalkthrough } from './start-walkthrough.ts';
+import { watchCards } from './watch-cards.ts';
+
+/** The walkthroughs of this user: one at a time in each lab. */
+export class Walkthroughs {
+  readonly #sessions: Sessions;
+  readonly #closing = new AbortController();
+  readonly recorders: Recorders;
+
+  constructor(private readonly deps: WalkthroughsDeps) {
+    this.#sessions = new Sessions(deps);
+    this.recorders = new Recorders(deps, deps.kept);
+  }
+
+  /** See {@link startWalkthrough}. */
+  start(asked: CallInput<'walkthrough.start'>): Promise<CallOutput<'walkthrough.start'>> {
+    return startWalkthrough(asked, { deps: this.deps, sessions: this.#sessions, signal: this.#closing.signal });
+  }
+
+  async show({ lab, step }: CallInput<'walkthrough.show'>): Promise<void> {
+    (await this.#sessions.find(lab)).show(step);
+  }
+
+  /** Only the end of Quorate interrupts it: half of a jump leaves a lab that fits no step. */
+  async jump({ lab, step }: CallInput<'walkthrough.jump'>): Promise<void> {
+    await jumpTo(await this.#sessions.find(lab), step, this.deps.client, this.#closing.signal);
+  }
+
+  async solve(lab: string): Promise<void> {
+    await solveStep(await this.#sessions.find(lab), this.deps.client);
+  }
+
+  async stop(lab: string): Promise<void> {
+    (await this.#sessions.find(lab)).stopSolving();
+  }
+
+  /** @throws LabError 'input/invalid' if it needs an output that is not known */
+  async fill({ lab, command: id }: CallInput<'walkthrough.fill'>): Promise<CallOutput<'walkthrough.fill'>> {
+    const session = await this.#sessions.find(lab);
+    await session.ready(this.#closing.signal);
+    const command = session.commands.withId(id);
+    if (command.node === null)
+      throw new LabError('input/invalid', 'This is a command of Quorate.', { field: 'command' });
+    session.commands.refuseLacking(command);
+    await session.commands.shared();
+    const busy = this.deps.terminals.busyOn(lab, command.node);
+    return { node: command.node, text: session.shell.fill(command), ...(busy.length === 0 ? {} : { busy }) };
+  }
+
+  /** The view says how it went. Does nothing while it runs or once it is done: a second drill would break a second node. */
+  async run({ lab, command: id }: CallInput<'walkthrough.run'>): Promise<void> {
+    const { signal } = this.#closing;
+    const session = await this.#sessions.find(lab);
+    await session.ready(signal);
+    const { commands } = session;
+    const command = session.commands.withId(id);
+    if (command.action === null)
+      throw new LabError('input/invalid', 'This command belongs in a terminal.', { field: 'command' });
+    if (['running', 'done'].includes(commands.states.of(command).state)) return;
+    // While a session works, it does not end with its lab.
+    if (command.action.verb === 'deploy')
+      await session.work('deploy', async (onRun) => void (await commands.run(command, signal, { onRun })));
+    else await commands.run(command, signal);
+  }
+
+  async finish(lab: string): Promise<void> {
+    (await this.#sessions.find(lab)).finish();
+  }
+
+  async answer({ lab, question, choice }: CallInput<'walkthrough.answer'>): Promise<void> {
+    (await this.#sessions.find(lab)).answer(question, choice);
+  }
+
+  /**
+   * A new lab has this name, so the progress in an earlier one does not apply to it. An open walkthrough has replaced its lab itself.
+   * @returns a warning if that could not be stored, otherwise null
+   */
+  async deployed(lab: string): Promise<string | null> {
+    if (this.#sessions.of(lab) !== undefined) return null;
+    const { progress } = this.deps;
+    try {
+      for (const [name, kept] of Object.entries(await progress.all()))
+        if (kept.lab === lab) await progress.keep(name, { ...kept, lab: null });
+      return null;
+    } catch (error) {
+      return `The walkthrough of an earlier lab named ${lab} could not be ended, so it may open in the new one: ${toWireError(error).message}`;
+    }
+  }
+
+  async leave(lab: string): Promise<void> {
+    const session = await this.#sessions.find(lab);
+    const { [session.name]: progress } = await this.deps.progress.all();
+    this.#sessions.close(lab);
+    // After its end, the walkthrough can have been started again in another lab.
+    if (progress?.lab === lab) await this.deps.progress.keep(session.name, { ...progress, lab: null });
+  }
+
+  /** See {@link Sessions.watch}. */
+  watch(lab: string, onView: (view: WalkthroughView | null) => void): () => void {
+    return this.#sessions.watch(lab, onView);
+  }
+
+  /** Keeps a copy of a file that only a browser can read. @throws LabError 'input/invalid' if it is not Markdown */
+  async keepFile({ fileName, base64 }: CallInput<'walkthrough.keepFile'>): Promise<CallOutput<'walkthrough.keepFile'>> {
+    return { name: await this.deps.kept.keep(fileName, Buffer.from(base64, 'base64')) };
+  }
+
+  watchFile(name: string, onFile: (file: WalkthroughFile) => void): () => void {
+    return this.deps.files.watch(name, onFile);
+  }
+
+  /** All shipped walkthroughs, then again after each change of their progress or of the labs. Returns a function that stops this. */
+  watchCards(onCards: (cards: readonly WalkthroughCard[]) => void): () => void {
+    return watchCards(this.deps, onCards);
+  }
+
+  /** Resolves when all progress is stored. */
+  async close(): Promise<void> {
+    this.#closing.abort();
+    this.recorders.close();
+    this.#sessions.closeAll();
+    await this.deps.progress.written();
+  }
+}

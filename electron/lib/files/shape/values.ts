@@ -1,0 +1,179 @@
+import { amountText, readAmount, type Wanted } from '../../../../shared/amounts/read-amount.ts';
+import { measureOf } from '../../../../shared/amounts/units.ts';
+import type { Setting } from '../../../../shared/model/request.ts';
+import { shown } from '../../../../shared/text/printable.ts';
+import { asTyped, truthIn } from '../typed-values.ts';
+import { onlyWritten } from './section.ts';
+import { mapOf, refined, refuseForm, refuseValue, suggest, type Shape, type Spot } from './shape.ts';
+import type { Leaf, Tree } from './tree.ts';
+
+/** Characters that act on a terminal, or hide and reorder text. Whoever approves a recipe must see what it runs. */
+const hidden = /(?![\t\n])[\p{Cc}\p{Zl}\p{Zp}\u00ad\u061c\u200b\u200e\u200f\u202a-\u202e\u2060-\u2069\ufeff]/u;
+
+/** E.g. `U+001B`. */
+export const codeOf = (character: string): string =>
+  `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
+
+/** The position of the first character that cannot be seen, or -1. */
+export const firstHidden = (text: string): number => text.search(hidden);
+
+/** Null if it is refused. */
+function leafOf(tree: Tree, spot: Spot, what: string, fix: string): Leaf | null {
+  if (tree.kind === 'leaf' && tree.value !== null) return tree;
+  refuseForm(tree, spot, what, fix);
+  return null;
+}
+
+const asText = (tree: Tree) =>
+  tree.kind === 'leaf' ? 'Write the text after the colon.' : 'If it is a text with `: `, `[` or `{`, put it in quotes.';
+
+/** Any text, exactly as it is written. */
+export const text: Shape<string> = {
+  what: 'text',
+  blank: '',
+  schema: { type: 'string' },
+  read: (tree, spot) => leafOf(tree, spot, 'text', asText(tree))?.text ?? '',
+};
+
+function oneLine(most: number, tidy: (written: string) => string, refusesHidden: boolean): Shape<string> {
+  return {
+    ...text,
+    schema: { type: ['string', 'number'], minLength: 1, ...(most === Infinity ? {} : { maxLength: most }) },
+    read(tree, spot) {
+      const leaf = leafOf(tree, spot, 'text', asText(tree));
+      if (leaf === null) return '';
+      const read = tidy(leaf.text);
+      const refuse = (why: string, fix: string) => refuseValue(spot, leaf.at, why, fix);
+      const control = refusesHidden ? read[firstHidden(read)] : undefined;
+      if (control !== undefined) refuse(`has the invisible character ${codeOf(control)}`, 'Remove it.');
+      else if (read === '') refuse('is empty', 'Write a text.');
+      else if (read.length > most) refuse(`has ${read.length} characters`, `Shorten it to ${most}.`);
+      return read;
+    },
+  };
+}
+
+/** One line for people, in a file that has to be approved. YAML can fold it over several. */
+export const line = (most: number): Shape<string> =>
+  oneLine(most, (written) => written.trim().replaceAll(/[\t\n]+/g, ' '), true);
+
+/** One line in any other file. Control characters become spaces, because it is printed on terminals. */
+export const phrase = (most = Infinity): Shape<string> =>
+  oneLine(most, (written) => written.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim(), false);
+
+/** `check-recipe-file.ts` checks what is in it. */
+export const script: Shape<string> = {
+  what: 'script',
+  blank: '',
+  schema: { type: ['string', 'boolean'], minLength: 1 },
+  read(tree, spot) {
+    const fix = 'Write `|` after the colon, and the script in the indented lines below it.';
+    const leaf = leafOf(tree, spot, 'a script', fix);
+    if (leaf?.text.trim() === '') refuseValue(spot, leaf.at, 'is empty', fix);
+    return leaf?.text ?? '';
+  },
+};
+
+/** A word that matches a pattern. @param rule the pattern in words, after "Use" */
+export function word(what: string, pattern: RegExp, rule: string): Shape<string> {
+  return {
+    what,
+    blank: '',
+    schema: { type: 'string', pattern: pattern.source },
+    read(tree, spot) {
+      const leaf = leafOf(tree, spot, `a ${what}`, `Use ${rule}.`);
+      if (leaf === null) return '';
+      if (!pattern.test(leaf.text))
+        spot.found.unreadable(spot.path, leaf.at, [`"${shown(leaf.text)}" is not a valid ${what}.`, `Use ${rule}.`]);
+      return leaf.text;
+    },
+  };
+}
+
+/** One of these words. */
+export function oneOf<const W extends string>(...words: readonly [W, ...W[]]): Shape<W> {
+  const what = words.map((one) => `\`${one}\``).join(', ');
+  return {
+    what,
+    blank: words[0],
+    schema: { enum: words },
+    read(tree, spot) {
+      const text = tree.kind === 'leaf' ? tree.text : '';
+      const found = words.find((one) => one === text);
+      if (found === undefined) refuseForm(tree, spot, `one of ${what}`, suggest(text, words, 'Use one of these'));
+      return found ?? words[0];
+    },
+  };
+}
+
+/** A duration, size, rate or count, as {@link readAmount} reads it. */
+export function amount(wanted: Wanted): Shape<number> {
+  const { unit, min, max, needsUnit } = wanted;
+  const measure = measureOf(unit);
+  const number = wanted.fractions ? 'number' : 'integer';
+  const limits = { minimum: min, maximum: max };
+  const pattern = `^(?:[0-9.]+ ?(?:${measure?.pattern}) ?)${measure?.hasSums ? '+' : ''}$`;
+  return {
+    what: needsUnit
+      ? `${amountText(min, unit)} to ${amountText(max, unit)}, with a unit`
+      : `${min} to ${max} ${unit}`.trim(),
+    blank: min,
+    schema:
+      measure === null
+        ? { type: number, ...limits }
+        : needsUnit
+          ? { type: 'string', pattern }
+          : { type: [number, 'string'], ...limits, pattern },
+    read(tree, spot) {
+      const leaf = leafOf(tree, spot, measure?.what ?? 'a number', 'Write one after the colon.');
+      if (leaf === null) return min;
+      const read = readAmount(leaf.text, wanted);
+      if ('value' in read) return read.value;
+      refuseValue(spot, leaf.at, read.why, read.fix);
+      return min;
+    },
+  };
+}
+
+/** A whole number. With a unit, it can also be written in others, e.g. `2m` for 120 s. */
+export const integer = (min: number, max: number, unit = ''): Shape<number> => amount({ unit, min, max });
+
+/** A number, or a word that does not begin with a digit. */
+export function numberOr<W extends string>(number: Shape<number>, other: Shape<W>): Shape<number | W> {
+  return {
+    what: `number, or ${other.what}`,
+    blank: number.blank,
+    schema: { anyOf: [number.schema, other.schema] },
+    read: (tree, spot) => (tree.kind === 'leaf' && /^-?\d/.test(tree.text) ? number : other).read(tree, spot),
+  };
+}
+
+/** Also `yes`, `no`, `on`, `off`, 1 and 0. */
+export const truth: Shape<boolean> = {
+  what: '`true`, `false`',
+  blank: false,
+  schema: { type: 'boolean' },
+  read(tree, spot) {
+    const value = tree.kind === 'leaf' ? truthIn(tree.text) : undefined;
+    if (value === undefined) refuseForm(tree, spot, 'true or false', 'Write `true` or `false`.');
+    return value ?? false;
+  },
+};
+
+/** The value of a setting as it was typed. Only the setting knows its type. */
+export const settingValue: Shape<Setting> = {
+  what: 'value',
+  blank: '',
+  schema: { type: ['string', 'number', 'boolean'] },
+  read(tree, spot) {
+    const leaf = leafOf(tree, spot, 'one value', 'Write a text, a number, `true` or `false`.');
+    return leaf === null ? '' : asTyped(leaf.value, leaf.text);
+  },
+};
+
+/** The settings of a lab or of an action, without those that are mistakes. */
+export const settingValues: Shape<Readonly<Record<string, Setting>>> = refined(
+  mapOf(text, settingValue, 'values by name'),
+  {},
+  (all, spot) => onlyWritten(Object.fromEntries(all), spot) as Record<string, Setting>,
+);

@@ -1,0 +1,217 @@
+import * as v from 'valibot';
+import { LabError, toWireError, type WireError } from '../../../shared/errors.ts';
+import { binaryHeaderBytes, maxFrameBytes, type ClientFrame, type ServerFrame } from '../../../shared/rpc/frames.ts';
+import { joinLogs } from '../../../shared/model/logs.ts';
+import { callSchemas, type CallInput, type CallName } from '../../../shared/rpc/rpc.ts';
+import { topicSchemas, type TopicInput, type TopicName, type TopicValue } from '../../../shared/rpc/topics.ts';
+import { streamId, withStreamId } from '../../../shared/rpc/rpc-client.ts';
+import type { Frame, Transport } from '../../../shared/rpc/transport.ts';
+import { coalesce } from './coalesce.ts';
+import type { Handlers, TerminalSource } from './door.ts';
+
+export interface ServeOptions {
+  /** Called when a client has broken the protocol, before its connection is closed. */
+  readonly onRefused?: (reason: string) => void;
+  /** Called when a handler has thrown something else than a LabError, which is a bug. */
+  readonly onDefect?: (thrown: unknown, call: string) => void;
+}
+
+/** A running call, topic or terminal stream of a client. */
+interface Open {
+  readonly kind: 'call' | 'topic' | 'stream';
+  /** Ends it without sending anything. */
+  readonly close: () => void;
+  readonly source?: TerminalSource;
+}
+
+const frameId = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(0xffff_ffff));
+
+const clientFrame = v.variant('t', [
+  v.strictObject({ t: v.literal('call'), id: frameId, name: v.string(), input: v.unknown() }),
+  v.strictObject({ t: v.literal('cancel'), id: frameId }),
+  v.strictObject({ t: v.literal('sub'), id: frameId, name: v.string(), input: v.unknown() }),
+  v.strictObject({ t: v.literal('unsub'), id: frameId }),
+  v.strictObject({ t: v.literal('stream'), id: frameId, terminalId: v.string() }),
+  v.strictObject({ t: v.literal('ack'), id: frameId, bytes: v.pipe(v.number(), v.integer(), v.minValue(0)) }),
+]);
+
+/**
+ * Serves one client until its transport closes. Its running calls are then cancelled, its topics closed, and its terminals detached. The
+ * shells keep running, since the page may come back. Frames that break the protocol close the transport. Invalid inputs are answered with
+ * `input/invalid`.
+ */
+export function serveClient(transport: Transport, handlers: Handlers, options: ServeOptions = {}): void {
+  const open = new Map<number, Open>();
+
+  const send = (frame: ServerFrame) => transport.send(JSON.stringify(frame));
+  const closeOne = (id: number) => {
+    const one = open.get(id);
+    open.delete(id);
+    one?.close();
+  };
+  const end = (id: number, error: WireError | null) => {
+    if (!open.has(id)) return;
+    closeOne(id);
+    send({ t: 'end', id, error });
+  };
+  /** Starts a topic or stream, which can end or throw while it starts. */
+  const begin = (id: number, kind: 'topic' | 'stream', start: () => Omit<Open, 'kind'>) => {
+    open.set(id, { kind, close: () => undefined });
+    try {
+      const started = start();
+      if (open.has(id)) open.set(id, { kind, ...started });
+      else started.close();
+    } catch (thrown) {
+      end(id, wireError(thrown, kind));
+    }
+  };
+  const wireError = (thrown: unknown, name: string): WireError => {
+    const wire = toWireError(thrown);
+    if (wire.code === 'internal') options.onDefect?.(thrown, name);
+    return wire;
+  };
+
+  const call = async (id: number, name: string, input: unknown) => {
+    const canceller = new AbortController();
+    open.set(id, { kind: 'call', close: () => canceller.abort() });
+    try {
+      const value = await answer(handlers, name, input, canceller.signal);
+      if (open.delete(id)) send({ t: 'ok', id, value });
+    } catch (thrown) {
+      const error = wireError(thrown, name);
+      if (open.delete(id)) send({ t: 'error', id, error });
+    }
+  };
+  const subscribe = (id: number, name: string, input: unknown) =>
+    begin(id, 'topic', () => {
+      if (!isTopic(name)) throw new LabError('input/unknown', `There is no topic "${name}".`);
+      const feed = coalesce<TopicValue<TopicName>>({
+        send: (value) => send({ t: 'value', id, value }),
+        merge: (waiting, newer) => joinValues(name, waiting, newer),
+        buffered: () => transport.buffered(),
+      });
+      const undo = watch(handlers, name, input, feed.push, (error) => {
+        feed.flush();
+        end(id, error);
+      });
+      return {
+        close: () => {
+          undo();
+          feed.close();
+        },
+      };
+    });
+  const stream = (id: number, terminalId: string) =>
+    begin(id, 'stream', () => {
+      const source = handlers.attach(terminalId, {
+        data: (bytes) => transport.send(withStreamId(id, bytes)),
+        end: (error) => end(id, error),
+      });
+      return { source, close: () => source.detach() };
+    });
+
+  const receive = (frame: ClientFrame) => {
+    const isNew = frame.t === 'call' || frame.t === 'sub' || frame.t === 'stream';
+    if (isNew && open.has(frame.id)) throw new LabError('input/invalid', 'The id of the frame is already in use.');
+    if (frame.t === 'call') void call(frame.id, frame.name, frame.input);
+    else if (frame.t === 'sub') subscribe(frame.id, frame.name, frame.input);
+    else if (frame.t === 'stream') stream(frame.id, frame.terminalId);
+    else if (frame.t === 'ack') open.get(frame.id)?.source?.ack(frame.bytes);
+    else if ((open.get(frame.id)?.kind === 'call') === (frame.t === 'cancel')) closeOne(frame.id);
+  };
+  const receiveBytes = (frame: Uint8Array) => {
+    if (frame.length < binaryHeaderBytes) throw new LabError('input/invalid', 'The binary frame has no stream id.');
+    open.get(streamId(frame))?.source?.write(frame.subarray(binaryHeaderBytes));
+  };
+
+  transport.onFrame((frame: Frame) => {
+    try {
+      if (typeof frame === 'string') receive(readFrame(frame));
+      else receiveBytes(frame);
+    } catch (thrown) {
+      options.onRefused?.(toWireError(thrown).message);
+      transport.close();
+    }
+  });
+  transport.onClose(() => {
+    for (const id of [...open.keys()]) closeOne(id);
+  });
+}
+
+function isCall(name: string): name is CallName {
+  return Object.hasOwn(callSchemas, name);
+}
+
+function isTopic(name: string): name is TopicName {
+  return Object.hasOwn(topicSchemas, name);
+}
+
+async function answer(handlers: Handlers, name: string, input: unknown, signal: AbortSignal): Promise<unknown> {
+  if (!isCall(name)) throw new LabError('input/unknown', `There is no call "${name}".`);
+  // Schema and handler have the same name, so their types match. TypeScript cannot infer that for a union of names.
+  const handler = handlers.calls[name] as (input: CallInput<CallName>, signal: AbortSignal) => Promise<unknown>;
+  return handler(readInput(callSchemas[name], input), signal);
+}
+
+function watch(
+  handlers: Handlers,
+  name: TopicName,
+  input: unknown,
+  push: (value: TopicValue<TopicName>) => void,
+  end: (error: WireError | null) => void,
+): () => void {
+  const topic = handlers.topics[name] as (
+    input: TopicInput<TopicName>,
+    push: (value: TopicValue<TopicName>) => void,
+    end: (error: WireError | null) => void,
+  ) => () => void;
+  return topic(readInput(topicSchemas[name], input), push, end);
+}
+
+/** A newer value replaces one that waits, except in topics of batches, of which nothing may be lost. */
+function joinValues(
+  name: TopicName,
+  waiting: TopicValue<TopicName>,
+  newer: TopicValue<TopicName>,
+): TopicValue<TopicName> {
+  if (name === 'logs') return joinLogs(waiting as TopicValue<'logs'>, newer as TopicValue<'logs'>);
+  return name === 'events' ? [...(waiting as TopicValue<'events'>), ...(newer as TopicValue<'events'>)] : newer;
+}
+
+/**
+ * Parses and validates a text frame of a client.
+ * @throws LabError 'input/invalid' with the reason. Quorate's own client never sends such frames, so the connection should be closed
+ */
+function readFrame(text: string): ClientFrame {
+  if (text.length > maxFrameBytes)
+    throw new LabError('input/invalid', `The frame is larger than ${maxFrameBytes} bytes.`);
+  let json: unknown;
+  try {
+    json = JSON.parse(text);
+  } catch (cause) {
+    throw new LabError('input/invalid', 'The frame is not JSON.', { cause });
+  }
+  const read = v.safeParse(clientFrame, json);
+  if (!read.success) throw new LabError('input/invalid', `The frame is not valid: ${read.issues[0].message}.`);
+  return read.output;
+}
+
+/**
+ * Validates the input of a call or topic.
+ * @throws LabError 'input/invalid' with the field, e.g. `nodes`, and the reason
+ */
+function readInput<S extends v.GenericSchema>(schema: S, input: unknown): v.InferOutput<S> {
+  const read = v.safeParse(schema, input);
+  if (read.success) return read.output;
+  const issue = read.issues[0];
+  const field = v.getDotPath(issue);
+  throw new LabError('input/invalid', sentence(issue, field), field === null ? {} : { field });
+}
+
+/** The reason as a sentence: valibot's message, except for the two most common cases. */
+function sentence(issue: v.BaseIssue<unknown>, field: string | null): string {
+  if (field === null) return `The input is not valid: ${issue.message}.`;
+  if (issue.expected === 'never') return `"${field}" is not a known field.`;
+  if (issue.received === 'undefined') return `"${field}" is missing.`;
+  return `"${field}" is not valid: ${issue.message}.`;
+}

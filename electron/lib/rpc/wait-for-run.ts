@@ -1,0 +1,36 @@
+import { fromWireError, LabError } from '../../../shared/errors.ts';
+import type { Client } from '../../../shared/rpc/rpc.ts';
+import type { RunView } from '../../../shared/model/run.ts';
+
+/**
+ * Waits until a run has ended. If it fails, what it made is kept, because the lab belongs to the walkthrough. If the signal fires, the run is
+ * cancelled.
+ * @throws LabError of the run, 'cancelled'
+ */
+export async function waitForRun(
+  client: Pick<Client, 'call' | 'subscribe'>,
+  runId: string,
+  signal: AbortSignal,
+  onView: (run: RunView) => void = () => undefined,
+): Promise<void> {
+  const cancel = () => void client.call('run.cancel', { runId }).catch(() => undefined);
+  let unsubscribe = () => {};
+  try {
+    const run = await new Promise<RunView>((resolve, reject) => {
+      const take = (view: RunView) => {
+        onView(view);
+        if (view.state !== 'running' && view.state !== 'undoing') resolve(view);
+      };
+      const lost = new LabError('internal', 'The run is no longer known.');
+      unsubscribe = client.subscribe('run', { runId }, take, (error) => reject(error ? fromWireError(error) : lost));
+      if (signal.aborted) cancel();
+      else signal.addEventListener('abort', cancel, { once: true });
+    });
+    if (run.state === 'failed') await client.call('run.keep', { runId });
+    if (run.state === 'done') return;
+    throw run.error ? fromWireError(run.error) : new LabError('cancelled', 'Cancelled.');
+  } finally {
+    signal.removeEventListener('abort', cancel);
+    unsubscribe();
+  }
+}

@@ -1,0 +1,16 @@
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { TarFile } from '../tar.ts';
+
+/**
+ * Replaces a folder by these files, which only the user can read. After a kill it is whole or missing. The caller holds a lock.
+ * @param draft always the same path, so that the next writer removes what a killed one has left
+ */
+export async function writeFolder(folder: string, draft: string, files: readonly TarFile[]): Promise<void> {
+  for (const old of [draft, folder]) await rm(old, { recursive: true, force: true });
+  for (const { path, content, mode } of files) {
+    await mkdir(dirname(join(draft, path)), { recursive: true, mode: 0o700 });
+    await writeFile(join(draft, path), content, { mode: mode & 0o700, flush: true });
+  }
+  await rename(draft, folder);
+}

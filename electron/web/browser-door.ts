@@ -1,0 +1,151 @@
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, STATUS_CODES, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { WebSocketServer, type WebSocket } from 'ws';
+import { maxFrameBytes } from '../../shared/rpc/frames.ts';
+import type { Handlers } from '../lib/rpc/door.ts';
+import { serveClient } from '../lib/rpc/rpc-server.ts';
+import { websocketTransport } from '../lib/rpc/websocket-transport.ts';
+import { contentSecurityPolicy } from '../lib/security-policy.ts';
+import { refuseRequest, refuseUpgrade, subProtocol } from './guard.ts';
+import { readStatic } from './static-files.ts';
+
+/** The server listens only on this address. */
+const address = '127.0.0.1';
+
+/** Milliseconds between pings. A page that misses one is disconnected, so that its terminals no longer pause programs. */
+const pingEvery = 20_000;
+
+/** What a browser shows if it used another name for this machine. */
+const foreignHost = `Quorate only answers to the names localhost and 127.0.0.1, so that no other web page can reach it.
+
+On this machine, open the address that Quorate printed when it started.
+On another computer, forward the port with ssh, then open the same address there:
+
+  ssh -L PORT:127.0.0.1:PORT USER@MACHINE
+`;
+
+const headers = {
+  'content-security-policy': contentSecurityPolicy,
+  'x-content-type-options': 'nosniff',
+  'referrer-policy': 'no-referrer',
+  'cross-origin-opener-policy': 'same-origin',
+  'cross-origin-resource-policy': 'same-origin',
+  'cache-control': 'no-store',
+} as const;
+
+export interface BrowserDoorOptions {
+  readonly handlers: Handlers;
+  /** Absolute path of the built renderer. */
+  readonly folder: string;
+  /** 0 for any free port. */
+  readonly port: number;
+  /** Logs refused requests and bugs, but never the token. */
+  readonly log: Readonly<Record<'warn' | 'error', (fields: object, message: string) => void>>;
+}
+
+export interface BrowserDoor {
+  /** Has the token in its fragment, which browsers do not send. Treat it like a root password: it gives access to the container engine. */
+  readonly url: string;
+  readonly port: number;
+  close(): Promise<void>;
+}
+
+/** Starts the web server for browsers on this machine. @throws the system's error `EADDRINUSE` if the port is in use */
+export async function openBrowserDoor(options: BrowserDoorOptions): Promise<BrowserDoor> {
+  const { log } = options;
+  const token = randomBytes(32).toString('base64url');
+  const server = createServer();
+  const sockets = new WebSocketServer({
+    noServer: true,
+    maxPayload: maxFrameBytes,
+    perMessageDeflate: false,
+    handleProtocols: () => subProtocol,
+  });
+
+  const refused = (request: IncomingMessage, reason: string) => {
+    const { method, url, headers: given } = request;
+    log.warn({ reason, method, url, host: given.host, origin: given.origin }, 'refused');
+  };
+  server.on('request', (request, response) => {
+    answer(request, response).catch((error: unknown) => {
+      log.error({ err: error }, 'a request failed');
+      response.destroy();
+    });
+  });
+  const answer = async (request: IncomingMessage, response: ServerResponse) => {
+    const refusal = refuseRequest(request);
+    if (refusal) {
+      refused(request, refusal.reason);
+      end(response, refusal.status, refusal.status === 421 ? foreignHost : '');
+      return;
+    }
+    const file = await readStatic(options.folder, request.url ?? '/');
+    if (!file) {
+      refused(request, 'no such file');
+      end(response, 404, '');
+      return;
+    }
+    response.writeHead(200, { ...headers, 'content-type': file.type, 'content-length': file.body.length });
+    response.end(file.body);
+  };
+  server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+    socket.on('error', () => socket.destroy());
+    const refusal = refuseUpgrade(request, token);
+    if (!refusal) return sockets.handleUpgrade(request, socket, head, (webSocket) => accept(webSocket, request));
+    refused(request, refusal.reason);
+    socket.end(
+      `HTTP/1.1 ${refusal.status} ${STATUS_CODES[refusal.status]}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`,
+    );
+  });
+  sockets.on('wsClientError', (error, socket, request) => {
+    refused(request, error.message);
+    socket.destroy();
+  });
+  const accept = (webSocket: WebSocket, request: IncomingMessage) => {
+    webSocket.on('error', (error) => refused(request, error.message));
+    checkAlive(webSocket);
+    serveClient(websocketTransport(webSocket), options.handlers, {
+      onRefused: (reason) => refused(request, reason),
+      onDefect: (error, call) => log.error({ err: error, call }, 'a handler failed'),
+    });
+  };
+
+  server.listen(options.port, address);
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  return {
+    port,
+    url: `http://${address}:${port}/#token=${token}`,
+    close: async () => {
+      for (const webSocket of sockets.clients) webSocket.close(1001, 'The backend is shutting down.');
+      const closed = once(server, 'close');
+      server.close();
+      server.closeAllConnections();
+      for (const webSocket of sockets.clients) webSocket.terminate();
+      await closed;
+    },
+  };
+}
+
+function end(response: ServerResponse, status: number, text: string): void {
+  const type = text === '' ? {} : { 'content-type': 'text/plain; charset=utf-8' };
+  response.writeHead(status, { ...headers, ...type, ...(status === 405 ? { allow: 'GET' } : {}) });
+  response.end(text);
+}
+
+/** Disconnects a client that stops responding without closing the connection, e.g. because its computer sleeps. */
+function checkAlive(webSocket: WebSocket): void {
+  let answered = true;
+  webSocket.on('pong', () => {
+    answered = true;
+  });
+  const timer = setInterval(() => {
+    if (!answered) return webSocket.terminate();
+    answered = false;
+    webSocket.ping();
+  }, pingEvery);
+  webSocket.once('close', () => clearInterval(timer));
+}

@@ -1,0 +1,15 @@
+import { join } from 'node:path';
+import { allRecipes } from '../../electron/backend/all-recipes.ts';
+import { Images } from '../../electron/engines/images/images.ts';
+import { nodeImages } from '../../electron/core/recipes/node-images.ts';
+import { FakeEngine } from '../fakes/engines/fake-engine.ts';
+
+/** Tags of all node images that a Quorate in this folder would build, and the versions of its shipped recipes. They are hashes of all their files. */
+export async function imageTags(folder: string): Promise<readonly string[]> {
+  const resources = join(folder, 'resources');
+  const recipes = allRecipes({ shipped: join(resources, 'recipes'), state: join(folder, 'no-state') });
+  const images = new Images({ engine: new FakeEngine(), resources: join(resources, 'images'), others: recipes.images });
+  const names = [...nodeImages(recipes, true), ...recipes.images.wanted()];
+  const versions = recipes.values().flatMap(({ version }) => version ?? []);
+  return [...(await Promise.all(names.map((name) => images.tag(name)))), ...versions];
+}

@@ -1,0 +1,19 @@
+import { createRequire } from 'node:module';
+import svelte from 'eslint-plugin-svelte';
+import tseslint from 'typescript-eslint';
+import quorate from './own-rules.js';
+
+const oxlint = createRequire(import.meta.url)('../../.oxlintrc.json');
+
+/** ESLint only checks Svelte's files. Oxlint is much faster, but knows neither markup nor runes. */
+export default tseslint.config(...tseslint.configs.recommended, ...svelte.configs.recommended, {
+  files: ['**/*.svelte', '**/*.svelte.ts'],
+  languageOptions: { parserOptions: { parser: tseslint.parser, extraFileExtensions: ['.svelte'] } },
+  plugins: { quorate },
+  rules: {
+    ...oxlint.overrides.find(({ files }) => files.includes('renderer/**/*.ts')).rules,
+    'max-lines': oxlint.rules['max-lines'],
+    'quorate/literal-spread': 'error',
+    'quorate/own-words': 'error',
+  },
+});
