@@ -1,4 +1,4 @@
-import type { NodeAddress } from './model/lab.ts';
+import type { NodeAddress } from './model/node.ts';
 import { macOf } from './network/mac-address.ts';
 import type { NodeAction } from './model/node-action.ts';
 

@@ -44,7 +44,7 @@ import { Incidents } from '../core/labs/incidents.ts';
 import { Writings } from '../features/trials/writing/writings.ts';
 import { beingTaken } from '../core/runs/snapshots/being-taken.ts';
 import { interruptedWarning, OpenChanges } from '../core/runs/recovery/open-changes.ts';
-import type { Warning } from '../../shared/model/lab.ts';
+import type { Warning } from '../../shared/model/warning.ts';
 import { guardTimedLinks } from '../core/runs/guard-timed-links.ts';
 import { DirectChanges } from '../core/runs/history/direct-changes.ts';
 import { startJob, type JobName } from './start-job.ts';

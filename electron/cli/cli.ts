@@ -1,6 +1,6 @@
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
-import type { Client } from '../../shared/rpc/rpc.ts';
+import type { Client } from '../../shared/rpc/client.ts';
 import type { OpenCapture } from '../features/captures/open-capture.ts';
 import type { Engines, LabListing } from '../engines/engine.ts';
 import type { NodeAccess } from '../engines/node-access.ts';

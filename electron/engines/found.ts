@@ -1,4 +1,6 @@
-import type { LinkState, Millis, NodeState } from '../../shared/model/lab.ts';
+import type { LinkState } from '../../shared/model/link.ts';
+import type { NodeState } from '../../shared/model/node.ts';
+import type { Millis } from '../../shared/model/observed.ts';
 
 export interface FoundNode {
   readonly id: string;

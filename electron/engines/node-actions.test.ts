@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
-import type { NodeState } from '../../shared/model/lab.ts';
+import type { NodeState } from '../../shared/model/node.ts';
 import type { NodeAction } from '../../shared/model/node-action.ts';
 import { actOnLab, actOnNode, type NodeActionDeps } from './node-actions.ts';
 import type { FoundNode, FoundSnapshot } from './found.ts';

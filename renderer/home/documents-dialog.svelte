@@ -6,7 +6,7 @@
   import type { LabDocument } from '../../shared/model/recipe.ts';
   import type { LabRequest } from '../../shared/model/request.ts';
   import type { RecipeCard } from '../../shared/model/recipe-card.ts';
-  import type { LabDocuments } from '../../shared/rpc/rpc.ts';
+  import type { LabDocuments } from '../../shared/rpc/calls/lab-calls.ts';
   import { saveText } from '../lib/save-text.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';

@@ -1,23 +1,15 @@
 <script lang="ts">
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
-  import { foreignOwner } from '../../shared/model/foreign-owner.ts';
-  import type { LabSummary, LabView } from '../../shared/model/lab.ts';
-  import { seconds } from '../lib/clock.svelte.ts';
-  import { ago } from '../lib/format.ts';
+  import type { LabSummary } from '../../shared/model/lab.ts';
   import { getShell } from '../lib/shell.svelte.ts';
-  import { LabTasks } from '../lib/lab-tasks.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Icon from '../parts/icon.svelte';
   import Mark from '../parts/mark.svelte';
-  import type { MenuItem } from '../parts/kinds.ts';
   import Menu from '../parts/menu.svelte';
   import RichText from '../parts/rich-text.svelte';
-  import { snapshotItems } from '../snapshots/items.ts';
-  import { SnapshotTasks } from '../snapshots/snapshot-tasks.ts';
-  import { Remedies } from '../lib/remedies.ts';
-  import { labGlyphs } from './drawing.ts';
-  import { rowContent } from './lab-row.ts';
+  import { LabRowActions } from './lab-row-actions.svelte.ts';
+  import { LabRowStatus } from './lab-row-status.svelte.ts';
   import SmallDrawing from './small-drawing.svelte';
 
   interface Props {
@@ -32,106 +24,44 @@
   }
   let { lab, isCard, live, restoring, onScript }: Props = $props();
   const shell = getShell();
-  const tasks = new LabTasks(shell);
-  let view = $state.raw<LabView | null>(null);
-  let busy = $state(false);
-
-  const name = $derived(lab.name);
-  const watched = $derived(live && lab.nodes.some((node) => node.state === 'running'));
-  $effect(() => {
-    if (!watched) {
-      view = null;
-      return;
-    }
-    return shell.client.subscribe('lab', { lab: name, boundPortsOnly: true }, (value) => (view = value));
-  });
-
-  const run = $derived(shell.stores.runs?.find((candidate) => candidate.lab === name));
-  const engineAnswers = $derived(shell.stores.engine === null || shell.stores.engine.state === 'ready');
-  const row = $derived(
-    rowContent(lab, {
-      run,
-      databases: view?.databases ?? lab.databases,
-      engineAnswers,
-      nodes: view?.nodes,
-      actions: shell.stores.recipe(lab.recipe)?.actions,
-      isWatched: watched,
-      restoring,
-    }),
-  );
-  const owner = $derived(foreignOwner(lab));
-  const about = $derived(
-    [
-      lab.recipeTitle === '' ? lab.recipe : lab.recipeTitle,
-      row.nodes,
-      ...(owner === null ? [] : [words.row.of(owner)]),
-      ...(lab.place === undefined ? [] : [words.row.on(lab.place)]),
-      ...(lab.createdAt === null ? [] : [words.row.created(ago(seconds.now - lab.createdAt))]),
-    ]
-      .filter((part) => part !== '')
-      .join(' · '),
-  );
-  /** When the databases were observed; null if that is current. */
-  const seenAt = $derived(
-    view !== null ? null : Math.max(0, ...lab.databases.flatMap((db) => db.replicas.map((one) => one.observedAt ?? 0))),
-  );
-  const note = $derived(
-    row.isObserved && seenAt !== null && seenAt > 0
-      ? `${words.row.checked(ago(seconds.now - seenAt))} ${row.note}`
-      : row.note,
-  );
-  const roles = $derived(labGlyphs(lab.nodes, engineAnswers && watched ? (view?.databases ?? lab.databases) : []));
-
-  const open = () => shell.router.go({ page: 'lab', lab: name });
-
-  async function help(): Promise<void> {
-    const wanted = row.help;
-    if (wanted.do === 'open') return open();
-    busy = true;
-    if (wanted.do === 'finish-restore') await new SnapshotTasks(shell).finishRestore(name);
-    else if (wanted.do === 'start-all') await tasks.start(name);
-    else await new Remedies(shell).apply(name, wanted.remedy);
-    busy = false;
-  }
-
-  const isSaving = $derived(shell.stores.savingOf(name) !== undefined);
-  const items = $derived.by((): readonly MenuItem[] => [
-    { id: 'open', title: words.row.open, run: open },
-    {
-      id: 'start',
-      title: words.row.startAll,
-      separator: true,
-      disabled: isSaving,
-      run: () => void tasks.start(name),
+  const status = new LabRowStatus(shell, {
+    get lab() {
+      return lab;
     },
-    { id: 'stop', title: words.row.stopAll, disabled: isSaving, run: () => void tasks.stop(name) },
-    ...snapshotItems(shell, name, lab.runId !== null),
-    { id: 'script', title: words.row.script, separator: true, run: onScript },
-    { id: 'destroy', title: words.row.destroy, danger: true, separator: true, run: () => void tasks.destroy(name) },
-  ]);
+    get live() {
+      return live;
+    },
+    get restoring() {
+      return restoring;
+    },
+  });
+  const actions = new LabRowActions(shell, () => lab);
+  const name = $derived(lab.name);
+  const row = $derived(status.content);
+  const items = $derived(actions.menuItems(onScript));
 </script>
 
 <li class={[isCard ? 'card' : 'line', row.tone]}>
-  {#if isCard}<div class="picture"><SmallDrawing nodes={roles} boxes /></div>{/if}
+  {#if isCard}<div class="picture"><SmallDrawing nodes={status.glyphs} boxes /></div>{/if}
   <div class="name">
     <a class="cut" href="#/lab/{encodeURIComponent(name)}" title={name}>{name}</a>
-    <span class="dim t12 cut" title={about}>{about}</span>
+    <span class="dim t12 cut" title={status.description}>{status.description}</span>
   </div>
   <div class="state">
     <div class="headline"><Mark kind={row.mark} /><b class="cut" title={row.headline}>{row.headline}</b></div>
-    <span class="note sub t12" title={note.replaceAll('`', '')}><RichText advice text={note} /></span>
+    <span class="note sub t12" title={status.note.replaceAll('`', '')}><RichText advice text={status.note} /></span>
   </div>
   <div class="buttons row">
     {#if isCard && row.help.do !== 'open'}
-      <Button aria-label="{words.row.open} {name}" onclick={open}>{words.row.open}</Button>
+      <Button aria-label="{words.row.open} {name}" onclick={() => actions.open()}>{words.row.open}</Button>
     {/if}
     <Button
-      {busy}
+      busy={actions.isBusy}
       small={!isCard}
       class="help"
       title={row.help.title}
       aria-label="{row.help.title} {row.help.title.includes(name) ? '' : name}"
-      onclick={() => void help()}
+      onclick={() => void actions.runSuggestion(row.help)}
     >
       {row.help.title}
     </Button>

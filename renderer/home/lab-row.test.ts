@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { activeBackup, cluster, replica } from '../../test/fakes/shared/replicas.ts';
-import type { LabSummary, NodeState } from '../../shared/model/lab.ts';
+import type { LabSummary } from '../../shared/model/lab.ts';
+import type { NodeState } from '../../shared/model/node.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { severityOf, verdictOf } from '../../shared/verdict/verdict.ts';
 import { progressOf } from '../lib/progress.ts';

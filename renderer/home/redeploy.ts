@@ -1,6 +1,6 @@
 import type { LabRequest } from '../../shared/model/request.ts';
 import type { RecipeCard } from '../../shared/model/recipe-card.ts';
-import type { LabDocuments } from '../../shared/rpc/rpc.ts';
+import type { LabDocuments } from '../../shared/rpc/calls/lab-calls.ts';
 
 /**
  * Fills in the form for another lab like this one: the same request without its name, with the files of this lab as texts. Leaves out settings

@@ -6,7 +6,7 @@ import { followLab } from '../../shared/rpc/follow-lab.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { NodeLines } from '../../shared/node-lines.ts';
 import type { LabRecipe, RecipeCard } from '../../shared/model/recipe-card.ts';
-import type { Client } from '../../shared/rpc/rpc.ts';
+import type { Client } from '../../shared/rpc/client.ts';
 import { seconds, tenths } from '../lib/clock.svelte.ts';
 import { cardsOf, noCards, type Card } from './canvas/card.ts';
 import { defaultLayers, type Layer } from './canvas/layers.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
   import type { RecipeCard } from '../../shared/model/recipe-card.ts';
-  import type { Client } from '../../shared/rpc/rpc.ts';
+  import type { Client } from '../../shared/rpc/client.ts';
   import { isChangedElsewhere } from '../../shared/verdict/elsewhere.ts';
   import ChallengePane from '../challenge/pane.svelte';
   import { isUnformed } from '../lib/members.ts';

@@ -1,5 +1,5 @@
 import type { LabView, PastView } from '../../shared/model/lab.ts';
-import type { Client } from '../../shared/rpc/rpc.ts';
+import type { Client } from '../../shared/rpc/client.ts';
 import { together } from './recorder/marks.ts';
 import { labWords } from './words.ts';
 

@@ -1,5 +1,6 @@
 import { LabError, type WireError } from '../../shared/errors.ts';
-import type { CallInput, CallName, CallOutput, CancelSignal, Client } from '../../shared/rpc/rpc.ts';
+import type { CancelSignal, Client } from '../../shared/rpc/client.ts';
+import type { CallInput, CallName, CallOutput } from '../../shared/rpc/rpc.ts';
 import type { TopicInput, TopicName, TopicValue } from '../../shared/rpc/topics.ts';
 import type { TerminalStream } from '../../shared/rpc/terminal-stream.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';

@@ -1,7 +1,7 @@
 import { diskSize, totalBytes } from '../../shared/text/disk-size.ts';
 import { foreignOwner } from '../../shared/model/foreign-owner.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
-import type { Client } from '../../shared/rpc/rpc.ts';
+import type { Client } from '../../shared/rpc/client.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
 import { firstView } from './first-view.ts';
 import type { Question } from './questions.svelte.ts';

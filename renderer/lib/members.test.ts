@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { LabView, MemberView } from '../../shared/model/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { MemberView } from '../../shared/model/member-view.ts';
 import { domainsOf, isOnline, isUnformed, commonFacts, distinctFacts } from './members.ts';
 
 const member = (name: string, message: string, domain: string): MemberView => ({

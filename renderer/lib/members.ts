@@ -1,4 +1,5 @@
-import type { LabView, MemberView } from '../../shared/model/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { MemberView } from '../../shared/model/member-view.ts';
 
 /** Whether the status of a member means that it is fine: MicroOVN prints `ONLINE`, LXD and Incus `Online`. */
 export function isOnline(status: string | null | undefined): boolean {

@@ -4,7 +4,7 @@ import { toWireError, type WireError } from '../../shared/errors.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
 import type { ImageState } from '../../shared/model/recipe.ts';
 import type { RecipeCard } from '../../shared/model/recipe-card.ts';
-import type { Client } from '../../shared/rpc/rpc.ts';
+import type { Client } from '../../shared/rpc/client.ts';
 import type { Result } from '../../shared/model/result.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';

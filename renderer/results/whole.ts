@@ -3,7 +3,7 @@ import { findings, verdictWords } from '../../shared/experiment/report-words.ts'
 import type { ExperimentReport } from '../../shared/model/experiment.ts';
 import type { ResultReport } from '../../shared/model/result-report.ts';
 import type { Result } from '../../shared/model/result.ts';
-import type { Client } from '../../shared/rpc/rpc.ts';
+import type { Client } from '../../shared/rpc/client.ts';
 import { resultWords as words } from './words.ts';
 
 /** Everything that is kept of a result apart from its figures. Empty if nothing is. */

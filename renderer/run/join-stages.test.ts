@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { DatabaseView, Replica } from '../../shared/model/database.ts';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
-import type { LabView, MemberView } from '../../shared/model/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { MemberView } from '../../shared/model/member-view.ts';
 import type { RunView, StepState, StepView } from '../../shared/model/run.ts';
 import { joiningNode, joinStages } from './join-stages.ts';
 

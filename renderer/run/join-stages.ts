@@ -1,6 +1,7 @@
 import type { DatabaseView, ReplicaKind } from '../../shared/model/database.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
-import type { LabView, Millis } from '../../shared/model/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { Millis } from '../../shared/model/observed.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { RunView, StepView } from '../../shared/model/run.ts';
 import { isOnline } from '../lib/members.ts';

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { LabSummary, NodeState } from '../../shared/model/lab.ts';
+import type { LabSummary } from '../../shared/model/lab.ts';
+import type { NodeState } from '../../shared/model/node.ts';
 import type { Snapshot } from '../../shared/model/snapshot.ts';
 import { removeQuestion, restoreQuestion } from './questions.ts';
 

@@ -1,5 +1,5 @@
 import type { LabEvent } from '../model/event.ts';
-import type { Millis } from '../model/lab.ts';
+import type { Millis } from '../model/observed.ts';
 
 /** In ms. On a busy machine, the nodes of one change of links can be this far apart. */
 export const settling = 2500;

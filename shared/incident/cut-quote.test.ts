@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { between, linkedLab } from '../../test/fakes/shared/linked.ts';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
-import type { Warning } from '../model/lab.ts';
+import type { Warning } from '../model/warning.ts';
 import { faultsOf } from './faults.ts';
 
 const unheard = (node: string): Warning => {

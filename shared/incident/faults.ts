@@ -1,7 +1,10 @@
 import { overviewOf, summaryOf } from '../links/overview.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { LabEvent } from '../model/event.ts';
-import type { LabView, Millis, NodeView, Warning } from '../model/lab.ts';
+import type { LabView } from '../model/lab.ts';
+import type { NodeView } from '../model/node.ts';
+import type { Millis } from '../model/observed.ts';
+import type { Warning } from '../model/warning.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
 import { someNodes } from '../text/link-summary.ts';
 import { listed, plural } from '../text/sentences.ts';

@@ -1,6 +1,8 @@
 import { labLinks } from '../links/reach.ts';
 import type { StoredIncident } from '../model/incident.ts';
-import type { LabView, Millis, Warning } from '../model/lab.ts';
+import type { LabView } from '../model/lab.ts';
+import type { Millis } from '../model/observed.ts';
+import type { Warning } from '../model/warning.ts';
 import { severityOf, verdictOf } from '../verdict/verdict.ts';
 import { settling } from './beginnings.ts';
 import { faultsOf, isAftermath, type Fault } from './faults.ts';

@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../model/database.ts';
-import type { Warning } from '../model/lab.ts';
+import type { Warning } from '../model/warning.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
 
 /** What a warning says about its node, in a few words. */

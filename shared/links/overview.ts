@@ -1,4 +1,5 @@
-import type { NetworkView, NodeView } from '../model/lab.ts';
+import type { NetworkView } from '../model/lab-network.ts';
+import type { NodeView } from '../model/node.ts';
 import type { LabLink, LinkState } from '../model/link.ts';
 import { compareNames } from '../text/name-order.ts';
 import { listed, plural } from '../text/sentences.ts';

@@ -1,4 +1,4 @@
-import type { NetworkView } from '../model/lab.ts';
+import type { NetworkView } from '../model/lab-network.ts';
 import type { LabLink, LinkState } from '../model/link.ts';
 
 /** A kind of packets. Without a `network`, a link counts as cut if it is cut in any; without a `port`, faults of single ports do not count. */

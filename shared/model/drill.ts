@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { Millis } from './lab.ts';
+import type { Millis } from './observed.ts';
 
 /**
  * How a drill breaks its target. `process`: only the database server is killed (SIGKILL), and its node keeps

@@ -1,4 +1,4 @@
-import type { Millis } from './lab.ts';
+import type { Millis } from './observed.ts';
 
 /** From the least to the most severe. The levels of each product are mapped to these. */
 export const logLevels = ['debug', 'info', 'warning', 'error'] as const;

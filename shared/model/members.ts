@@ -1,4 +1,5 @@
-import type { LabView, NodeView } from './lab.ts';
+import type { LabView } from './lab.ts';
+import type { NodeView } from './node.ts';
 
 /** The role of a member that is listed, but has not been given one yet. */
 export const noRole = 'PENDING';

@@ -4,7 +4,7 @@ import { storedChallenge } from './challenge.ts';
 import { storedDrill } from './drill.ts';
 import { storedExperiment } from './experiment.ts';
 import { storedIncident } from './incident.ts';
-import type { Millis } from './lab.ts';
+import type { Millis } from './observed.ts';
 import { storedProof } from './proof.ts';
 import type { RunView } from './run.ts';
 import { storedWriting } from './writing.ts';

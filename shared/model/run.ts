@@ -2,7 +2,7 @@ import type { DrillView } from './drill.ts';
 import type { WireError } from '../errors.ts';
 import type { LoadResult } from './data.ts';
 import type { ExperimentView } from './experiment.ts';
-import type { Millis } from './lab.ts';
+import type { Millis } from './observed.ts';
 import type { ProofView } from './proof.ts';
 
 export type StepState = 'todo' | 'running' | 'done' | 'skipped' | 'failed' | 'cancelled' | 'undone';

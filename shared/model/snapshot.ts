@@ -1,4 +1,4 @@
-import type { Millis } from './lab.ts';
+import type { Millis } from './observed.ts';
 
 /** A saved lab: all nodes at the same moment, with their disks and data volumes. */
 export interface Snapshot {

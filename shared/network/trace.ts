@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { Millis } from '../model/lab.ts';
+import type { Millis } from '../model/observed.ts';
 
 /** Which packet to follow. */
 export const traceInput = {

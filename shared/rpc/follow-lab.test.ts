@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { followLab } from './follow-lab.ts';
-import type { Client } from './rpc.ts';
+import type { Client } from './client.ts';
 
 it('continues with the next lab of the same name', () => {
   const open = new Map<string, { value: (value: unknown) => void; end: (error: null) => void }>();

@@ -1,6 +1,6 @@
 import type { WireError } from '../errors.ts';
 import type { LabView } from '../model/lab.ts';
-import type { Client } from './rpc.ts';
+import type { Client } from './client.ts';
 
 /**
  * Calls back with each view of a lab, like the topic `lab`, and continues when a lab with the same name is deployed after the first one was

@@ -8,3 +8,5 @@ export const runId = v.strictObject({ runId: v.string() });
 export const terminalId = v.strictObject({ terminalId: v.string() });
 /** A walkthrough that is part of Quorate, e.g. `first-lab`, or the absolute path of a file. */
 export const walkthroughName = { name: v.pipe(v.string(), v.maxLength(4096)) };
+/** The fields of a call that changes a lab. `force` skips the guard's refusal of a change that would lose writes. */
+export const forcedLab = { lab: v.string(), force: v.optional(v.boolean()) };

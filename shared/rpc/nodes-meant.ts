@@ -1,5 +1,6 @@
 import { isNumbered } from '../model/role-words.ts';
-import type { CallInput, CancelSignal, Client } from './rpc.ts';
+import type { CancelSignal, Client } from './client.ts';
+import type { CallInput } from './rpc.ts';
 
 /**
  * The nodes that the arguments of one command mean now, in their order. Names such as `node-2` take no call, and are not checked.

@@ -1,6 +1,7 @@
 import { fromWireError, LabError, toWireError, type WireError } from '../errors.ts';
 import { binaryHeaderBytes, type ClientFrame, type ServerFrame } from './frames.ts';
-import type { CallInput, CallName, CallOutput, CancelSignal, Client } from './rpc.ts';
+import type { CancelSignal, Client } from './client.ts';
+import type { CallInput, CallName, CallOutput } from './rpc.ts';
 import type { TopicInput, TopicName, TopicValue } from './topics.ts';
 import { terminalCredit, type TerminalStream } from './terminal-stream.ts';
 import type { Frame, Transport } from './transport.ts';

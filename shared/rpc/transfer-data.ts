@@ -1,6 +1,6 @@
 import type { DataPreview, DataRequest, SavedData } from '../model/data.ts';
 import { diskSize } from '../text/disk-size.ts';
-import type { CancelSignal, Client } from './rpc.ts';
+import type { CancelSignal, Client } from './client.ts';
 
 /** A file or a folder of the user. */
 export interface DataSource {

@@ -1,4 +1,4 @@
-import type { NodeView } from '../model/lab.ts';
+import type { NodeView } from '../model/node.ts';
 
 /** E.g. `25.03.0`, or `ovn-northd 25.03.0, ovn-controller 23.03.1` while its programs differ. Empty if none has told. */
 export function versionWords({ versions = {} }: Pick<NodeView, 'versions'>): string {

@@ -1,5 +1,7 @@
 import type { DatabaseView } from '../model/database.ts';
-import type { LabState, NodeState, Saving, Warning } from '../model/lab.ts';
+import type { LabState, Saving } from '../model/lab.ts';
+import type { NodeState } from '../model/node.ts';
+import type { Warning } from '../model/warning.ts';
 import type { Ground, StripCell } from './strip-cell.ts';
 
 /** The symbol in the app. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a dot. `stopped`: a square. */

@@ -1,5 +1,6 @@
 import { faultsOf, labLinks, qualityOf, type Quality, type Traffic } from '../links/reach.ts';
-import type { NetworkView, NodeState } from '../model/lab.ts';
+import type { NetworkView } from '../model/lab-network.ts';
+import type { NodeState } from '../model/node.ts';
 import type { LabLink } from '../model/link.ts';
 
 /** The parts of a `LabView` that say who reaches whom. */

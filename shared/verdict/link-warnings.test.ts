@@ -4,7 +4,7 @@ import { apart, between, linkedLab } from '../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
 import { byPacemaker, membership, syncFrom, twoBackups } from '../../test/fakes/shared/states.ts';
 import type { DatabaseView } from '../model/database.ts';
-import type { Warning } from '../model/lab.ts';
+import type { Warning } from '../model/warning.ts';
 import type { LinkState } from '../model/link.ts';
 import { readRemedy } from './remedy.ts';
 import { repairsOf } from './repairs.ts';

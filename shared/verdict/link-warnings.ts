@@ -1,7 +1,8 @@
 import type { KnownLinks } from './known-links.ts';
 import { clientTraffic, peerTraffic } from './mark-links.ts';
 import { isCutFrom, type DatabaseView } from '../model/database.ts';
-import type { LabView, Warning } from '../model/lab.ts';
+import type { LabView } from '../model/lab.ts';
+import type { Warning } from '../model/warning.ts';
 import type { LabLink } from '../model/link.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
 import { tallyOf } from './quorum.ts';

@@ -3,7 +3,7 @@ import { labOf } from '../../test/fakes/shared/judged.ts';
 import { activeBackup, cluster, dqlite, type DqliteCondition } from '../../test/fakes/shared/replicas.ts';
 import { impairedBy, twoBackups } from '../../test/fakes/shared/states.ts';
 import type { DatabaseView, Replica } from '../model/database.ts';
-import type { Warning } from '../model/lab.ts';
+import type { Warning } from '../model/warning.ts';
 import { recoverQuorumId } from '../model/recipe.ts';
 import type { Judged } from './judged.ts';
 import { actionRemedy, commandOf } from './remedy.ts';

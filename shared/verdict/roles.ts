@@ -1,6 +1,7 @@
 import { LabError } from '../errors.ts';
 import { hasVotes, isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
-import type { LogicalView, NodeView } from '../model/lab.ts';
+import type { LogicalView } from '../model/logical-view.ts';
+import type { NodeView } from '../model/node.ts';
 import { meaningOf, offeredWords, wordIn, type WordedDatabase } from '../model/role-words.ts';
 import { listed } from '../text/sentences.ts';
 import { followers, followingOf, inSync } from './activity.ts';

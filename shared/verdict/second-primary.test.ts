@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { activeBackup, dqlite } from '../../test/fakes/shared/replicas.ts';
 import { byPacemaker, frozen, noReplica } from '../../test/fakes/shared/states.ts';
 import type { DatabaseView, Replica } from '../model/database.ts';
-import type { NodeState } from '../model/lab.ts';
+import type { NodeState } from '../model/node.ts';
 import { actionRemedy, type Remedy } from './remedy.ts';
 import { bringBack, secondPrimary, secondPrimaryBy } from './second-primary.ts';
 

@@ -2,7 +2,7 @@ import { activeWords, activityWords, promotionOf } from './activity-words.ts';
 import { followers, hasStaleBackup } from './activity.ts';
 import { copyWords } from './copy-words.ts';
 import type { DatabaseView, Traits } from '../model/database.ts';
-import type { Millis } from '../model/lab.ts';
+import type { Millis } from '../model/observed.ts';
 import { quorumOf } from './quorum.ts';
 import type { Quorum } from '../model/quorum.ts';
 

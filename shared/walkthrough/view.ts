@@ -1,5 +1,5 @@
 import type { WireError } from '../errors.ts';
-import type { Millis } from '../model/lab.ts';
+import type { Millis } from '../model/observed.ts';
 import type { Problem, WalkthroughStep } from './walkthrough.ts';
 
 /** `unknown`: it could not be checked, e.g. because a node does not respond. That is different from `open`. */

@@ -1,5 +1,5 @@
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
-import type { Client } from '../../shared/rpc/rpc.ts';
+import type { Client } from '../../shared/rpc/client.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { memoryTransports } from '../../electron/lib/rpc/memory-transport.ts';

@@ -1,7 +1,9 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
 import { activeBackup } from '../fakes/shared/replicas.ts';
-import type { EntityView, LabView, NodeView } from '../../shared/model/lab.ts';
+import type { EntityView } from '../../shared/model/entity.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { NodeView } from '../../shared/model/node.ts';
 import { expectAccessible } from './axe.ts';
 import { healthy, nodeOn, openView } from './lab/screen.ts';
 import { labView } from './lab/views.ts';

@@ -1,5 +1,6 @@
 import { expect, type Page } from '@playwright/test';
-import type { LabView, Warning } from '../../shared/model/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { Warning } from '../../shared/model/warning.ts';
 import type { WritingView } from '../../shared/model/writing.ts';
 import { expectAccessible } from './axe.ts';
 import { LabPage } from './lab-page.ts';

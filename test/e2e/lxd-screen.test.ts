@@ -1,7 +1,7 @@
 import { expect, type Page } from '@playwright/test';
 import { LabPage } from './lab-page.ts';
 import { test } from './layout/test.ts';
-import type { EntityView } from '../../shared/model/lab.ts';
+import type { EntityView } from '../../shared/model/entity.ts';
 import { expectAccessible } from './axe.ts';
 import { lxdView } from './lab/lxd-views.ts';
 import { nodeOn, openView, typed, toggleLayer } from './lab/screen.ts';

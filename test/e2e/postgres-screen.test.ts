@@ -2,7 +2,7 @@ import { expect, type Page } from '@playwright/test';
 import { LabPage } from './lab-page.ts';
 import { test } from './layout/test.ts';
 import { primary, server, standby } from '../fakes/products/postgres-servers.ts';
-import type { EntityView } from '../../shared/model/lab.ts';
+import type { EntityView } from '../../shared/model/entity.ts';
 import { expectAccessible } from './axe.ts';
 import { postgresView } from './lab/postgres-view.ts';
 import { nodeOn, openView, typed, toggleLayer } from './lab/screen.ts';

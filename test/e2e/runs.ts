@@ -1,5 +1,5 @@
 import type { LabView } from '../../shared/model/lab.ts';
-import type { Client } from '../../shared/rpc/rpc.ts';
+import type { Client } from '../../shared/rpc/client.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
 

@@ -1,5 +1,5 @@
 import { ShellCommands } from '../../electron/features/terminals/shell-commands.ts';
-import type { Client } from '../../shared/rpc/rpc.ts';
+import type { Client } from '../../shared/rpc/client.ts';
 import { keysFor } from '../../shared/walkthrough/terminal-keys.ts';
 import { until } from '../engine/until.ts';
 

@@ -15,7 +15,9 @@ import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import { Runs } from '../../electron/core/runs/runs.ts';
 import type { DatabaseView, Replica } from '../../shared/model/database.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
-import type { LabView, MemberView, NodeView } from '../../shared/model/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { MemberView } from '../../shared/model/member-view.ts';
+import type { NodeView } from '../../shared/model/node.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 
 /** A cluster of three nodes that is observed during the tests of a file, with short ways to its parts. */

@@ -3,7 +3,7 @@ import { healthStep } from '../../electron/products/postgres/health-step.ts';
 import { postgres } from '../../electron/products/postgres/postgres.ts';
 import { databaseOf } from '../../electron/products/postgres/server-state.ts';
 import type { WireError } from '../../shared/errors.ts';
-import type { Warning } from '../../shared/model/lab.ts';
+import type { Warning } from '../../shared/model/warning.ts';
 import { readRemedy, type Advice } from '../../shared/verdict/remedy.ts';
 import { verdictOf } from '../../shared/verdict/verdict.ts';
 import { replicaOn, responds } from '../../electron/core/recipes/promote-by-hand.ts';

@@ -1,6 +1,7 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { allRecipes } from '../../electron/backend/all-recipes.ts';
-import type { LabView, NodeView } from '../../shared/model/lab.ts';
+import type { LabView } from '../../shared/model/lab.ts';
+import type { NodeView } from '../../shared/model/node.ts';
 import { expectLogsOf, run } from '../endurance/place-suite.ts';
 import { inspected, quorate } from '../engine/quorate.ts';
 import { missingByRecipe } from '../engine/recipe-health.ts';

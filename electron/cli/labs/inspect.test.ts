@@ -1,5 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import type { EntityView, LabView } from '../../../shared/model/lab.ts';
+import type { EntityView } from '../../../shared/model/entity.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { cluster, database, replica } from '../../../test/fakes/shared/replicas.ts';
 import { recipes } from '../../products/index.ts';
 import type { Cli } from '../cli.ts';

@@ -6,7 +6,10 @@ import {
   type ReplicaKind,
   type Sync,
 } from '../../../shared/model/database.ts';
-import type { EntityView, LabConnection, LabView, MemberView, Warning } from '../../../shared/model/lab.ts';
+import type { EntityView } from '../../../shared/model/entity.ts';
+import type { LabConnection, LabView } from '../../../shared/model/lab.ts';
+import type { MemberView } from '../../../shared/model/member-view.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import { followingOf } from '../../../shared/verdict/activity.ts';
 import { isOutside } from '../../../shared/model/members.ts';
 import { labLinks } from '../../../shared/links/reach.ts';

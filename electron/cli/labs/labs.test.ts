@@ -1,6 +1,7 @@
 import xterm from '@xterm/headless';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
-import type { LabState, LabSummary, NodeState } from '../../../shared/model/lab.ts';
+import type { LabState, LabSummary } from '../../../shared/model/lab.ts';
+import type { NodeState } from '../../../shared/model/node.ts';
 import { commandLine } from '../../../test/fakes/cli/command-line.ts';
 import { labOf } from '../../../test/fakes/shared/judged.ts';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';

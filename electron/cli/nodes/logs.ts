@@ -1,6 +1,6 @@
 import { readAmount } from '../../../shared/amounts/read-amount.ts';
 import { fromWireError, LabError } from '../../../shared/errors.ts';
-import type { Millis } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import { filterLogs, type LogBatch, type LogLevel, type LogLine } from '../../../shared/model/logs.ts';
 import { needEngine, note, type Cli } from '../cli.ts';
 import { jsonOf } from '../json/outputs.ts';

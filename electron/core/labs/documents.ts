@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { LabDocuments } from '../../../shared/rpc/rpc.ts';
+import type { LabDocuments } from '../../../shared/rpc/calls/lab-calls.ts';
 import type { Labs } from './labs.ts';
 import { requestOf } from './request-of.ts';
 import { subnetsOf } from '../../engines/subnets.ts';

@@ -1,4 +1,5 @@
-import type { Ending, Millis } from '../../../shared/model/lab.ts';
+import type { Ending } from '../../../shared/model/node.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import type { EngineEvent } from '../../engines/found.ts';
 
 /** Milliseconds within which a node ends if the kernel's kill was the cause. After any other, it goes on without that program. */

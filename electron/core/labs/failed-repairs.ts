@@ -1,5 +1,6 @@
 import type { HistoryEntry, LabHistory } from '../../../shared/model/history.ts';
-import type { LabView, Warning } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import { repairKey } from '../../../shared/verdict/remedy.ts';
 
 /** Milliseconds for which a repair that has failed is left out. The user may remove its obstacle in a terminal, which no history shows. */

@@ -1,4 +1,5 @@
-import type { LabView, Millis } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import { isSymptom } from '../../../shared/verdict/link-warnings.ts';
 
 /** Milliseconds. TCP waits longer after each lost packet, and so do servers after each failed connection. */

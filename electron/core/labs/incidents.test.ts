@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { StoredIncident } from '../../../shared/model/incident.ts';
-import type { LabView, Warning } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { LinkState } from '../../../shared/model/link.ts';
 import { labOf } from '../../../test/fakes/shared/judged.ts';
 import { apart, between, linkedLab } from '../../../test/fakes/shared/linked.ts';

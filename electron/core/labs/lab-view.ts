@@ -1,14 +1,9 @@
 import { connectionsOf } from '../../../shared/connections.ts';
-import type {
-  LabState,
-  LabView,
-  Millis,
-  NetworkView,
-  NodeUsage,
-  NodeView,
-  Observed,
-  Warning,
-} from '../../../shared/model/lab.ts';
+import type { NetworkView } from '../../../shared/model/lab-network.ts';
+import type { LabState, LabView } from '../../../shared/model/lab.ts';
+import type { NodeUsage, NodeView } from '../../../shared/model/node.ts';
+import type { Millis, Observed } from '../../../shared/model/observed.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { Connection } from '../../../shared/model/recipe.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import { listed, plural } from '../../../shared/text/sentences.ts';

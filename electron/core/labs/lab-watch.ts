@@ -1,35 +1,26 @@
 import { channel } from 'node:diagnostics_channel';
 import type { WireError } from '../../../shared/errors.ts';
-import type { LabView, Millis, Warning } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
 import { isChangedElsewhere } from '../../../shared/verdict/elsewhere.ts';
-import { noLinks } from '../../../shared/verdict/known-links.ts';
 import type { Endings } from './endings.ts';
-import type { Found, FoundNode } from '../../engines/found.ts';
-import type { NodeAccess } from '../../engines/node-access.ts';
+import type { Found } from '../../engines/found.ts';
 import { FirstWrites } from './first-writes.ts';
-import { linksOf, withTimeoutFactor } from './found-links.ts';
 import { HealedLinks } from './healed-links.ts';
-import { labelledRequest, labView } from './lab-view.ts';
+import { LabObservers, type LabObserverDependencies } from './lab-observers.ts';
+import { LabResources } from './lab-resources.ts';
+import { labView } from './lab-view.ts';
 import { lastSeenOf, stillKnown, type LastSeen } from './last-seen.ts';
 import { withLostContainers } from './lost-containers.ts';
-import type { Observations, Observer } from '../observers/observer.ts';
-import type { Recipe } from '../recipes/recipe.ts';
+import type { Observations } from '../observers/observer.ts';
 import { FormerMembers } from './former-members.ts';
-import { OpenRunWatch } from './open-run-watch.ts';
-import type { Recorder } from './recorder.ts';
-import { activeByFiles } from '../recipes/active-by-files.ts';
-import { StartRoles } from './start-roles.ts';
 import { SteadyQuotes } from './steady-quotes.ts';
 import { subnetsOf } from '../../engines/subnets.ts';
-import { UsagePoll } from './usage-poll.ts';
 import { ViewPace, type ViewUse } from './view-pace.ts';
-import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
-import { takeTitle } from '../../../shared/model/snapshot.ts';
+import type { Catalogue } from '../recipes/catalogue.ts';
 import { Lasting } from '../observers/lasting.ts';
-import { FailedRepairs, type WatchHistory } from './failed-repairs.ts';
 import { withMissingWarnings } from './missing-warnings.ts';
-import { SnapshotCalm, type Taking } from './snapshot-calm.ts';
 
 export interface Watcher {
   readonly onView: (view: LabView) => void;
@@ -42,14 +33,6 @@ export interface Watcher {
   readonly awaits?: () => boolean;
 }
 
-/** What this and other processes have noted about labs. Views only show what is given. */
-export interface LabRecords {
-  /** The warning about a trial or another change of a lab that has not ended. */
-  readonly openRun?: (lab: string) => Promise<Warning | null>;
-  readonly beingTaken?: (lab: string) => Promise<Taking | null>;
-  readonly watchHistory?: (lab: string, ...rest: Parameters<WatchHistory>) => () => void;
-}
-
 /** What views need to know about a run that begins or ends. */
 export interface RunFacts {
   readonly isDeploy?: boolean;
@@ -57,14 +40,9 @@ export interface RunFacts {
   readonly removed?: readonly string[];
 }
 
-export interface LabWatchParts {
-  readonly lab: string;
-  readonly engine: NodeAccess;
+export interface LabWatchParts extends LabObserverDependencies {
   readonly recipes: Catalogue;
   readonly endings: Endings;
-  readonly recorder: Recorder;
-  readonly now: () => Millis;
-  readonly records: LabRecords;
   /** Called when the lab's entry in lists may have changed. */
   readonly onSummary: () => void;
 }
@@ -85,21 +63,11 @@ const linger = 5000;
 /** One lab: runs its observers while it has watchers, and sends them its views. */
 export class LabWatch {
   readonly #watchers = new Set<Watcher>();
-  #found: Found = { nodes: [], networks: [], missing: [] };
-  #lostNodes: readonly FoundNode[] = [];
-  #links = noLinks;
+  readonly #resources: LabResources;
   #runId: string | null = null;
   #hasExisted = false;
   #isDeploy = false;
-  #recipe: Recipe | undefined;
-  #observer: Observer | null = null;
-  #usage: UsagePoll | null = null;
-  #startRoles: StartRoles | null = null;
-  #removed: readonly string[] = [];
-  /** Null during a run, which knows about proofs and experiments itself. */
-  #openRuns: OpenRunWatch | null = null;
-  #calm: SnapshotCalm | null = null;
-  #failed: FailedRepairs | null = null;
+  #observers: LabObservers | null = null;
   #lasting = new Lasting(() => this.#changed());
   #lastSeen: LastSeen | null = null;
   #firstWrites = new FirstWrites();
@@ -109,7 +77,9 @@ export class LabWatch {
   readonly #pace = new ViewPace(() => this.#push());
   #closeTimer: NodeJS.Timeout | null = null;
 
-  constructor(private readonly parts: LabWatchParts) {}
+  constructor(private readonly parts: LabWatchParts) {
+    this.#resources = new LabResources(parts.lab, parts.recipes);
+  }
 
   get runId(): string | null {
     return this.#runId;
@@ -125,20 +95,19 @@ export class LabWatch {
   }
 
   get lastSeen(): LastSeen | null {
-    return this.#lastSeen === null || this.#observer !== null
+    return this.#lastSeen === null || this.#observers !== null
       ? this.#lastSeen
-      : stillKnown(this.#lastSeen, this.#found);
+      : stillKnown(this.#lastSeen, this.#resources.found);
   }
 
   /** Null if the lab has none, or is not observed. */
   get network(): LogicalNetwork | null {
-    return this.#observer?.current().network ?? null;
+    return this.#observers?.product.current().network ?? null;
   }
 
   /** True once every source has answered or was given up. Also true if there is nothing to observe. */
   get settled(): boolean {
-    const parts = [this.#openRuns, this.#startRoles, this.#failed];
-    return (this.#observer?.settled() ?? true) && parts.every((part) => part?.settled !== false);
+    return this.#observers?.settled ?? true;
   }
 
   /** Those of its observers, without secrets. */
@@ -148,34 +117,24 @@ export class LabWatch {
 
   /** True while a warning that the last view lacks may still come. */
   get awaitsWarnings(): boolean {
-    return this.#observer?.awaitsWarnings?.() === true || this.#lasting.waiting;
+    return this.#observers?.product.awaitsWarnings?.() === true || this.#lasting.waiting;
   }
 
   setRun(runId: string | null, { isDeploy = false, removed = [] }: RunFacts = {}): void {
     this.#runId = runId;
     this.#hasExisted = true;
     this.#isDeploy = isDeploy;
-    this.#removed = removed;
-    // Nodes removed by a run are not reported as lost.
-    this.#lostNodes = [];
-    this.#followOpenRuns(null);
+    this.#resources.expectRemoval(removed);
+    this.#resources.forgetLostNodes();
+    this.#observers?.followOpenRuns(runId, null);
     this.#changed();
   }
 
   setFound(found: Found): void {
-    const names = new Set(found.nodes.map((node) => node.node));
-    const isLost = ({ node }: { readonly node: string }) => !names.has(node) && !this.#removed.includes(node);
-    const lost = this.#runId === null && this.watched ? this.#all().filter(isLost) : [];
-    this.#removed = this.#removed.filter((node) => names.has(node));
-    this.#lostNodes = lost.map((node) => ({ ...node, state: 'gone' as const, attached: [] }));
-    this.#found = found;
-    this.#hasExisted ||= found.nodes.length + found.networks.length > 0;
-    const { lab, recipes } = this.parts;
-    const recipe = knownRecipeOf(recipes, labelledRequest(lab, found), found);
-    this.#recipe = recipe;
-    this.#links = linksOf(found, recipe?.info.entryRole);
-    this.#openRuns?.look();
-    if (this.watched || this.#observer !== null) this.#observe();
+    this.#resources.update(found, { keepsLostNodes: this.#runId === null && this.watched });
+    this.#hasExisted ||= !this.#resources.isEmpty;
+    this.#observers?.openRuns?.look();
+    if (this.watched || this.#observers !== null) this.#observe();
     this.#changed();
   }
 
@@ -184,7 +143,7 @@ export class LabWatch {
     if (this.#closeTimer !== null) clearTimeout(this.#closeTimer);
     this.#closeTimer = null;
     this.#observe();
-    const view = this.#calm?.isKnown === false ? null : this.view();
+    const view = this.#observers?.snapshot?.isKnown === false ? null : this.view();
     if (view !== null) watcher.onView(view);
     return () => {
       if (!this.#watchers.delete(watcher) || this.watched) return;
@@ -196,13 +155,12 @@ export class LabWatch {
   /** Null if the lab has no containers or networks. */
   view(observations = this.#observations()): LabView | null {
     const { lab, endings, now } = this.parts;
-    if (this.#found.nodes.length + this.#found.networks.length === 0) return null;
-    const request = labelledRequest(lab, this.#found);
-    const recipe = this.#recipe;
+    if (this.#resources.isEmpty) return null;
+    const { found, nodes, links, request, recipe } = this.#resources;
     const networks = recipe?.networks(request) ?? [];
     const seen = labView({
       lab,
-      found: { ...this.#found, nodes: this.#all() },
+      found: { ...found, nodes },
       request,
       recipeTitle: recipe?.info.title ?? request.recipe,
       entryRole: recipe?.info.entryRole,
@@ -212,17 +170,17 @@ export class LabWatch {
       runId: this.#runId,
       isDeploy: this.#isDeploy,
       observations,
-      links: this.#links,
+      links,
       wereMembers: this.#formerMembers.of(observations, this.#runId !== null),
-      usage: this.#usage?.usage ?? new Map(),
+      usage: this.#observers?.usage?.usage ?? new Map(),
       endings,
       now: now(),
     });
-    const view = this.#healed.explain(this.#openRuns?.mark(seen) ?? seen);
+    const view = this.#healed.explain(this.#observers?.openRuns?.mark(seen) ?? seen);
     const roles = networks.map(({ role }) => role);
-    const subnets = recipe?.upgrade === undefined ? null : subnetsOf(this.#found, roles);
-    const completed = this.#completed(subnets === null ? view : withLostContainers(view, this.#found, subnets));
-    viewChannel.publish({ view: completed, found: this.#found, observations } satisfies ViewSources);
+    const subnets = recipe?.upgrade === undefined ? null : subnetsOf(found, roles);
+    const completed = this.#completed(subnets === null ? view : withLostContainers(view, found, subnets));
+    viewChannel.publish({ view: completed, found, observations } satisfies ViewSources);
     return completed;
   }
 
@@ -230,7 +188,7 @@ export class LabWatch {
   end(error: WireError | null): void {
     const watchers = [...this.#watchers];
     this.#watchers.clear();
-    this.#lostNodes = [];
+    this.#resources.forgetLostNodes();
     this.#firstWrites = new FirstWrites();
     this.#formerMembers = new FormerMembers();
     this.#closeObservers();
@@ -244,89 +202,47 @@ export class LabWatch {
 
   /** What holds for the views of every recipe. */
   #completed(view: LabView): LabView {
-    const isComplete = this.#observer?.settled() === true;
-    const actions = this.#recipe?.info.actions ?? [];
+    const isComplete = this.#observers?.product.settled() === true;
+    const actions = this.#resources.recipe?.info.actions ?? [];
     const warned = this.#lasting.round(view.at, (lasts) => withMissingWarnings(view, actions, lasts), { isComplete });
-    const advised = this.#failed?.mark(warned) ?? warned;
-    return this.#calm?.mark(advised, isComplete) ?? advised;
+    const advised = this.#observers?.failedRepairs?.mark(warned) ?? warned;
+    return this.#observers?.snapshot?.mark(advised, isComplete) ?? advised;
   }
 
   #observations(): Observations | null {
-    const observations = this.#observer?.current() ?? null;
+    const observations = this.#observers?.product.current() ?? null;
     if (observations === null) return null;
     const { databases, warnings } = this.#quotes.of(observations, this.parts.now());
-    const withRoles = this.#startRoles?.mark(databases, this.#found.nodes) ?? databases;
+    const withRoles = this.#observers?.startRoles?.mark(databases, this.#resources.found.nodes) ?? databases;
     return { ...observations, warnings, databases: this.#firstWrites.mark(withRoles, this.#runId !== null) };
   }
 
-  #all(): readonly FoundNode[] {
-    return this.#lostNodes.length === 0 ? this.#found.nodes : [...this.#found.nodes, ...this.#lostNodes];
-  }
-
   #observe(): void {
-    const { lab, engine, recorder, now } = this.parts;
-    if (this.#found.nodes.length === 0) return;
-    const request = labelledRequest(lab, this.#found);
-    const onChange = () => this.#changed();
-    if (this.#observer === null) {
-      const recipe = this.#recipe;
+    const { found, recipe } = this.#resources;
+    if (found.nodes.length === 0) return;
+    if (this.#observers === null) {
       if (recipe === undefined) return;
-      recorder.observing(lab, true);
-      this.#observer = recipe.observe({ request, engine, now, onChange, links: () => this.#links });
-      if (recipe.startsActive !== undefined)
-        this.#startRoles = new StartRoles((id) => activeByFiles(engine, recipe, id), onChange);
-      this.#followOpenRuns();
-      this.#followRecords();
+      this.#observers = new LabObservers(this.parts, this.#resources, recipe, () => this.#changed());
+      this.#observers.followOpenRuns(this.#runId);
     }
-    this.#calm?.follow(this.#found.nodes);
-    if (this.#usage === null && [...this.#watchers].some(({ usage }) => usage))
-      this.#usage = new UsagePoll({ engine, now, onChange });
-    this.#usage?.nodes(this.#found.nodes);
-    this.#observer.nodes(withTimeoutFactor(this.#all(), this.#links));
-  }
-
-  #followOpenRuns(assumed?: null): void {
-    const openRun = this.parts.records.openRun?.bind(null, this.parts.lab);
-    this.#openRuns?.close();
-    const isWanted = openRun !== undefined && this.#observer !== null && this.#runId === null;
-    this.#openRuns = isWanted ? new OpenRunWatch(openRun, () => this.#changed(), assumed) : null;
-    this.#openRuns?.look();
-  }
-
-  #followRecords(): void {
-    const { lab, records, recorder, now } = this.parts;
-    const { beingTaken, watchHistory } = records;
-    const onChange = () => this.#changed();
-    const onTaking = (action: 'start' | 'end', { name, since, isOwnRun }: Taking) => {
-      const attributes = { kind: 'take-snapshot', snapshot: name, ...(action === 'end' ? { state: 'done' } : {}) };
-      const event = { type: 'run', action, actor_id: name, actor_name: takeTitle(lab, name), attributes } as const;
-      if (!isOwnRun) recorder.add(lab, event, action === 'start' ? since : now());
-    };
-    if (beingTaken !== undefined)
-      this.#calm = new SnapshotCalm({ ask: () => beingTaken(lab), onChange, onTaking, now });
-    if (watchHistory !== undefined) this.#failed = new FailedRepairs(watchHistory.bind(null, lab), onChange);
+    this.#observers.followNodes({ needsUsage: [...this.#watchers].some(({ usage }) => usage) });
   }
 
   #closeObservers(): void {
     this.#pace.cancel();
     if (this.#closeTimer !== null) clearTimeout(this.#closeTimer);
     this.#closeTimer = null;
-    if (this.#observer === null) return;
-    this.#observer.close();
-    for (const part of [this.#usage, this.#calm, this.#failed, this.#lasting]) part?.close();
-    this.#calm = this.#failed = null;
+    if (this.#observers === null) return;
+    this.#observers.close();
+    this.#observers = null;
+    this.#lasting.close();
     this.#lasting = new Lasting(() => this.#changed());
-    this.#observer = null;
-    this.#usage = null;
-    this.#startRoles = null;
-    // The end of a snapshot or of another process's run would never be seen.
+    // Without observers, the end of a snapshot or of another process's run would never be seen.
     if (this.#lastSeen?.saving !== undefined || isChangedElsewhere(this.#lastSeen ?? {})) this.#lastSeen = null;
-    this.#followOpenRuns();
-    this.parts.recorder.observing(this.parts.lab, false);
   }
 
   #changed(): void {
-    if (this.watched || this.#observer !== null) this.#pace.changed(this.#use());
+    if (this.watched || this.#observers !== null) this.#pace.changed(this.#use());
   }
 
   #use(): ViewUse {
@@ -337,13 +253,13 @@ export class LabWatch {
   }
 
   #push(): void {
-    if (this.#calm?.isKnown === false) return;
+    if (this.#observers?.snapshot?.isKnown === false) return;
     const observations = this.#observations();
     const view = this.view(observations);
     if (view === null) return;
     if (view.observed) {
       this.parts.recorder.view(view, observations?.network ?? null);
-      this.#lastSeen = lastSeenOf(view, this.#found);
+      this.#lastSeen = lastSeenOf(view, this.#resources.found);
       this.parts.onSummary();
     }
     for (const watcher of [...this.#watchers]) watcher.onView(view);

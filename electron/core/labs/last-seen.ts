@@ -1,5 +1,6 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
-import type { LabState, LabView, Saving, Warning } from '../../../shared/model/lab.ts';
+import type { LabState, LabView, Saving } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { Found } from '../../engines/found.ts';
 import { isCut } from './lab-view.ts';
 

@@ -1,4 +1,5 @@
-import type { LabView, MemberView } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { MemberView } from '../../../shared/model/member-view.ts';
 import { nodeLimits } from '../../../shared/model/request.ts';
 import type { Found } from '../../engines/found.ts';
 import { hostOf, labelledAddresses } from '../../engines/nodes/addresses.ts';

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import type { LabView, MemberView } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { MemberView } from '../../../shared/model/member-view.ts';
 import type { Found } from '../../engines/found.ts';
 import { withLostContainers } from './lost-containers.ts';
 

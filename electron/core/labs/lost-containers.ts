@@ -1,4 +1,5 @@
-import type { LabView, Warning } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { Found } from '../../engines/found.ts';
 import type { Subnets } from '../../engines/subnets.ts';
 import { hasContainer, withNodeNames } from './left-behind.ts';

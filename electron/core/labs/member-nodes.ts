@@ -1,4 +1,5 @@
-import type { Millis, Warning } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../engines/found.ts';
 import { auxiliaryRole } from '../../engines/labels.ts';

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { DatabaseView } from '../../../shared/model/database.ts';
-import type { LabView, Warning } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import { repairsOf } from '../../../shared/verdict/repairs.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import { labOf, withCopies } from '../../../test/fakes/shared/judged.ts';

@@ -1,5 +1,7 @@
 import type { Replica } from '../../../shared/model/database.ts';
-import type { LabView, NodeView, Warning } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { NodeView } from '../../../shared/model/node.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import { listed, plural } from '../../../shared/text/sentences.ts';
 import { awayWords } from '../../../shared/verdict/away.ts';

@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { LabView, Warning } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import { isAboutSetUp } from './lab-view.ts';
 
 /** Milliseconds between two questions while there is such a run. No engine reports that a snapshot was removed. */

@@ -1,4 +1,5 @@
-import type { LabView, Millis, PastView } from '../../../shared/model/lab.ts';
+import type { LabView, PastView } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 
 /** Characters kept per lab, enough for about 600 changes of a lab with five nodes. The oldest are dropped first. */
 const pastLimit = 8 * 1024 * 1024;

@@ -1,5 +1,6 @@
 import type { LabEvent } from '../../../shared/model/event.ts';
-import type { LabView, Millis, PastView } from '../../../shared/model/lab.ts';
+import type { LabView, PastView } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import { withBoundPorts } from '../../../shared/network/bound-ports.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
 import type { EngineEvent, Found } from '../../engines/found.ts';

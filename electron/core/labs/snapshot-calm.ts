@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { LabView, Millis } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 
 /** In ms. `ask`: between two questions, since no engine reports the end. `recover`: for the servers to respond again afterwards. */

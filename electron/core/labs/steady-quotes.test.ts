@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Warning } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import { withCopies } from '../../../test/fakes/shared/judged.ts';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';
 import { quoteTimes, SteadyQuotes } from './steady-quotes.ts';

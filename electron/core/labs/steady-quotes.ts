@@ -1,5 +1,6 @@
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
-import type { Millis, Warning } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
 import { tokenPattern } from '../../lib/secrets/is-secret.ts';
 import { maskPasswords } from '../../lib/secrets/mask-passwords.ts';

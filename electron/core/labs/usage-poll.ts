@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Millis, NodeUsage } from '../../../shared/model/lab.ts';
+import type { NodeUsage } from '../../../shared/model/node.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import type { FoundNode } from '../../engines/found.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { activeBackup, cluster } from '../../../test/fakes/shared/replicas.ts';
 import type { Replica } from '../../../shared/model/database.ts';
-import type { LabView, MemberView } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { MemberView } from '../../../shared/model/member-view.ts';
 import { apart, linkedLab } from '../../../test/fakes/shared/linked.ts';
 import { ViewChanges } from './view-changes.ts';
 

@@ -2,7 +2,8 @@ import { endsOf, overviewOf, summaryOf } from '../../../shared/links/overview.ts
 import type { Replica } from '../../../shared/model/database.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import { holdersOf } from '../../../shared/model/holders.ts';
-import type { EntityView, LabView } from '../../../shared/model/lab.ts';
+import type { EntityView } from '../../../shared/model/entity.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 
 type Draft = Omit<LabEvent, 'timestamp'>;

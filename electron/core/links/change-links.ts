@@ -1,7 +1,8 @@
 import { LabError } from '../../../shared/errors.ts';
 import { withLinks, withoutEnds, withPartition } from '../../../shared/links/change.ts';
 import { planPartition, wordsOf } from '../../../shared/links/partition.ts';
-import type { LabView, Millis } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import type { LabLink, LinkInput, LinksChanged, LinksPreview } from '../../../shared/model/link.ts';
 import type { CallInput } from '../../../shared/rpc/rpc.ts';
 import type { Engine } from '../../engines/engine.ts';

@@ -1,6 +1,6 @@
 import type { LabError } from '../../../shared/errors.ts';
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
-import type { Warning } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
 import { markLinks } from '../../../shared/verdict/mark-links.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import { diskWords, type DiskFaults } from '../../../shared/model/disk.ts';
-import type { Warning } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import { advise } from '../../../shared/verdict/remedy.ts';
 import { diskFiles, readFaults } from '../../engines/nodes/disk-files.ts';
 import { readFile } from '../../engines/nodes/read-file.ts';

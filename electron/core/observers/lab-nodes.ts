@@ -1,4 +1,4 @@
-import type { NodeState } from '../../../shared/model/lab.ts';
+import type { NodeState } from '../../../shared/model/node.ts';
 import type { FoundNode } from '../../engines/found.ts';
 import { detachedAddresses, hostOf, labelledAddresses } from '../../engines/nodes/addresses.ts';
 

@@ -1,4 +1,4 @@
-import type { Millis } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 
 /** Since when a database has been without a leader. Before the first leader there is nothing to report. */
 export class Leaderless {

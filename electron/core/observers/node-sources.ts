@@ -1,4 +1,5 @@
-import type { Millis, NodeState } from '../../../shared/model/lab.ts';
+import type { NodeState } from '../../../shared/model/node.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import type { FoundNode } from '../../engines/found.ts';
 import { detachedAddresses } from '../../engines/nodes/addresses.ts';
 

@@ -1,4 +1,4 @@
-import type { Warning } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { Lasts } from './lasting.ts';
 import { observeWith } from './life-cycle.ts';
 import type { ObservedLab } from './observed-lab.ts';

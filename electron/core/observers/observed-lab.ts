@@ -1,4 +1,4 @@
-import type { Millis } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { KnownLinks } from '../../../shared/verdict/known-links.ts';
 import type { FoundNode } from '../../engines/found.ts';

@@ -1,13 +1,10 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
-import type {
-  EntitiesView,
-  LogicalView,
-  MemberView,
-  Millis,
-  Observed,
-  TunnelView,
-  Warning,
-} from '../../../shared/model/lab.ts';
+import type { EntitiesView } from '../../../shared/model/entity.ts';
+import type { TunnelView } from '../../../shared/model/lab-network.ts';
+import type { LogicalView } from '../../../shared/model/logical-view.ts';
+import type { MemberView } from '../../../shared/model/member-view.ts';
+import type { Millis, Observed } from '../../../shared/model/observed.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { KnownLinks } from '../../../shared/verdict/known-links.ts';

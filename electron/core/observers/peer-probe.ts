@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
-import type { Warning } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import { peerTraffic } from '../../../shared/verdict/mark-links.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 import { addressOn } from '../../engines/nodes/addresses.ts';

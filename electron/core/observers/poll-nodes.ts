@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Millis, Observed } from '../../../shared/model/lab.ts';
+import type { Millis, Observed } from '../../../shared/model/observed.ts';
 import type { NodeSockets } from '../../engines/nodes/node-sockets.ts';
 import type { WatchedNode } from './node-sources.ts';
 import type { ObservedLab, SourceOptions } from './observed-lab.ts';

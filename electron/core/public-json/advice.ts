@@ -1,4 +1,4 @@
-import type { Warning } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
 import type * as Json from '../../../shared/public/index.ts';
 import type { Advice, Remedy } from '../../../shared/verdict/remedy.ts';

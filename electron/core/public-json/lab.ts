@@ -1,4 +1,8 @@
-import type { EntityView, Fact, LabView, LogicalView, MemberView, NodeView } from '../../../shared/model/lab.ts';
+import type { EntityView, Fact } from '../../../shared/model/entity.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { LogicalView } from '../../../shared/model/logical-view.ts';
+import type { MemberView } from '../../../shared/model/member-view.ts';
+import type { NodeView } from '../../../shared/model/node.ts';
 import type { LabLink, LinkState } from '../../../shared/model/link.ts';
 import type { LabRequest, NextAction } from '../../../shared/model/request.ts';
 import type * as Json from '../../../shared/public/index.ts';

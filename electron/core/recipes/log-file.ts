@@ -1,4 +1,4 @@
-import type { Millis } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import type { LogLevel, LogLine } from '../../../shared/model/logs.ts';
 
 /** A log that the nodes of a recipe can have. */

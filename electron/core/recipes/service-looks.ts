@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Millis } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import type { LogLine } from '../../../shared/model/logs.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 import type { WatchedNode } from '../observers/node-sources.ts';

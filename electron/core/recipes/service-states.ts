@@ -1,4 +1,4 @@
-import type { Millis } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 
 /** A service of runit. */
 export interface ServiceState {

@@ -1,4 +1,4 @@
-import type { Millis } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import type { LabRequest } from '../../../shared/model/request.ts';
 import type { ExecOptions, ExecResult } from '../../engines/node-access.ts';
 import type { Subnets } from '../../engines/subnets.ts';

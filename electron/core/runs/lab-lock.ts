@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Warning } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { isProcessLocked, takeProcessLock } from '../../lib/state/process-lock.mjs';
 

@@ -10,7 +10,7 @@ import { compare, takeInventory, type Inventory } from './lab-inventory.ts';
 import { PlannedSteps, type StepDeps } from './planned-steps.ts';
 import type { Conducted, RunPlan } from './run-plan.ts';
 import { withCause } from './with-cause.ts';
-import type { Warning } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 
 export interface RunDeps extends StepDeps {
   readonly record: (lab: string, event: Omit<LabEvent, 'timestamp'>) => void;

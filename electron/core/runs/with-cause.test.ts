@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
-import type { Warning } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { StepRecord } from '../steps/execution-record.ts';
 import { withCause } from './with-cause.ts';
 

@@ -1,5 +1,5 @@
 import { LabError, toWireError, type ErrorCode } from '../../../shared/errors.ts';
-import type { Warning } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import { isHint } from '../../../shared/verdict/health.ts';
 import type { StepRecord } from '../steps/execution-record.ts';
 

@@ -1,5 +1,5 @@
 import { toWireError, type WireError } from '../../../shared/errors.ts';
-import type { Millis } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import type { CommandView, StepState, StepView } from '../../../shared/model/run.ts';
 import type { EngineLines } from '../../engines/traits.ts';
 import { abridged, ledger, type LedgerCommand } from './ledger.ts';

@@ -1,5 +1,6 @@
 import type { NetworkSpec, NodeSpec } from '../../engines/specs.ts';
-import type { LabView, NodeAddress } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { NodeAddress } from '../../../shared/model/node.ts';
 
 /**
  * One word of a command: literal text, or the trimmed output of an earlier command, by the name of its `capture`. A captured secret is

@@ -1,7 +1,7 @@
 import type { ContainerInfo, ContainerInspectInfo, NetworkInfo } from 'dockerode';
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { LabError } from '../../../shared/errors.ts';
-import type { NodeState } from '../../../shared/model/lab.ts';
+import type { NodeState } from '../../../shared/model/node.ts';
 import type { Found, FoundNode } from '../found.ts';
 import type { DockerApi } from './api.ts';
 import { EngineTimeout } from './errors.ts';

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import type { NetworkInspectInfo } from 'dockerode';
-import type { LinkState } from '../../../shared/model/lab.ts';
+import type { LinkState } from '../../../shared/model/link.ts';
 import type { FoundNetwork } from '../found.ts';
 import type { NetworkSpec } from '../specs.ts';
 import type { DockerApi } from './api.ts';

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import type { NodeState } from '../../../shared/model/lab.ts';
+import type { NodeState } from '../../../shared/model/node.ts';
 import { macOf } from '../../../shared/network/mac-address.ts';
 import type { FoundNode } from '../found.ts';
 import type { NodeSpec } from '../specs.ts';

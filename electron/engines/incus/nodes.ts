@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { NodeState } from '../../../shared/model/lab.ts';
+import type { NodeState } from '../../../shared/model/node.ts';
 import { macOf } from '../../../shared/network/mac-address.ts';
 import type { FoundNode } from '../found.ts';
 import type { ExecResult } from '../node-access.ts';

@@ -1,6 +1,6 @@
 import { Duplex } from 'node:stream';
 import { LabError, type ErrorReason } from '../../../shared/errors.ts';
-import type { Millis } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 
 /** Receives what arrives from a socket. `close` is called last. */
 export interface SocketListener {

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
-import type { Millis } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import type { TextStream } from '../../../shared/ovsdb/session.ts';
 import type { Attached, NodeAccess } from '../node-access.ts';
 import { FrameReader, frameOf } from '../commands/frames.ts';

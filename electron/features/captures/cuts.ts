@@ -1,5 +1,5 @@
 import { labLinks } from '../../../shared/links/reach.ts';
-import type { Millis } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import type { Found } from '../../engines/found.ts';
 import { label } from '../../engines/labels.ts';
 import type { Origin } from './decode/tcp-flow.ts';

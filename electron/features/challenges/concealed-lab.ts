@@ -1,4 +1,5 @@
-import type { LabSummary, LabView, Warning } from '../../../shared/model/lab.ts';
+import type { LabSummary, LabView } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { Observed } from '../../../shared/model/observed.ts';
 
 const unknown: Observed = { source: 'hidden by a challenge', observedAt: null, answers: false };

@@ -1,4 +1,5 @@
-import type { LabView, Warning } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { quoteSource } from '../../../shared/text/quote-words.ts';
 import { listed } from '../../../shared/text/sentences.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Millis } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import type { Engine } from '../../engines/engine.ts';
 import type { FoundNode } from '../../engines/found.ts';
 import type { LogFile } from '../../core/recipes/log-file.ts';

@@ -1,5 +1,5 @@
 import { toWireError } from '../../../shared/errors.ts';
-import type { Millis } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import { laterOf, type LogBatch, type LogLine, type LogNote } from '../../../shared/model/logs.ts';
 import type { Engine } from '../../engines/engine.ts';
 import type { FoundNode } from '../../engines/found.ts';

@@ -1,4 +1,4 @@
-import type { Warning } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { OpenProof } from '../../../shared/model/proof.ts';
 import { openProofWords } from '../../../shared/text/proof-words.ts';
 import type { Engines } from '../../engines/engine.ts';

@@ -1,5 +1,5 @@
 import type { WriteResult } from '../../../shared/model/experiment.ts';
-import type { Millis } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 
 /** Milliseconds between two writes of a client, unless its links or its requests are slow. */
 export const usualPace = 200;

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
-import type { Client } from '../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../shared/rpc/client.ts';
 import { stateFolder } from '../../lib/user-folders.ts';
 import type { LabListing } from '../../engines/engine.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Client } from '../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../shared/rpc/client.ts';
 import type { CommandBlock, Walkthrough, WalkthroughStep } from '../../../shared/walkthrough/walkthrough.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { LabShell } from './session/lab-shell.ts';

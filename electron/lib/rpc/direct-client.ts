@@ -1,5 +1,5 @@
 import { toWireError } from '../../../shared/errors.ts';
-import type { Client } from '../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../shared/rpc/client.ts';
 import type { Handlers } from './door.ts';
 
 /** A client within the backend: it calls the handlers themselves, so that nothing is converted to JSON and back. */

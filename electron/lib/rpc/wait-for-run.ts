@@ -1,5 +1,5 @@
 import { fromWireError, LabError } from '../../../shared/errors.ts';
-import type { Client } from '../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../shared/rpc/client.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 
 /**

@@ -1,5 +1,6 @@
 import { withoutImpairments, type DatabaseView } from '../../../shared/model/database.ts';
-import type { LabView, MemberView } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { MemberView } from '../../../shared/model/member-view.ts';
 
 /** If a cluster was formed by hand, its members can have any names. Plans use the names of nodes, and commands those of members. */
 const nodeOf = ({ node, name }: MemberView): string => node ?? name;

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { LabView, MemberView } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { MemberView } from '../../../shared/model/member-view.ts';
 import type { LabNow } from '../../core/recipes/lab.ts';
 import { lxd } from './lxd.ts';
 import { deploy, ids, presentOf, requestFor, subnets, three, typed } from '../../../test/fakes/products/lxd-plans.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { LabView, TunnelView } from '../../../shared/model/lab.ts';
+import type { TunnelView } from '../../../shared/model/lab-network.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeCommand, Step, StepOf } from '../../core/steps/step.ts';
 import { recipes } from '../index.ts';
 import { joinedPacketStep } from './packet.ts';

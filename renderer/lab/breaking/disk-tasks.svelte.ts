@@ -1,5 +1,6 @@
 import { diskFaultsKey, type DiskFault } from '../../../shared/model/disk.ts';
-import type { LabView, NodeView } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { NodeView } from '../../../shared/model/node.ts';
 import { hasMachines } from '../../../shared/model/request.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';

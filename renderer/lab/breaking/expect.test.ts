@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/database.ts';
-import type { LabView, NodeView } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { NodeView } from '../../../shared/model/node.ts';
 import { actionsFor, consequences, forecast, removal } from './expect.ts';
 import { activeBackup, cluster } from '../../../test/fakes/shared/replicas.ts';
 import { dqlite } from '../../../test/fakes/shared/traits.ts';

@@ -1,5 +1,6 @@
 import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
-import type { LabView, NodeView } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { NodeView } from '../../../shared/model/node.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { followers } from '../../../shared/verdict/activity.ts';
 import { needsOf } from '../../../shared/verdict/can-write.ts';

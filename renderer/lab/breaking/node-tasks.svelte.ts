@@ -15,7 +15,7 @@ import UserMinus from '@lucide/svelte/icons/circle-minus';
 import Unplug from '@lucide/svelte/icons/unplug';
 import Zap from '@lucide/svelte/icons/zap';
 import type { LucideIcon } from '@lucide/svelte';
-import type { NodeView } from '../../../shared/model/lab.ts';
+import type { NodeView } from '../../../shared/model/node.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { isWayBack, secondPrimary } from '../../../shared/verdict/second-primary.ts';
 import { Remedies } from '../../lib/remedies.ts';

@@ -1,4 +1,5 @@
-import type { LabView, NodeView } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { NodeView } from '../../../shared/model/node.ts';
 import { nodeLines, type NodeLines } from '../../../shared/node-lines.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import type { Question } from '../../lib/questions.svelte.ts';

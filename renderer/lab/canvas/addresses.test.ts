@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import type { EntityView, LabView } from '../../../shared/model/lab.ts';
+import type { EntityView } from '../../../shared/model/entity.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { movingAddresses } from './addresses.ts';
 
 const address: EntityView = {

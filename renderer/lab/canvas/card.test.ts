@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { LabView, MemberView, NodeView } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { MemberView } from '../../../shared/model/member-view.ts';
+import type { NodeView } from '../../../shared/model/node.ts';
 import { database, replica } from '../../../test/fakes/shared/replicas.ts';
 import { clockTime } from '../../lib/format.ts';
 import { cardsOf } from './card.ts';

@@ -1,5 +1,6 @@
 import { hasVotes, type Replica } from '../../../shared/model/database.ts';
-import type { LabView, NodeView } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { NodeView } from '../../../shared/model/node.ts';
 import { isOutside } from '../../../shared/model/members.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { versionWords } from '../../../shared/text/version-words.ts';

@@ -1,4 +1,4 @@
-import type { EntityView } from '../../../shared/model/lab.ts';
+import type { EntityView } from '../../../shared/model/entity.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { count } from '../../lib/format.ts';
 import { labWords } from '../words.ts';

@@ -1,4 +1,4 @@
-import type { EntityView } from '../../../shared/model/lab.ts';
+import type { EntityView } from '../../../shared/model/entity.ts';
 
 /** Whether a state, as a product prints it, means a failure. */
 const failedWord = (state: string | null): boolean => /^(error|errored|unavailable|failed|broken)$/i.test(state ?? '');

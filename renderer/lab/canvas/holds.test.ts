@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { EntitiesView, EntityView } from '../../../shared/model/lab.ts';
+import type { EntitiesView, EntityView } from '../../../shared/model/entity.ts';
 import { holdsOf } from './holds.ts';
 
 const nodes = ['node-1', 'node-2', 'node-3'];

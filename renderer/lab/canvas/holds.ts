@@ -1,4 +1,4 @@
-import type { EntitiesView } from '../../../shared/model/lab.ts';
+import type { EntitiesView } from '../../../shared/model/entity.ts';
 import { labWords } from '../words.ts';
 import { countKinds } from './entities.ts';
 import { hasFailed } from './failed.ts';

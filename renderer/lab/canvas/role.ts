@@ -1,6 +1,6 @@
 import { followingOf } from '../../../shared/verdict/activity.ts';
 import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/database.ts';
-import type { NodeView } from '../../../shared/model/lab.ts';
+import type { NodeView } from '../../../shared/model/node.ts';
 import { labWords } from '../words.ts';
 
 export type Tone = 'lead' | 'plain' | 'warn' | 'off';

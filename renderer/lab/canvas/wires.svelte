@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { TunnelView } from '../../../shared/model/lab.ts';
+  import type { TunnelView } from '../../../shared/model/lab-network.ts';
   import { capitalised, count } from '../../lib/format.ts';
   import Glyph from '../../parts/glyph.svelte';
   import { getLab } from '../lab-state.svelte.ts';

@@ -1,4 +1,4 @@
-import type { NetworkView, TunnelView } from '../../../shared/model/lab.ts';
+import type { NetworkView, TunnelView } from '../../../shared/model/lab-network.ts';
 import { sideMargin } from './form.ts';
 import { arcDepth, busRise, type Layout, type Point } from './layout.ts';
 

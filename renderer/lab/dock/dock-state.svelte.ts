@@ -1,5 +1,5 @@
 import { SvelteMap } from 'svelte/reactivity';
-import type { Client } from '../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../shared/rpc/client.ts';
 import { openLink } from '../../lib/open-link.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { CaptureState } from '../capture/capture-state.svelte.ts';

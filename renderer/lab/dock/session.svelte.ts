@@ -5,7 +5,7 @@ import { WebLinksAddon } from '@xterm/addon-web-links';
 import { Terminal, type ITheme } from '@xterm/xterm';
 import { toWireError, type WireError } from '../../../shared/errors.ts';
 import type { TerminalInfo } from '../../../shared/model/terminal.ts';
-import type { Client } from '../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../shared/rpc/client.ts';
 import type { TerminalStream } from '../../../shared/rpc/terminal-stream.ts';
 import type { TerminalChoices } from './terminal-options.svelte.ts';
 import { hasGpu } from './gpu.ts';

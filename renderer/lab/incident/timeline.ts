@@ -1,7 +1,8 @@
 import { settling, timeOf, withoutRelinking } from '../../../shared/incident/beginnings.ts';
 import type { Fault } from '../../../shared/incident/faults.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
-import type { LabView, Millis } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
 import { copyWords } from '../../../shared/verdict/copy-words.ts';
 import { marksOf, together } from '../recorder/marks.ts';
 import { partsOfSnapshotRuns } from '../recorder/snapshot-runs.ts';

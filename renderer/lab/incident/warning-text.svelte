@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Warning } from '../../../shared/model/lab.ts';
+  import type { Warning } from '../../../shared/model/warning.ts';
   import RichText from '../../parts/rich-text.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import Quote from './quote.svelte';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { NodeView } from '../../../shared/model/lab.ts';
+  import type { NodeView } from '../../../shared/model/node.ts';
   import { labWords } from '../words.ts';
 
   interface Props {

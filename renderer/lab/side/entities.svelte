@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { EntitiesView, EntityView } from '../../../shared/model/lab.ts';
+  import type { EntitiesView, EntityView } from '../../../shared/model/entity.ts';
   import { entitiesByKey } from '../canvas/entities.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';

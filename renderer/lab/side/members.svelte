@@ -1,5 +1,6 @@
 <script lang="ts">
-  import type { MemberView, NodeView } from '../../../shared/model/lab.ts';
+  import type { MemberView } from '../../../shared/model/member-view.ts';
+  import type { NodeView } from '../../../shared/model/node.ts';
   import { isOnline, commonFacts, distinctFacts } from '../../lib/members.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';

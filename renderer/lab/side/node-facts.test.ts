@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { database, replica } from '../../../test/fakes/shared/replicas.ts';
-import type { LabView, NodeView } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { NodeView } from '../../../shared/model/node.ts';
 import type { Card } from '../canvas/card.ts';
 import { before, containerFacts, replicaRows, serviceFacts } from './node-facts.ts';
 

@@ -1,5 +1,7 @@
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
-import type { LabView, MemberView, NodeView } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { MemberView } from '../../../shared/model/member-view.ts';
+import type { NodeView } from '../../../shared/model/node.ts';
 import { versionWords } from '../../../shared/text/version-words.ts';
 import type { Card } from '../canvas/card.ts';
 import { networkService } from '../canvas/logical/services.ts';

@@ -3,7 +3,7 @@
   import ListChecks from '@lucide/svelte/icons/list-checks';
   import SquareTerminal from '@lucide/svelte/icons/square-terminal';
   import Zap from '@lucide/svelte/icons/zap';
-  import type { NodeView } from '../../../shared/model/lab.ts';
+  import type { NodeView } from '../../../shared/model/node.ts';
   import Button from '../../parts/button.svelte';
   import Icon from '../../parts/icon.svelte';
   import Menu from '../../parts/menu.svelte';

@@ -1,5 +1,6 @@
 <script lang="ts">
-  import type { LabView, TunnelView } from '../../../shared/model/lab.ts';
+  import type { TunnelView } from '../../../shared/model/lab-network.ts';
+  import type { LabView } from '../../../shared/model/lab.ts';
   import { getLab } from '../lab-state.svelte.ts';
   import LinkPanel from '../links/link-panel.svelte';
   import { labWords } from '../words.ts';

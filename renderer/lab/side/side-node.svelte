@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { NodeView } from '../../../shared/model/lab.ts';
+  import type { NodeView } from '../../../shared/model/node.ts';
   import type { BreakState } from '../breaking/break-state.svelte.ts';
   import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
   import type { ActionTasks } from '../actions/action-tasks.svelte.ts';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { TunnelView } from '../../../shared/model/lab.ts';
+  import type { TunnelView } from '../../../shared/model/lab-network.ts';
   import { words as pageWords } from '../../lib/words.ts';
   import Button from '../../parts/button.svelte';
   import { tunnelKey } from '../canvas/wires.ts';

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import { uploadLimits, type UploadStart } from '../../../shared/model/upload.ts';
-import type { Client } from '../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../shared/rpc/client.ts';
 import { toBase64 } from '../../lib/base64.ts';
 import type { Picked } from '../../lib/picked-files.ts';
 import { labWords } from '../words.ts';

@@ -1,6 +1,6 @@
 import { toWireError, type WireError } from '../../../shared/errors.ts';
 import { uploadLimits } from '../../../shared/model/upload.ts';
-import type { Client } from '../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../shared/rpc/client.ts';
 import { namesOf, type Picked } from '../../lib/picked-files.ts';
 import { labWords } from '../words.ts';
 import { sendFiles } from './send-files.ts';

@@ -1,4 +1,5 @@
-import type { LabView, TunnelView } from '../../../shared/model/lab.ts';
+import type { TunnelView } from '../../../shared/model/lab-network.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { ago, clockTime, count, span } from '../../lib/format.ts';
 

@@ -1,7 +1,7 @@
 import { placeOf } from '../../../electron/core/recipes/lab-objects.ts';
 import { lxd } from '../../../electron/products/lxd/lxd.ts';
 import type { FollowUp } from '../../../shared/model/request.ts';
-import type { LabDocuments } from '../../../shared/rpc/rpc.ts';
+import type { LabDocuments } from '../../../shared/rpc/calls/lab-calls.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 
 const subnets = { mgmt: '172.28.31', api: '172.28.32' };

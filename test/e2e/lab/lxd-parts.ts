@@ -1,4 +1,5 @@
-import type { EntitiesView, EntityView, MemberView } from '../../../shared/model/lab.ts';
+import type { EntitiesView, EntityView } from '../../../shared/model/entity.ts';
+import type { MemberView } from '../../../shared/model/member-view.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import { dqlite } from '../../fakes/shared/traits.ts';

@@ -1,7 +1,8 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import { activeBackup } from '../../fakes/shared/replicas.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
-import type { EntityView, LabView } from '../../../shared/model/lab.ts';
+import type { EntityView } from '../../../shared/model/entity.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import { labView } from './views.ts';
 
 /** Where the address is: the number of a node, or null for none. */

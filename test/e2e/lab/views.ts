@@ -1,5 +1,7 @@
 import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/database.ts';
-import type { LabView, NodeView, TunnelView } from '../../../shared/model/lab.ts';
+import type { TunnelView } from '../../../shared/model/lab-network.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { NodeView } from '../../../shared/model/node.ts';
 import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import { ovsdbRaft } from '../../fakes/shared/traits.ts';
 

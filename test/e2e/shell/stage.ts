@@ -5,7 +5,8 @@ import { openBrowserDoor, type BrowserDoor } from '../../../electron/web/browser
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
-import type { LabSummary, LabView, NodeState } from '../../../shared/model/lab.ts';
+import type { LabSummary, LabView } from '../../../shared/model/lab.ts';
+import type { NodeState } from '../../../shared/model/node.ts';
 import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import type { TopicName, TopicValue } from '../../../shared/rpc/topics.ts';
 import type { RunView, StepState, StepView } from '../../../shared/model/run.ts';

@@ -1,6 +1,7 @@
 import { dockerLines } from '../../../electron/engines/docker/lines.ts';
 import { database, replica } from '../shared/replicas.ts';
-import type { EntityView, LabView } from '../../../shared/model/lab.ts';
+import type { EntityView } from '../../../shared/model/entity.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabRequest, Setting } from '../../../shared/model/request.ts';
 import type { Found, FoundNode } from '../../../electron/engines/found.ts';
 import { ledger } from '../../../electron/core/steps/ledger.ts';

@@ -1,4 +1,4 @@
-import type { Warning } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import { readEntities } from '../../../electron/products/ovn/pacemaker/observe/entities.ts';
 import { membershipView } from '../../../electron/products/ovn/pacemaker/observe/membership.ts';
 import type { NodeReport } from '../../../electron/products/ovn/pacemaker/observe/node-reports.ts';

@@ -1,5 +1,6 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
-import type { LabView, Warning } from '../../../shared/model/lab.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
 import type { LinkState } from '../../../shared/model/link.ts';
 import { KnownLinks } from '../../../shared/verdict/known-links.ts';
 import { withLinkWarnings } from '../../../shared/verdict/link-warnings.ts';

@@ -1,5 +1,5 @@
 import { hasVotes, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import { followingOf } from '../../../../shared/verdict/activity.ts';
 import { tallyOf } from '../../../../shared/verdict/quorum.ts';
 

@@ -1,5 +1,5 @@
 import { hasVotes, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
-import type { Warning } from '../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 import { memberActions } from '../../../../shared/model/member-actions.ts';
 import { followingOf } from '../../../../shared/verdict/activity.ts';
 import { copyWords } from '../../../../shared/verdict/copy-words.ts';

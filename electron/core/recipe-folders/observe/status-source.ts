@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import { PolledSource } from '../../observers/polled-source.ts';
 import type { Answer, StatusFailure } from './ask-status.ts';
 import type { Status } from './status-line.ts';

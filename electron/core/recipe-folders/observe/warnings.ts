@@ -1,5 +1,5 @@
 import { hasVotes } from '../../../../shared/model/database.ts';
-import type { Warning } from '../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 import type { WarningCodes } from '../../../../shared/model/warning-codes.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import { copyWords } from '../../../../shared/verdict/copy-words.ts';

@@ -1,6 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
-import type { LabView, Millis } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { WarningCode } from '../../../../shared/model/warning-codes.ts';
 import { followingOf } from '../../../../shared/verdict/activity.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { rollbackStepId } from '../../../../shared/model/data.ts';
-import type { NodeView } from '../../../../shared/model/lab.ts';
+import type { NodeView } from '../../../../shared/model/node.ts';
 import { labOf, running } from '../../../../test/fakes/products/plans.ts';
 import { linkedLab } from '../../../../test/fakes/shared/linked.ts';
 import { cluster } from '../../../../test/fakes/shared/replicas.ts';

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { LabError } from '../../../../shared/errors.ts';
-import type { LabView, NodeView } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { NodeView } from '../../../../shared/model/node.ts';
 import type { Labs } from '../../labs/labs.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import { whenNodesRespond } from './finish.ts';

@@ -1,5 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { LabView, NodeView } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { NodeView } from '../../../../shared/model/node.ts';
 import type { Found } from '../../../engines/found.ts';
 import type { Step } from '../../steps/step.ts';
 import { countedNodes } from '../../labs/lost-containers.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import * as v from 'valibot';
-import type { Warning } from '../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
 import type { Found, FoundNode } from '../../../engines/found.ts';
 import { labRecordFiles, type LabRecords } from '../../../lib/state/lab-records.ts';

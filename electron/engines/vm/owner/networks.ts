@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { BlockList } from 'node:net';
-import type { LinkState } from '../../../../shared/model/lab.ts';
+import type { LinkState } from '../../../../shared/model/link.ts';
 import type { Events } from './events.ts';
 import { readJson, writeJson } from './json-file.ts';
 import type { Listed } from './listed.ts';

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { LinkState } from '../../../../shared/model/lab.ts';
+import type { LinkState } from '../../../../shared/model/link.ts';
 import { BadLinks } from './bad-links.ts';
 
 /** Bytes that wait for a slow receiver. It loses frames beyond that, as on any switch. */

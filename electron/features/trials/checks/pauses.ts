@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { History, Write } from '../history.ts';
 
 /** A time without an acknowledged write is a pause if this many writes were due in it. */

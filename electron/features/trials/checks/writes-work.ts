@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { History } from '../history.ts';
 import { acknowledgedAt, shortestPause } from './pauses.ts';
 

@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { Remote, TestClient } from '../../../core/recipes/test-client.ts';
 import { ServerSession } from './server-session.ts';
 import { usualPace } from '../history.ts';

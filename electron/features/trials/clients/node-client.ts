@@ -1,6 +1,6 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
 import type { ClientHistory } from '../../../../shared/model/experiment.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 import type { TestClient } from '../../../core/recipes/test-client.ts';
 import { History, usualPace } from '../history.ts';

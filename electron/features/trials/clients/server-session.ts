@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { Connection, Remote, ServerRole, TestClient } from '../../../core/recipes/test-client.ts';
 
 /** The result of a request, and when it arrived in the node that it was sent from. */

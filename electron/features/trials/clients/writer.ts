@@ -1,6 +1,6 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
 import type { ReadState } from '../../../../shared/model/drill.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import type { Connection, Remote, TestClient } from '../../../core/recipes/test-client.ts';
 import { whyNot } from '../changes.ts';

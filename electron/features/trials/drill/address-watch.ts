@@ -1,5 +1,6 @@
 import { AddressMessages } from './netlink-addresses.ts';
-import type { LabView, Millis } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import type { Remote } from '../../../core/recipes/test-client.ts';
 

@@ -1,5 +1,5 @@
 import type { PathView, Tick } from '../../../../shared/model/drill.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import type { PingEndpoints } from '../../../core/recipes/workloads.ts';
 

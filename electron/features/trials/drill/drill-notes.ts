@@ -1,5 +1,5 @@
 import { lapOf, type DrillView, type Lap, type Outcome } from '../../../../shared/model/drill.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import { longestGap, wasInterrupted } from '../checks/pauses.ts';
 import type { History } from '../history.ts';
 

@@ -1,5 +1,5 @@
 import type { DrillView, LostWrite, Tick } from '../../../../shared/model/drill.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import { countWrites, lostAmong } from '../checks/lost-writes.ts';
 import { longestGap } from '../checks/pauses.ts';
 import type { Clients } from '../clients/clients.ts';

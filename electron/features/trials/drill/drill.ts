@@ -1,6 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { acknowledgedIn, type DrillView, type Outcome } from '../../../../shared/model/drill.ts';
-import type { LabView, Millis } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { Task } from '../../../core/steps/step.ts';
 import type { Waiting } from '../changes.ts';
 import { wasInterrupted } from '../checks/pauses.ts';

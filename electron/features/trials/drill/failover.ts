@@ -1,6 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { PathView } from '../../../../shared/model/drill.ts';
-import type { LabView, Millis } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WriterOptions } from '../clients/writer.ts';
 import { isInterrupted } from './data-path.ts';
 import { Laps } from './laps.ts';

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { EntityView, LabView } from '../../../../shared/model/lab.ts';
+import type { EntityView } from '../../../../shared/model/entity.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
 import { cluster, database, replica } from '../../../../test/fakes/shared/replicas.ts';
 import { Laps } from './laps.ts';
 import { instability } from '../checks/stable.ts';

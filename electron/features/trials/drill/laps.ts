@@ -1,7 +1,8 @@
 import { lapOf, type Lap } from '../../../../shared/model/drill.ts';
 import { type DatabaseView } from '../../../../shared/model/database.ts';
 import { holdersOf } from '../../../../shared/model/holders.ts';
-import type { LabView, Millis } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { Move } from '../../../core/recipes/workloads.ts';
 import { leaderOf } from '../checks/stable.ts';
 

@@ -1,6 +1,6 @@
 import { labLinks } from '../../../../shared/links/reach.ts';
 import type { ExperimentReport, ExperimentView } from '../../../../shared/model/experiment.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import { checkHistory } from '../checks/check-history.ts';
 import type { FittedExperiment } from './preview.ts';
 import type { ReadBack } from '../clients/rows.ts';

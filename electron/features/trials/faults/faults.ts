@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { NodeView } from '../../../../shared/model/lab.ts';
+import type { NodeView } from '../../../../shared/model/node.ts';
 import type { LabLink } from '../../../../shared/model/link.ts';
 import type { NodeAction } from '../../../../shared/model/node-action.ts';
 import { allEnded } from '../../../lib/all-ended.ts';

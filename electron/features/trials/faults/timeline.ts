@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { FaultSpan } from '../../../../shared/model/experiment.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { LabLink, LinksChanged } from '../../../../shared/model/link.ts';
 import type { NodeAction } from '../../../../shared/model/node-action.ts';
 

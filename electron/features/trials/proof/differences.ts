@@ -1,7 +1,9 @@
 import { labLinks } from '../../../../shared/links/reach.ts';
 import { linkWords } from '../../../../shared/text/link-words.ts';
 import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
-import type { EntityView, LabView, Warning } from '../../../../shared/model/lab.ts';
+import type { EntityView } from '../../../../shared/model/entity.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import { followers } from '../../../../shared/verdict/activity.ts';
 import { leaderOf } from '../checks/stable.ts';

@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import { whyNot, type Waiting } from '../changes.ts';
 import { lostAmong } from '../checks/lost-writes.ts';
 import type { Clients } from '../clients/clients.ts';

@@ -1,6 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { hasVotes } from '../../../../shared/model/database.ts';
-import type { LabView, Millis } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { Happened, TrialResult } from '../../../../shared/model/proof.ts';
 import { plural } from '../../../../shared/text/sentences.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';

@@ -1,4 +1,5 @@
-import type { LabView, Millis } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { History } from '../history.ts';
 import type { Watched } from './writing/watch-writes.ts';
 

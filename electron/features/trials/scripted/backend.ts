@@ -1,7 +1,7 @@
 import { fromWireError, LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { StepView } from '../../../../shared/model/run.ts';
-import type { Client } from '../../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../../shared/rpc/client.ts';
 import type { LabListing } from '../../../engines/engine.ts';
 import type { ExecResult } from '../../../engines/node-access.ts';
 import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';

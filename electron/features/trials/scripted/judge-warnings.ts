@@ -1,4 +1,5 @@
-import type { LabView, Warning } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 import { matches } from '../../../../shared/text/matches.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { Says } from '../../../core/recipes/troubles/trouble.ts';

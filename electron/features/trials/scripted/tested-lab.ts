@@ -1,5 +1,6 @@
 import { fromWireError, LabError } from '../../../../shared/errors.ts';
-import type { LabView, Millis } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { LinkInput, Partition } from '../../../../shared/model/link.ts';
 import type { NodeAction } from '../../../../shared/model/node-action.ts';
 import type { Verdict } from '../../../../shared/verdict/judged.ts';

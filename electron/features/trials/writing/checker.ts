@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { hasVotes, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WritingClient } from '../../../../shared/model/writing.ts';
 import { ownerOf } from '../../../core/recipes/series.ts';
 import type { Connection } from '../../../core/recipes/test-client.ts';

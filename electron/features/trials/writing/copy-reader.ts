@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { TestClient } from '../../../core/recipes/test-client.ts';
 import { whyNot } from '../changes.ts';
 import { OwnServer } from '../clients/own-server.ts';

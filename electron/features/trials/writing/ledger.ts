@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { Risk, WriteSpan } from '../../../../shared/model/writing.ts';
 import { compareNames } from '../../../../shared/text/name-order.ts';
 import { Pauses, Spans } from './spans.ts';

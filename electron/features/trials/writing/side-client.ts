@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WritingClient } from '../../../../shared/model/writing.ts';
 import type { TestClient } from '../../../core/recipes/test-client.ts';
 import { toTheEnd, whyNot } from '../changes.ts';

@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WritePause, WriteSpan } from '../../../../shared/model/writing.ts';
 import { steadyTime } from '../checks/writes-work.ts';
 

@@ -1,6 +1,7 @@
 import { overviewOf } from '../../../../shared/links/overview.ts';
 import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
-import type { LabView, Millis } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WritingClient } from '../../../../shared/model/writing.ts';
 import { KnownLinks } from '../../../../shared/verdict/known-links.ts';
 import { tallyOf } from '../../../../shared/verdict/quorum.ts';

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { cluster } from '../../../../test/fakes/shared/replicas.ts';
-import type { LabView, MemberView, NodeView } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { MemberView } from '../../../../shared/model/member-view.ts';
+import type { NodeView } from '../../../../shared/model/node.ts';
 import { askCommand, askView } from './ask-view.ts';
 import { allFields, type Fields } from './view-facts.ts';
 import { readCondition } from './conditions.ts';

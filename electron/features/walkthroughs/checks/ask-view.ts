@@ -1,4 +1,5 @@
-import type { LabView, Observed } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Observed } from '../../../../shared/model/observed.ts';
 import { plural } from '../../../../shared/text/sentences.ts';
 import type { CheckState } from '../../../../shared/walkthrough/view.ts';
 import { missingSentence, silentSentence } from './words/missing-words.ts';

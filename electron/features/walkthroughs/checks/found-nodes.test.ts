@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { cluster } from '../../../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Client } from '../../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../../shared/rpc/client.ts';
 import type { WalkthroughStep } from '../../../../shared/walkthrough/walkthrough.ts';
 import { findNodes, namesFoundAt, nodesIn, whyNotFindable, withNodes } from './found-nodes.ts';
 

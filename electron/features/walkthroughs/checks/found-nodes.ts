@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { followLab } from '../../../../shared/rpc/follow-lab.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Client } from '../../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../../shared/rpc/client.ts';
 import type { Walkthrough, WalkthroughStep } from '../../../../shared/walkthrough/walkthrough.ts';
 import { deferred } from '../../../lib/deferred.ts';
 import { withTimeout } from '../../../lib/with-timeout.ts';

@@ -1,6 +1,7 @@
 import { labLinks } from '../../../../shared/links/reach.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import type { EntityView, LabView } from '../../../../shared/model/lab.ts';
+import type { EntityView } from '../../../../shared/model/entity.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
 import type { LabLink } from '../../../../shared/model/link.ts';
 import type { Quorum } from '../../../../shared/model/quorum.ts';
 import type { LabFacts } from '../../../../shared/public/index.ts';

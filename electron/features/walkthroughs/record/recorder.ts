@@ -1,6 +1,6 @@
 import type { WireError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Client } from '../../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../../shared/rpc/client.ts';
 import type { Engine } from '../../../engines/engine.ts';
 import { draftOf } from './draft.ts';
 import { typedSince } from '../../terminals/shell-history.ts';

@@ -1,4 +1,5 @@
-import type { LabView, NodeView } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { NodeView } from '../../../../shared/model/node.ts';
 import type { Deed } from '../../terminals/shell-history.ts';
 import { trueConditions, type TrueCondition } from './true-conditions.ts';
 

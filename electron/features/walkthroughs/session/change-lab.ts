@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Client } from '../../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../../shared/rpc/client.ts';
 import { replacementsIn, type CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts';
 import { playTask } from './play-task.ts';
 import { replaceLab } from './replace-lab.ts';

@@ -1,5 +1,5 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
-import type { Client } from '../../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../../shared/rpc/client.ts';
 import type { CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts';
 import { nodesMeant } from '../../../../shared/rpc/nodes-meant.ts';
 import type { Engine } from '../../../engines/engine.ts';

@@ -1,7 +1,7 @@
 import { toWireError } from '../../../../shared/errors.ts';
 import { followLab } from '../../../../shared/rpc/follow-lab.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { Client } from '../../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../../shared/rpc/client.ts';
 import type { CheckView } from '../../../../shared/walkthrough/view.ts';
 import type { Check } from '../../../../shared/walkthrough/walkthrough.ts';
 import { askCommand, askView, type Answer } from '../checks/ask-view.ts';

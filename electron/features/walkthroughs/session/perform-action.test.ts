@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import type { CallInput, Client } from '../../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../../shared/rpc/client.ts';
+import type { CallInput } from '../../../../shared/rpc/rpc.ts';
 import { resolveNodes } from '../../../../shared/verdict/roles.ts';
 import type { LabAction } from '../../../../shared/walkthrough/walkthrough.ts';
 import { labView } from '../../../../test/e2e/lab/views.ts';

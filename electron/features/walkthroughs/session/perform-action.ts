@@ -1,5 +1,5 @@
 import { assertNever } from '../../../../shared/errors.ts';
-import type { Client } from '../../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../../shared/rpc/client.ts';
 import type { LabAction } from '../../../../shared/walkthrough/walkthrough.ts';
 import { nodesMeant } from '../../../../shared/rpc/nodes-meant.ts';
 import { replaceLab } from './replace-lab.ts';

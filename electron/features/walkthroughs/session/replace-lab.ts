@@ -1,4 +1,4 @@
-import type { Client } from '../../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../../shared/rpc/client.ts';
 import type { LabNeeds } from '../../../../shared/walkthrough/walkthrough.ts';
 import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
 

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Client } from '../../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../../shared/rpc/client.ts';
 import type { CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts';
 import { wordsOf } from '../parsing/inline.ts';
 import { answerTimeout, openChecks, playTask, type CheckFault, type TaskResult } from './play-task.ts';

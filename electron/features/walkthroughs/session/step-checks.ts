@@ -1,4 +1,4 @@
-import type { Client } from '../../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../../shared/rpc/client.ts';
 import type { CheckView } from '../../../../shared/walkthrough/view.ts';
 import type { CommandBlock, WalkthroughStep } from '../../../../shared/walkthrough/walkthrough.ts';
 import { LiveChecks } from './live-checks.ts';

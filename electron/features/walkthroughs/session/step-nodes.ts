@@ -1,4 +1,4 @@
-import type { Client } from '../../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../../shared/rpc/client.ts';
 import type { Walkthrough } from '../../../../shared/walkthrough/walkthrough.ts';
 import { findNodes, namesFoundAt, namesUsedAt, withNodes, type FoundNodes } from '../checks/found-nodes.ts';
 

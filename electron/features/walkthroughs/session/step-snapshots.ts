@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
-import type { Client } from '../../../../shared/rpc/rpc.ts';
+import type { Client } from '../../../../shared/rpc/client.ts';
 import type { Walkthrough } from '../../../../shared/walkthrough/walkthrough.ts';
 import type { LabShell } from './lab-shell.ts';
 import { lastingChecks } from '../checks/lasting-checks.ts';

@@ -1,6 +1,8 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { actionField, LabError } from '../../../../shared/errors.ts';
-import type { EntityView, LabView, MemberView } from '../../../../shared/model/lab.ts';
+import type { EntityView } from '../../../../shared/model/entity.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { MemberView } from '../../../../shared/model/member-view.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../shared/model/quorum.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';

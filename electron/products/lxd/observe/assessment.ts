@@ -1,5 +1,5 @@
 import type { DatabaseView, Outage } from '../../../../shared/model/database.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { ClusterConfig } from './cluster-config.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { ClusterMember } from './cluster-members.ts';

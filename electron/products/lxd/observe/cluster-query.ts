@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Millis, Observed } from '../../../../shared/model/lab.ts';
+import type { Millis, Observed } from '../../../../shared/model/observed.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 
 /** Milliseconds without an event, a change or a failure, after which a cluster is calm. */

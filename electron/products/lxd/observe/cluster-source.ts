@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 import { askDaemon, type Question } from './ask-daemon.ts';
 import { readClusterMembers, type ClusterMember } from './cluster-members.ts';

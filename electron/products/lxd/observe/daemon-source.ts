@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { NodeAccess } from '../../../engines/node-access.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { readFile } from '../../../engines/nodes/read-file.ts';

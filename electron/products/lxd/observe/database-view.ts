@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import type { Observed } from '../../../../shared/model/lab.ts';
+import type { Observed } from '../../../../shared/model/observed.ts';
 import { withoutForeign } from '../../../../shared/verdict/foreign.ts';
 import type { FoundNode } from '../../../engines/found.ts';
 import { detachedAddresses, hostOf, labelledAddresses } from '../../../engines/nodes/addresses.ts';

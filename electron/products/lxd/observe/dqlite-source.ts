@@ -1,7 +1,7 @@
 import { buffer } from 'node:stream/consumers';
 import { connect } from 'node:tls';
 import type { Duplex } from 'node:stream';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { nodeTimers, untilBeat } from '../../../lib/node-timers.ts';
 import { DqliteReader, handshake, leaderQuestion, serversQuestion, type DqliteAnswer } from './dqlite-wire.ts';

@@ -1,6 +1,6 @@
 import { compareNames } from '../../../../shared/text/name-order.ts';
 import { shellLine } from '../../../../shared/text/shell-line.ts';
-import type { EntityView } from '../../../../shared/model/lab.ts';
+import type { EntityView } from '../../../../shared/model/entity.ts';
 import { globalTables, type GlobalTable } from './global-query.ts';
 import { textOf, type Row } from './sql-results.ts';
 

@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
 import { quoteOf } from '../../../core/recipes/causes.ts';
 import type { FileFacts } from './member-files.ts';

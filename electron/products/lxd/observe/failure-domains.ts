@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import type { Warning } from '../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
 import { keepsQuorum } from '../../../../shared/verdict/resizing.ts';

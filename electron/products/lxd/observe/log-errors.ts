@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { LogLine } from '../../../../shared/model/logs.ts';
 
 /** Milliseconds. A daemon that cannot reach the database says so once a minute. */

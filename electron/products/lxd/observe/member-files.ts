@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { LogLine } from '../../../../shared/model/logs.ts';
 import { readFile } from '../../../engines/nodes/read-file.ts';
 import { readFolder, type Folder } from '../../../engines/nodes/read-folder.ts';

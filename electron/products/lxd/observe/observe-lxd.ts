@@ -1,5 +1,6 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import type { EntitiesView, Observed } from '../../../../shared/model/lab.ts';
+import type { EntitiesView } from '../../../../shared/model/entity.ts';
+import type { Observed } from '../../../../shared/model/observed.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../../engines/found.ts';
 import { detachedAddresses } from '../../../engines/nodes/addresses.ts';

@@ -1,5 +1,6 @@
 import { replicaWith, type Replica, type ReplicaKind } from '../../../../shared/model/database.ts';
-import type { Millis, NodeState } from '../../../../shared/model/lab.ts';
+import type { NodeState } from '../../../../shared/model/node.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import { hostOf } from '../../../engines/nodes/addresses.ts';
 import type { DqliteStatus } from './dqlite-source.ts';
 import type { RaftNode } from './raft-node.ts';

@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import { ClusterQuery } from './cluster-query.ts';
 
 const pace = { every: 3000, calm: 3000, answer: 4000, retry: 1000 };

@@ -1,6 +1,7 @@
 import { actionField, LabError } from '../../../../shared/errors.ts';
 import { hasMachines } from '../../../../shared/model/request.ts';
-import type { EntityView, LabView } from '../../../../shared/model/lab.ts';
+import type { EntityView } from '../../../../shared/model/entity.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { hostOf } from '../../postgres/server-state.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';

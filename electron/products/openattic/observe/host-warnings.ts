@@ -1,4 +1,4 @@
-import type { Warning } from '../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
 import type { Lasts } from '../../../core/observers/lasting.ts';
 import type { AgentFacts } from './inventory.ts';

@@ -1,4 +1,6 @@
-import type { EntitiesView, EntityView, Fact, MemberView, Millis } from '../../../../shared/model/lab.ts';
+import type { EntitiesView, EntityView, Fact } from '../../../../shared/model/entity.ts';
+import type { MemberView } from '../../../../shared/model/member-view.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { AgentStatus } from './agent-source.ts';
 
 /** What one host's agent says. */

@@ -1,4 +1,5 @@
-import type { EntityView, Warning } from '../../../../shared/model/lab.ts';
+import type { EntityView } from '../../../../shared/model/entity.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 import type { AgentFacts } from './inventory.ts';
 
 /** Each host's side of each DRBD resource. */

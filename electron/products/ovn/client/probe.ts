@@ -5,7 +5,7 @@ import { shellLine } from '../../../../shared/text/shell-line.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { advise, type Advice } from '../../../../shared/verdict/remedy.ts';
 import type { Json } from '../../../../shared/ovsdb/session.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import { addressOn } from '../../../engines/nodes/addresses.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { readFile } from '../../../engines/nodes/read-file.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import { withArrivalTimes } from './timed-stream.ts';
 
 /** A stream that the test controls. Records each text with the time that `onTime` reported last. */

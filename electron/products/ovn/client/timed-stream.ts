@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { TextStream } from '../../../../shared/ovsdb/session.ts';
 
 /** A stream that can know when its text arrived at the node. This process can read it later than that. */

@@ -1,6 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Fault } from '../../../../shared/model/drill.ts';
-import type { GatewayView, LabView, LogicalPortView } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { GatewayView, LogicalPortView } from '../../../../shared/model/logical-view.ts';
 import type { PingEndpoints, Workloads } from '../../../core/recipes/workloads.ts';
 
 /** Drills ping between logical ports, and wait until the Southbound names another chassis for each gateway. */

@@ -1,5 +1,7 @@
 import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
-import type { ChassisView, Observed, Warning } from '../../../../shared/model/lab.ts';
+import type { ChassisView } from '../../../../shared/model/logical-view.ts';
+import type { Observed } from '../../../../shared/model/observed.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { probeClients, type Probed } from '../../../core/observers/client-probe.ts';
 import { Lasting, type Lasts } from '../../../core/observers/lasting.ts';

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
-import type { Warning } from '../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 import { JsonRpcSession } from '../../../../shared/ovsdb/session.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';

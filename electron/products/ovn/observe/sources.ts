@@ -1,4 +1,5 @@
-import type { MemberView, Observed } from '../../../../shared/model/lab.ts';
+import type { MemberView } from '../../../../shared/model/member-view.ts';
+import type { Observed } from '../../../../shared/model/observed.ts';
 import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
 import type { OvsdbClients } from '../client/causes.ts';
 import type { ChassisDaemons } from './chassis/watch.ts';

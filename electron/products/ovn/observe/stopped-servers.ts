@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import type { Warning } from '../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
 import type { Lasts } from '../../../core/observers/lasting.ts';
 import { explain, type KnownCause } from '../../../core/recipes/causes.ts';

@@ -1,4 +1,6 @@
-import type { LogicalView, Millis, Warning } from '../../../../shared/model/lab.ts';
+import type { LogicalView } from '../../../../shared/model/logical-view.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { FoundNode } from '../../../engines/found.ts';

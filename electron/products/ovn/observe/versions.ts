@@ -1,4 +1,4 @@
-import type { Warning } from '../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 import { upgradeId } from '../../../../shared/model/recipe.ts';
 import { listed, plural } from '../../../../shared/text/sentences.ts';
 import { advise, type Advice } from '../../../../shared/verdict/remedy.ts';

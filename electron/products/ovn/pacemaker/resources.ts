@@ -1,4 +1,5 @@
-import type { FactId, LabView } from '../../../../shared/model/lab.ts';
+import type { FactId } from '../../../../shared/model/entity.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../core/steps/step.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { clone, pcs, resource, virtualIp } from './commands.ts';

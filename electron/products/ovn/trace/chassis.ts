@@ -1,4 +1,4 @@
-import type { TunnelView } from '../../../../shared/model/lab.ts';
+import type { TunnelView } from '../../../../shared/model/lab-network.ts';
 import type { OwnedPort } from '../../../../shared/network/graph.ts';
 import type { ChassisPlace, LogicalNetwork, RouterPort } from '../../../../shared/network/network.ts';
 import type { Draft } from './draft.ts';

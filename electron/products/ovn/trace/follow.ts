@@ -1,4 +1,4 @@
-import type { TunnelView } from '../../../../shared/model/lab.ts';
+import type { TunnelView } from '../../../../shared/model/lab-network.ts';
 import type { LogicalNetwork } from '../../../../shared/network/network.ts';
 import { stopOf, type Hop, type Trace } from '../../../../shared/network/trace.ts';
 import { answerTo, checkedForNat, doubtsOf, undoingNat } from './answer.ts';

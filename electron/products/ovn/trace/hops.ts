@@ -1,4 +1,4 @@
-import type { TunnelView } from '../../../../shared/model/lab.ts';
+import type { TunnelView } from '../../../../shared/model/lab-network.ts';
 import { portsByName, portTitle, type OwnedPort } from '../../../../shared/network/graph.ts';
 import { titleOf, type LogicalNetwork } from '../../../../shared/network/network.ts';
 import type { Hop } from '../../../../shared/network/trace.ts';

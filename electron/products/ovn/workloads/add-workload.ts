@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { LogicalPortView } from '../../../../shared/model/lab.ts';
+import type { LogicalPortView } from '../../../../shared/model/logical-view.ts';
 import type { ActionInfo } from '../../../../shared/model/recipe.ts';
 import { contains } from '../../../lib/ip.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';

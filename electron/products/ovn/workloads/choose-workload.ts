@@ -1,6 +1,6 @@
 import { withoutLength } from '../../../../shared/network/network.ts';
 import { LabError } from '../../../../shared/errors.ts';
-import type { LogicalPortView, LogicalView } from '../../../../shared/model/lab.ts';
+import type { LogicalPortView, LogicalView } from '../../../../shared/model/logical-view.ts';
 import { macOf } from '../../../../shared/network/mac-address.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import { contains, hostsOf, isAddress, isHostAddress, isIpv6, subnetOf } from '../../../lib/ip.ts';

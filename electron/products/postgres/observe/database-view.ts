@@ -1,5 +1,5 @@
 import { replicaWith, type Impairment, type Replica, type ReplicaKind } from '../../../../shared/model/database.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WatchedNode } from '../../../core/observers/node-sources.ts';
 import { unknownCause } from '../../../core/recipes/causes.ts';
 import { roomAdvice, sentenceOf } from './low-disk.ts';

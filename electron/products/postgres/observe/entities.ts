@@ -1,4 +1,4 @@
-import type { EntitiesView, EntityView } from '../../../../shared/model/lab.ts';
+import type { EntitiesView, EntityView } from '../../../../shared/model/entity.ts';
 import type { ServerFacts } from './database-view.ts';
 
 /** The databases and login roles, as the primary lists them. In a split, those of both sides. Without a primary, those of a standby. */

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import type { Millis } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
 import type { ExecResult } from '../../../engines/node-access.ts';
 import type { SourceOptions } from '../../../core/observers/observed-lab.ts';

@@ -1,7 +1,7 @@
 import { followingOf } from '../../../../shared/verdict/activity.ts';
 import { waitingWords } from '../../../../shared/verdict/activity-words.ts';
 import type { Replica } from '../../../../shared/model/database.ts';
-import type { Warning } from '../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../shared/model/quorum.ts';
 import { actionRemedy, advise, quoted } from '../../../../shared/verdict/remedy.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { LogicalPortView, LogicalView } from '../../../../shared/model/lab.ts';
+import type { LogicalPortView, LogicalView } from '../../../../shared/model/logical-view.ts';
 import { layoutNodes } from '../layout.ts';
 import { ipOf, portPills, summaryOf } from './logical.ts';
 

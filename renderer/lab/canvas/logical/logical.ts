@@ -1,4 +1,5 @@
-import type { LabView, LogicalPortView, LogicalView } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { LogicalPortView, LogicalView } from '../../../../shared/model/logical-view.ts';
 import { compareNames } from '../../../../shared/text/name-order.ts';
 import { count } from '../../../lib/format.ts';
 import { networkWords } from '../../network/words.ts';

@@ -1,5 +1,6 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
-import type { LabView, NodeView } from '../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { NodeView } from '../../../../shared/model/node.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import { activeBackup, database, replica } from '../../shared/replicas.ts';
 import { withMissingWarnings } from '../../../../electron/core/labs/missing-warnings.ts';

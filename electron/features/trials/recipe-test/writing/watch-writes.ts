@@ -1,4 +1,5 @@
-import type { LabView, Millis } from '../../../../../shared/model/lab.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
 import { canWrite } from '../../../../../shared/verdict/can-write.ts';
 import { secondsWithoutWrites, shortestPause } from '../../checks/pauses.ts';
 import { writesWork } from '../../checks/writes-work.ts';

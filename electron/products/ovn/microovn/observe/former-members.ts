@@ -1,4 +1,4 @@
-import type { Warning } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
 import { listed, plural } from '../../../../../shared/text/sentences.ts';
 import { advise } from '../../../../../shared/verdict/remedy.ts';
 import type { Watch } from '../../../../core/observers/observed-lab.ts';

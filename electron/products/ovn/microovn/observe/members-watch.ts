@@ -1,4 +1,4 @@
-import type { Observed } from '../../../../../shared/model/lab.ts';
+import type { Observed } from '../../../../../shared/model/observed.ts';
 import { compareNames } from '../../../../../shared/text/name-order.ts';
 import { elements, text, type Tables } from '../../../../../shared/ovsdb/rows.ts';
 import type { NodeSources } from '../../../../core/observers/node-sources.ts';

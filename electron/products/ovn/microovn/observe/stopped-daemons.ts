@@ -1,5 +1,5 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import type { Warning } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
 import { advise } from '../../../../../shared/verdict/remedy.ts';
 import type { ObservedLab, SourceOptions, Watch } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';

@@ -1,5 +1,5 @@
 import { compareNames } from '../../../../../shared/text/name-order.ts';
-import type { TunnelView } from '../../../../../shared/model/lab.ts';
+import type { TunnelView } from '../../../../../shared/model/lab-network.ts';
 import { elements, stringMap, text, type Tables } from '../../../../../shared/ovsdb/rows.ts';
 import type { TableRequests } from '../ovsdb/monitors.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { TunnelView } from '../../../../../shared/model/lab.ts';
+import type { TunnelView } from '../../../../../shared/model/lab-network.ts';
 import { ovnSources } from '../../info.ts';
 import { delaysSince } from '../../../../../test/fakes/products/fault-delays.ts';
 import type { ChassisFacts } from './causes.ts';

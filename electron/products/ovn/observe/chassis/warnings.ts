@@ -1,4 +1,5 @@
-import type { TunnelView, Warning } from '../../../../../shared/model/lab.ts';
+import type { TunnelView } from '../../../../../shared/model/lab-network.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import { unknownCause } from '../../../../core/recipes/causes.ts';
 import type { IsDue } from '../daemons/delays.ts';

@@ -1,4 +1,5 @@
-import type { TunnelView, Warning } from '../../../../../shared/model/lab.ts';
+import type { TunnelView } from '../../../../../shared/model/lab-network.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
 import type { FoundNode } from '../../../../engines/found.ts';
 import { addressOn, detachedAddresses } from '../../../../engines/nodes/addresses.ts';
 import { NodeSources, type WatchedNode } from '../../../../core/observers/node-sources.ts';

@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
 import { Lasting } from '../../../../core/observers/lasting.ts';
 import type { ObservedLab } from '../../../../core/observers/observed-lab.ts';
 

@@ -1,4 +1,4 @@
-import type { ChassisView } from '../../../../../shared/model/lab.ts';
+import type { ChassisView } from '../../../../../shared/model/logical-view.ts';
 import type { ChassisPlace, GatewayChassis } from '../../../../../shared/network/network.ts';
 import { flag, references, stringMap, text, type Tables } from '../../../../../shared/ovsdb/rows.ts';
 

@@ -1,4 +1,4 @@
-import type { LogicalView } from '../../../../../shared/model/lab.ts';
+import type { LogicalView } from '../../../../../shared/model/logical-view.ts';
 import type { LogicalNetwork, NetworkSource } from '../../../../../shared/network/network.ts';
 import { backlogOf, laggingChassis, northdVersionOf } from '../northd/backlog.ts';
 import { NetworkPlaces, type NodeFacts } from './places.ts';

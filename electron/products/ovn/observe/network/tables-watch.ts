@@ -1,5 +1,5 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import type { Millis, Observed } from '../../../../../shared/model/lab.ts';
+import type { Millis, Observed } from '../../../../../shared/model/observed.ts';
 import { Tables } from '../../../../../shared/ovsdb/rows.ts';
 import type { Monitors, TableRequests } from '../ovsdb/monitors.ts';
 

@@ -1,5 +1,5 @@
 import { compareNames } from '../../../../../shared/text/name-order.ts';
-import type { LogicalPortView, LogicalView } from '../../../../../shared/model/lab.ts';
+import type { LogicalPortView, LogicalView } from '../../../../../shared/model/logical-view.ts';
 import { flag, references, stringMap, strings, text, type Row, type Tables } from '../../../../../shared/ovsdb/rows.ts';
 import { aliasOf } from './aliases.ts';
 import type { NetworkPlaces } from './places.ts';

@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
-import type { Warning } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../../../engines/found.ts';
 import { addressOn, detachedAddresses } from '../../../../engines/nodes/addresses.ts';

@@ -1,6 +1,6 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { DatabaseInfo } from '../../../../../shared/model/database.ts';
-import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';

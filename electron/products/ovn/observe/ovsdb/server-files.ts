@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { readEnd } from '../../../../engines/nodes/read-file.ts';
 import { lastLines } from '../../../../core/recipes/causes.ts';

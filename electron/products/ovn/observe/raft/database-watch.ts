@@ -1,5 +1,6 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
-import type { Millis, Warning } from '../../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
 import { foreignIn, withoutForeign } from '../../../../../shared/verdict/foreign.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { hostOf } from '../../../../engines/nodes/addresses.ts';

@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { LogLine } from '../../../../../shared/model/logs.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { lastLines, quoteOf } from '../../../../core/recipes/causes.ts';

@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { ClusterStatus, ListedServer } from './cluster-status.ts';
 
 /** What the leader reports about another server: no messages arrive from it, or its copy does not catch up. */

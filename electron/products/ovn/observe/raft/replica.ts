@@ -1,5 +1,6 @@
 import type { Impairment, Replica, ReplicaKind } from '../../../../../shared/model/database.ts';
-import type { Millis, NodeState } from '../../../../../shared/model/lab.ts';
+import type { NodeState } from '../../../../../shared/model/node.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
 import { hostOf } from '../../../../engines/nodes/addresses.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import type { ServerRow } from '../ovsdb/server-row.ts';

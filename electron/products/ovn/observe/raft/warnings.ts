@@ -1,5 +1,5 @@
 import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
-import type { Warning } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
 import { leftoverName, leftoversOf } from '../../../../../shared/verdict/leftovers.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../../shared/model/quorum.ts';

@@ -1,4 +1,4 @@
-import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { KnownRow, Rows } from './rows.ts';
 
 /** Milliseconds that a row must differ before it counts, because two servers do not send their changes at the same time. */

@@ -1,6 +1,6 @@
 import { mayBeActive } from '../../../../../shared/verdict/activity.ts';
 import type { Impairment, Outage, Replica } from '../../../../../shared/model/database.ts';
-import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { unknownCause } from '../../../../core/recipes/causes.ts';
 import { noSpace } from '../ovsdb/server-log.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { followingOf } from '../../../../../shared/verdict/activity.ts';
 import { database } from '../../../../../test/fakes/shared/replicas.ts';
-import type { NodeState } from '../../../../../shared/model/lab.ts';
+import type { NodeState } from '../../../../../shared/model/node.ts';
 import { syncReplica, type SyncFacts } from './replica.ts';
 import { readSyncStatus } from './status.ts';
 

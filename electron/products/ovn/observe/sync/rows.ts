@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { LabError } from '../../../../../shared/errors.ts';
-import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
 import { text, type Row } from '../../../../../shared/ovsdb/rows.ts';
 import type { Json, JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import { DatabaseServer, firstAnswer, type ServerOptions } from '../ovsdb/database-server.ts';
 import type { Monitors } from '../ovsdb/monitors.ts';

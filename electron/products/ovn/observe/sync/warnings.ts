@@ -1,6 +1,6 @@
 import { followingOf, mayBeActive } from '../../../../../shared/verdict/activity.ts';
 import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
-import type { Warning } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { advise, actionRemedy, quoted, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { listed, plural } from '../../../../../shared/text/sentences.ts';

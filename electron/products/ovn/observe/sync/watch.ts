@@ -1,6 +1,6 @@
 import { followingOf } from '../../../../../shared/verdict/activity.ts';
 import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
-import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { Leaderless } from '../../../../core/observers/leaderless.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';

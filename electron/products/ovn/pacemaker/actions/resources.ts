@@ -1,5 +1,5 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import type { EntityView } from '../../../../../shared/model/lab.ts';
+import type { EntityView } from '../../../../../shared/model/entity.ts';
 import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, on } from '../../../../core/recipes/commands.ts';
 import { consentTo, forceParameter } from '../../../../core/recipes/losses.ts';

@@ -1,4 +1,4 @@
-import type { Warning } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
 import type { Lasts } from '../../../../core/observers/lasting.ts';
 import { unknownCause } from '../../../../core/recipes/causes.ts';
 import type { Obstacle } from './forecast.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import type { Millis } from '../../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
 import { askSocket } from '../../../../engines/nodes/ask-socket.ts';
 import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';

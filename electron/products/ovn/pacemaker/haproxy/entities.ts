@@ -1,4 +1,5 @@
-import type { EntityView, Fact, Millis } from '../../../../../shared/model/lab.ts';
+import type { EntityView, Fact } from '../../../../../shared/model/entity.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { WatchedServer } from './balancer-source.ts';
 import { balancerProblemOf, type Backend, type BalancerFacts } from './facts.ts';
 

@@ -1,4 +1,5 @@
-import type { EntitiesView, Millis, Observed } from '../../../../../shared/model/lab.ts';
+import type { EntitiesView } from '../../../../../shared/model/entity.ts';
+import type { Millis, Observed } from '../../../../../shared/model/observed.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import type { Outage } from '../../../../../shared/model/database.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';

@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
-import type { Warning } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
 import { addressOn } from '../../../../engines/nodes/addresses.ts';
 import { probeClients, type Probed } from '../../../../core/observers/client-probe.ts';
 import type { ObservedLab, OpenWatch, Watch } from '../../../../core/observers/observed-lab.ts';

@@ -1,4 +1,4 @@
-import type { EntityView, Fact, FactId } from '../../../../../shared/model/lab.ts';
+import type { EntityView, Fact, FactId } from '../../../../../shared/model/entity.ts';
 import { shellLine } from '../../../../../shared/text/shell-line.ts';
 import type { Cib } from './cib.ts';
 import {

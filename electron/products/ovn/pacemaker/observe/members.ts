@@ -1,5 +1,7 @@
 import { compareNames } from '../../../../../shared/text/name-order.ts';
-import type { Fact, MemberView, Observed } from '../../../../../shared/model/lab.ts';
+import type { Fact } from '../../../../../shared/model/entity.ts';
+import type { MemberView } from '../../../../../shared/model/member-view.ts';
+import type { Observed } from '../../../../../shared/model/observed.ts';
 import type { CrmMon } from './crm-mon.ts';
 
 /**

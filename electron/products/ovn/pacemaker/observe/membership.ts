@@ -5,7 +5,8 @@ import {
   type Replica,
   type ReplicaKind,
 } from '../../../../../shared/model/database.ts';
-import type { Millis, NodeState } from '../../../../../shared/model/lab.ts';
+import type { NodeState } from '../../../../../shared/model/node.ts';
+import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { Opinion } from './opinion.ts';
 import { corosync } from '../../traits.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { activeBackup } from '../../../../../test/fakes/shared/replicas.ts';
-import type { EntityView } from '../../../../../shared/model/lab.ts';
+import type { EntityView } from '../../../../../shared/model/entity.ts';
 import { addressOutage } from './observe-pacemaker.ts';
 
 const database = activeBackup(['active', 'backup', 'backup'], 1, { promotedBy: 'Pacemaker' });

@@ -1,5 +1,7 @@
 import type { DatabaseView, Outage } from '../../../../../shared/model/database.ts';
-import type { MemberView, Observed, EntityView } from '../../../../../shared/model/lab.ts';
+import type { EntityView } from '../../../../../shared/model/entity.ts';
+import type { MemberView } from '../../../../../shared/model/member-view.ts';
+import type { Observed } from '../../../../../shared/model/observed.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { holdersOf } from '../../../../../shared/model/holders.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';

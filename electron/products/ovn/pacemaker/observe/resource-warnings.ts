@@ -1,4 +1,4 @@
-import type { Warning } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
 import { adviseCommand, actionRemedy, type Remedy } from '../../../../../shared/verdict/remedy.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 import type { Lasts } from '../../../../core/observers/lasting.ts';

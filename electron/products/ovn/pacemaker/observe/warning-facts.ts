@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
-import type { EntityView } from '../../../../../shared/model/lab.ts';
+import type { EntityView } from '../../../../../shared/model/entity.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import type { Outlook } from '../failover/predictions.ts';
 import type { Failure } from './crm-mon.ts';

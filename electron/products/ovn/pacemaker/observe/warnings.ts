@@ -1,5 +1,5 @@
 import { holdersOf } from '../../../../../shared/model/holders.ts';
-import type { Warning } from '../../../../../shared/model/lab.ts';
+import type { Warning } from '../../../../../shared/model/warning.ts';
 import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { adviseCommand } from '../../../../../shared/verdict/remedy.ts';
 import { listed, plural } from '../../../../../shared/text/sentences.ts';

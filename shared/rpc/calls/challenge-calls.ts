@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import { challengeInput, type ChallengeOffer, type ChallengeView } from '../model/challenge.ts';
-import { labName } from './names.ts';
+import { challengeInput, type ChallengeOffer, type ChallengeView } from '../../model/challenge.ts';
+import { labName } from '../names.ts';
 
 /** The calls about challenges. */
 export const challengeCalls = {

@@ -1,0 +1,104 @@
+import type { Millis } from '../../../shared/model/observed.ts';
+import { takeTitle } from '../../../shared/model/snapshot.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
+import type { NodeAccess } from '../../engines/node-access.ts';
+import type { Observer } from '../observers/observer.ts';
+import { activeByFiles } from '../recipes/active-by-files.ts';
+import type { Recipe } from '../recipes/recipe.ts';
+import { FailedRepairs, type WatchHistory } from './failed-repairs.ts';
+import { withTimeoutFactor } from './found-links.ts';
+import type { LabResources } from './lab-resources.ts';
+import { OpenRunWatch } from './open-run-watch.ts';
+import type { Recorder } from './recorder.ts';
+import { SnapshotCalm, type Taking } from './snapshot-calm.ts';
+import { StartRoles } from './start-roles.ts';
+import { UsagePoll } from './usage-poll.ts';
+
+/** Reads what this process and others have recorded about a lab. Views leave out each part that is not given. */
+export interface LabRecords {
+  /** Returns the warning about a trial or another change of the lab that has not ended. */
+  readonly openRun?: (lab: string) => Promise<Warning | null>;
+  /** Returns the snapshot that is being taken of the lab. */
+  readonly beingTaken?: (lab: string) => Promise<Taking | null>;
+  readonly watchHistory?: (lab: string, ...rest: Parameters<WatchHistory>) => () => void;
+}
+
+/** What the observers of one lab need from the backend. */
+export interface LabObserverDependencies {
+  readonly lab: string;
+  readonly engine: NodeAccess;
+  readonly recorder: Recorder;
+  readonly now: () => Millis;
+  readonly records: LabRecords;
+}
+
+/** Everything that polls one lab while it is watched: the product's observer, and the sources that all recipes share. */
+export class LabObservers {
+  readonly product: Observer;
+  readonly startRoles: StartRoles | null;
+  readonly snapshot: SnapshotCalm | null;
+  readonly failedRepairs: FailedRepairs | null;
+  /** The poll of processor and memory usage. It is null until a watcher needs it. */
+  usage: UsagePoll | null = null;
+  /** The poll for changes by other processes. It is null during a run, which checks for them itself. */
+  openRuns: OpenRunWatch | null = null;
+
+  constructor(
+    private readonly dependencies: LabObserverDependencies,
+    private readonly resources: LabResources,
+    recipe: Recipe,
+    private readonly onChange: () => void,
+  ) {
+    const { lab, engine, recorder, records, now } = dependencies;
+    const { beingTaken, watchHistory } = records;
+    recorder.observing(lab, true);
+    this.product = recipe.observe({ request: resources.request, engine, now, onChange, links: () => resources.links });
+    this.startRoles =
+      recipe.startsActive === undefined ? null : new StartRoles((id) => activeByFiles(engine, recipe, id), onChange);
+    const onTaking = this.#recordSnapshot.bind(this);
+    this.snapshot =
+      beingTaken === undefined ? null : new SnapshotCalm({ ask: () => beingTaken(lab), onChange, onTaking, now });
+    this.failedRepairs = watchHistory === undefined ? null : new FailedRepairs(watchHistory.bind(null, lab), onChange);
+  }
+
+  /** Whether every source has responded or timed out. */
+  get settled(): boolean {
+    const sources = [this.openRuns, this.startRoles, this.failedRepairs];
+    return this.product.settled() && sources.every((source) => source?.settled !== false);
+  }
+
+  /** Passes the lab's current nodes on to each source. */
+  followNodes({ needsUsage }: { readonly needsUsage: boolean }): void {
+    const { found, nodes, links } = this.resources;
+    const { engine, now } = this.dependencies;
+    this.snapshot?.follow(found.nodes);
+    if (needsUsage) this.usage ??= new UsagePoll({ engine, now, onChange: this.onChange });
+    this.usage?.nodes(found.nodes);
+    this.product.nodes(withTimeoutFactor(nodes, links));
+  }
+
+  /**
+   * Restarts the poll for changes by other processes, or stops it if `runId` is a run of this backend.
+   * @param assumed null if the lab is known to have no such change, so that views need not wait for the first poll
+   */
+  followOpenRuns(runId: string | null, assumed?: null): void {
+    const { lab, records } = this.dependencies;
+    const openRun = records.openRun?.bind(null, lab);
+    this.openRuns?.close();
+    this.openRuns = openRun !== undefined && runId === null ? new OpenRunWatch(openRun, this.onChange, assumed) : null;
+    this.openRuns?.look();
+  }
+
+  close(): void {
+    for (const source of [this.product, this.usage, this.snapshot, this.failedRepairs, this.openRuns]) source?.close();
+    this.dependencies.recorder.observing(this.dependencies.lab, false);
+  }
+
+  /** Adds a snapshot to the flight recorder, unless it is a run of this backend, which records itself. */
+  #recordSnapshot(action: 'start' | 'end', { name, since, isOwnRun }: Taking): void {
+    const { lab, recorder, now } = this.dependencies;
+    const attributes = { kind: 'take-snapshot', snapshot: name, ...(action === 'end' ? { state: 'done' } : {}) };
+    const event = { type: 'run', action, actor_id: name, actor_name: takeTitle(lab, name), attributes } as const;
+    if (!isOwnRun) recorder.add(lab, event, action === 'start' ? since : now());
+  }
+}

@@ -1,0 +1,91 @@
+import { foreignOwner } from '../../shared/model/foreign-owner.ts';
+import type { LabSummary, LabView } from '../../shared/model/lab.ts';
+import { seconds } from '../lib/clock.svelte.ts';
+import { ago } from '../lib/format.ts';
+import type { Shell } from '../lib/shell.svelte.ts';
+import { words } from '../lib/words.ts';
+import { labGlyphs } from './drawing.ts';
+import { rowContent, type RowContent } from './lab-row.ts';
+
+/** The props of `lab-row.svelte` that its status depends on. */
+interface RowProps {
+  readonly lab: LabSummary;
+  readonly live: boolean;
+  readonly restoring: string | undefined;
+}
+
+/**
+ * What Home shows about one lab. While the row is live and a node runs, it subscribes to the lab's view, so it must be
+ * created while a component initialises.
+ */
+export class LabRowStatus {
+  #view = $state.raw<LabView | null>(null);
+  // These are derived values so that a new summary of the same lab does not restart the subscription.
+  readonly #name = $derived.by(() => this.props.lab.name);
+  readonly #isWatched = $derived.by(
+    () => this.props.live && this.props.lab.nodes.some(({ state }) => state === 'running'),
+  );
+
+  constructor(
+    private readonly shell: Shell,
+    private readonly props: RowProps,
+  ) {
+    $effect(() => {
+      if (!this.#isWatched) {
+        this.#view = null;
+        return;
+      }
+      return shell.client.subscribe('lab', { lab: this.#name, boundPortsOnly: true }, (view) => (this.#view = view));
+    });
+  }
+
+  /** The headline and the suggested action. */
+  readonly content: RowContent = $derived.by(() => {
+    const { lab, restoring } = this.props;
+    return rowContent(lab, {
+      run: this.shell.stores.runs?.find((run) => run.lab === lab.name),
+      databases: this.#view?.databases ?? lab.databases,
+      engineAnswers: this.#isEngineReady,
+      nodes: this.#view?.nodes,
+      actions: this.shell.stores.recipe(lab.recipe)?.actions,
+      isWatched: this.#isWatched,
+      restoring,
+    });
+  });
+
+  /** The nodes of the card's drawing. They have roles only while the lab is watched. */
+  readonly glyphs = $derived.by(() => {
+    const { nodes, databases } = this.props.lab;
+    return labGlyphs(nodes, this.#isEngineReady && this.#isWatched ? (this.#view?.databases ?? databases) : []);
+  });
+
+  /** The lab's recipe, size, owner, engine and age, in one line. */
+  get description(): string {
+    const { lab } = this.props;
+    const owner = foreignOwner(lab);
+    return [
+      lab.recipeTitle === '' ? lab.recipe : lab.recipeTitle,
+      this.content.nodes,
+      ...(owner === null ? [] : [words.row.of(owner)]),
+      ...(lab.place === undefined ? [] : [words.row.on(lab.place)]),
+      ...(lab.createdAt === null ? [] : [words.row.created(ago(seconds.now - lab.createdAt))]),
+    ]
+      .filter((part) => part !== '')
+      .join(' · ');
+  }
+
+  /** The line below the headline. If the headline comes from an earlier observation, it starts with its age. */
+  get note(): string {
+    const { isObserved, note } = this.content;
+    if (!isObserved || this.#view !== null) return note;
+    const replicas = this.props.lab.databases.flatMap((database) => database.replicas);
+    const observedAt = Math.max(0, ...replicas.map((replica) => replica.observedAt ?? 0));
+    return observedAt > 0 ? `${words.row.checked(ago(seconds.now - observedAt))} ${note}` : note;
+  }
+
+  /** The engine counts as ready until the backend has reported on it. */
+  get #isEngineReady(): boolean {
+    const { engine } = this.shell.stores;
+    return engine === null || engine.state === 'ready';
+  }
+}

@@ -1,0 +1,71 @@
+import type { DiskFaults } from './disk.ts';
+import type { Millis, Observed } from './observed.ts';
+
+/**
+ * The state of a node according to the engine. `gone`: it does not exist any more. `unreachable`: the engine
+ * or the host of the node does not respond.
+ */
+export type NodeState = 'created' | 'running' | 'paused' | 'stopped' | 'gone' | 'unreachable';
+
+/** How a node has ended. */
+export type Ending = 'killed' | 'stopped' | 'out of memory' | `exit code ${string}`;
+
+export interface NodeAddress {
+  /** Full engine name of the network, e.g. `microovn-1-mgmt`. */
+  readonly network: string;
+  /** IPv4 address without prefix length, from the labels of the node. Also set while the node is disconnected. */
+  readonly address: string;
+  /** False while the node is disconnected from this network. */
+  readonly connected: boolean;
+}
+
+export interface NodeUsage {
+  /** Percent of one core. */
+  readonly cpuPercent: number;
+  /** Memory in use. */
+  readonly memoryMiB: number;
+  /** When it was measured. */
+  readonly observedAt: Millis;
+}
+
+export interface NodeView {
+  /** Short name and host name, e.g. `node-1`. */
+  readonly name: string;
+  /** The role of a node that is not meant to be a member of the cluster, e.g. `balancer`. Missing for members. */
+  readonly auxiliary?: string;
+  /** All clients connect through this node, so the cluster cannot lose it. */
+  readonly entry?: true;
+  /** It belongs to the cluster even without a database server, e.g. as a chassis. */
+  readonly client?: true;
+  /** The product reports that this node is not a member: it has not joined yet, or was removed. */
+  readonly outside?: true;
+  /** A step of its setup is known to be missing. `quorate finish` completes it. */
+  readonly unfinished?: true;
+  /** Engine id of the container. */
+  readonly id: string;
+  /** The machine of a cluster that the node runs on, e.g. `m2`. Missing if the engine is a single machine. */
+  readonly host?: string;
+  readonly state: NodeState;
+  /** When this state began. Null if the engine does not report it. */
+  readonly since: Millis | null;
+  /** Exit code of the last run. Null if the node has never ended. */
+  readonly exitCode: number | null;
+  /** How the node ended, e.g. `killed`, `stopped`, `out of memory`. Null unless this process saw it end, so `quorate inspect` usually has only `exitCode`. */
+  readonly ended: Ending | null;
+  /** Whether the node is disconnected from a network. */
+  readonly cut: boolean;
+  /** One for each of its networks. */
+  readonly addresses: readonly NodeAddress[];
+  /** Services as the product lists them, e.g. `central`, `chassis`, `switch`. If it has no such list, those that respond, and `chassis` while the Southbound has one. So a node that is down can have all, some or none. */
+  readonly services: readonly string[];
+  /** By program: the version that it reports while it runs. Missing if none does. */
+  readonly versions?: Readonly<Record<string, string>>;
+  /** The faults that its disk was given. Missing if it has none, and while the node is not running. */
+  readonly disk?: DiskFaults;
+  /** Null while it is not measured. */
+  readonly usage: NodeUsage | null;
+  /** Its memory limit, according to the engine. */
+  readonly memoryLimitMiB: number;
+  /** Whether the node responds to its observers. */
+  readonly answers: Observed;
+}

@@ -1,0 +1,18 @@
+import type { WarningCode } from './warning-codes.ts';
+import type { Advice } from '../verdict/remedy.ts';
+
+/** A warning for the user. */
+export interface Warning extends Advice {
+  /** Names the cause, for scripts, e.g. `database/no-quorum`. */
+  readonly code: WarningCode;
+  /** What was observed. */
+  readonly message: string;
+  /** The node that it is about. */
+  readonly node?: string;
+  /** Id of the database that it is about. */
+  readonly database?: string;
+  /** It is about a part of the setup that is missing, so it is left out while the cluster is being formed. */
+  readonly unfinished?: true;
+  /** A bad link could be the cause: one from `node` to these nodes, or if there are none, to a leader. It is left out while that link is cut. */
+  readonly peers?: readonly string[];
+}

@@ -1,0 +1,28 @@
+import * as v from 'valibot';
+import type { EngineHealth, PlaceInfo } from '../../model/engine.ts';
+import type { OldImage, RemovedImage } from '../../model/recipe.ts';
+
+/** The calls for engines, node images and damaged state files. */
+export const engineCalls = {
+  'engine.look': v.strictObject({}),
+  /** Where labs can run. With `check` also the state of each engine, which can take some seconds. */
+  'engine.places': v.strictObject({ check: v.optional(v.boolean()) }),
+  /** Forgets the labs of engines that were removed from this machine, and returns their names. */
+  'engine.forget': v.strictObject({}),
+  /** Deletes one of the files of the topic `damaged`. */
+  'damaged.remove': v.strictObject({ path: v.string() }),
+  /** Node images from other versions of Quorate. */
+  'image.old': v.strictObject({}),
+  /** Removes the old images that no container uses. */
+  'image.removeOld': v.strictObject({}),
+} as const;
+
+/** The results of {@link engineCalls}. */
+export interface EngineOutputs {
+  'engine.look': EngineHealth;
+  'engine.places': readonly PlaceInfo[];
+  'engine.forget': readonly string[];
+  'damaged.remove': void;
+  'image.old': readonly OldImage[];
+  'image.removeOld': readonly RemovedImage[];
+}

@@ -1,0 +1,120 @@
+import * as v from 'valibot';
+import type { CheckedFile } from '../../model/checked-file.ts';
+import type { LabView, PastView } from '../../model/lab.ts';
+import { nodeActions } from '../../model/node-action.ts';
+import type { LabDocument } from '../../model/recipe.ts';
+import { requestInput, settingsInput, type FollowUp, type LabRequest } from '../../model/request.ts';
+import type { NodeLines } from '../../node-lines.ts';
+import { labName, runId, forcedLab } from '../names.ts';
+import type { Resolved } from '../../verdict/roles.ts';
+
+const leavingMember = v.strictObject({ lab: v.string(), node: v.string(), force: v.optional(v.boolean()) });
+const askedAction = v.strictObject({
+  lab: v.string(),
+  action: v.string(),
+  node: v.optional(v.string()),
+  settings: v.optional(settingsInput),
+});
+
+/** The calls for labs, their nodes and members, and the runs that change them. */
+export const labCalls = {
+  /** Checks the input and fills in the defaults. Creates nothing. */
+  'lab.check': requestInput,
+  'lab.deploy': requestInput,
+  /** Checks a file of the user without creating anything. `content` is in Base64, because the backend finds out the encoding of the text. */
+  'file.check': v.strictObject({
+    content: v.pipe(v.string(), v.maxLength(1_048_576)),
+    fileName: v.string(),
+    /** Where the file is, if that is known. It can then name a recipe as `./folder`. */
+    path: v.optional(v.string()),
+  }),
+  /** The lab once all checks have ended. With `usage: false`, the engine is not asked for the usage of the nodes. With
+   * `warnings: false`, warnings that need some time are not waited for. */
+  'lab.inspect': v.strictObject({
+    lab: v.string(),
+    usage: v.optional(v.boolean()),
+    warnings: v.optional(v.boolean()),
+    /** Leaves out what was observed before, as a new process would. */
+    afresh: v.optional(v.boolean()),
+  }),
+  /** The lab as it was at a moment, in milliseconds of the backend's clock. */
+  'lab.past': v.strictObject({ lab: v.string(), at: v.pipe(v.number(), v.finite()) }),
+  /** The commands that deploy a lab, or a recipe's default lab, as a POSIX shell script. */
+  'lab.script': v.union([labName, v.pick(requestInput, ['recipe', 'recipeVersion'])]),
+  /** The files that the lab was deployed with, e.g. preseeds. */
+  'lab.documents': labName,
+  /** What a user would type for actions on its nodes. */
+  'lab.nodeLines': labName,
+  /** The actions after the deploy, with their states. Can be empty. */
+  'lab.followUps': labName,
+  /**
+   * Completes the lab, then runs the actions after the deploy: from the first one that has not run, or from
+   * number `from` (1 is the first).
+   */
+  'lab.finish': v.strictObject({
+    lab: v.string(),
+    from: v.optional(v.pipe(v.number(), v.integer(), v.minValue(1))),
+  }),
+  /** Also removes the lab's snapshots, unless `keepSnapshots` is set. */
+  'lab.destroy': v.strictObject({ lab: v.string(), keepSnapshots: v.optional(v.boolean()) }),
+  'lab.act': v.strictObject({ ...forcedLab, action: v.picklist(['stop', 'start', 'restart']) }),
+  'node.act': v.strictObject({ ...forcedLab, node: v.string(), action: v.picklist(nodeActions) }),
+  /** The nodes that names and roles such as `leader` mean now. With `port`, roles are those of the database that serves it. */
+  'node.resolve': v.strictObject({ lab: v.string(), words: v.array(v.string()), port: v.optional(v.number()) }),
+  'member.add': labName,
+  'member.remove': leavingMember,
+  'member.replace': leavingMember,
+  /** Runs an action of the recipe (`RecipeInfo.actions`). */
+  'lab.action': askedAction,
+  /** What the user has to know before an action with `warns` runs now. Refused as the action would be. */
+  'action.caution': askedAction,
+  /** Which actions can be started now on a node, or without a node for the whole lab, e.g. none that restores a node that is not evacuated. */
+  'lab.possibleActions': v.strictObject({ lab: v.string(), node: v.optional(v.string()) }),
+  'run.cancel': runId,
+  'run.retry': runId,
+  'run.keep': runId,
+  'run.undo': runId,
+  /** Returns the command line and output of one command, without masked secrets. */
+  'run.reveal': v.strictObject({
+    runId: v.string(),
+    step: v.string(),
+    command: v.pipe(v.number(), v.integer(), v.minValue(0)),
+  }),
+} as const;
+
+/** The results of {@link labCalls}. */
+export interface LabOutputs {
+  'lab.check': LabRequest;
+  /** `warning`: what has failed although the deploy runs. */
+  'lab.deploy': { readonly runId: string; readonly lab: string; readonly warning?: string };
+  'file.check': CheckedFile;
+  'lab.inspect': LabView;
+  'lab.past': PastView;
+  'lab.script': { readonly script: string };
+  'lab.documents': LabDocuments;
+  'lab.nodeLines': NodeLines;
+  'lab.followUps': readonly FollowUp[];
+  'lab.finish': { readonly runId: string };
+  'lab.destroy': { readonly runId: string };
+  'lab.act': void;
+  'node.act': void;
+  'node.resolve': readonly Resolved[];
+  'member.add': { readonly runId: string; readonly node: string };
+  'member.remove': { readonly runId: string };
+  'member.replace': { readonly runId: string };
+  'lab.action': { readonly runId: string };
+  'action.caution': { readonly caution: string | null };
+  /** Ids, as in `RecipeInfo.actions`. */
+  'lab.possibleActions': readonly string[];
+  'run.cancel': void;
+  'run.retry': { readonly runId: string };
+  'run.keep': void;
+  'run.undo': void;
+  'run.reveal': { readonly line: string; readonly output: string };
+}
+
+/** The request that a lab was deployed with, and its files. */
+export interface LabDocuments {
+  readonly request: LabRequest;
+  readonly documents: readonly LabDocument[];
+}

@@ -1,0 +1,66 @@
+import * as v from 'valibot';
+import type { FilePart } from '../../model/capture.ts';
+import { drillInput } from '../../model/drill.ts';
+import {
+  experimentSource,
+  type ExperimentCard,
+  type ExperimentPreview,
+  type ExperimentReport,
+} from '../../model/experiment.ts';
+import { proofInput, type ProofPreview } from '../../model/proof.ts';
+import type { ResultReport } from '../../model/result-report.ts';
+import { resultKind } from '../../model/result.ts';
+import { labName, runId } from '../names.ts';
+
+const index = v.pipe(v.number(), v.integer(), v.minValue(0));
+
+/** The calls for drills, experiments, proofs, Keep writing, and their results. */
+export const trialCalls = {
+  /** The same for a capture in Results, by the id of its result. */
+  'result.file': v.strictObject({ id: v.string(), from: index }),
+  /** Breaks a node while a canary writes. The run's `drill` has the result. */
+  'lab.drill': v.strictObject({ lab: v.string(), ...drillInput }),
+  /** Brings back the node that a drill has broken, with the commands in its `remedy`. */
+  'drill.repair': runId,
+  /** The experiments that are part of Quorate. With `lab`, only those that fit it. */
+  'experiment.list': v.strictObject({ lab: v.optional(v.string()) }),
+  /** What an experiment would do in a lab, or its mistakes. Changes nothing. */
+  'experiment.preview': v.strictObject({ lab: v.string(), source: experimentSource }),
+  /**
+   * Runs a schedule of faults while a client on every node writes. The run's `experiment` has the result. `force`: its actions may also erase
+   * data that is not the clients'.
+   */
+  'lab.experiment': v.strictObject({
+    lab: v.string(),
+    source: experimentSource,
+    force: v.optional(v.boolean(), false),
+  }),
+  /** The whole report of an experiment of the topic `experiments`. */
+  'experiment.report': v.strictObject({ id: v.string() }),
+  /** What is kept of an entry of the topic `results`, apart from its figures. Null if nothing is. */
+  'result.report': v.strictObject({ kind: resultKind, id: v.pipe(v.string(), v.maxLength(200)) }),
+  /** What `lab.prove` would do, or why it would be refused. Changes nothing. */
+  'proof.preview': v.strictObject({ lab: v.string(), nodes: proofInput.nodes, force: proofInput.force }),
+  /** Kills one node after the other while a client writes, and puts the lab back. The run's `proof` has the result. */
+  'lab.prove': v.strictObject({ lab: v.string(), ...proofInput }),
+  /** Switches Keep writing on. It goes on without its caller; the topic `writing` has its counts. */
+  'writing.start': labName,
+  /** Returns when its rows are removed, or the topic says why they are not. */
+  'writing.stop': labName,
+} as const;
+
+/** The results of {@link trialCalls}. */
+export interface TrialOutputs {
+  'result.file': FilePart;
+  'lab.drill': { readonly runId: string };
+  'drill.repair': { readonly runId: string };
+  'experiment.list': readonly ExperimentCard[];
+  'experiment.preview': ExperimentPreview;
+  'lab.experiment': { readonly runId: string };
+  'experiment.report': ExperimentReport;
+  'result.report': ResultReport | null;
+  'proof.preview': ProofPreview;
+  'lab.prove': { readonly runId: string };
+  'writing.start': void;
+  'writing.stop': void;
+}
