@@ -12,10 +12,11 @@ import { packageRoot } from './lib/package-root.ts';
 import { setStatusLine } from './lib/status-line.ts';
 
 /**
- * The last step of the setup: builds the missing node images, or those that are named, so that the first deploy does not have to. In a terminal,
- * stderr shows the progress. The exit codes are those of the command line.
+ * The last step of the setup: builds the missing node images, or those that are named, so that the first deploy does
+ * not have to. In a terminal, stderr shows the progress. The exit codes are those of the command line.
  * - `--next`: also the images to which nodes can be upgraded.
- * - `--base`: only gets Debian's image, and prints `{ tag }` or `{ error }` as JSON. With `--stdin`, from a tar of Debian 13 that mmdebstrap wrote.
+ * - `--base`: only gets Debian's image, and prints `{ tag }` or `{ error }` as JSON. With `--stdin`, from a tar of
+ *   Debian 13 that mmdebstrap wrote.
  */
 const watch = new EngineWatch();
 const stop = new AbortController();

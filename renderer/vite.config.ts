@@ -41,8 +41,8 @@ const fontLicences: Plugin = {
 };
 
 /**
- * The page, as static files under `dist/renderer`: relative addresses, so that the same files serve from 127.0.0.1 and from the
- * window's own scheme; nothing inline but what the content security policy names.
+ * The page, as static files under `dist/renderer`: relative addresses, so that the same files serve from 127.0.0.1 and
+ * from the window's own scheme; nothing inline but what the content security policy names.
  */
 export default defineConfig({
   root: fileURLToPath(new URL('.', import.meta.url)),
@@ -64,8 +64,8 @@ export default defineConfig({
     rolldownOptions: {
       // How long plugins take is nobody's news at a start.
       checks: { pluginTimings: false },
-      // No module is loaded later: browsers cancel requests while a lab starts, and never ask for a failed module again (see index.html).
-      // ELK is a worker, which can be started again (lab/network/picture/elk.ts).
+      // No module is loaded later: browsers cancel requests while a lab starts, and never ask for a failed module again
+      // (see index.html). ELK is a worker, which can be started again (lab/network/picture/elk.ts).
       output: { codeSplitting: false },
     },
   },

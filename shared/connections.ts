@@ -2,7 +2,10 @@ import type { DatabaseView } from './model/database.ts';
 import type { LabConnection, LabView } from './model/lab.ts';
 import { isFor, type Connection } from './model/recipe.ts';
 
-/** The database whose leader serves a port. Each database of a lab can have another leader. Null if that is not clear, or it has none. */
+/**
+ * The database whose leader serves a port. Each database of a lab can have another leader. Null if that is not clear,
+ * or it has none.
+ */
 function ledDatabase(databases: readonly DatabaseView[], port: number): DatabaseView | null {
   const found = databases.length === 1 ? databases[0] : databases.find(({ ports }) => ports?.clients === port);
   return found === undefined || found.traits.leaderless === true ? null : found;

@@ -3,8 +3,8 @@ import { macOf } from './network/mac-address.ts';
 import type { NodeAction } from './model/node-action.ts';
 
 /**
- * What a user would type for each action on a node, as its engine says it, e.g. `docker kill {node}`. The lines that cut
- * and reconnect a node are typed for each network, and can also have `{network}`, `{address}` and `{mac}`.
+ * What a user would type for each action on a node, as its engine says it, e.g. `docker kill {node}`. The lines that
+ * cut and reconnect a node are typed for each network, and can also have `{network}`, `{address}` and `{mac}`.
  */
 export type NodeLines = Readonly<Record<NodeAction, readonly string[]>>;
 

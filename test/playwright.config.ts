@@ -9,15 +9,19 @@ const ofPage = /\.test\.ts$/;
 /** Those that run axe and these files are slow, so they belong to the part `layout` instead of `npm test`. */
 const slow = /axe finds|(documents|lxd|snapshots)-screen\.test/;
 
-/** Without the first flag, V8 parses the page's script a second time, for the stack of an error that a library creates in advance. */
+/**
+ * Without the first flag, V8 parses the page's script a second time, for the stack of an error that a library creates
+ * in advance.
+ */
 const launchWith = (...flags: readonly string[]) => ({
   executablePath: chromiumPath,
   args: [`--js-flags=${['--no-enable-lazy-source-positions', ...flags].join(' ')}`],
 });
 
 /**
- * Compiling the page takes a quarter of a test. So one tab, which Playwright clears, serves all tests of a worker. V8 only uses the code that it
- * has kept if it does not parse the script while that arrives. A page is gone before optimising its code would pay off.
+ * Compiling the page takes a quarter of a test. So one tab, which Playwright clears, serves all tests of a worker. V8
+ * only uses the code that it has kept if it does not parse the script while that arrives. A page is gone before
+ * optimising its code would pay off.
  */
 const inOneTab = {
   reuseContext: true,
@@ -25,9 +29,10 @@ const inOneTab = {
 };
 
 /**
- * Screens, then end to end: real containers behind the browser door in Debian's Chromium, then the same behind the desktop app, two files at
- * a time: each has a backend and labs of its own. Where Electron's binary is absent, its project is one test that is skipped and says why. Marked `@browser`: what the
- * desktop app does not have, e.g. a second page.
+ * Screens, then end to end: real containers behind the browser door in Debian's Chromium, then the same behind the
+ * desktop app, two files at a time: each has a backend and labs of its own. Where Electron's binary is absent, its
+ * project is one test that is skipped and says why. Marked `@browser`: what the desktop app does not have, e.g. a
+ * second page.
  */
 export default defineConfig<Options>({
   testDir: './e2e',
@@ -44,7 +49,8 @@ export default defineConfig<Options>({
     launchOptions: launchWith(),
     actionTimeout: 30_000,
     screenshot: 'only-on-failure',
-    // Nobody opens CI's, and recording takes a tenth of the time. Pictures of every frame would take another; the page's snapshots show as much.
+    // Nobody opens CI's, and recording takes a tenth of the time. Pictures of every frame would take another; the
+    // page's snapshots show as much.
     trace: process.env['CI'] === undefined ? { mode: 'retain-on-failure', screenshots: false } : 'off',
   },
   projects: [

@@ -7,13 +7,22 @@ import { NameFilterReport } from './runner/name-filter-report.ts';
 /** The files of `test/endurance/` that accept `KILL_POINT`. */
 const kills = 'kill-{ovn-raft,microovn,lxd,active-backup,pacemaker,postgres,openattic}';
 
-/** Node's pipes are sockets. Without `SHLVL`, bash takes such an input for a remote login and runs the user's `~/.bashrc`. */
+/**
+ * Node's pipes are sockets. Without `SHLVL`, bash takes such an input for a remote login and runs the user's
+ * `~/.bashrc`.
+ */
 const env = { SHLVL: '1' };
 
-/** By default, V8 spends a fifth of the time on optimising code that then hardly runs. Later versions of V8 have no such flag. */
+/**
+ * By default, V8 spends a fifth of the time on optimising code that then hardly runs. Later versions of V8 have no such
+ * flag.
+ */
 const optimiseLater = process.versions.v8.startsWith('11.3.') ? ['--interrupt-budget=3000000'] : [];
 
-/** Without `development`, packages load the code that Quorate ships. The Markdown parser is much slower with its own assertions. */
+/**
+ * Without `development`, packages load the code that Quorate ships. The Markdown parser is much slower with its own
+ * assertions.
+ */
 const ssr = { resolve: { conditions: ['node'] } };
 
 const onContainers = {
@@ -36,7 +45,8 @@ export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
     reporters: [progress, process.env['TEST_REPORT'] === undefined ? new NameFilterReport() : new FileReport()],
-    // With `-t` or in a resumed run, they would bury the results. The summary of `npm test` lists them with their reasons.
+    // With `-t` or in a resumed run, they would bury the results. The summary of `npm test` lists them with their
+    // reasons.
     hideSkippedTests: true,
     projects: [
       {

@@ -11,7 +11,10 @@ import { AllErrors } from '../lib/all-errors.ts';
 import { checkLabFile, readLabFile } from '../core/requests/lab-file.ts';
 import { readRequest, type RequestContext } from '../core/requests/request.ts';
 
-/** Checks a lab file, a preseed, a walkthrough or an experiment without an engine, and finds all its mistakes. What it is depends on its contents. */
+/**
+ * Checks a lab file, a preseed, a walkthrough or an experiment without an engine, and finds all its mistakes. What it
+ * is depends on its contents.
+ */
 export function checkFile({ text, note }: PlainText, name: string, recipes: RequestContext['recipes']): CheckedFile {
   const notes = note === null ? [] : [note];
   const context = { recipes, taken: [] };
@@ -75,7 +78,10 @@ function preseedIn(text: string, recipes: RequestContext['recipes']): RequestInp
   return null;
 }
 
-/** The input in the form of a request, as far as its values have the right types. @param context if it is valid, to fill in its defaults */
+/**
+ * The input in the form of a request, as far as its values have the right types.
+ * @param context if it is valid, to fill in its defaults
+ */
 function labOf(input: RequestInput, context: RequestContext | null = null): NonNullable<CheckedFile['lab']> {
   const { recipe, name = '', settings = {}, on, vm, then = [] } = input;
   if (context !== null) return { ...readRequest(input, context), name };

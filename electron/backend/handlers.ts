@@ -76,7 +76,10 @@ export function createHandlers(parts: HandlerParts): Handlers {
   const networks = new Networks(parts);
   const uploads = new Uploads(parts.engine);
   const cards = new RecipeCards(parts);
-  /** Validates a request first, so that invalid input is reported as such even if there is no engine to list the existing labs. */
+  /**
+   * Validates a request first, so that invalid input is reported as such even if there is no engine to list the
+   * existing labs.
+   */
   const validated = (input: RequestInput): RequestInput => {
     readRequest(input, { recipes, taken: [] });
     return input;

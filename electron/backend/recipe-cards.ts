@@ -90,7 +90,10 @@ export async function cardOf({ info, canary, data }: Recipe, state: ReturnType<I
   return { ...info, ...listingOf(info.kind), ...drills, ...loads, image: await state.catch(() => 'unknown' as const) };
 }
 
-/** Reads a value at once and after each `update`, and passes it on if it differs. Only a failure of the first reading ends it. */
+/**
+ * Reads a value at once and after each `update`, and passes it on if it differs. Only a failure of the first reading
+ * ends it.
+ */
 class Newest<T> {
   #asked = 0;
   #last: string | null = null;

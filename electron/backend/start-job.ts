@@ -5,11 +5,17 @@ import { join } from 'node:path';
 import { lastingCommand } from '../lib/lasting-command.ts';
 import { packageRoot } from '../lib/package-root.ts';
 
-/** Work on a lab that goes on when the command or the app has ended. Each ends by itself, at the latest with its lab. */
+/**
+ * Work on a lab that goes on when the command or the app has ended. Each ends by itself, at the latest with its lab.
+ */
 export const jobNames = ['guard-timed-links', 'notice-challenge'] as const;
 export type JobName = (typeof jobNames)[number];
 
-/** Runs a job in a process of its own (`job.ts`). @param state the folder for its errors @throws Error if the process does not start */
+/**
+ * Runs a job in a process of its own (`job.ts`).
+ * @param state the folder for its errors
+ * @throws Error if the process does not start
+ */
 export async function startJob(state: string, job: JobName, lab: string): Promise<void> {
   await mkdir(state, { recursive: true, mode: 0o700 });
   const log = await open(join(state, 'jobs.log'), 'a', 0o600);

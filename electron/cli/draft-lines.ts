@@ -4,7 +4,10 @@ import { statOf } from '../lib/process-stat.ts';
 /** DECSC and DECRC of xterm's control sequences. Counting rows would miss those that the user adds with Enter. */
 const [saveCursor, restoreCursor] = ['\x1b7', '\x1b8'];
 
-/** Erases from the cursor's row down, in two parts: some terminals keep a screen that is erased at once in their history. */
+/**
+ * Erases from the cursor's row down, in two parts: some terminals keep a screen that is erased at once in their
+ * history.
+ */
 const eraseBelow = '\r\x1b[2K\x1b[C\x1b[J\r';
 
 /** Free rows below the lines. The saved cursor does not move when the screen scrolls, so Enter must not scroll it. */
@@ -13,7 +16,10 @@ const spareRows = 3;
 /** The terminals that show a draft, with its width. Each has one saved cursor, and so one draft. */
 const withDraft = new Map<NodeJS.WriteStream, number>();
 
-/** The terminals whose draft has to stay: the shell has written below it, or its rows have moved away from the saved cursor. */
+/**
+ * The terminals whose draft has to stay: the shell has written below it, or its rows have moved away from the saved
+ * cursor.
+ */
 const givenBack = new WeakSet<NodeJS.WriteStream>();
 
 export const showsDrafts = (stdout: NodeJS.WriteStream): boolean =>
@@ -37,7 +43,8 @@ function onSuspend(): void {
 
 /**
  * Lines that a terminal shows until the result is complete.
- * @returns a function that replaces them, and with no lines removes them. It does nothing if the output is no terminal, or the shell has it
+ * @returns a function that replaces them, and with no lines removes them. It does nothing if the output is no terminal,
+ *   or the shell has it
  */
 export function draftLines(stdout: NodeJS.WriteStream): (lines: readonly string[]) => void {
   return (lines) => {

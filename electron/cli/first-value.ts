@@ -13,7 +13,10 @@ interface Wanted<T> {
   readonly fits?: (value: T) => boolean;
 }
 
-/** The first value of a topic. @throws LabError the error of the topic, 'cancelled', or 'engine/unreachable' at the time limit */
+/**
+ * The first value of a topic.
+ * @throws LabError the error of the topic, 'cancelled', or 'engine/unreachable' at the time limit
+ */
 export async function firstValue<N extends TopicName>(
   { client, signal }: Pick<Cli, 'client' | 'signal'>,
   topic: N,

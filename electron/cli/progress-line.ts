@@ -3,7 +3,10 @@ import { setStatusLine } from '../lib/status-line.ts';
 /** The shortest time between two updates. A log gets few lines, and none for quick work. */
 const intervalMs = { terminal: 100, log: 5000 } as const;
 
-/** Shows what long work is doing: in one line that is overwritten on a terminal, and otherwise in a new line now and then. */
+/**
+ * Shows what long work is doing: in one line that is overwritten on a terminal, and otherwise in a new line now and
+ * then.
+ */
 export class ProgressLine {
   #text = '';
   #timer: NodeJS.Timeout | undefined;

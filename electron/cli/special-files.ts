@@ -51,7 +51,11 @@ export async function openPipe(path: string | Buffer, signal: AbortSignal, onWai
   throw Object.assign(new Error(`nobody has opened this pipe for reading within ${seconds} s`), { code: 'EPIPE' });
 }
 
-/** Opens a named pipe or a device for writing. @param onWait called if nobody reads the pipe yet @throws the errors of `node:fs` */
+/**
+ * Opens a named pipe or a device for writing.
+ * @param onWait called if nobody reads the pipe yet
+ * @throws the errors of `node:fs`
+ */
 export async function openSpecial(path: Buffer, signal: AbortSignal, onWait: () => void): Promise<Output> {
   if ((await stat(path)).isFIFO()) return openPipe(path, signal, onWait);
   const device = await open(path, constants.O_WRONLY | constants.O_NOCTTY);
@@ -61,5 +65,7 @@ export async function openSpecial(path: Buffer, signal: AbortSignal, onWait: () 
   };
 }
 
-/** The words in an error of `node:fs`, without the code and the path in e.g. `ENOSPC: no space left on device, write`. */
+/**
+ * The words in an error of `node:fs`, without the code and the path in e.g. `ENOSPC: no space left on device, write`.
+ */
 export const reasonOf = (thrown: unknown): string => (thrown as Error).message.replace(/^[A-Z]+: ([^,]*),.*/s, '$1');

@@ -1,4 +1,7 @@
-/** What the commands do. `program.ts` and the files `*-verbs.ts` only describe them, so that `--help`, `--version` and `exec` need not load all this. */
+/**
+ * What the commands do. `program.ts` and the files `*-verbs.ts` only describe them, so that `--help`, `--version` and
+ * `exec` need not load all this.
+ */
 export { capture } from './capture/capture.ts';
 export { checkChallenge, giveUpChallenge, hintAtChallenge } from './challenges/play.ts';
 export { challenge } from './challenges/start.ts';

@@ -17,8 +17,8 @@ const types: Readonly<Record<string, string>> = {
 };
 
 /**
- * Responds to a request for a file of the renderer. Paths outside of the folder and other hosts get 404, other methods 405. Every response
- * has the content security policy.
+ * Responds to a request for a file of the renderer. Paths outside of the folder and other hosts get 404, other methods
+ * 405. Every response has the content security policy.
  * @param folder absolute path of `dist/renderer`
  */
 export async function serveAppFile(

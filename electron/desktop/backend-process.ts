@@ -5,8 +5,8 @@ import { withFallback } from '../lib/with-timeout.ts';
 const endTimeout = 5000;
 
 /**
- * Runs the backend in its own process, so that it cannot freeze or crash the window. The process is started when a page connects. When it
- * ends, the pages are notified and connect again.
+ * Runs the backend in its own process, so that it cannot freeze or crash the window. The process is started when a page
+ * connects. When it ends, the pages are notified and connect again.
  */
 export class BackendProcess {
   #child: UtilityProcess | null = null;
@@ -23,7 +23,9 @@ export class BackendProcess {
     page.once('destroyed', () => this.#pages.delete(page));
   }
 
-  /** Asks the backend to end, kills it if it hangs, and then resolves. This closes all terminals, but labs keep running. */
+  /**
+   * Asks the backend to end, kills it if it hangs, and then resolves. This closes all terminals, but labs keep running.
+   */
   async end(): Promise<void> {
     const child = this.#child;
     if (child === null) return;

@@ -8,8 +8,8 @@ const deployLink = v.strictObject({
 });
 
 /**
- * Turns `quorate://deploy/RECIPE?nodes=5&name=N` into the route `#/link?recipe=…`, where the page asks for confirmation. Returns null for
- * any other link, since links can come from untrusted sources.
+ * Turns `quorate://deploy/RECIPE?nodes=5&name=N` into the route `#/link?recipe=…`, where the page asks for
+ * confirmation. Returns null for any other link, since links can come from untrusted sources.
  */
 export function routeOfLink(link: string): string | null {
   if (link.length > 512 || !URL.canParse(link)) return null;

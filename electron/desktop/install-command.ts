@@ -18,7 +18,8 @@ export function packageWithoutCommand(home: string): Package | null {
 }
 
 /**
- * Adds `quorate` to the PATH, or replaces the one that this function has added earlier. On macOS the system asks for a password.
+ * Adds `quorate` to the PATH, or replaces the one that this function has added earlier. On macOS the system asks for a
+ * password.
  * @returns the path of the command
  * @throws Error if there is another program of this name, or the folder is not writable
  */
@@ -36,8 +37,8 @@ export async function installCommand(app: Package): Promise<string> {
 const mark = "# Added by Quorate's AppImage";
 
 /**
- * Starts the command line in a mounted AppImage. Its AppRun adds `--no-sandbox` where user namespaces are missing, unless the option is already
- * there. As Node would reject it, it is always there, as an argument that is dropped.
+ * Starts the command line in a mounted AppImage. Its AppRun adds `--no-sandbox` where user namespaces are missing,
+ * unless the option is already there. As Node would reject it, it is always there, as an argument that is dropped.
  */
 function appImageScript(file: string): string {
   const start = 'process.argv.splice(1, 1, "quorate"); import(process.env.APPDIR + "/resources/cli/dist/cli.js")';

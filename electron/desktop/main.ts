@@ -9,8 +9,8 @@ import { installMenu } from './menu.ts';
 import { confine, denyPermissions, openWindow } from './window.ts';
 
 /**
- * Entry of the desktop app. The order matters: the scheme has to be set up before the app is ready, and the single-instance lock
- * has to be taken before a window is opened.
+ * Entry of the desktop app. The order matters: the scheme has to be set up before the app is ready, and the
+ * single-instance lock has to be taken before a window is opened.
  */
 const dist = import.meta.dirname;
 let window: BrowserWindow | null = null;
@@ -46,7 +46,8 @@ function start(): void {
   denyPermissions(session.defaultSession);
   protocol.handle(appScheme, (request) => serveAppFile(join(dist, 'renderer'), request));
   ipcMain.on('quorate:connect', (event) => {
-    // Only Quorate's own page in the top frame gets access, since the backend controls the container engine, which means root access.
+    // Only Quorate's own page in the top frame gets access, since the backend controls the container engine, which
+    // means root access.
     const frame = event.senderFrame;
     if (frame !== null && frame.parent === null && frame.origin === appOrigin) backend.connect(event.sender);
   });

@@ -2,8 +2,9 @@ import { BrowserWindow, nativeTheme, shell, type Session, type WebContents } fro
 import { appOrigin } from './app-scheme.ts';
 
 /**
- * Opens the window. It is shown at once, since `ready-to-show` does not always fire on Wayland (electron#48859). The sandbox is set here
- * and not with `app.enableSandbox()`, which removes the `--no-sandbox` that root and some AppImages need.
+ * Opens the window. It is shown at once, since `ready-to-show` does not always fire on Wayland (electron#48859). The
+ * sandbox is set here and not with `app.enableSandbox()`, which removes the `--no-sandbox` that root and some AppImages
+ * need.
  */
 export function openWindow(preload: string, route: string): BrowserWindow {
   const window = new BrowserWindow({
@@ -31,7 +32,10 @@ export function openWindow(preload: string, route: string): BrowserWindow {
   return window;
 }
 
-/** Keeps a window on Quorate's own page: denies navigation, frames, new windows and webviews. Web links open in the default browser. */
+/**
+ * Keeps a window on Quorate's own page: denies navigation, frames, new windows and webviews. Web links open in the
+ * default browser.
+ */
 export function confine(contents: WebContents): void {
   const stay = (event: { preventDefault(): void; readonly url: string }) => {
     if (!event.url.startsWith(`${appOrigin}/`)) event.preventDefault();

@@ -64,8 +64,9 @@ export interface EngineNetworks {
   /** The networks of all labs, in one request. Only `Engine.list` has all their `links`. */
   list(): Promise<readonly FoundNetwork[]>;
   /**
-   * The frames from and to a node, before faults of links act, until the stream is destroyed. It has the format of `commands/demux.ts`: pcap as
-   * stdout, and as stderr the running total of `N packets dropped by switch`. Only virtual machines have this.
+   * The frames from and to a node, before faults of links act, until the stream is destroyed. It has the format of
+   * `commands/demux.ts`: pcap as stdout, and as stderr the running total of `N packets dropped by switch`. Only virtual
+   * machines have this.
    */
   tap?(network: string, node: string): Promise<Readable | undefined>;
 }
@@ -84,12 +85,18 @@ export interface EngineNodes {
   kill(id: string): Promise<void>;
   pause(id: string): Promise<void>;
   unpause(id: string): Promise<void>;
-  /** Removes the node, running or not, with its volumes. `keepVolumes` keeps those of `NodeSpec.volumes` for the next container. */
+  /**
+   * Removes the node, running or not, with its volumes. `keepVolumes` keeps those of `NodeSpec.volumes` for the next
+   * container.
+   */
   remove(id: string, options?: { readonly keepVolumes?: boolean }): Promise<void>;
   /** Attaches the node to a network with this static address. Succeeds if it is already attached. */
   connect(id: string, network: string, address: string): Promise<void>;
   disconnect(id: string, network: string): Promise<void>;
-  /** Only engines with both kinds of nodes have this. @throws LabError 'input/invalid' if it cannot run virtual machines */
+  /**
+   * Only engines with both kinds of nodes have this.
+   * @throws LabError 'input/invalid' if it cannot run virtual machines
+   */
   checkMachines?(): Promise<void>;
 }
 
@@ -101,13 +108,17 @@ export interface EngineVolumes {
 }
 
 export interface EngineSnapshots {
-  /** Begins a snapshot and stores `record`, which only the caller reads. @throws LabError 'engine/conflict' when the name is taken */
+  /**
+   * Begins a snapshot and stores `record`, which only the caller reads.
+   * @throws LabError 'engine/conflict' when the name is taken
+   */
   begin(snapshot: SnapshotId, record: string): Promise<void>;
   /** Saves the disk and the volumes of a node in any state. Its memory is not saved. */
   save(id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void>;
   /**
    * Snapshots of one lab or of all, including labs that no longer exist.
-   * @param options `measure`: also try to measure their volumes, which can take long. `onlyRecords`: `saved` may stay empty, which is faster
+   * @param options `measure`: also try to measure their volumes, which can take long. `onlyRecords`: `saved` may stay
+   *   empty, which is faster
    */
   list(
     lab?: string,
@@ -115,16 +126,24 @@ export interface EngineSnapshots {
   ): Promise<readonly FoundSnapshot[]>;
   /** Nodes that were restored from it keep their disks. */
   remove(snapshot: SnapshotId): Promise<void>;
-  /** Records that an operation has started, or with null that it has finished. The record is a volume of the lab and removed with it. */
+  /**
+   * Records that an operation has started, or with null that it has finished. The record is a volume of the lab and
+   * removed with it.
+   */
   note(snapshot: SnapshotId, work: SnapshotWork | null): Promise<void>;
 }
 
 /** What exists, and when that changes. */
 export interface LabListing {
   health(): Promise<EngineHealth>;
-  /** Everything with Quorate's labels, of one lab or of all. Does not throw for an unreachable engine: see `missing`. */
+  /**
+   * Everything with Quorate's labels, of one lab or of all. Does not throw for an unreachable engine: see `missing`.
+   */
   list(lab?: string): Promise<Found>;
-  /** The current state of one node; null when it is gone or is not a node of Quorate. @throws LabError 'engine/unreachable' */
+  /**
+   * The current state of one node; null when it is gone or is not a node of Quorate.
+   * @throws LabError 'engine/unreachable'
+   */
   look(id: string): Promise<FoundNode | null>;
   /** Events of nodes and networks with Quorate's labels, until the signal fires or the connection ends (`onEnd`). */
   events(onEvent: (event: EngineEvent) => void, onEnd: () => void, signal: AbortSignal): Promise<void>;

@@ -47,7 +47,10 @@ export interface FoundNetwork {
   readonly place?: TargetInUse;
 }
 
-/** The result of a listing. `missing` says why an engine could not be asked, since an unreachable engine is not an empty one. */
+/**
+ * The result of a listing. `missing` says why an engine could not be asked, since an unreachable engine is not an empty
+ * one.
+ */
 export interface Found {
   readonly nodes: readonly FoundNode[];
   readonly networks: readonly FoundNetwork[];
@@ -58,10 +61,10 @@ export interface EngineEvent {
   readonly at: Millis;
   readonly kind: 'node' | 'network';
   /**
-   * `create` `start` `die` `kill` `stop` `pause` `unpause` `destroy` `oom` `connect` `disconnect`. The last two are events of the
-   * node (kind `node`) and also occur each time it starts and ends. `unreachable` and `reachable`: the host of a node was lost or is back.
-   * `links` (kind `network`): the faults of the lab may have changed; `name` and `id` can be those of a sidecar.
-   * Podman reports no `stop`, and no `create` or `destroy` of networks.
+   * `create` `start` `die` `kill` `stop` `pause` `unpause` `destroy` `oom` `connect` `disconnect`. The last two are
+   * events of the node (kind `node`) and also occur each time it starts and ends. `unreachable` and `reachable`: the
+   * host of a node was lost or is back. `links` (kind `network`): the faults of the lab may have changed; `name` and
+   * `id` can be those of a sidecar. Podman reports no `stop`, and no `create` or `destroy` of networks.
    */
   readonly action: string;
   readonly lab: string;

@@ -9,7 +9,10 @@ export const label = {
   role: 'io.quorate.role',
   /** The LabRequest as JSON. */
   spec: 'io.quorate.spec',
-  /** Of a network, if the recipe is a folder: JSON with the `text` of its recipe.yaml, and the digests that make its hash with it. */
+  /**
+   * Of a network, if the recipe is a folder: JSON with the `text` of its recipe.yaml, and the digests that make its
+   * hash with it.
+   */
   recipeFile: 'io.quorate.recipe-file',
   /** Of a network: who deployed the lab, e.g. `anna@laptop`. Missing on labs of earlier versions. */
   owner: 'io.quorate.owner',
@@ -36,7 +39,10 @@ export const label = {
   idle: 'io.quorate.idle',
   /** The image, on a container that only exists while the files of that image are exported. */
   exported: 'io.quorate.exported',
-  /** What a sidecar is for, e.g. `links`, and its lab. It has `node` but no `lab` label, so that no version takes it for a node. */
+  /**
+   * What a sidecar is for, e.g. `links`, and its lab. It has `node` but no `lab` label, so that no version takes it for
+   * a node.
+   */
   sidecar: 'io.quorate.sidecar',
   sidecarOf: 'io.quorate.sidecar-of',
   /** On a sidecar: the faults that it applies, as JSON of `LabLink[]`. */

@@ -16,8 +16,8 @@ export const linksPurpose = 'links';
 const readyTimeout = 30_000;
 
 /**
- * Whether the sender applies a fault. Frames can only be held back there, and tunnels of a userspace datapath pass all rules of a receiver.
- * The receiver applies the other faults.
+ * Whether the sender applies a fault. Frames can only be held back there, and tunnels of a userspace datapath pass all
+ * rules of a receiver. The receiver applies the other faults.
  */
 const isAtSender = ({ delayMs, rateKbit, network }: LabLink): boolean =>
   delayMs > 0 || rateKbit !== undefined || network === 'underlay';

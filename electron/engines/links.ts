@@ -20,18 +20,28 @@ export interface LinkWork {
 /** Gets the current faults of a lab, and returns the wanted ones. It can be called more than once. */
 export type LinkEdit = (now: readonly LabLink[]) => readonly LabLink[];
 
-/** Faults of the links between nodes. Those that act are in `FoundNetwork.links`, and each change is an event of kind `network`. */
+/**
+ * Faults of the links between nodes. Those that act are in `FoundNetwork.links`, and each change is an event of kind
+ * `network`.
+ */
 export interface EngineLinks {
   /**
-   * Replaces the faults of a lab, and resolves when all act. Changes of one lab take turns, also between processes. A fault of a stopped
-   * node acts again when `EngineNodes.start` starts it.
+   * Replaces the faults of a lab, and resolves when all act. Changes of one lab take turns, also between processes. A
+   * fault of a stopped node acts again when `EngineNodes.start` starts it.
    * @returns the faults afterwards
    * @throws LabError 'engine/refused' if its kernel lacks something | 'engine/*'
    */
   change(lab: string, edit: LinkEdit, work: LinkWork): Promise<readonly LabLink[]>;
-  /** The lines that `change` would report now. Changes nothing. @param image tag of the image `net` @throws as `change` */
+  /**
+   * The lines that `change` would report now. Changes nothing.
+   * @param image tag of the image `net`
+   * @throws as `change`
+   */
   lines(lab: string, edit: LinkEdit, image: string): Promise<readonly string[]>;
-  /** Tries what sidecars need of the kernel. Missing if that cannot be done without a node. @param image tag of the image `net`, which has to exist */
+  /**
+   * Tries what sidecars need of the kernel. Missing if that cannot be done without a node.
+   * @param image tag of the image `net`, which has to exist
+   */
   check?(image: string): Promise<readonly KernelCheck[]>;
 }
 
@@ -42,19 +52,27 @@ export const linksFound = ({ networks }: Pick<Found, 'networks'>): readonly LabL
 /** Milliseconds that another change of the same lab can take. */
 const turnTimeout = 180_000;
 
-/** Does work while no other caller on this machine changes the links of this lab. @throws LabError 'lab/busy' | 'cancelled' */
+/**
+ * Does work while no other caller on this machine changes the links of this lab.
+ * @throws LabError 'lab/busy' | 'cancelled'
+ */
 export function linksInTurn<T>(lab: string, signal: AbortSignal | null, work: () => Promise<T>): Promise<T> {
   const tooLong = () => new LabError('lab/busy', `Another change of the links of ${lab} does not end.`);
   const begin = () => (signal?.aborted === true ? Promise.reject(new LabError('cancelled', 'Cancelled.')) : work());
   return withProcessLock(`links of ${lab}`, begin, { limit: turnTimeout, tooLong });
 }
 
-/** Programs of the image `net` in the network of a node. Docker and Podman run each in a container, which is removed with its node. */
+/**
+ * Programs of the image `net` in the network of a node. Docker and Podman run each in a container, which is removed
+ * with its node.
+ */
 export interface EngineSidecars {
   /**
-   * Starts one, with its streams. It is removed when its command ends, at `kill()`, and when the signal fires. Its input ends if this process
-   * dies, so the command should end with its input. It stays in the old network if the node stops or restarts.
-   * @throws LabError 'node/not-running' | 'input/invalid' if the engine has none (`EngineTraits.hasSidecars`) | 'engine/*'
+   * Starts one, with its streams. It is removed when its command ends, at `kill()`, and when the signal fires. Its
+   * input ends if this process dies, so the command should end with its input. It stays in the old network if the node
+   * stops or restarts.
+   * @throws LabError 'node/not-running' | 'input/invalid' if the engine has none (`EngineTraits.hasSidecars`) |
+   *   'engine/*'
    */
   run(spec: SidecarSpec, signal: AbortSignal): Promise<Attached>;
   /** Full names of all sidecars of a lab, running or not. */

@@ -20,7 +20,10 @@ export interface ExecOptions {
   readonly stdin?: string;
   /** In addition to the variables of the node. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** The command only reads, and the caller follows the node's state. If the node has just been paused, it times out instead of being refused. */
+  /**
+   * The command only reads, and the caller follows the node's state. If the node has just been paused, it times out
+   * instead of being refused.
+   */
   readonly isPoll?: boolean;
   /** Characters that are kept of each stream; by default 16 Mi. */
   readonly outputLimit?: number;
@@ -50,7 +53,10 @@ export interface Attached {
 
 export interface AttachOptions {
   readonly tty: boolean;
-  /** Has the engine start it, not the node's agent. That takes longer, but its streams are faster. It must end when its input does. */
+  /**
+   * Has the engine start it, not the node's agent. That takes longer, but its streams are faster. It must end when its
+   * input does.
+   */
   readonly direct?: boolean;
   readonly cols?: number;
   readonly rows?: number;
@@ -82,7 +88,8 @@ export interface NodeAccess {
   ): Promise<void>;
   /**
    * Writes a file faster than a command in the node could. Other calls about that node can wait meanwhile.
-   * @returns false, with nothing written, if the engine has no faster way @throws LabError, after which a part can be there
+   * @returns false, with nothing written, if the engine has no faster way
+   * @throws LabError, after which a part can be there
    */
   copyLargeInto(id: string, file: LargeFile, signal: AbortSignal): Promise<boolean>;
   /** Contents of one file; null if there is no such file. @throws LabError 'source/unreadable' above 64 MiB */
@@ -90,7 +97,8 @@ export interface NodeAccess {
   /** The last `most` bytes of a file of any size; null if there is no such file. */
   copyEndFrom(id: string, path: string, most: number): Promise<FileEnd | null>;
   /**
-   * The regular files directly in a folder, by name; null if nothing is at that path. Like `copyFrom`, it also works while the node is stopped.
+   * The regular files directly in a folder, by name; null if nothing is at that path. Like `copyFrom`, it also works
+   * while the node is stopped.
    * @throws LabError 'input/invalid' if it is a file or a link
    */
   copyFolderFrom(id: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null>;

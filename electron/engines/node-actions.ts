@@ -16,8 +16,8 @@ export interface NodeActionDeps {
 
 /**
  * Starts, stops, pauses, disconnects etc. a node. Succeeds if the node already has the wanted state.
- * @throws LabError 'input/unknown' | 'input/invalid' if the state of the node does not allow the action | 'lab/busy' if a snapshot is being
- * taken | 'engine/*'
+ * @throws LabError 'input/unknown' | 'input/invalid' if the state of the node does not allow the action | 'lab/busy' if
+ *   a snapshot is being taken | 'engine/*'
  */
 export async function actOnNode(
   deps: NodeActionDeps,
@@ -83,8 +83,8 @@ export async function actOnFound(deps: NodeActionDeps, node: FoundNode, action: 
 }
 
 /**
- * Resumes a paused node, unless a snapshot is being taken, maybe by another backend. The nodes are paused then, so that all are saved at the same
- * moment. They stay paused if that backend is killed.
+ * Resumes a paused node, unless a snapshot is being taken, maybe by another backend. The nodes are paused then, so that
+ * all are saved at the same moment. They stay paused if that backend is killed.
  */
 async function resume(engine: NodeActionDeps['engine'], { id, lab, node }: FoundNode): Promise<void> {
   const taking = (await engine.snapshots.list(lab)).find(({ underWay }) => underWay === 'take');
@@ -102,7 +102,10 @@ async function reconnect(deps: NodeActionDeps, node: FoundNode): Promise<void> {
   for (const [network, address] of missing) await deps.engine.nodes.connect(node.id, network, address);
 }
 
-/** Addresses by network, e.g. `{"a-mgmt":"172.28.0.11"}`. Ignores values of an unknown format, which another version may have written. */
+/**
+ * Addresses by network, e.g. `{"a-mgmt":"172.28.0.11"}`. Ignores values of an unknown format, which another version may
+ * have written.
+ */
 function addressesOf(node: FoundNode): Record<string, string> {
   const parsed: unknown = JSON.parse(node.labels[label.addresses] ?? '{}');
   if (typeof parsed !== 'object' || parsed === null) return {};

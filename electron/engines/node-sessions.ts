@@ -5,10 +5,11 @@ import type { FoundNode } from './found.ts';
 export const markName = 'QUORATE_EXEC';
 
 /**
- * Shell script that ends the session of a command. The engine API cannot kill an exec (moby/moby#35703), and the command's process id
- * inside the node is unknown. But its first process has no parent there (ppid 0) or the node's agent, leads its own session, and has the
- * mark in its environment. A daemon that the command started has left that session and keeps running, as it does when a terminal is closed.
- * Arguments: mark, first signal. Sends the signal, waits up to 1 s, then sends KILL. Exits with 0 when no process is left, 3 if none was found.
+ * Shell script that ends the session of a command. The engine API cannot kill an exec (moby/moby#35703), and the
+ * command's process id inside the node is unknown. But its first process has no parent there (ppid 0) or the node's
+ * agent, leads its own session, and has the mark in its environment. A daemon that the command started has left that
+ * session and keeps running, as it does when a terminal is closed. Arguments: mark, first signal. Sends the signal,
+ * waits up to 1 s, then sends KILL. Exits with 0 when no process is left, 3 if none was found.
  */
 const endSession = `
 mark=$1 signal=$2
@@ -94,9 +95,9 @@ export async function killSession(
 }
 
 /**
- * Makes the node end a session by itself when this process is gone, even if it was killed: a command in the node waits for the end of its
- * input, which comes when the connection breaks. Only needed with a tty, whose terminal the engine would keep open forever. A command
- * without one sees the end of its own input.
+ * Makes the node end a session by itself when this process is gone, even if it was killed: a command in the node waits
+ * for the end of its input, which comes when the connection breaks. Only needed with a tty, whose terminal the engine
+ * would keep open forever. A command without one sees the end of its own input.
  * @returns a function to call when the session has ended, so that its background processes are left alone
  */
 export async function guardSession(sessions: NodeSessions, id: string, mark: string): Promise<() => void> {

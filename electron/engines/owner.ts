@@ -15,7 +15,10 @@ export function currentUser(env: Readonly<Record<string, string | undefined>> = 
   }
 }
 
-/** The owner of labs that are deployed now, e.g. `anna@laptop`. The domain is left out, because it can change with the network. */
+/**
+ * The owner of labs that are deployed now, e.g. `anna@laptop`. The domain is left out, because it can change with the
+ * network.
+ */
 export const currentOwner = (): string => `${currentUser()}@${hostname().split('.')[0] ?? ''}`;
 
 /** Who deployed a lab. Its networks tell it: they are created first, and once. Empty for labs of earlier versions. */

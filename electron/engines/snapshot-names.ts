@@ -1,6 +1,8 @@
 import type { SnapshotId } from './found.ts';
 
-/** Names of the parts of a snapshot in the engine. Lab names have no dots, so these never collide with objects of a lab. */
+/**
+ * Names of the parts of a snapshot in the engine. Lab names have no dots, so these never collide with objects of a lab.
+ */
 
 /** The volume that represents the snapshot and has its record. */
 export const recordVolume = ({ lab, name }: SnapshotId) => `${lab}.snapshot.${name}`;

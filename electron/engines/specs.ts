@@ -2,10 +2,12 @@ import type { EngineNote } from '../../shared/model/engine.ts';
 import type { FoundNode } from './found.ts';
 
 /**
- * What a node needs, named by purpose. Engines translate it to capabilities, devices and writable paths (`docker/needs.ts`).
+ * What a node needs, named by purpose. Engines translate it to capabilities, devices and writable paths
+ * (`docker/needs.ts`).
  * - `net-admin`: create bridges, set addresses. `net-settings`: write `/proc/sys/net` of its own network.
  * - `net-raw`: raw and packet sockets. `tun`: tun devices. `low-ports`: listen on ports below 1024.
- * - `all-files`: change owners, and read and write files of other users. `file-modes`: change modes of other users' files.
+ * - `all-files`: change owners, and read and write files of other users. `file-modes`: change modes of other users'
+ *   files.
  * - `become-users`: run programs as other users. `other-users`: also send signals to them.
  * - `shared-memory`: more `/dev/shm` than an engine gives by default.
  * - `namespaces`: create network namespaces, as `ip netns` does. Root in such a node can take over the host.
@@ -30,7 +32,8 @@ export type Need =
 /**
  * What Quorate expects of every engine: to grant each need of a node, and these.
  * - `networks`, `nodes`: create any.
- * - `traffic`, `internal-traffic`: pass packets between nodes, in a network with a route to the outside and in one without.
+ * - `traffic`, `internal-traffic`: pass packets between nodes, in a network with a route to the outside and in one
+ *   without.
  * - `downloads`: let the build of an image reach package servers.
  */
 export type Ability =
@@ -84,11 +87,14 @@ export interface NodeSpec {
   readonly pids: number;
   /** See `LabRequest.vm`. */
   readonly vm?: true;
-  /** Folders that outlive the container, e.g. `/var/lib/lxd`, so that the node's image can be replaced and its data kept. */
+  /**
+   * Folders that outlive the container, e.g. `/var/lib/lxd`, so that the node's image can be replaced and its data
+   * kept.
+   */
   readonly volumes?: readonly VolumeSpec[];
   /**
-   * Reuses the volumes of this node's previous container with their data, and its `label.added`. Otherwise leftover volumes are
-   * deleted and created empty.
+   * Reuses the volumes of this node's previous container with their data, and its `label.added`. Otherwise leftover
+   * volumes are deleted and created empty.
    */
   readonly takesOver?: boolean;
   /** Name of a snapshot of this lab. The node starts from the disk and volumes saved there instead of from `image`. */

@@ -22,8 +22,8 @@ export interface TakenSubnet {
 }
 
 /**
- * Where labs get their /24 networks, best first. The first range is not in Docker's default address pools. The last one is reserved for
- * benchmarks (RFC 2544): it is free even if a VPN has routes to all private addresses.
+ * Where labs get their /24 networks, best first. The first range is not in Docker's default address pools. The last one
+ * is reserved for benchmarks (RFC 2544): it is free even if a VPN has routes to all private addresses.
  */
 const usualRanges = ['172.28.0.0/14', '10.230.0.0/16', '192.168.128.0/17', '198.18.0.0/15'];
 
@@ -79,7 +79,10 @@ export function overlaps(cidr: string, others: readonly string[]): boolean {
   });
 }
 
-/** The subnets of a lab, from its networks. If one is missing, its subnet is calculated from another. Null if the lab has no networks. */
+/**
+ * The subnets of a lab, from its networks. If one is missing, its subnet is calculated from another. Null if the lab
+ * has no networks.
+ */
 export function subnetsOf(found: Found, roles: readonly string[]): Subnets | null {
   for (const [index, role] of roles.entries()) {
     const known = found.networks.find((network) => network.labels[label.role] === role);
@@ -107,9 +110,9 @@ async function routes(): Promise<readonly TakenSubnet[]> {
 }
 
 /**
- * Parses `/proc/net/route`: a header, then one line per route with the interface, the destination and (8th) the mask as little-endian hex,
- * e.g. `eth0	0000A8C0	00000000	0001	0	0	0	00FFFFFF	…` for 192.168.0.0/24. Skips routes for everything: the default route, and those of VPNs that
- * replace it by two halves or a few more parts.
+ * Parses `/proc/net/route`: a header, then one line per route with the interface, the destination and (8th) the mask as
+ * little-endian hex, e.g. `eth0	0000A8C0	00000000	0001	0	0	0	00FFFFFF	…` for 192.168.0.0/24. Skips routes for
+ * everything: the default route, and those of VPNs that replace it by two halves or a few more parts.
  */
 export function readRoutes(text: string): readonly TakenSubnet[] {
   return text

@@ -13,7 +13,8 @@ export interface EngineTarget {
   /** Whether labs can run there now. By default this connects to the engine. */
   look?(): Promise<EngineHealth>;
   /**
-   * Connects to its engine. Takes at most some seconds, and does not throw: if it fails, `health` says why and what helps.
+   * Connects to its engine. Takes at most some seconds, and does not throw: if it fails, `health` says why and what
+   * helps.
    * @param containers the node images, which the default container engine has
    */
   connect(containers: EngineImages): Promise<Detected>;

@@ -38,7 +38,9 @@ export interface EngineTraits {
   readonly lines: EngineLines;
   /** For exported scripts. Those of another engine if its own command cannot deploy a lab. */
   readonly script: ScriptLines;
-  /** How many times as long as in containers on this computer work can take. Limits are multiplied by this. Default 1. */
+  /**
+   * How many times as long as in containers on this computer work can take. Limits are multiplied by this. Default 1.
+   */
   readonly timeoutFactor?: number;
   /** Whether `Engine.sidecars` can run any. */
   readonly hasSidecars?: true;

@@ -1,6 +1,8 @@
 import { LabError } from '../../shared/errors.ts';
 
-/** Waits until all promises are settled, so that nothing is still running when undo starts. Then throws the first error. */
+/**
+ * Waits until all promises are settled, so that nothing is still running when undo starts. Then throws the first error.
+ */
 export async function allEnded(promises: readonly Promise<unknown>[]): Promise<void> {
   const results = await Promise.allSettled(promises);
   const failures = results.filter((result) => result.status === 'rejected').map((result): unknown => result.reason);

@@ -43,7 +43,10 @@ export function allOf(error: LabError): readonly [WireError, ...WireError[]] {
   return [first, ...others];
 }
 
-/** The first error, with those of the second in `others`. Keeps only the first error of each field, except within a text. */
+/**
+ * The first error, with those of the second in `others`. Keeps only the first error of each field, except within a
+ * text.
+ */
 export function joinErrors(first: LabError, second: LabError): LabError {
   const [wire, ...others] = allOf(first);
   const placeOf = ({ field, at, message }: WireError) =>
@@ -55,7 +58,8 @@ export function joinErrors(first: LabError, second: LabError): LabError {
 }
 
 /**
- * Runs a check that needs an engine. If it fails, also runs one that does not: without an engine, the first cannot report invalid values.
+ * Runs a check that needs an engine. If it fails, also runs one that does not: without an engine, the first cannot
+ * report invalid values.
  * @throws LabError 'input/*' with all invalid values, or the error of the engine
  */
 export async function fullCheck<T>(withEngine: () => Promise<T>, withoutEngine: () => unknown): Promise<T> {

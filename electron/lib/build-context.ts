@@ -8,8 +8,8 @@ import { packTar, type TarFile } from './tar.ts';
 export interface BuildContext {
   readonly files: readonly TarFile[];
   /**
-   * Name of the parent image, e.g. `ovn`, or `base:bookworm` for a Debian release. It is `base:trixie` if the Dockerfile
-   * names no image of Quorate.
+   * Name of the parent image, e.g. `ovn`, or `base:bookworm` for a Debian release. It is `base:trixie` if the
+   * Dockerfile names no image of Quorate.
    */
   readonly parent: string;
 }
@@ -20,7 +20,10 @@ export interface BuildContext {
  */
 const parentLine = /^(ARG[ \t]+PARENT|FROM)(?:[ \t=]+quorate\/([a-z0-9-]+)(?::(\S+))?)?[ \t]*$/im;
 
-/** `# with ../lxd/common` in a Dockerfile adds that folder of another image, or of a shipped recipe, to the context, as `common/`. */
+/**
+ * `# with ../lxd/common` in a Dockerfile adds that folder of another image, or of a shipped recipe, to the context, as
+ * `common/`.
+ */
 const withLine = /^# with \.\.\/((?:\.\.\/recipes\/)?[a-z0-9-]+)\/([a-z0-9-]+)$/gm;
 
 /**

@@ -7,12 +7,15 @@ import { cacheFolder } from './user-folders.ts';
 /** Bytes at the start of a file: the checksum of the source and of what was made from it. */
 const sumBytes = 4;
 
-/** Stands for the source of a file. Only for a path from {@link cacheFile}, since an older Node has no such function. */
+/**
+ * Stands for the source of a file. Only for a path from {@link cacheFile}, since an older Node has no such function.
+ */
 export const checksum = (source: Buffer | string): number => zlib.crc32(source);
 
 /**
  * The path of a file that spares the next process some work.
- * @returns null if nothing is to be kept: with the home folder of another user, as under `sudo` on macOS, and before Node 22.2, except in 20
+ * @returns null if nothing is to be kept: with the home folder of another user, as under `sudo` on macOS, and before
+ *   Node 22.2, except in 20
  */
 export function cacheFile(name: string): string | null {
   if (zlib.crc32 === undefined) return null;

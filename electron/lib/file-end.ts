@@ -23,7 +23,10 @@ export async function keepEnd(stream: AsyncIterable<Uint8Array>, most: number): 
   return { size, bytes: Buffer.concat(chunks).subarray(Math.max(0, kept - most)) };
 }
 
-/** The contents of a file that was read with {@link wholeFileLimit}. @throws LabError 'source/unreadable' if its beginning is missing */
+/**
+ * The contents of a file that was read with {@link wholeFileLimit}.
+ * @throws LabError 'source/unreadable' if its beginning is missing
+ */
 export function wholeFile(end: FileEnd | null, path: string): Uint8Array | null {
   if (end === null || end.size === end.bytes.length) return end?.bytes ?? null;
   throw tooLarge(path);

@@ -1,7 +1,10 @@
 import { isIPv4, isIPv6 } from 'node:net';
 import ipaddr from 'ipaddr.js';
 
-/** Node's own pattern takes 6 ms to compile, which hardware addresses and names need not wait for. It also accepts a zone. */
+/**
+ * Node's own pattern takes 6 ms to compile, which hardware addresses and names need not wait for. It also accepts a
+ * zone.
+ */
 const mayBeIpv6 = /^(?=.*::|(?:[^:]*:){6})[^%]*$/;
 
 /** Whether a text is an IP address as OVN reads them. `10.1` and `0x0a000001` are not. */
@@ -43,7 +46,10 @@ export function endpointOf(text: string): { readonly address: string; readonly p
   return { address: bracketed ?? plain ?? text, port: port === undefined ? null : Number(port) };
 }
 
-/** Whether a host can have a valid IPv4 address with prefix length. With /31 and /32, all addresses are for hosts (RFC 3021). */
+/**
+ * Whether a host can have a valid IPv4 address with prefix length. With /31 and /32, all addresses are for hosts (RFC
+ * 3021).
+ */
 export function isHostAddress(cidr: string): boolean {
   const [address, length] = ipaddr.IPv4.parseCIDR(cidr);
   const ends = [ipaddr.IPv4.networkAddressFromCIDR(cidr), ipaddr.IPv4.broadcastAddressFromCIDR(cidr)];

@@ -22,7 +22,10 @@ export interface Owner {
 /** For the record of work that this process begins now. */
 export const thisProcess = (): Owner => ({ host: hostname(), pid: process.pid, at: Date.now() });
 
-/** Whether that process still runs on this machine. Its number can belong to a later one, e.g. after a restart of the machine. */
+/**
+ * Whether that process still runs on this machine. Its number can belong to a later one, e.g. after a restart of the
+ * machine.
+ */
 export function isRunning({ host, pid, at }: Owner): boolean {
   const since = pid === process.pid ? process.uptime() : uptime();
   return host === hostname() && at > Date.now() - since * 1000 && isAlive(pid);

@@ -1,4 +1,6 @@
-/** Longest name of a lab. With `-node-50` it still fits into a host name label (63 characters), and it stays readable. */
+/**
+ * Longest name of a lab. With `-node-50` it still fits into a host name label (63 characters), and it stays readable.
+ */
 const nameLimit = 32;
 
 /** Why a name is not valid for a lab or snapshot, e.g. `it is empty`; null if it is valid. */

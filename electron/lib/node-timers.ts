@@ -9,7 +9,10 @@ export const nodeTimers: Timers = {
   },
 };
 
-/** Milliseconds until the next multiple of a pace. Waking up costs more than a small question, so sources that ask often do it together. */
+/**
+ * Milliseconds until the next multiple of a pace. Waking up costs more than a small question, so sources that ask often
+ * do it together.
+ */
 export function untilBeat(pace: number): number {
   const left = pace - (Date.now() % pace);
   // A timer can fire just before its beat.

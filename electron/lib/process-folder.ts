@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { isAlive } from './is-alive.ts';
 
 /**
- * Creates a folder named after this process, `<place>/<prefix><pid>-XXXXXX`. First calls `remove` for the folders of processes that no
- * longer run, to clean up after a process that was killed.
+ * Creates a folder named after this process, `<place>/<prefix><pid>-XXXXXX`. First calls `remove` for the folders of
+ * processes that no longer run, to clean up after a process that was killed.
  */
 export async function makeProcessFolder(
   place: string,

@@ -25,7 +25,10 @@ export function parseStat(text: string): ProcessStat | null {
   return { name, state, group: field(5), foregroundGroup: field(8), ticks: field(14) + field(15), pages: field(24) };
 }
 
-/** Of a process of this machine. Null if it is gone, or if there is no such file: only Linux has it, and not in every chroot. */
+/**
+ * Of a process of this machine. Null if it is gone, or if there is no such file: only Linux has it, and not in every
+ * chroot.
+ */
 export function statOf(pid: number | 'self'): ProcessStat | null {
   try {
     return parseStat(readFileSync(`/proc/${pid}/stat`, 'utf8'));

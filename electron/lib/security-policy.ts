@@ -1,6 +1,7 @@
 /**
- * The Content-Security-Policy of all pages, in the desktop app and in browsers, based on OWASP's CSP cheat sheet. xterm and Svelte Flow
- * need inline styles. The only inline script is that of renderer/index.html, which is allowed by its hash.
+ * The Content-Security-Policy of all pages, in the desktop app and in browsers, based on OWASP's CSP cheat sheet. xterm
+ * and Svelte Flow need inline styles. The only inline script is that of renderer/index.html, which is allowed by its
+ * hash.
  */
 export const contentSecurityPolicy = [
   "default-src 'none'",

@@ -1,6 +1,6 @@
 /**
- * Work that several callers can share, e.g. the build of an image. It starts with the first caller and is aborted when all callers have
- * been aborted. Each caller gets the lines printed after it joined.
+ * Work that several callers can share, e.g. the build of an image. It starts with the first caller and is aborted when
+ * all callers have been aborted. Each caller gets the lines printed after it joined.
  */
 export class SharedWork<T> {
   private readonly running = new Map<string, Running<T>>();

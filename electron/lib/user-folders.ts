@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import type { Host } from './host.ts';
 
 /**
- * The folder for what Quorate stores about this user outside the engines. On Linux it is `$XDG_STATE_HOME/quorate`, the place for histories in
- * the XDG base directory specification.
+ * The folder for what Quorate stores about this user outside the engines. On Linux it is `$XDG_STATE_HOME/quorate`, the
+ * place for histories in the XDG base directory specification.
  */
 export function stateFolder({ platform, env, home }: Pick<Host, 'platform' | 'env' | 'home'>): string {
   const state = env['XDG_STATE_HOME'] ?? '';

@@ -31,7 +31,9 @@ export function withFallback<T, const F>(
   }).finally(cleanUp);
 }
 
-/** Waits for a promise, but rejects with the result of `onTimeout` after the time limit. The work itself is not stopped. */
+/**
+ * Waits for a promise, but rejects with the result of `onTimeout` after the time limit. The work itself is not stopped.
+ */
 export async function withTimeout<T>(
   work: Promise<T>,
   timeoutMs: number,

@@ -14,7 +14,10 @@ function recipe(kind: string): Recipe {
   return known;
 }
 
-/** Four nodes with OVN. The `down` ones are still in the database with their chassis and ports, as after a `docker kill`. */
+/**
+ * Four nodes with OVN. The `down` ones are still in the database with their chassis and ports, as after a
+ * `docker kill`.
+ */
 function ovnView(down: readonly string[], facts: Partial<LabView> = {}): LabView {
   const view = viewOf(four, down);
   const status = (name: string) => (down.includes(name) ? 'UNREACHABLE' : 'ONLINE');

@@ -2,8 +2,8 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 /**
- * A plugin of esbuild that also escapes the characters beyond ASCII in comments and regular expressions. With a single one, V8 needs two bytes for
- * each character of the source, which it keeps in memory.
+ * A plugin of esbuild that also escapes the characters beyond ASCII in comments and regular expressions. With a single
+ * one, V8 needs two bytes for each character of the source, which it keeps in memory.
  * @type {import('esbuild').Plugin}
  */
 export const asciiOnly = {

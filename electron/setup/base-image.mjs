@@ -3,8 +3,8 @@ import { bootstrapPackages, canInstall, ensurePackages, missingPackages } from '
 import { runForOutput, SetupError } from './say.mjs';
 
 /**
- * Gets the Debian image that the node images are built on, and returns its tag. If no registry has it, installs what builds it, with the
- * permission of the user.
+ * Gets the Debian image that the node images are built on, and returns its tag. If no registry has it, installs what
+ * builds it, with the permission of the user.
  * @param {string} root top folder of the project
  * @param {Buffer | null} tar of `early-base.mjs`
  * @throws SetupError with what was tried

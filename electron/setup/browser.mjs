@@ -37,7 +37,9 @@ function privateFolder(root) {
   }
 }
 
-/** Opens a file that leads to the address: that contains the token, and other users can read the arguments of a browser. */
+/**
+ * Opens a file that leads to the address: that contains the token, and other users can read the arguments of a browser.
+ */
 function open(url, folder) {
   const page = join(folder, 'quorate.html');
   writeFileSync(

@@ -16,7 +16,9 @@ export const dockerLog = () => (hasSystemd() ? 'journalctl -u docker' : log);
 /** What it means to {@link joinDockerGroup}, for questions. */
 export const joining = () => `add ${userInfo().username} to the group docker, whose members have root access`;
 
-/** Files and folders of which every engine in `engines/discovery/known-sockets.ts`, and every Docker context, has one. */
+/**
+ * Files and folders of which every engine in `engines/discovery/known-sockets.ts`, and every Docker context, has one.
+ */
 export function engineTraces() {
   const runtime = process.env.XDG_RUNTIME_DIR ?? `/run/user/${process.getuid?.()}`;
   const atHome = ['.docker', '.rd', '.colima', '.config/colima'].map((name) => `${homedir()}/${name}`);
@@ -65,8 +67,8 @@ export const hasDockerGroup = () =>
   spawnSync('stat', ['-L', '-c', '%G', dockerSocket], { encoding: 'utf8' }).stdout?.trim() === 'docker';
 
 /**
- * Adds the user to the group. That only counts from the next login, so the user also becomes the owner of the socket, until Docker creates it
- * again. This run and the next commands in the same shell then work.
+ * Adds the user to the group. That only counts from the next login, so the user also becomes the owner of the socket,
+ * until Docker creates it again. This run and the next commands in the same shell then work.
  */
 export async function joinDockerGroup() {
   const { username } = userInfo();

@@ -21,8 +21,8 @@ const docker = (...words) =>
   );
 
 /**
- * Pulls or bootstraps Debian for a Docker that has just been installed, while the app is still being built. This only saves time: after any
- * failure the app tries again, and reports why.
+ * Pulls or bootstraps Debian for a Docker that has just been installed, while the app is still being built. This only
+ * saves time: after any failure the app tries again, and reports why.
  * @returns {Promise<Buffer | null>} mmdebstrap's tar; null if the image was pulled, or after a failure
  */
 export async function beginBaseImage() {

@@ -26,11 +26,12 @@ const isChosen = () =>
 export const needsDocker = () => !isChosen() && canInstall() && docker.hasNoTraceOfEngine();
 
 /**
- * Makes sure that there is a container engine. If none responds, it starts the installed Docker daemon, or installs docker.io. If Docker
- * denies access, it adds the user to its group. See `prefersDocker` for a Podman beside it. All need root or sudo, and the
- * permission of the user.
+ * Makes sure that there is a container engine. If none responds, it starts the installed Docker daemon, or installs
+ * docker.io. If Docker denies access, it adds the user to its group. See `prefersDocker` for a Podman beside it. All
+ * need root or sudo, and the permission of the user.
  * @param {string} cli path of the built command line
- * @param {'docker' | 'any'} kind `docker` for the tests; `any` includes an installed Podman, whose service Quorate starts itself
+ * @param {'docker' | 'any'} kind `docker` for the tests; `any` includes an installed Podman, whose service Quorate
+ *   starts itself
  * @throws SetupError (exit code 3) with the fix if there is no engine afterwards
  */
 export async function ensureEngine(cli, kind) {
@@ -53,8 +54,9 @@ export async function ensureEngine(cli, kind) {
 const responds = (found) => `${found.engine} ${found.version} responds`;
 
 /**
- * Whether to turn from the Podman that responds to the installed Docker. Only a problem with a fix is worth a question. Without any note, a Podman
- * that is at work stays: a start of Docker would change the packet filter under its containers.
+ * Whether to turn from the Podman that responds to the installed Docker. Only a problem with a fix is worth a question.
+ * Without any note, a Podman that is at work stays: a start of Docker would change the packet filter under its
+ * containers.
  * @param {Health} found
  */
 function prefersDocker({ engine, notes = [] }) {

@@ -3,7 +3,9 @@ import { writeFileSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** Milliseconds that a program has to clean up after it was asked to end. Playwright closes browsers and removes labs. */
+/**
+ * Milliseconds that a program has to clean up after it was asked to end. Playwright closes browsers and removes labs.
+ */
 const cleanupTimeout = 30_000;
 /** Windows has no process groups. */
 const hasGroups = process.platform !== 'win32';
@@ -14,10 +16,10 @@ let isStopping = false;
 /**
  * Runs a program in its own process group, so that {@link stopAll} can end it with all its children.
  * @param {readonly string[]} words program and arguments
- * @param {{ cwd?: string; env?: NodeJS.ProcessEnv; keep?: boolean; yields?: boolean }} options `keep`: return its output instead of showing it.
- *   `yields`: give it the lowest priority
- * @returns {Promise<{ failure: string | null; output: string }>} `failure`: how it ended, e.g. `exit code 2`, `SIGKILL`, `stopped`; null if
- *   it succeeded. Rejects if it cannot be started
+ * @param {{ cwd?: string; env?: NodeJS.ProcessEnv; keep?: boolean; yields?: boolean }} options `keep`: return its
+ *   output instead of showing it. `yields`: give it the lowest priority
+ * @returns {Promise<{ failure: string | null; output: string }>} `failure`: how it ended, e.g. `exit code 2`,
+ *   `SIGKILL`, `stopped`; null if it succeeded. Rejects if it cannot be started
  */
 export async function runGroup([program, ...args], { keep = false, yields = false, ...options }) {
   const stdio = keep ? ['ignore', 'pipe', 'pipe'] : ['ignore', 'inherit', 'inherit'];
@@ -44,10 +46,12 @@ function lowerPriority(pid) {
   const lowest = constants.priority.PRIORITY_LOW;
   try {
     setPriority(pid, lowest);
-    // Linux can share the processors between sessions first, and each group here is one (sched(7), "The autogroup feature").
+    // Linux can share the processors between sessions first, and each group here is one (sched(7), "The autogroup
+    // feature").
     writeFileSync(`/proc/${pid}/autogroup`, String(lowest));
   } catch (error) {
-    // Other systems have no such file, and Linux lets a user write one only every 100 ms. The program then just ends sooner.
+    // Other systems have no such file, and Linux lets a user write one only every 100 ms. The program then just ends
+    // sooner.
     if (!['ENOENT', 'EAGAIN', 'EACCES', 'EPERM', 'EROFS'].includes(error.code)) throw error;
   }
 }

@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto';
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-// The journal of a long run has a line for each file and each independent test that has passed. `TEST_JOURNAL` has its path.
+// The journal of a long run has a line for each file and each independent test that has passed. `TEST_JOURNAL` has its
+// path.
 
 /** The reason of a test that is skipped because the journal has it. It counts as passed. */
 export const passedEarlier = 'it has passed earlier in this run';

@@ -1,7 +1,8 @@
 import { builtinModules } from 'node:module';
 
 /**
- * Packages that most commands and the idle backend never use, by the name of their bundle in `dist/packages/`. Those of one bundle share code.
+ * Packages that most commands and the idle backend never use, by the name of their bundle in `dist/packages/`. Those of
+ * one bundle share code.
  * @type {Readonly<Record<string, readonly string[]>>}
  */
 export const lazyPackages = {
@@ -34,8 +35,8 @@ function loader(name) {
 const functions = ['assert', 'events', 'module', 'process', 'stream'];
 
 /**
- * A plugin of esbuild with which these packages and the modules of Node are loaded when one of their exports is first used, although the sources import them as usual. A
- * default export that is a function cannot be called this way.
+ * A plugin of esbuild with which these packages and the modules of Node are loaded when one of their exports is first
+ * used, although the sources import them as usual. A default export that is a function cannot be called this way.
  * @type {import('esbuild').Plugin}
  */
 export const lazyModules = {

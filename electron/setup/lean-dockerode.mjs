@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 
 /**
- * What dockerode loads for calls that Quorate never makes: BuildKit with gRPC, its own tunnel through SSH, packing of folders, and streams in both
- * directions without an upgrade.
+ * What dockerode loads for calls that Quorate never makes: BuildKit with gRPC, its own tunnel through SSH, packing of
+ * folders, and streams in both directions without an upgrade.
  */
 const unused = [
   /[\\/]dockerode[\\/]lib[\\/](session|buildkit)\.js$/,

@@ -7,7 +7,10 @@ import { withLock } from './lock.mjs';
 
 /** Oldest supported version of Node, as in `engines` of package.json. */
 const minNode = [20, 19];
-/** Attempts to install. npm 11 gives up if a download is interrupted, but caches the others, so the next attempt has less to do. */
+/**
+ * Attempts to install. npm 11 gives up if a download is interrupted, but caches the others, so the next attempt has
+ * less to do.
+ */
 const attempts = 3;
 
 /** @throws SetupError if Node is too old */

@@ -1,6 +1,6 @@
 /**
- * `npm run package`: builds the npm package and all desktop packages for this system in `release/`. Arguments after `--` go to
- * electron-builder.
+ * `npm run package`: builds the npm package and all desktop packages for this system in `release/`. Arguments after
+ * `--` go to electron-builder.
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -7,7 +7,9 @@ import { has, SetupError } from './say.mjs';
 /** A machine that has just booted often runs unattended-upgrades, which holds the lock. */
 const apt = ['env', 'DEBIAN_FRONTEND=noninteractive', 'apt-get', '-o', 'DPkg::Lock::Timeout=600'];
 const install = ['install', '-y', '--no-install-recommends'];
-/** Resolves to apt's complaint, or to an empty text. One update is enough for a run. @type {Promise<string> | undefined} */
+/**
+ * Resolves to apt's complaint, or to an empty text. One update is enough for a run. @type {Promise<string> | undefined}
+ */
 let updated;
 
 /** Returns the Debian packages that are not installed. @param {readonly string[]} names */
@@ -49,8 +51,8 @@ export async function ensurePackages(names) {
  * Asks for the permission, and for the password of sudo.
  * @param {readonly string[]} missing
  * @param {string} more the end of the question, e.g. `, and start Docker`
- * @throws SetupError with the command to run if this user cannot install packages or does not want to, and if apt would remove packages
- *   for them, as `docker.io` does with `docker-desktop`
+ * @throws SetupError with the command to run if this user cannot install packages or does not want to, and if apt would
+ *   remove packages for them, as `docker.io` does with `docker-desktop`
  */
 export async function askToInstall(missing, more = '') {
   const list = missing.join(' ');

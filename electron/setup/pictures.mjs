@@ -1,4 +1,7 @@
-/** `npm run pictures [-- -g TITLE]`: sets up, and takes the pictures in docs/pictures from real labs (see test/pictures). */
+/**
+ * `npm run pictures [-- -g TITLE]`: sets up, and takes the pictures in docs/pictures from real labs (see
+ * test/pictures).
+ */
 import { join } from 'node:path';
 import { fail, runInTerminal } from './say.mjs';
 import { root, setUp, setUpImages } from './setup.mjs';

@@ -11,14 +11,15 @@ import { readFileSync } from 'node:fs';
  * @property {Failure[]} failures
  * @property {{ name: string; reason: string }[]} skips the skipped tests. The reason is empty if a test gave none
  * @property {Failure[]} [once] tests that failed only in the first of two runs
- * @typedef {{ files: FileResult[]; outside: Failure[]; checks?: number }} Report `outside`: failures that belong to no file, e.g. of a
- *   build; `checks`: number of passed checks that belong to no file
+ * @typedef {{ files: FileResult[]; outside: Failure[]; checks?: number }} Report `outside`: failures that belong to no
+ *   file, e.g. of a build; `checks`: number of passed checks that belong to no file
  */
 
 /**
  * Reads the report of a suite, written by `test/runner/file-report.ts` or `test/runner/page-report.ts`.
  * @param {string} path
- * @param {string | null} failure how the program of the suite failed, or null. Added as a failure if the report has none
+ * @param {string | null} failure how the program of the suite failed, or null. Added as a failure if the report has
+ *   none
  * @returns {Report}
  */
 export function readReport(path, failure) {

@@ -2,8 +2,9 @@
 const wrappers = /\b(__(?:esm|commonJS)\(\{\n?)("[^"\n]+")(?=\()/g;
 
 /**
- * A plugin of esbuild that gives the wrappers of all modules the same key instead of their paths. V8 makes a hidden class for each key, and a thousand of
- * them delay every command. It must come before `asciiOnly`, which writes the files.
+ * A plugin of esbuild that gives the wrappers of all modules the same key instead of their paths. V8 makes a hidden
+ * class for each key, and a thousand of them delay every command. It must come before `asciiOnly`, which writes the
+ * files.
  * @type {import('esbuild').Plugin}
  */
 export const sameModuleKeys = {

@@ -69,8 +69,8 @@ export function runQuietly(command, args, options = {}) {
 }
 
 /**
- * Options for a program that cleans up at its first signal and ends at its second. In a process group of its own, it gets a Ctrl+C only from
- * {@link untilClosed}. On Windows, this would open another console.
+ * Options for a program that cleans up at its first signal and ends at its second. In a process group of its own, it
+ * gets a Ctrl+C only from {@link untilClosed}. On Windows, this would open another console.
  */
 export const ownGroup = { detached: process.platform !== 'win32' };
 
@@ -94,7 +94,8 @@ export async function runForOutput(command, args, { cwd, input } = {}) {
 }
 
 /**
- * Passes SIGINT, SIGTERM and SIGHUP on to a program until it has ended. Resolves to its exit code, 143 if it was ended by a signal.
+ * Passes SIGINT, SIGTERM and SIGHUP on to a program until it has ended. Resolves to its exit code, 143 if it was ended
+ * by a signal.
  * @param {import('node:child_process').ChildProcess} child
  * @returns {Promise<number>}
  */

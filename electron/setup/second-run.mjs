@@ -2,8 +2,8 @@
 const firstLine = (text) => text.split('\n', 1)[0];
 
 /**
- * The report of a suite after one of its failed files ran again. The second run counts. Failures that occurred only in the first run are
- * kept as `once`.
+ * The report of a suite after one of its failed files ran again. The second run counts. Failures that occurred only in
+ * the first run are kept as `once`.
  * @param {import('./report.mjs').Report} first
  * @param {string} file that failed
  * @param {import('./report.mjs').Report} second

@@ -16,8 +16,8 @@ export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 let earlyBase = null;
 
 /**
- * Sets up everything except the images: node modules, build, container engine. Parts that are already there take no time. On a machine
- * without any engine, Docker is installed at the same time as the node modules.
+ * Sets up everything except the images: node modules, build, container engine. Parts that are already there take no
+ * time. On a machine without any engine, Docker is installed at the same time as the node modules.
  * @param {object} options
  * @param {readonly string[]} [options.packages] Debian packages, e.g. for the tests
  * @param {'docker' | 'any'} [options.engine]
@@ -71,8 +71,8 @@ export async function setUpBaseImage() {
 
 /**
  * Builds the missing node images.
- * @param {readonly string[]} which their folders in `resources/images`; by default those of all recipes. `--next`: also those to which nodes can
- *   be upgraded
+ * @param {readonly string[]} which their folders in `resources/images`; by default those of all recipes. `--next`: also
+ *   those to which nodes can be upgraded
  * @throws SetupError
  */
 export async function setUpImages(which = []) {

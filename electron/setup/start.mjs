@@ -1,6 +1,6 @@
 /**
- * `npm start`: sets up, then opens the app: in Electron if that can run here, else in the browser. The app then builds the missing node images
- * in the background. `npm start deploy RECIPE` deploys a lab instead, and prints its state.
+ * `npm start`: sets up, then opens the app: in Electron if that can run here, else in the browser. The app then builds
+ * the missing node images in the background. `npm start deploy RECIPE` deploys a lab instead, and prints its state.
  */
 import { join } from 'node:path';
 import { runInBrowser } from './browser.mjs';

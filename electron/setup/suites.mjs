@@ -18,8 +18,10 @@ export const output = join(root, 'test', 'output');
  * @typedef {object} Suite
  * @property {string} name by which it is chosen. A part that needs both test runners is two suites with one name
  * @property {string[]} [files] its test files, if they are not all of its projects
- * @property {(label: string, files?: string[], again?: string) => Run} run how to run these, or one file once more; `label` is the name of its output
- * @property {boolean} [beside] has no time limits, so it runs beside the other suites with the processor time that they leave
+ * @property {(label: string, files?: string[], again?: string) => Run} run how to run these, or one file once more;
+ *   `label` is the name of its output
+ * @property {boolean} [beside] has no time limits, so it runs beside the other suites with the processor time that they
+ *   leave
  * @property {string} [queue] the chosen suites with this name run as one, so that no worker is idle between them
  * @property {boolean} [retry] files that failed run once more, since they test real containers or a real browser
  * @property {string[]} [packages] of Debian
@@ -30,8 +32,8 @@ const browser = ['chromium-headless-shell', 'fonts-dejavu-core'];
 const scriptCheckers = ['shellcheck', 'perl'];
 
 /**
- * How the labs of `npm test` run. Loading the backend again for each file would take a tenth of the time. The labs are small and mostly wait, so three
- * fit on two processors.
+ * How the labs of `npm test` run. Loading the backend again for each file would take a tenth of the time. The labs are
+ * small and mostly wait, so three fit on two processors.
  * @type {Manner}
  */
 const quickly = { flags: ['--no-isolate'], environment: { VITEST_MAX_WORKERS: '3' } };
@@ -73,7 +75,11 @@ export const longSuites = () =>
 /** Playwright runs these files, and Vitest the others. @param {string} file */
 const isSpec = (file) => file.endsWith('.spec.ts');
 
-/** The cases of these recipes as one suite, so that two of them run at a time. @param {readonly string[]} names @returns {Suite[]} */
+/**
+ * The cases of these recipes as one suite, so that two of them run at a time.
+ * @param {readonly string[]} names
+ * @returns {Suite[]}
+ */
 export function recipeSuites(names) {
   const part = casesOf(names);
   return suitesOf({ ...part, name: 'troubles' }, filesMatching(part, root));

@@ -13,7 +13,8 @@ export const usesBrowserPackage = () =>
   !process.env.QUORATE_CHROMIUM && !/^ID(_LIKE)?=.*ubuntu/m.test(systemFile('/etc/os-release'));
 
 /**
- * Downloads Playwright's Chromium unless the user has named a browser, and names it for the tests in `QUORATE_CHROMIUM`.
+ * Downloads Playwright's Chromium unless the user has named a browser, and names it for the tests in
+ * `QUORATE_CHROMIUM`.
  * @param {string} root top folder of the project, with its node modules
  * @throws SetupError
  */

@@ -23,8 +23,8 @@ export function choose(all, words) {
 /**
  * What has to be set up for these suites.
  * @param {readonly Suite[]} suites
- * @returns {{ packages: string[]; images: string[]; allRecipes: boolean; makesLabs: boolean }} `allRecipes`: the images of all recipes
- *   are needed, too
+ * @returns {{ packages: string[]; images: string[]; allRecipes: boolean; makesLabs: boolean }} `allRecipes`: the images
+ *   of all recipes are needed, too
  */
 export function needsOf(suites) {
   return {

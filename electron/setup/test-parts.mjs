@@ -4,9 +4,10 @@ import { join, sep } from 'node:path';
 /**
  * @typedef {object} Part tests with real containers that run together
  * @property {string} name
- * @property {string} files patterns for paths below `test/` without `.test.ts` or `.spec.ts`, separated by white space. `*` is any text
- * @property {string} [images] folders in `resources/images` or `resources/recipes` whose images are built beforehand. Without it, those of all
- *   built-in recipes
+ * @property {string} files patterns for paths below `test/` without `.test.ts` or `.spec.ts`, separated by white space.
+ *   `*` is any text
+ * @property {string} [images] folders in `resources/images` or `resources/recipes` whose images are built beforehand.
+ *   Without it, those of all built-in recipes
  * @property {string} [packages] Debian packages, apart from those for node images and the browser
  */
 
@@ -16,7 +17,8 @@ const keyring = 'debian-archive-keyring';
 const qemu = 'qemu-system-x86 qemu-utils';
 
 /**
- * What `npm test` runs on real containers, for every commit. Each file that is added here delays every run by half its duration.
+ * What `npm test` runs on real containers, for every commit. Each file that is added here delays every run by half its
+ * duration.
  * @type {Part}
  */
 export const everyCommit = {
@@ -45,7 +47,11 @@ const imagesByRecipe = {
 /** The built-in and shipped recipes. */
 export const recipeNames = Object.keys(imagesByRecipe);
 
-/** The cases of `quorate recipe test`: troubles, operations and the life of a lab. @param {readonly string[]} recipes @returns {Part} */
+/**
+ * The cases of `quorate recipe test`: troubles, operations and the life of a lab.
+ * @param {readonly string[]} recipes
+ * @returns {Part}
+ */
 export const casesOf = (recipes) => ({
   name: `cases-${recipes.join('-')}`,
   files: recipes.map((recipe) => `endurance/cases-${recipe}`).join(' '),
@@ -53,7 +59,8 @@ export const casesOf = (recipes) => ({
 });
 
 /**
- * The parts of `npm run test:long`. Their files also belong to {@link parts}, but here they only run a sample of what repeats (`test/runner/sample.ts`).
+ * The parts of `npm run test:long`. Their files also belong to {@link parts}, but here they only run a sample of what
+ * repeats (`test/runner/sample.ts`).
  * @type {readonly Part[]}
  */
 export const longParts = [
@@ -73,8 +80,8 @@ export const longParts = [
 ];
 
 /**
- * The parts of `npm run test:all`, each for a machine of its own. A file belongs to the first part that matches it, and the last one
- * takes all that are left.
+ * The parts of `npm run test:all`, each for a machine of its own. A file belongs to the first part that matches it, and
+ * the last one takes all that are left.
  * @type {readonly Part[]}
  */
 export const parts = [
@@ -179,7 +186,8 @@ export const parts = [
 export const wordsOf = (text = '') => text.split(/\s+/).filter((word) => word !== '');
 
 /**
- * All files with tests on real containers, e.g. `test/engine/contract.test.ts`. In `test/e2e/`, a `.test.ts` is a test of a screen.
+ * All files with tests on real containers, e.g. `test/engine/contract.test.ts`. In `test/e2e/`, a `.test.ts` is a test
+ * of a screen.
  * @param {string} root top folder of the project
  */
 export function containerTests(root) {

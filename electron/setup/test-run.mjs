@@ -17,8 +17,9 @@ const ofCheck = (failure, output) =>
   failure === null ? { files: [], outside: [], checks: 1 } : { files: [], outside: [{ name: failure, text: output }] };
 
 /**
- * Sets up what the chosen suites need, runs all of them even if one fails, prints the summary and sets the exit code. The suites of
- * tests run one at a time, the first ones while the node images are built, and their failed files run once more at the end. The checks run beside them.
+ * Sets up what the chosen suites need, runs all of them even if one fails, prints the summary and sets the exit code.
+ * The suites of tests run one at a time, the first ones while the node images are built, and their failed files run
+ * once more at the end. The checks run beside them.
  * @param {readonly import('./suites.mjs').Suite[]} all
  * @param {readonly string[]} words the arguments of the user
  * @param {'suite' | 'part'} noun what they name

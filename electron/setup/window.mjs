@@ -1,4 +1,7 @@
-/** Opens the app in Electron from a clone. Each function returns why that cannot work, as the end of a sentence, or null. */
+/**
+ * Opens the app in Electron from a clone. Each function returns why that cannot work, as the end of a sentence, or
+ * null.
+ */
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -22,7 +25,8 @@ export function electronBinary(root) {
 }
 
 /**
- * Downloads Electron's binary with the installer of its package, which checks its hash and keeps it in the user's cache.
+ * Downloads Electron's binary with the installer of its package, which checks its hash and keeps it in the user's
+ * cache.
  * @param {string} root
  * @param {number} limit ms
  * @returns {Promise<string | null>}

@@ -15,7 +15,9 @@ import { readStatic } from './static-files.ts';
 /** The server listens only on this address. */
 const address = '127.0.0.1';
 
-/** Milliseconds between pings. A page that misses one is disconnected, so that its terminals no longer pause programs. */
+/**
+ * Milliseconds between pings. A page that misses one is disconnected, so that its terminals no longer pause programs.
+ */
 const pingEvery = 20_000;
 
 /** What a browser shows if it used another name for this machine. */
@@ -47,7 +49,10 @@ export interface BrowserDoorOptions {
 }
 
 export interface BrowserDoor {
-  /** Has the token in its fragment, which browsers do not send. Treat it like a root password: it gives access to the container engine. */
+  /**
+   * Has the token in its fragment, which browsers do not send. Treat it like a root password: it gives access to the
+   * container engine.
+   */
   readonly url: string;
   readonly port: number;
   close(): Promise<void>;

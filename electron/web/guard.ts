@@ -9,8 +9,8 @@ const tokenPrefix = 'token.';
 const socketPath = '/rpc';
 
 /**
- * The names of this machine, with any port: a port that ssh forwards can have another number on the user's computer. Every other name could be
- * that of a foreign web page that was made to lead here (DNS rebinding).
+ * The names of this machine, with any port: a port that ssh forwards can have another number on the user's computer.
+ * Every other name could be that of a foreign web page that was made to lead here (DNS rebinding).
  */
 const ownHost = /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d{1,5})?$/i;
 
@@ -24,8 +24,8 @@ export function refuseRequest(request: IncomingMessage): { status: number; reaso
 }
 
 /**
- * Why an upgrade to a WebSocket is refused; null if it is allowed. Only who knows the token gets in. Browsers always send the Origin header, and
- * pages cannot change it, so pages of other servers on this machine cannot even try.
+ * Why an upgrade to a WebSocket is refused; null if it is allowed. Only who knows the token gets in. Browsers always
+ * send the Origin header, and pages cannot change it, so pages of other servers on this machine cannot even try.
  */
 export function refuseUpgrade(request: IncomingMessage, token: string): { status: number; reason: string } | null {
   if (isForeign(request)) return { status: 421, reason: 'foreign host' };

@@ -21,7 +21,8 @@ const thisSession = (): Session => {
 };
 
 /**
- * Serves the app to browsers until the signal fires. Prints its URL when it is ready, and logs refused requests to stderr as JSON lines.
+ * Serves the app to browsers until the signal fires. Prints its URL when it is ready, and logs refused requests to
+ * stderr as JSON lines.
  * @param port as typed, 0 to 65535; 0 for any free port
  * @throws LabError 'input/invalid' for an invalid port, 'input/taken' if the port is in use
  */
@@ -62,8 +63,8 @@ async function open(port: number, handlers: Parameters<typeof openBrowserDoor>[0
 }
 
 /**
- * The command that makes a port of this machine reachable from the user's own computer, e.g. `ssh -L 4173:127.0.0.1:4173 me@10.0.0.5`. Null if
- * there is a display, where a browser can be opened.
+ * The command that makes a port of this machine reachable from the user's own computer, e.g.
+ * `ssh -L 4173:127.0.0.1:4173 me@10.0.0.5`. Null if there is a display, where a browser can be opened.
  */
 export function tunnelCommand(port: number, { platform, env, user, hostname: name }: Session): string | null {
   // `client address, client port, server address, server port`, see ssh(1).

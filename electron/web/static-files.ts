@@ -17,8 +17,8 @@ export interface StaticFile {
 }
 
 /**
- * Reads the requested file from `folder`; `/` is `index.html`. Null if there is no such file, its type is unknown, or it is outside of the
- * folder after decoding the path and resolving links.
+ * Reads the requested file from `folder`; `/` is `index.html`. Null if there is no such file, its type is unknown, or
+ * it is outside of the folder after decoding the path and resolving links.
  * @param folder absolute path
  * @param target as in the request line, e.g. `/assets/index.js?v=1`
  */

@@ -9,7 +9,10 @@ import { namesOf, type Picked } from '../lib/picked-files.ts';
 export const mayLoadData = (recipe: Pick<RecipeCard, 'loadsData'> | undefined): boolean =>
   recipe === undefined || recipe.loadsData === true;
 
-/** Whether a file that is dropped on a lab is meant as its data. A lab that cannot load any gets only `.db`, so that it can say why. */
+/**
+ * Whether a file that is dropped on a lab is meant as its data. A lab that cannot load any gets only `.db`, so that it
+ * can say why.
+ */
 export const isDataFile = ({ name }: Pick<File, 'name'>, recipe: Pick<RecipeCard, 'loadsData'> | undefined): boolean =>
   mayLoadData(recipe) ? !/\.(?:ya?ml|json)$/i.test(name) : /\.db$/i.test(name);
 

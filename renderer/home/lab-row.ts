@@ -57,8 +57,8 @@ export interface RowFacts {
 }
 
 /**
- * The worst problem comes first: no engine, a run that waits for the user, an interrupted restore, then what the lab's own
- * screen shows, with the same colour and the same first repair.
+ * The worst problem comes first: no engine, a run that waits for the user, an interrupted restore, then what the lab's
+ * own screen shows, with the same colour and the same first repair.
  */
 export function rowContent(lab: LabSummary, facts: RowFacts): RowContent {
   const content = contentOf(lab, facts);
@@ -157,7 +157,10 @@ function contentOf(lab: LabSummary, facts: RowFacts): RowContent {
   return { ...observed, mark: verdict.mark, group: 'running' };
 }
 
-/** Beside the heading, e.g. `2 running, 1 needs attention`. @param restoring the snapshot that a lab is only partly restored to */
+/**
+ * Beside the heading, e.g. `2 running, 1 needs attention`.
+ * @param restoring the snapshot that a lab is only partly restored to
+ */
 export function countLabs(
   labs: readonly LabSummary[],
   runs: readonly RunView[],

@@ -66,7 +66,10 @@
     help: words.options.nodesHelp(nodeLimitsOf(recipe).min, nodeLimitsOf(recipe).max),
     default: recipe.defaultNodes,
   });
-  /** What the backend chose when the field was last empty. Settings and virtual machines can need more than the recipe does. */
+  /**
+   * What the backend chose when the field was last empty. Settings and virtual machines can need more than the recipe
+   * does.
+   */
   let usualMemory = $state(untrack(() => recipe.memoryMiB ?? memoryLimits.default));
   const memory = $derived<Parameter>({
     key: 'memoryMiB',
@@ -76,7 +79,10 @@
     help: words.options.memoryHelp(usualMemory),
     default: usualMemory,
   });
-  /** Long texts that are filled in, e.g. preseeds of another lab, have a column of their own, so that they can be read and changed. */
+  /**
+   * Long texts that are filled in, e.g. preseeds of another lab, have a column of their own, so that they can be read
+   * and changed.
+   */
   const texts = untrack(() =>
     recipe.parameters.filter((one) => one.type === 'text' && one.lines && (asked.settings?.[one.key] ?? '') !== ''),
   );

@@ -3,8 +3,9 @@ import type { RecipeCard } from '../../shared/model/recipe-card.ts';
 import type { LabDocuments } from '../../shared/rpc/calls/lab-calls.ts';
 
 /**
- * Fills in the form for another lab like this one: the same request without its name, with the files of this lab as texts. Leaves out settings
- * that the recipe no longer has, and the actions that ran after the deploy, which were meant for this lab only.
+ * Fills in the form for another lab like this one: the same request without its name, with the files of this lab as
+ * texts. Leaves out settings that the recipe no longer has, and the actions that ran after the deploy, which were meant
+ * for this lab only.
  */
 export function requestLike(
   recipe: Pick<RecipeCard, 'parameters'>,

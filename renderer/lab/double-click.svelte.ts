@@ -4,8 +4,8 @@ import type { LabState } from './lab-state.svelte.ts';
 const usualGap = 250;
 
 /**
- * Lets a double-click on a node open its shell, although the first click selects the node. That opens the side panel and moves the nodes, so
- * the panel waits for a moment, and a slower second click counts wherever it lands.
+ * Lets a double-click on a node open its shell, although the first click selects the node. That opens the side panel
+ * and moves the nodes, so the panel waits for a moment, and a slower second click counts wherever it lands.
  */
 export class DoubleClick {
   /** The node whose click has opened the side panel. */

@@ -31,7 +31,9 @@
   const cardsWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 340 : 392), widest));
   let rowsHeight = $state(0);
   let aboveHeight = $state(0);
-  /** What leaves the canvas half of the window. What a pane asks for is mostly typed, so the dock gets a few more rows. */
+  /**
+   * What leaves the canvas half of the window. What a pane asks for is mostly typed, so the dock gets a few more rows.
+   */
   const usualDock = $derived(
     Math.max(200, rowsHeight - aboveHeight - 1 - Math.ceil(height * (pane === null ? 0.5 : 0.44))),
   );

@@ -118,7 +118,10 @@ export class LabParts {
   /** Shows a shell on a node and gives it the keyboard. */
   readonly openShell = (node: string): void => this.typeInto(node, '');
 
-  /** Types a command into the shell of a node, without pressing Enter. @param busy keys of shells that it must not go to */
+  /**
+   * Types a command into the shell of a node, without pressing Enter.
+   * @param busy keys of shells that it must not go to
+   */
   readonly typeInto = (node: string, command: string, busy: readonly string[] = []): void => {
     this.lab.resize({ dockShown: true });
     const session = this.dock.openShell(node, busy);
@@ -126,7 +129,10 @@ export class LabParts {
     void tick().then(() => session.focus());
   };
 
-  /** Shows a shell on a node without giving it the keyboard. @param key of the shell that is meant, if this page has it */
+  /**
+   * Shows a shell on a node without giving it the keyboard.
+   * @param key of the shell that is meant, if this page has it
+   */
   showShell(node: string, key: string | null = null): void {
     const shells = this.dock.tabs.shells.filter((shell) => shell.node === node);
     const there = shells.find((shell) => shell.key === key) ?? shells[0];

@@ -30,8 +30,8 @@ interface Sizes {
 }
 
 /**
- * The shared state of a lab's screen: the observed lab, the selection and the sizes. `view` and `cards` are what is shown, which may be a past
- * view. `live` is always the present, and is what actions use.
+ * The shared state of a lab's screen: the observed lab, the selection and the sizes. `view` and `cards` are what is
+ * shown, which may be a past view. `live` is always the present, and is what actions use.
  */
 export class LabState {
   #live = $state.raw<LabView | null>(null);
@@ -278,7 +278,10 @@ export class LabState {
     this.selectDatabase(null);
     this.#entity = key;
   }
-  /** Clears the selected nodes, link or object, or else the selected database, or else the lab. Returns false if nothing was selected. */
+  /**
+   * Clears the selected nodes, link or object, or else the selected database, or else the lab. Returns false if nothing
+   * was selected.
+   */
   deselect(): boolean {
     if (this.#nodes.length > 0 || (this.#link ?? this.#object ?? this.#entity) !== null) {
       this.selectNodes([]);

@@ -4,7 +4,8 @@ import type { FollowUp } from '../../shared/model/request.ts';
 import type { LabState } from './lab-state.svelte.ts';
 
 /**
- * How the lab was made, according to its labels and nodes. The backend is asked again after each run, and when a node is added or removed.
+ * How the lab was made, according to its labels and nodes. The backend is asked again after each run, and when a node
+ * is added or removed.
  */
 export class Made {
   #documents = $state.raw<readonly LabDocument[]>([]);

@@ -1,6 +1,6 @@
 /**
- * Replaces every part of `next` that is equal in `before` by the object from `before`, so that values derived from it stay valid. Both are
- * JSON. `next` is changed in place.
+ * Replaces every part of `next` that is equal in `before` by the object from `before`, so that values derived from it
+ * stay valid. Both are JSON. `next` is changed in place.
  * @returns `before` if both are equal
  */
 export function sharedParts<T>(before: T, next: T): T {

@@ -16,12 +16,18 @@ import { sideWords } from './words/side.ts';
 import { testWords } from './words/test.ts';
 import { uploadWords } from './words/upload.ts';
 
-/** `0.3 s ago`. Empty for null, and below 0.2 s, which counts as the present. Both times in milliseconds by the same clock. */
+/**
+ * `0.3 s ago`. Empty for null, and below 0.2 s, which counts as the present. Both times in milliseconds by the same
+ * clock.
+ */
 export function age(at: number | null, now: number): string {
   return at === null || now - at < 200 ? '' : ago(now - at);
 }
 
-/** All texts of the lab's screen. Those of the other screens are in `lib/words.ts`. Times are in milliseconds since 1970. */
+/**
+ * All texts of the lab's screen. Those of the other screens are in `lib/words.ts`. Times are in milliseconds since
+ * 1970.
+ */
 export const labWords = {
   ...screenWords,
   ...sideWords,

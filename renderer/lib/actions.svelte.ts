@@ -24,7 +24,10 @@ export interface Action {
   run(): void;
 }
 
-/** All entries of the palette. Each screen adds its own while it is shown, as a function that is called each time the palette needs them. */
+/**
+ * All entries of the palette. Each screen adds its own while it is shown, as a function that is called each time the
+ * palette needs them.
+ */
 export class Actions {
   readonly #sources = new SvelteSet<() => readonly Action[]>();
   #wanted = $state.raw<string | null>(null);

@@ -1,7 +1,10 @@
 /** A file that the user chose or dropped. */
 export interface ChosenFile {
   readonly file: File;
-  /** Reads the file again after it changed. Only some browsers have it, and only for pages of this machine or with HTTPS. */
+  /**
+   * Reads the file again after it changed. Only some browsers have it, and only for pages of this machine or with
+   * HTTPS.
+   */
   readonly handle: FileSystemFileHandle | null;
 }
 

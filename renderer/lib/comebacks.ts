@@ -10,14 +10,18 @@ import { words } from './words.ts';
 
 type OnNodes = Extract<Remedy, { nodes: unknown }>;
 
-/** What follows the check before nodes are brought back. `go`: `asked` says whether the user had to agree. `instead`: they chose the safe way. */
+/**
+ * What follows the check before nodes are brought back. `go`: `asked` says whether the user had to agree. `instead`:
+ * they chose the safe way.
+ */
 export type Decision =
   | { readonly to: 'go'; readonly asked: boolean }
   | { readonly to: 'cancel' }
   | { readonly to: 'instead'; readonly remedy: Remedy };
 
 /**
- * Asks before nodes are started, resumed, reconnected or restarted, if that would make a second primary. Every such button goes through this.
+ * Asks before nodes are started, resumed, reconnected or restarted, if that would make a second primary. Every such
+ * button goes through this.
  * @param does the title of the risky button, if it is not that of the remedy
  */
 export async function checkComeback(shell: Shell, lab: string, remedy: OnNodes, does?: string): Promise<Decision> {

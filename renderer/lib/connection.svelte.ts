@@ -6,18 +6,25 @@ import type { TerminalStream } from '../../shared/rpc/terminal-stream.ts';
 import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { Transport } from '../../shared/rpc/transport.ts';
 
-/** `connecting`: no response yet since the page was opened. `away`: not reachable. `refused`: the backend does not accept this page. */
+/**
+ * `connecting`: no response yet since the page was opened. `away`: not reachable. `refused`: the backend does not
+ * accept this page.
+ */
 export type ConnectionState = 'connecting' | 'open' | 'away' | 'refused';
 
-/** Connects to the backend. @throws LabError 'auth/refused' if the backend refuses, 'door/closed' if it is not reachable */
+/**
+ * Connects to the backend.
+ * @throws LabError 'auth/refused' if the backend refuses, 'door/closed' if it is not reachable
+ */
 export type Dial = () => Promise<Transport>;
 
 /** Pauses between attempts, in milliseconds. The last one repeats. */
 const pauses = [250, 500, 1000, 2000] as const;
 
 /**
- * The only client of the page. Reconnects if the connection is lost, and then subscribes to all topics again, so that the screens get current
- * values. Calls before the first connection wait for it. Later calls without a connection reject with `door/closed`.
+ * The only client of the page. Reconnects if the connection is lost, and then subscribes to all topics again, so that
+ * the screens get current values. Calls before the first connection wait for it. Later calls without a connection
+ * reject with `door/closed`.
  */
 export class Connection implements Client {
   #state = $state.raw<ConnectionState>('connecting');

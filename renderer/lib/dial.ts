@@ -3,7 +3,10 @@ import type { Frame, Transport } from '../../shared/rpc/transport.ts';
 import type { Dial } from './connection.svelte.ts';
 import { words } from './words.ts';
 
-/** The preload script of the desktop window sets `window.quorate` to this. It responds to `connect` with a port in a message event. */
+/**
+ * The preload script of the desktop window sets `window.quorate` to this. It responds to `connect` with a port in a
+ * message event.
+ */
 export interface Bridge {
   connect(): void;
   /** The absolute path of a file that the user chose or dropped; `''` if it has none. */
@@ -19,8 +22,8 @@ declare global {
 const storageKey = 'quorate.token';
 
 /**
- * Moves the token from the fragment `#token=…` of the address to the session storage of this tab, so that it does not get into the history,
- * bookmarks or screenshots. Returns the token of this tab, or `''`.
+ * Moves the token from the fragment `#token=…` of the address to the session storage of this tab, so that it does not
+ * get into the history, bookmarks or screenshots. Returns the token of this tab, or `''`.
  */
 export function takeToken(
   location: Pick<Location, 'hash' | 'pathname' | 'search'>,
@@ -36,12 +39,15 @@ export function takeToken(
 }
 
 /**
- * Milliseconds before each further attempt. Browsers cancel a socket that is being opened when a network of this machine appears or goes, and to
- * the page this looks like a refusal.
+ * Milliseconds before each further attempt. Browsers cancel a socket that is being opened when a network of this
+ * machine appears or goes, and to the page this looks like a refusal.
  */
 const pauses = [50, 100, 200, 400];
 
-/** Connects with a WebSocket to the same origin. The token is sent as a sub-protocol, so that it is not in the address or in logs. */
+/**
+ * Connects with a WebSocket to the same origin. The token is sent as a sub-protocol, so that it is not in the address
+ * or in logs.
+ */
 export function dialSocket(origin: string, token: string): Dial {
   const open = () =>
     new Promise<Transport | null>((resolve) => {

@@ -44,8 +44,8 @@ export function engineName(health: EngineHealth): string {
 }
 
 /**
- * The text of a notice below its title: the message without a first sentence that repeats the title, and all tried sockets that the message
- * does not mention.
+ * The text of a notice below its title: the message without a first sentence that repeats the title, and all tried
+ * sockets that the message does not mention.
  */
 export function engineReason(
   { message, tried }: EngineHealth,

@@ -10,8 +10,9 @@ export interface Match {
 export const scores = { whole: 10, start: 8, inside: 3, letters: 2 } as const;
 
 /**
- * Finds a word in lower case in a text: as a whole word, as the start of one, inside of one, as some of its letters (`dstry`), or as
- * initials. Letters that are scattered over several words do not count, since they would find `help` in "Use the light theme".
+ * Finds a word in lower case in a text: as a whole word, as the start of one, inside of one, as some of its letters
+ * (`dstry`), or as initials. Letters that are scattered over several words do not count, since they would find `help`
+ * in "Use the light theme".
  */
 export function fuzzy(word: string, text: string): Match | null {
   const lower = text.toLowerCase();

@@ -1,8 +1,9 @@
 /**
- * All keyboard shortcuts, by where they work. Handlers ask {@link keyOf}, and the list of `?`, menus and the palette show {@link keyLabel}.
+ * All keyboard shortcuts, by where they work. Handlers ask {@link keyOf}, and the list of `?`, menus and the palette
+ * show {@link keyLabel}.
  *
- * A chord is `Ctrl+` (also Cmd), `Cmd+`, `Alt+` and `Shift+`, then the `key` of a KeyboardEvent, or its `code` where the place on the keyboard
- * counts. The ones after `also` work too, but are not listed.
+ * A chord is `Ctrl+` (also Cmd), `Cmd+`, `Alt+` and `Shift+`, then the `key` of a KeyboardEvent, or its `code` where
+ * the place on the keyboard counts. The ones after `also` work too, but are not listed.
  */
 export const keyTable = {
   page: {

@@ -21,7 +21,10 @@ export class LabTasks {
     this.shell.router.go({ page: 'lab', lab });
   }
 
-  /** Finishes an interrupted deploy. @param from the follow-up action to continue with, counted from 1. Default: the first that is not done */
+  /**
+   * Finishes an interrupted deploy.
+   * @param from the follow-up action to continue with, counted from 1. Default: the first that is not done
+   */
   finish(lab: string, from?: number): Promise<void> {
     return new Remedies(this.shell).apply(lab, { do: 'finish', ...(from === undefined ? {} : { from }) });
   }

@@ -7,7 +7,8 @@ export interface LatestAnswer<T> {
 }
 
 /**
- * Asks again whenever something that `ask` reads has changed, and drops the answers to earlier questions. Call it while a component is set up.
+ * Asks again whenever something that `ask` reads has changed, and drops the answers to earlier questions. Call it while
+ * a component is set up.
  * @param ask returns null if there is nothing to ask
  */
 export function latestAnswer<T>(ask: () => Promise<T> | null): LatestAnswer<T> {

@@ -25,8 +25,8 @@ export function commonFacts(members: readonly MemberView[]): readonly string[] {
 }
 
 /**
- * The facts below a member in the list: those that differ between members, without ids. Ids are different for each member, and say nothing
- * about its state.
+ * The facts below a member in the list: those that differ between members, without ids. Ids are different for each
+ * member, and say nothing about its state.
  */
 export function distinctFacts(member: MemberView, members: readonly MemberView[]): readonly string[] {
   const ofAll = commonFacts(members);

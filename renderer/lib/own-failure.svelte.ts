@@ -2,7 +2,10 @@ import { onDestroy } from 'svelte';
 import { toWireError, type WireError } from '../../shared/errors.ts';
 import { getShell } from './shell.svelte.ts';
 
-/** The failure of a control's work, which is shown beside it. Once the control is gone, a toast shows it. Create it while a component is set up. */
+/**
+ * The failure of a control's work, which is shown beside it. Once the control is gone, a toast shows it. Create it
+ * while a component is set up.
+ */
 export class OwnFailure {
   error = $state.raw<WireError | null>(null);
   #isShown = true;

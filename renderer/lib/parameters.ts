@@ -16,21 +16,30 @@ export function filledIn(values: Values, parameters: readonly Parameter[]): Reco
   return Object.fromEntries(Object.entries(values).filter(([key, value]) => value !== '' || texts.has(key)));
 }
 
-/** What stands after the field of an amount: its unit, or what the text is in that unit if it has its own, e.g. `= 1024 MiB` for `1G`. */
+/**
+ * What stands after the field of an amount: its unit, or what the text is in that unit if it has its own, e.g.
+ * `= 1024 MiB` for `1G`.
+ */
 export function unitAfter(text: string, wanted: Wanted): string {
   if (text.trim() === '' || !Number.isNaN(numberIn(text.trim()))) return wanted.unit;
   const read = readAmount(text, wanted);
   return 'value' in read ? `= ${read.value} ${wanted.unit}` : '';
 }
 
-/** The key of the field that an error belongs to, without `settings.` and the line of a lab file. Null if it is none of `keys`. */
+/**
+ * The key of the field that an error belongs to, without `settings.` and the line of a lab file. Null if it is none of
+ * `keys`.
+ */
 export function fieldAmong(error: WireError | null, keys: readonly string[]): string | null {
   if (error?.field === undefined) return null;
   const key = error.field.replace(/^line \d+:\s*/, '').replace(/^settings\./, '');
   return keys.includes(key) ? key : null;
 }
 
-/** Replaces the keys in an error message with the titles in the form: "Election timer must be …" for "`settings.electionTimer` must be …". */
+/**
+ * Replaces the keys in an error message with the titles in the form: "Election timer must be …" for
+ * "`settings.electionTimer` must be …".
+ */
 export function inTitles(text: string, titles: readonly (readonly [key: string, title: string])[]): string {
   return titles.reduce(
     (titled, [key, title]) => titled.replaceAll(`\`${key}\``, title).replaceAll(`\`settings.${key}\``, title),

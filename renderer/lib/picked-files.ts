@@ -11,7 +11,10 @@ export interface Picked {
 /** Listing takes about a second for this many. */
 const mostFiles = 10_000;
 
-/** Shows the system's dialog for files, or for one folder. Empty if the user cancels it. Only works right after a click or key. */
+/**
+ * Shows the system's dialog for files, or for one folder. Empty if the user cancels it. Only works right after a click
+ * or key.
+ */
 export function pickFiles(what: 'files' | 'folder'): Promise<readonly Picked[]> {
   const input = document.createElement('input');
   input.type = 'file';

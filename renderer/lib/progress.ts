@@ -1,6 +1,9 @@
 import type { RunView } from '../../shared/model/run.ts';
 
-/** The current step of a run, counted from 1, and the number of steps. A proof counts its nodes, since it does not know its steps in advance. */
+/**
+ * The current step of a run, counted from 1, and the number of steps. A proof counts its nodes, since it does not know
+ * its steps in advance.
+ */
 export function progressOf(run: RunView): { readonly at: number; readonly all: number } {
   if (run.proof !== undefined) {
     const { nodes, current, trials } = run.proof;

@@ -17,7 +17,10 @@ export interface Question {
   /** Title of the other button, which repeats verb and name, e.g. `Destroy microovn-1`. */
   readonly go: string;
   readonly danger?: boolean;
-  /** `go` does harm that can be avoided, so it stands apart. The primary button is the safe way with the title `instead`, or else `keep`. */
+  /**
+   * `go` does harm that can be avoided, so it stands apart. The primary button is the safe way with the title
+   * `instead`, or else `keep`.
+   */
   readonly risky?: { readonly instead: string | null };
 }
 

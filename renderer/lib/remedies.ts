@@ -24,7 +24,8 @@ export class Remedies {
   }
 
   /**
-   * Asks first if bringing these nodes back would make a second primary, and applies the safe way if the user chooses that.
+   * Asks first if bringing these nodes back would make a second primary, and applies the safe way if the user chooses
+   * that.
    * @param does the title of the button, if it is not that of the remedy
    * @returns `no` if the caller must not go on
    */
@@ -51,7 +52,10 @@ export class Remedies {
     await Promise.all(remedy.nodes.map(act));
   }
 
-  /** A failed run holds its lab until the user decides. Choosing a remedy keeps what the run has done. @returns whether the lab is free of it */
+  /**
+   * A failed run holds its lab until the user decides. Choosing a remedy keeps what the run has done.
+   * @returns whether the lab is free of it
+   */
   async #endFailedRun({ id, lab }: RunView): Promise<boolean> {
     const { shell } = this;
     const kept = await shell.attempt(shell.client.call('run.keep', { runId: id }).then(() => true));

@@ -8,7 +8,9 @@ import { listed } from '../../shared/text/sentences.ts';
 const asksFirst = (remedy: Extract<Remedy, { nodes: unknown }>): boolean =>
   remedy.caution !== undefined || remedy.do === 'restart' || remedy.do === 'kill';
 
-/** Whether an action runs without its dialog: it brings back an old primary, and is refused if that would erase writes. */
+/**
+ * Whether an action runs without its dialog: it brings back an old primary, and is refused if that would erase writes.
+ */
 export const runsAtOnce = (
   { action, backAs, settings }: Extract<Remedy, { do: 'action' }>,
   actions: readonly ActionInfo[],

@@ -1,6 +1,8 @@
 import type { LabRequest } from '../../shared/model/request.ts';
 
-/** The current page. A run is usually shown on the page of its lab, and only has its own page if the lab does not exist. */
+/**
+ * The current page. A run is usually shown on the page of its lab, and only has its own page if the lab does not exist.
+ */
 export type Route =
   | { readonly page: 'home' }
   /** With `view`, Results take the place of the cluster. `result` is the id of the one that is shown. */

@@ -87,7 +87,10 @@ export class Shell {
     }
   }
 
-  /** Waits for the work of a button, and shows a failure as a toast. Failures that are shown elsewhere have to be caught before. */
+  /**
+   * Waits for the work of a button, and shows a failure as a toast. Failures that are shown elsewhere have to be caught
+   * before.
+   */
   async attempt<T>(work: Promise<T>): Promise<T | undefined> {
     try {
       return await work;

@@ -2,9 +2,9 @@
 const pauses = [0, 50, 100, 200, 400, 800, 1600, 3200];
 
 /**
- * Loads each style sheet again that failed to load. Browsers cancel requests if a network of this machine is added or removed (Chromium 156:
- * `ERR_NETWORK_CHANGED`), which happens when a lab starts. Modules only run after all style sheets have loaded or failed (HTML, "The end" of
- * parsing). Resolves when all are loaded, or after the last attempt.
+ * Loads each style sheet again that failed to load. Browsers cancel requests if a network of this machine is added or
+ * removed (Chromium 156: `ERR_NETWORK_CHANGED`), which happens when a lab starts. Modules only run after all style
+ * sheets have loaded or failed (HTML, "The end" of parsing). Resolves when all are loaded, or after the last attempt.
  */
 export async function loadStyles(document: Document): Promise<void> {
   const links = [...document.querySelectorAll<HTMLLinkElement>('link[rel="stylesheet"]')];

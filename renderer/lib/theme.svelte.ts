@@ -3,7 +3,9 @@ export type ThemeChoice = (typeof themeChoices)[number];
 
 const storageKey = 'quorate.theme';
 
-/** Light or dark, like the system or as the user chose. Stores the choice, and sets `data-theme` on the root element. */
+/**
+ * Light or dark, like the system or as the user chose. Stores the choice, and sets `data-theme` on the root element.
+ */
 export class Theme {
   #choice = $state.raw<ThemeChoice>('system');
   #systemIsDark = $state.raw(false);

@@ -1,6 +1,9 @@
 import type { WalkthroughDraft } from '../../shared/walkthrough/walkthrough.ts';
 
-/** `file`: shows what a walkthrough that is not part of Quorate can run, or its mistakes, before it starts. `draft`: the end of a recording. */
+/**
+ * `file`: shows what a walkthrough that is not part of Quorate can run, or its mistakes, before it starts. `draft`: the
+ * end of a recording.
+ */
 export type WalkthroughDialog =
   | {
       readonly of: 'file';

@@ -20,7 +20,10 @@
     align?: 'start' | 'end';
     open?: boolean;
     head?: MenuHead | undefined;
-    /** A letter closes the menu instead of selecting an item. For menus that open with a single key, because the user may be typing a text. */
+    /**
+     * A letter closes the menu instead of selecting an item. For menus that open with a single key, because the user
+     * may be typing a text.
+     */
     closesOnLetter?: boolean;
   }
   let {

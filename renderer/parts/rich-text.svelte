@@ -7,7 +7,10 @@
   interface Props {
     /** A sentence. Text in backticks is shown as code. */
     text: string;
-    /** The text is Quorate's own advice, so its commands of Quorate become buttons. Not for text that quotes a file or a command. */
+    /**
+     * The text is Quorate's own advice, so its commands of Quorate become buttons. Not for text that quotes a file or a
+     * command.
+     */
     advice?: boolean;
     /** Commands that have a button nearby. They are named, but get no second one. */
     offered?: readonly string[];

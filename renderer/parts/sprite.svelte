@@ -3,7 +3,10 @@
 </script>
 
 <svg xmlns="http://www.w3.org/2000/svg" width="0" height="0" class="sprite" aria-hidden="true">
-  <!-- Role glyphs, 16 x 16. Round: has a vote. Square: has none. Solid: leads. Hollow: follows. The mark inside says what it does now. -->
+  <!--
+    Role glyphs, 16 x 16. Round: has a vote. Square: has none. Solid: leads. Hollow: follows. The mark inside says what
+    it does now.
+  -->
   <symbol id="g-leader" viewBox="0 0 16 16">
     <path
       fill="currentColor"

@@ -18,7 +18,10 @@ export async function chooseRecipe(shell: Shell): Promise<void> {
   offer(shell, path === '' ? await contentsOf(picked) : { path: path.slice(0, -below) });
 }
 
-/** The same for a folder that was dropped. @param list called at once, unless the desktop app knows the folder's path */
+/**
+ * The same for a folder that was dropped.
+ * @param list called at once, unless the desktop app knows the folder's path
+ */
 export async function dropRecipe(
   shell: Shell,
   folder: File | undefined,

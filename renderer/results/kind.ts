@@ -25,6 +25,9 @@ export interface KindText<F> {
   lead?(figures: F, hasStopped: boolean): string;
   /** At most four, always the same ones. */
   figures(figures: F): readonly Figure[];
-  /** For "The same test before": `key` is equal for runs of one test, and `traits` are what can differ apart from the lab. */
+  /**
+   * For "The same test before": `key` is equal for runs of one test, and `traits` are what can differ apart from the
+   * lab.
+   */
   test?(figures: F): { readonly key: string; readonly traits: readonly string[] };
 }

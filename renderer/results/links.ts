@@ -22,7 +22,10 @@ export function storedResultOf({ stores }: Shell, run: RunView): Result | undefi
 export const isOfLab = (result: Pick<Result, 'lab' | 'ofEarlierLab'>, lab: string): boolean =>
   result.lab === lab && result.ofEarlierLab !== true;
 
-/** How many results a lab has, or all labs. Snapshots do not count, since listing them takes the engine some time. Reactive. */
+/**
+ * How many results a lab has, or all labs. Snapshots do not count, since listing them takes the engine some time.
+ * Reactive.
+ */
 export function resultCount({ stores }: Shell, lab: string | null): number {
   return (stores.results ?? []).filter((result) => lab === null || isOfLab(result, lab)).length;
 }

@@ -26,7 +26,9 @@
   const about = $derived([row.subject, row.labText, row.at === 0 ? '' : moment(row.at, seconds.now)]);
 </script>
 
-<!-- The frame of every result: the answer first, then its figures. It can be focused, so that the keyboard can scroll it. -->
+<!--
+  The frame of every result: the answer first, then its figures. It can be focused, so that the keyboard can scroll it.
+-->
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 <article tabindex="0" aria-labelledby={id}>
   <div class="head">

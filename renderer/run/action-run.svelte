@@ -35,7 +35,8 @@
         run = value;
         // A proof or an experiment stays until it is closed, however it has ended.
         if (value.proof !== undefined || value.experiment !== undefined) return;
-        // After the user chose to keep the lab as is, there is nothing left to decide. A load ends that way by itself, with an error to read.
+        // After the user chose to keep the lab as is, there is nothing left to decide. A load ends that way by itself,
+        // with an error to read.
         if (value.state === 'kept' && value.kind !== 'load-data') close();
         // The lab itself shows the result of a restore. The output of an action stays, so that the user can read it.
         const isRead =

@@ -50,7 +50,10 @@
   const time = $derived(
     command.startedAt !== null && command.endedAt !== null ? took(command.endedAt - command.startedAt) : '',
   );
-  /** Scrolls to the newest output, which also contains the error after a failure. Output of a successful command is shown from its start. */
+  /**
+   * Scrolls to the newest output, which also contains the error after a failure. Output of a successful command is
+   * shown from its start.
+   */
   const toEnd = (element: HTMLElement) => {
     element.scrollTop = output.length > 0 && command.state !== 'done' ? element.scrollHeight : 0;
   };

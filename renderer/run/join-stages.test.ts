@@ -31,7 +31,10 @@ const member = (name: string, role: string, status: string | null): MemberView =
   observedAt: 1,
   answers: true,
 });
-/** Three nodes of which the first `voters` vote in either database of OVN; the product's own comes first, as in every view. */
+/**
+ * Three nodes of which the first `voters` vote in either database of OVN; the product's own comes first, as in every
+ * view.
+ */
 function view(members: readonly MemberView[], voters: { nb: number; sb: number }, nodes = 3): LabView {
   const of = (id: 'nb' | 'sb') => cluster(Array<'up'>(voters[id]).fill('up'), true, { id, short: `OVN ${id}` });
   return {

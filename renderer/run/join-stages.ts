@@ -9,8 +9,8 @@ import { words } from '../lib/words.ts';
 import { noRole } from '../../shared/model/members.ts';
 
 /**
- * One stage of a join. `done`: it was observed. `now`: the first stage that was not, while the step is running. `none`: the node joined, but
- * has no copy of this database.
+ * One stage of a join. `done`: it was observed. `now`: the first stage that was not, while the step is running. `none`:
+ * the node joined, but has no copy of this database.
  */
 export interface JoinStage {
   readonly id: string;
@@ -40,8 +40,9 @@ export function joiningNode(step: StepView): string | null {
 }
 
 /**
- * The stages of a join: token, trust, member, one for each further database, role. The token is done when its command has ended. All other
- * stages are done when an event or the current view of the lab shows it. Empty if no node joins in this step, or the step has not begun.
+ * The stages of a join: token, trust, member, one for each further database, role. The token is done when its command
+ * has ended. All other stages are done when an event or the current view of the lab shows it. Empty if no node joins in
+ * this step, or the step has not begun.
  */
 export function joinStages(
   run: RunView,
@@ -115,7 +116,10 @@ function copies(step: StepView, node: string, view: LabView, own: DatabaseView |
     }));
 }
 
-/** The role of a member by its copy of the product's own database, for products that print other words in their list of members. */
+/**
+ * The role of a member by its copy of the product's own database, for products that print other words in their list of
+ * members.
+ */
 const roles: Partial<Record<ReplicaKind, string>> = {
   leader: 'voter',
   voter: 'voter',

@@ -34,7 +34,9 @@ function failureText(run: RunView): string {
   return isOfStep ? words.run.failed(step?.title ?? run.title) : (run.error?.message ?? '');
 }
 
-/** Why a step failed, without the output of its command and the arguments of a long one, which are shown right above. */
+/**
+ * Why a step failed, without the output of its command and the arguments of a long one, which are shown right above.
+ */
 export function causeOf(run: RunView, step: StepView | undefined): string {
   const message = (step?.error?.message ?? run.error?.message ?? '').replace(/^`(?=[^`]{60})([^\s`]+)[^`]*`/, '`$1 …`');
   const printed = (step?.commands ?? [])

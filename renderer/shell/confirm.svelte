@@ -16,7 +16,10 @@
   const facts = $derived(isChecked ? asked?.option?.facts : asked?.facts);
   const note = $derived(isChecked ? asked?.option?.note : asked?.note);
 
-  /** If the user types a letter, the text was meant for a terminal, and the question has not been read. So it is cancelled. */
+  /**
+   * If the user types a letter, the text was meant for a terminal, and the question has not been read. So it is
+   * cancelled.
+   */
   function onkeydown(event: KeyboardEvent): void {
     if (asked === null || event.defaultPrevented || !isLetter(event)) return;
     event.preventDefault();

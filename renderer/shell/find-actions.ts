@@ -12,7 +12,10 @@ export interface Found {
 /** Points that a word loses if the title does not have it. */
 const synonymCost = 1;
 
-/** Points for an entry of the open lab: more than a synonym costs, less than a word that is only found inside of another. */
+/**
+ * Points for an entry of the open lab: more than a synonym costs, less than a word that is only found inside of
+ * another.
+ */
 const ownBonus = 4.5;
 
 /** Points that an entry with `reads` loses: more than a synonym costs. */
@@ -22,8 +25,8 @@ const readingCost = 2;
 const lookUps = { most: 8, letters: 3 } as const;
 
 /**
- * The entries with all words of a query, in any order, the best first. In a lab, those of other labs and those with `reads` come after all
- * others, except those with `lookUp`.
+ * The entries with all words of a query, in any order, the best first. In a lab, those of other labs and those with
+ * `reads` come after all others, except those with `lookUp`.
  * @param lab the open lab, or null
  */
 export function findActions(actions: readonly Action[], query: string, lab: string | null): readonly Found[] {
@@ -48,7 +51,10 @@ export function findActions(actions: readonly Action[], query: string, lab: stri
   ];
 }
 
-/** The index of the entry that Enter runs until the user selects one. Null if that would change another lab than the open one. */
+/**
+ * The index of the entry that Enter runs until the user selects one. Null if that would change another lab than the
+ * open one.
+ */
 export function defaultOf([first]: readonly Found[], lab: string | null): number | null {
   return first === undefined || (isForeign(first.action, lab) && first.action.changes === true) ? null : 0;
 }

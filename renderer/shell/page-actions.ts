@@ -29,7 +29,8 @@ export interface Openers {
 const { groups } = words.palette;
 
 /**
- * The entries of the palette on all screens: labs, recipes, and the page itself. Screens add their own. Of two equal matches, the earlier wins.
+ * The entries of the palette on all screens: labs, recipes, and the page itself. Screens add their own. Of two equal
+ * matches, the earlier wins.
  * @param shown the lab whose screen is shown, which has its own entries for its nodes
  */
 export function pageActions(shell: Shell, open: Openers, shown: string | null): readonly Action[] {

@@ -7,7 +7,10 @@ import { words } from '../lib/words.ts';
 
 const text = words.snapshots;
 
-/** Asked before a lab is replaced by a snapshot: what is lost, which nodes are removed and which restored. @param now milliseconds since 1970 */
+/**
+ * Asked before a lab is replaced by a snapshot: what is lost, which nodes are removed and which restored.
+ * @param now milliseconds since 1970
+ */
 export function restoreQuestion({ lab, name, takenAt, nodes }: Snapshot, present: LabSummary, now: number): Question {
   const saved = nodes.map((node) => node.name);
   const there = present.nodes.filter(({ state }) => state !== 'gone').map((node) => node.name);

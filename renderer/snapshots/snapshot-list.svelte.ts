@@ -3,7 +3,10 @@ import { toWireError, type WireError } from '../../shared/errors.ts';
 import type { Snapshot } from '../../shared/model/snapshot.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 
-/** The snapshots of one lab or of all labs. There is no topic for them, so they are loaded again when a run begins or ends, or a lab is created or removed. */
+/**
+ * The snapshots of one lab or of all labs. There is no topic for them, so they are loaded again when a run begins or
+ * ends, or a lab is created or removed.
+ */
 export class SnapshotList {
   #all = $state.raw<readonly Snapshot[] | null>(null);
   #error = $state.raw<WireError | null>(null);

@@ -10,7 +10,10 @@
   import { getWalkthrough } from './context.ts';
 
   interface Props {
-    /** One of Quorate's own commands. The nodes do not have it, so it is shown as what it does, not as something to type. */
+    /**
+     * One of Quorate's own commands. The nodes do not have it, so it is shown as what it does, not as something to
+     * type.
+     */
     command: CommandBlock;
     action: LabAction;
   }

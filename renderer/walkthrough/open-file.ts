@@ -21,8 +21,8 @@ export async function chooseWalkthrough(shell: Shell): Promise<void> {
 }
 
 /**
- * Shows what a walkthrough can run, or its mistakes, and offers to start it. The backend reads the file itself if its path is known.
- * Otherwise it gets a copy, and a new one after each change, as long as this page is open.
+ * Shows what a walkthrough can run, or its mistakes, and offers to start it. The backend reads the file itself if its
+ * path is known. Otherwise it gets a copy, and a new one after each change, as long as this page is open.
  */
 export async function openWalkthrough(shell: Shell, { file, handle }: ChosenFile): Promise<void> {
   const path = shell.desktop?.pathOf(file) ?? '';

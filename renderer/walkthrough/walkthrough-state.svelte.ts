@@ -116,8 +116,8 @@ export class WalkthroughState {
   }
 
   /**
-   * For an effect. Shows the terminal of a step's first command when the step begins, and the one in which "Do it for me" types. Neither takes
-   * the keyboard.
+   * For an effect. Shows the terminal of a step's first command when the step begins, and the one in which "Do it for
+   * me" types. Neither takes the keyboard.
    */
   showTerminal(): void {
     const view = this.#view;

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 
 /**
- * Bundles programs that run inside the nodes into `dist/` of an image, one file each, for the oldest Node a node may have (Debian 12). They
- * are scripts and no modules, which Node starts faster.
+ * Bundles programs that run inside the nodes into `dist/` of an image, one file each, for the oldest Node a node may
+ * have (Debian 12). They are scripts and no modules, which Node starts faster.
  */
 export async function bundlePrograms(folder, programs) {
   await build({

@@ -5,7 +5,10 @@ import { measureOf, type Measure } from './units.ts';
 
 /** The amounts that an option, a setting, a field or a key takes. */
 export interface Wanted {
-  /** Of the result, of the limits, and of a number without a unit: e.g. `ms`, `MiB`, `kbit` or `%`. Anything else is counted. */
+  /**
+   * Of the result, of the limits, and of a number without a unit: e.g. `ms`, `MiB`, `kbit` or `%`. Anything else is
+   * counted.
+   */
   readonly unit: string;
   readonly min: number;
   readonly max: number;
@@ -39,7 +42,10 @@ export const numberIn = (text: string): number =>
 /** Whether a point could separate thousands, as in `1.000`, which would otherwise be read as 1. */
 export const hasThousands = (text: string): boolean => /^[-+]?[1-9]\d{0,2}\.000$/.test(text);
 
-/** Reads a number with or without a unit, e.g. `90`, `1m30s`, `1G` or `10 Mbit/s`, into the wanted unit. It never rounds. */
+/**
+ * Reads a number with or without a unit, e.g. `90`, `1m30s`, `1G` or `10 Mbit/s`, into the wanted unit. It never
+ * rounds.
+ */
 export function readAmount(given: string | number | boolean, wanted: Wanted): { readonly value: number } | NoAmount {
   const { unit, min, max } = wanted;
   const text = narrow(String(given)).trim();
@@ -72,7 +78,11 @@ export function needAmount(given: string | number | boolean, wanted: Wanted, fie
   throw new LabError('input/invalid', `\`${name}\` ${why}.`, { field, ...advice });
 }
 
-/** The value of an option of the command line. @param option without `--` @throws LabError 'input/invalid' with it as the field */
+/**
+ * The value of an option of the command line.
+ * @param option without `--`
+ * @throws LabError 'input/invalid' with it as the field
+ */
 export const optionAmount = (option: string, text: string, wanted: Wanted): number =>
   needAmount(text, wanted, option, `--${option}`);
 

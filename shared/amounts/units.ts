@@ -8,7 +8,10 @@ export interface Measure {
   readonly pattern: string;
   /** Whether several parts add up, as in `1m30s`. */
   readonly hasSums: boolean;
-  /** How many of the smallest unit a unit is. Undefined if it is not one of these. @param within the unit of the result */
+  /**
+   * How many of the smallest unit a unit is. Undefined if it is not one of these.
+   * @param within the unit of the result
+   */
   factorOf(unit: string, within: string): number | undefined;
 }
 
@@ -73,7 +76,10 @@ const percentage: Measure = {
 /** Everything that has units. */
 export const measures = { duration, size, rate, percentage } as const;
 
-/** What a unit measures. Null for things that are counted, e.g. `replicas`, and for a letter such as `m`, which could be anything. */
+/**
+ * What a unit measures. Null for things that are counted, e.g. `replicas`, and for a letter such as `m`, which could be
+ * anything.
+ */
 export const measureOf = (unit: string): Measure | null =>
   /^[kmgt]$/i.test(unit)
     ? null

@@ -1,6 +1,9 @@
 import type { ExperimentView, FaultSpan, WritePoint } from '../model/experiment.ts';
 
-/** In pixels. `left` has the labels of the latencies, `head` the name of a lane, `fault` the title of one fault, `foot` the times. */
+/**
+ * In pixels. `left` has the labels of the latencies, `head` the name of a lane, `fault` the title of one fault, `foot`
+ * the times.
+ */
 const sizes = { left: 52, right: 12, head: 20, lane: 76, stale: 10, gap: 10, fault: 18, foot: 22 } as const;
 
 /** The latencies at the bottom and at the top of a lane, in ms. The scale is logarithmic. */
@@ -40,7 +43,9 @@ export interface Plot {
   readonly top: number;
   readonly bottom: number;
   readonly lanes: readonly PlotLane[];
-  /** Each is shaded from `y`, where its title has a row, down to `bottom`. `label` is the start of the title's baseline. */
+  /**
+   * Each is shaded from `y`, where its title has a row, down to `bottom`. `label` is the start of the title's baseline.
+   */
   readonly faults: readonly (Stretch &
     Pick<FaultSpan, 'kind' | 'title'> & {
       readonly y: number;

@@ -9,7 +9,9 @@ const relinking = 10_000;
 
 export const timeOf = (event: LabEvent): Millis => Date.parse(event.timestamp);
 
-/** The events without those of links that are as before: after a node has started, and when the lab is observed again. */
+/**
+ * The events without those of links that are as before: after a node has started, and when the lab is observed again.
+ */
 export function withoutRelinking(events: readonly LabEvent[]): readonly LabEvent[] {
   const repeated = new Set<LabEvent>();
   let steady: LabEvent | undefined;

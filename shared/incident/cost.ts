@@ -8,8 +8,8 @@ import { tallyOf } from '../verdict/quorum.ts';
 import { takesOut, type Remedy } from '../verdict/remedy.ts';
 
 /**
- * What a repair can cost in this lab, in whole sentences: a second primary, or acknowledged writes. Null if it is safe. A safe action can still
- * be refused by the guard, which compares the copies.
+ * What a repair can cost in this lab, in whole sentences: a second primary, or acknowledged writes. Null if it is safe.
+ * A safe action can still be refused by the guard, which compares the copies.
  */
 export function costOf(lab: Judged, remedy: Remedy, actions: readonly ActionInfo[]): string | null {
   if ('caution' in remedy && remedy.caution !== undefined) return remedy.caution;
@@ -44,7 +44,10 @@ function rankOf(database: DatabaseView, node: string): readonly string[] {
   return [`${node} is the most up-to-date ${copyWords(database).backup}.`];
 }
 
-/** The promotion that an operator considers when the primary is beyond a cut. No warning advises it, since it splits the lab. */
+/**
+ * The promotion that an operator considers when the primary is beyond a cut. No warning advises it, since it splits the
+ * lab.
+ */
 export function promotionsBeyondCut({ databases }: Judged, actions: readonly ActionInfo[]): readonly Remedy[] {
   const action = actions.find(({ promotes }) => promotes !== undefined)?.id;
   const database = databases.find((one) => !hasVotes(one) && one.promotedBy === undefined);

@@ -14,7 +14,10 @@ import { tallyOf } from '../verdict/quorum.ts';
 import { beginningOf, timeOf, withoutRelinking } from './beginnings.ts';
 import { firstSentence, stateOf } from './warning-words.ts';
 
-/** Something that is wrong with a lab, and does not follow from anything else that is known. Quorate may have made it, or anybody else. */
+/**
+ * Something that is wrong with a lab, and does not follow from anything else that is known. Quorate may have made it,
+ * or anybody else.
+ */
 export interface Fault {
   /** The same for as long as it lasts. */
   readonly key: string;
@@ -89,7 +92,10 @@ export function faultsOf(lab: Lab, events: readonly LabEvent[]): Faults {
   };
 }
 
-/** Whether this is the group of a cluster manager that has lost its quorum, and therefore stops the servers that it runs. */
+/**
+ * Whether this is the group of a cluster manager that has lost its quorum, and therefore stops the servers that it
+ * runs.
+ */
 const stopsAllServers = (group: DatabaseView): boolean =>
   group.traits.needsAllLinks === true && group.withoutQuorum === undefined && tallyOf(group).state === 'lost';
 
@@ -102,7 +108,8 @@ function rootCauses(warnings: readonly Warning[], hasKnownFault: boolean): reado
   const causes = suspects.filter((warning) => !isSymptom(warning));
   if (hasKnownFault) return causes;
   if (causes.length > 0) {
-    // A status script reports the outage of its own server only, so that of a standby does not explain why the primary refuses.
+    // A status script reports the outage of its own server only, so that of a standby does not explain why the primary
+    // refuses.
     const areOwnOutages = causes.every(({ code }) => code === 'status/outage');
     const isUnexplained = ({ code, node }: Warning) =>
       areOwnOutages && code === 'client/refused' && causes.every((cause) => cause.node !== node);

@@ -6,7 +6,9 @@ import { canWrite } from '../verdict/can-write.ts';
 import type { Judged, Verdict } from '../verdict/judged.ts';
 import { quorumOf } from '../verdict/quorum.ts';
 
-/** What can still go wrong in a lab that has a fault, a sentence each: for the data first, and then for the next writes. */
+/**
+ * What can still go wrong in a lab that has a fault, a sentence each: for the data first, and then for the next writes.
+ */
 export function risksOf(lab: Judged, { expendable }: Verdict): readonly string[] {
   const data = lab.databases.filter((one) => !hasVotes(one)).flatMap(dataRisks);
   const needed = lab.nodes

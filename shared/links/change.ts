@@ -5,8 +5,8 @@ import { isNormal, isWholeCut, linksIn, networkWith } from './reach.ts';
 import { without } from '../without.ts';
 
 /**
- * The faults after these were asked for. A fault replaces that of the same direction, network and port, except that one with an end leaves
- * a lasting one in place. A normal link without a port also repairs all ports.
+ * The faults after these were asked for. A fault replaces that of the same direction, network and port, except that one
+ * with an end leaves a lasting one in place. A normal link without a port also repairs all ports.
  */
 export function withLinks(before: readonly LabLink[], wanted: readonly LabLink[]): LabLink[] {
   const keyOf = ({ network, from, to }: LabLink) => JSON.stringify([network, from, to]);
@@ -25,8 +25,8 @@ function replaces(link: LabLink, old: LabLink): boolean {
 }
 
 /**
- * The faults after a partition. It replaces the earlier cuts in its networks, so that the lab has exactly this shape. One with an end leaves
- * lasting cuts in place.
+ * The faults after a partition. It replaces the earlier cuts in its networks, so that the lab has exactly this shape.
+ * One with an end leaves lasting cuts in place.
  */
 export function withPartition(before: readonly LabLink[], cuts: readonly LabLink[]): LabLink[] {
   const networks = new Set(cuts.map(({ network }) => network));

@@ -21,7 +21,10 @@ export function wordsOf(partition: Partition): readonly string[] {
   return partition.shape === 'groups' ? partition.groups.flat() : [partition.node ?? 'leader'];
 }
 
-/** What {@link wordsOf} mean. A role that names no database is that of the first one. @throws LabError as `resolveNodes` */
+/**
+ * What {@link wordsOf} mean. A role that names no database is that of the first one.
+ * @throws LabError as `resolveNodes`
+ */
 const nodesOf = (lab: RoledLab, partition: Partition): readonly Resolved[] =>
   resolveNodes(lab, wordsOf(partition), { database: mainDatabases(lab.databases)[0]?.id });
 
@@ -34,7 +37,8 @@ function withNodes(partition: Partition, nodes: readonly Resolved[]): Partition 
 }
 
 /**
- * The cuts of a partition. Auxiliary nodes keep all their links unless they are named, like clients that reach both sides.
+ * The cuts of a partition. Auxiliary nodes keep all their links unless they are named, like clients that reach both
+ * sides.
  * - `groups`: no group reaches another. Members that are not named form one more group.
  * - `isolate`: the node against all other members.
  * - `bridge`: two halves that do not reach each other, and the node, which reaches both.

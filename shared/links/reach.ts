@@ -1,7 +1,10 @@
 import type { NetworkView } from '../model/lab-network.ts';
 import type { LabLink, LinkState } from '../model/link.ts';
 
-/** A kind of packets. Without a `network`, a link counts as cut if it is cut in any; without a `port`, faults of single ports do not count. */
+/**
+ * A kind of packets. Without a `network`, a link counts as cut if it is cut in any; without a `port`, faults of single
+ * ports do not count.
+ */
 export interface Traffic {
   /** `NetworkView.role`. */
   readonly network?: string | undefined;
@@ -71,8 +74,8 @@ export const canTalk = (links: readonly LabLink[], a: string, b: string, traffic
   reaches(links, a, b, traffic) && reaches(links, b, a, traffic);
 
 /**
- * The groups of nodes between which no connection is possible, in the order of `nodes`. Within a group, two nodes may only be connected
- * through others, as in a bridge or a ring. One group if there is no partition.
+ * The groups of nodes between which no connection is possible, in the order of `nodes`. Within a group, two nodes may
+ * only be connected through others, as in a bridge or a ring. One group if there is no partition.
  */
 export function sidesOf(links: readonly LabLink[], nodes: readonly string[], traffic: Traffic = {}): string[][] {
   const cuts = links.filter(({ loss }) => loss === 100);

@@ -5,7 +5,10 @@ import { requestInput } from './request.ts';
 
 const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
 
-/** `easy`: one trouble, which a restart may repair. `medium`: one that outlasts a restart of all nodes. `hard`: such a one, and an outage. */
+/**
+ * `easy`: one trouble, which a restart may repair. `medium`: one that outlasts a restart of all nodes. `hard`: such a
+ * one, and an outage.
+ */
 export const levels = ['easy', 'medium', 'hard'] as const;
 export type Level = (typeof levels)[number];
 

@@ -4,27 +4,36 @@ import type { Advice } from '../verdict/remedy.ts';
 
 /** How the copies of a database agree, and what its users call things. */
 export interface Traits {
-  /** `majority`: voters elect a leader. `promotion`: one copy takes the writes, and an operator or a cluster manager promotes another. */
+  /**
+   * `majority`: voters elect a leader. `promotion`: one copy takes the writes, and an operator or a cluster manager
+   * promotes another.
+   */
   readonly decides: 'majority' | 'promotion';
   /** Shown beside the title, e.g. `dqlite`, `streaming`. */
   readonly label: string;
   readonly words: RoleWords;
   /**
-   * Every server reports the list of voters (`servers`), so the quorum is unknown without one, and a listed server that no node runs any
-   * more is reported. Otherwise the replicas that vote are counted while there is no list.
+   * Every server reports the list of voters (`servers`), so the quorum is unknown without one, and a listed server that
+   * no node runs any more is reported. Otherwise the replicas that vote are counted while there is no list.
    */
   readonly listsVoters?: true;
   /** Every voter of the majority takes writes, and none leads. A `candidate` is outside the group. */
   readonly leaderless?: true;
   /** The voters are configured before the first election. Otherwise a second voter proves that there was a leader. */
   readonly startsWithAllVoters?: true;
-  /** Every server takes the writes of clients and passes them to the leader. So clients can write as long as they can use any one. */
+  /**
+   * Every server takes the writes of clients and passes them to the leader. So clients can write as long as they can
+   * use any one.
+   */
   readonly forwardsWrites?: true;
   /** The product decides which members vote, so a new member may get no vote. */
   readonly assignsVotes?: true;
   /** A group only forms if each member reaches every other one. Otherwise it is enough that all reach the leader. */
   readonly needsAllLinks?: true;
-  /** Milliseconds, of which a random part is added to the election timer. A candidate starts again if the votes take longer. */
+  /**
+   * Milliseconds, of which a random part is added to the election timer. A candidate starts again if the votes take
+   * longer.
+   */
   readonly electionSpread?: number;
   /** For the membership of a cluster: the program that acts on its quorum, e.g. `Pacemaker`. */
   readonly manager?: string;
@@ -159,7 +168,10 @@ export interface Replica extends Observed {
   readonly connected: boolean | null;
   /** Whether it is the leader, or the copy that takes the writes. */
   readonly leads: boolean | null;
-  /** Whether its files would make it take writes at its next start. Only set while its server is down, and if the files can be read. */
+  /**
+   * Whether its files would make it take writes at its next start. Only set while its server is down, and if the files
+   * can be read.
+   */
   readonly startsLeading?: boolean;
   /** Whether it has a vote in elections. */
   readonly votes: boolean | null;
@@ -182,7 +194,10 @@ export interface Replica extends Observed {
    * nobody has noticed yet.
    */
   readonly cut?: true;
-  /** The nodes with a copy that it cannot talk to, because a link is cut in at least one direction. Missing if there are none. */
+  /**
+   * The nodes with a copy that it cannot talk to, because a link is cut in at least one direction. Missing if there are
+   * none.
+   */
   readonly cutFrom?: readonly string[];
   /** The voters to which its link is so slow or lossy that an election may not succeed. Missing if there are none. */
   readonly farFrom?: readonly string[];
@@ -201,9 +216,15 @@ export interface Replica extends Observed {
   readonly hasInvalidStatus?: true;
   /** Its status script keeps failing, which says nothing about its vote. */
   readonly mayVote?: true;
-  /** Why clients cannot use this server, without a full stop. It still votes or replicates, but writes fail while it leads. */
+  /**
+   * Why clients cannot use this server, without a full stop. It still votes or replicates, but writes fail while it
+   * leads.
+   */
   readonly refusesClients?: string;
-  /** Why this copy would not be promoted or elected although nothing is wrong with it, without a full stop, e.g. `node-3 is not a synchronous standby`. */
+  /**
+   * Why this copy would not be promoted or elected although nothing is wrong with it, without a full stop, e.g.
+   * `node-3 is not a synchronous standby`.
+   */
   readonly passedOver?: string;
   /** Raft address, e.g. `ssl:172.28.31.12:6643`. */
   readonly address: string | null;
@@ -270,17 +291,25 @@ export interface Sync {
   readonly behind: number | null;
   /** Tables that are not copied, as printed, e.g. `OVN_Northbound:Address_Set`. They do not count as behind. */
   readonly exclude: readonly string[];
-  /** Set if a source that is a backup itself passes on everything at once, so that this one is in sync if that one is. */
+  /**
+   * Set if a source that is a backup itself passes on everything at once, so that this one is in sync if that one is.
+   */
   readonly cascades?: true;
   /** It goes on receiving, but applies nothing, so its readers see old data. A promotion applies the rest. */
   readonly paused?: true;
   /** Set for PostgreSQL, which does not compare rows (`behind` is null). Null while unknown. */
   readonly lag?: Lag | null;
-  /** As the source prints it, e.g. `async`, `sync`, `quorum`. It is from the source's last response. Missing while unknown. */
+  /**
+   * As the source prints it, e.g. `async`, `sync`, `quorum`. It is from the source's last response. Missing while
+   * unknown.
+   */
   readonly mode?: string;
   /** Set if commits wait for this copy, or for any of a group that it belongs to. */
   readonly synchronous?: true;
-  /** Bytes that another standby has received and this one has not. Only set while no active copy responds, and standbys can be compared. */
+  /**
+   * Bytes that another standby has received and this one has not. Only set while no active copy responds, and standbys
+   * can be compared.
+   */
   readonly lacks?: number;
 }
 
@@ -328,19 +357,28 @@ export interface DatabaseView extends DatabaseInfo {
   readonly withoutQuorum?: 'continues' | 'freezes';
   /** The program that promotes copies in a database without votes, e.g. `Pacemaker`. Missing if an operator does. */
   readonly promotedBy?: string;
-  /** Ids of the databases whose quorum that program needs in order to promote. Missing if it needs all that have votes. */
+  /**
+   * Ids of the databases whose quorum that program needs in order to promote. Missing if it needs all that have votes.
+   */
   readonly promotionNeeds?: readonly string[];
-  /** How many backups that can take over that program has to compare before it promotes one. Missing if one is enough. */
+  /**
+   * How many backups that can take over that program has to compare before it promotes one. Missing if one is enough.
+   */
   readonly successorsNeeded?: number;
   /** That program only promotes a backup that is in sync. Otherwise it may choose any that runs. */
   readonly promotesInSync?: true;
-  /** What that program says it would do without some nodes. A failure also holds for every larger set. Missing if it was not asked. */
+  /**
+   * What that program says it would do without some nodes. A failure also holds for every larger set. Missing if it was
+   * not asked.
+   */
   readonly predictions?: readonly Prediction[];
   /** The programs that its changes need in order to take effect. Missing if there are none. */
   readonly parts?: readonly NeededPart[];
   /** How many backups have to confirm a commit. Missing if none has to. */
   readonly needsFollowers?: NeededFollowers;
-  /** The last write that was tried as a client, without committing it. Missing if there was none to the present leader. */
+  /**
+   * The last write that was tried as a client, without committing it. Missing if there was none to the present leader.
+   */
   readonly clientCheck?: ClientCheck;
   /** Why clients cannot write. Missing if they can, and if that is unknown. */
   readonly outage?: Outage;

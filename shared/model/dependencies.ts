@@ -1,4 +1,7 @@
-/** A program without a copy of the database that its changes need in order to take effect. One working instance is enough. */
+/**
+ * A program without a copy of the database that its changes need in order to take effect. One working instance is
+ * enough.
+ */
 export interface NeededPart {
   /** E.g. `northd`. */
   readonly name: string;
@@ -16,7 +19,10 @@ export interface NeededPart {
 export interface Prediction {
   /** Usually one node. */
   readonly without: readonly string[];
-  /** Why clients could not write then, without a full stop, e.g. `Pacemaker would promote no copy: fencing is not configured`. Missing if they could. */
+  /**
+   * Why clients could not write then, without a full stop, e.g.
+   * `Pacemaker would promote no copy: fencing is not configured`. Missing if they could.
+   */
   readonly fails?: string;
   /** The node whose copy would take the writes. Missing if the manager does not say. */
   readonly active?: string;

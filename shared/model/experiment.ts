@@ -32,7 +32,9 @@ export interface ExperimentCard {
   readonly description: string;
 }
 
-/** The first fault of a schedule with the nodes that it would hit now, for a forecast. What later ones do depends on it. */
+/**
+ * The first fault of a schedule with the nodes that it would hit now, for a forecast. What later ones do depends on it.
+ */
 export type FirstFault = { readonly title: string } & (
   | { readonly lost: readonly string[] }
   | { readonly links: readonly LinkInput[]; readonly how: 'link' | 'partition' }
@@ -53,8 +55,8 @@ export interface ExperimentPreview extends ExperimentCard {
 }
 
 /**
- * What the client of a write was told. `refused`: it was not sent, or the server said no. `unknown`: there was no answer in time, so it can
- * exist or not.
+ * What the client of a write was told. `refused`: it was not sent, or the server said no. `unknown`: there was no
+ * answer in time, so it can exist or not.
  */
 export const writeResults = ['acknowledged', 'refused', 'unknown'] as const;
 export type WriteResult = (typeof writeResults)[number];
@@ -62,12 +64,17 @@ export type WriteResult = (typeof writeResults)[number];
 // All times below are milliseconds since `at`, and `node` is the node of a client.
 
 const faultSpan = v.object({
-  /** `links`: a bad link or a partition. `node`: killed, stopped, paused or disconnected. `action`: one of the recipe, e.g. a promotion. */
+  /**
+   * `links`: a bad link or a partition. `node`: killed, stopped, paused or disconnected. `action`: one of the recipe,
+   * e.g. a promotion.
+   */
   kind: v.picklist(['links', 'node', 'action']),
   /** E.g. `Isolate node-1`. */
   title: v.string(),
   nodes: list(v.string()),
-  /** When its first command was started, and when its last one had returned. It took effect in between. Null until then. */
+  /**
+   * When its first command was started, and when its last one had returned. It took effect in between. Null until then.
+   */
   from: v.number(),
   inPlace: orNull,
   /** When it was ended. Null while it lasts. */
@@ -97,7 +104,10 @@ const clientSummary = v.object({
   failedReads: v.number(),
   /** Reads that lacked a lasting write which was acknowledged before they began. Null like `lost`. */
   staleReads: orNull,
-  /** The age of the stalest read: how long before it the oldest write that it lacked was acknowledged. Null if none was stale. */
+  /**
+   * The age of the stalest read: how long before it the oldest write that it lacked was acknowledged. Null if none was
+   * stale.
+   */
   maxAge: orNull,
 });
 export type ClientSummary = v.InferOutput<typeof clientSummary>;
@@ -120,7 +130,10 @@ const subject = {
   id: v.pipe(v.string(), v.regex(/^[a-z0-9]+$/)),
   lab: v.string(),
   recipe: v.string(),
-  /** The lab's settings that differ from the recipe's defaults, e.g. `synchronous=true`, and `bad links` if it had any before. */
+  /**
+   * The lab's settings that differ from the recipe's defaults, e.g. `synchronous=true`, and `bad links` if it had any
+   * before.
+   */
   settings: list(v.string()),
   name: v.string(),
   title: v.string(),
@@ -150,14 +163,20 @@ export const experimentView = v.object({
     unknownPresent: orNull,
     refusedPresent: orNull,
   }),
-  /** The lost writes, in runs without a lasting write between them: their numbers, and when the first and the last were acknowledged. */
+  /**
+   * The lost writes, in runs without a lasting write between them: their numbers, and when the first and the last were
+   * acknowledged.
+   */
   lost: list(v.object({ node: v.string(), count: v.number(), first: v.number(), last: v.number(), ...span })),
   /** The times of more than a second in which no client had a write acknowledged that was not lost later. */
   gaps: list(v.object(span)),
   clients: list(clientSummary),
   /** The nodes whose servers were read at the end. */
   readFrom: list(v.string()),
-  /** For the plot. In long experiments, each stands for its close neighbours with the same result, and is the slowest of them. */
+  /**
+   * For the plot. In long experiments, each stands for its close neighbours with the same result, and is the slowest of
+   * them.
+   */
   points: list(writePoint),
   /** The stale reads, thinned out in the same way. */
   stale: list(v.object({ node: v.string(), ms: v.number(), age: v.number() })),
@@ -170,7 +189,10 @@ const clientHistory = v.object({
   node: v.string(),
   /** In the order of their numbers, which begin with 1. */
   writes: list(v.object({ n: v.number(), ms: v.number(), took: v.number(), result: v.picklist(writeResults) })),
-  /** `has`: for each client's node, the numbers of its writes that were there, as ranges `[first, last]`. Null if the read failed. */
+  /**
+   * `has`: for each client's node, the numbers of its writes that were there, as ranges `[first, last]`. Null if the
+   * read failed.
+   */
   reads: list(
     v.object({
       ms: v.number(),

@@ -1,8 +1,9 @@
 import * as v from 'valibot';
 
 /**
- * What faults can mean for writes, the worst first. `split`: several copies take them. `some`: only some fail. `no-effect`: they are stored, but
- * a program that acts on them does not work. `election`: they wait for a leader. `possible`: nothing is in their way.
+ * What faults can mean for writes, the worst first. `split`: several copies take them. `some`: only some fail.
+ * `no-effect`: they are stored, but a program that acts on them does not work. `election`: they wait for a leader.
+ * `possible`: nothing is in their way.
  */
 export const writeEffects = ['split', 'stopped', 'some', 'no-effect', 'election', 'possible', 'unknown'] as const;
 export type WriteEffect = (typeof writeEffects)[number];

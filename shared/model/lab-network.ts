@@ -24,8 +24,8 @@ export interface TunnelView {
   /** E.g. `geneve`. */
   readonly type: string;
   /**
-   * `up`: packets cross it in both directions. `down`: they do not, or one end is not running or is disconnected. `half`: only one end has
-   * it. `unknown`: not tested yet, or one end does not respond.
+   * `up`: packets cross it in both directions. `down`: they do not, or one end is not running or is disconnected.
+   * `half`: only one end has it. `unknown`: not tested yet, or one end does not respond.
    */
   readonly state: 'up' | 'half' | 'down' | 'unknown';
 }

@@ -8,7 +8,10 @@ import type { Millis } from './observed.ts';
 import type { LabRequest } from './request.ts';
 import type { Warning } from './warning.ts';
 
-/** How a program on the user's computer connects to the lab. The commands contain no secret, but may fetch one from a node. */
+/**
+ * How a program on the user's computer connects to the lab. The commands contain no secret, but may fetch one from a
+ * node.
+ */
 export interface LabConnection {
   /** What it connects to, e.g. `OVN Northbound`. */
   readonly title: string;
@@ -59,12 +62,18 @@ export interface LabView {
   readonly logical: LogicalView;
   /** The product's objects, e.g. instances or resources. Null if it has none. */
   readonly entities: EntitiesView | null;
-  /** Settings of the whole cluster as they are now, in the product's words, e.g. `cluster.max_voters`. Missing if it has none, or they are unknown. */
+  /**
+   * Settings of the whole cluster as they are now, in the product's words, e.g. `cluster.max_voters`. Missing if it has
+   * none, or they are unknown.
+   */
   readonly config?: Readonly<Record<string, string>>;
   /** How to connect from your computer. Missing if the recipe does not say, or no member runs. */
   readonly connections?: readonly LabConnection[];
   readonly warnings: readonly Warning[];
-  /** Some checks had not ended at the time limit of `inspect`, so a warning may be missing. The headline is not green then. */
+  /**
+   * Some checks had not ended at the time limit of `inspect`, so a warning may be missing. The headline is not green
+   * then.
+   */
   readonly unsettled?: true;
   /** A challenge hides all that the product reports. The view only has what the engine knows. */
   readonly concealed?: true;

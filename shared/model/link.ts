@@ -3,8 +3,8 @@ import type { Wanted } from '../amounts/read-amount.ts';
 import type { Millis } from './observed.ts';
 
 /**
- * A fault of what one node sends to another in a network. One direction can have several: for all packets and for single ports, lasting and
- * with an end. A packet suffers all that apply to it.
+ * A fault of what one node sends to another in a network. One direction can have several: for all packets and for
+ * single ports, lasting and with an end. A packet suffers all that apply to it.
  */
 export interface LinkState {
   /** Short name of the sender. */
@@ -47,7 +47,10 @@ export const linkAmounts = {
 const whole = (least: number, most: number) => v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most));
 const name = v.pipe(v.string(), v.maxLength(200));
 
-/** One direction as it should be. Without a delay, loss or rate, it is repaired: only `port`, or without a port all its faults. */
+/**
+ * One direction as it should be. Without a delay, loss or rate, it is repaired: only `port`, or without a port all its
+ * faults.
+ */
 export const linkInput = v.strictObject({
   from: name,
   to: name,
@@ -62,7 +65,10 @@ export const linkInput = v.strictObject({
 });
 export type LinkInput = v.InferOutput<typeof linkInput>;
 
-/** After this many seconds the faults end by themselves, also if Quorate has exited. Until then they come on top of lasting ones. */
+/**
+ * After this many seconds the faults end by themselves, also if Quorate has exited. Until then they come on top of
+ * lasting ones.
+ */
 export const linkSeconds = v.optional(v.pipe(v.number(), v.minValue(1), v.maxValue(linkLimits.seconds)));
 
 /** The shapes that have a name. */
@@ -105,7 +111,10 @@ export interface LinksPreview {
   readonly buildsImage: boolean;
 }
 
-/** What sidecars need of the kernel: `drop` for cuts and loss, `delay` also for rates and all faults of an underlay, and `capture`. */
+/**
+ * What sidecars need of the kernel: `drop` for cuts and loss, `delay` also for rates and all faults of an underlay, and
+ * `capture`.
+ */
 export const kernelAbilities = ['drop', 'delay', 'capture'] as const;
 
 /** The result of really trying one of them. */

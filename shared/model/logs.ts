@@ -7,7 +7,9 @@ export type LogLevel = (typeof logLevels)[number];
 /** A line of a log on a node. `quorate logs --json` prints it. */
 export interface LogLine {
   readonly at: Millis;
-  /** The line has no time of its own. `at` only sorts it: it is that of the line before, or of the file's last change. */
+  /**
+   * The line has no time of its own. `at` only sorts it: it is that of the line before, or of the file's last change.
+   */
   readonly untimed?: true;
   readonly node: string;
   /** The name that the recipe gives the log, e.g. `ovn-northd`. */
@@ -29,7 +31,9 @@ export interface LogNote {
 
 /** A value of the topic `logs`. */
 export interface LogBatch {
-  /** It has the end of every log, and replaces what a client has from before a reconnect. Later ones have the new lines. */
+  /**
+   * It has the end of every log, and replaces what a client has from before a reconnect. Later ones have the new lines.
+   */
   readonly first: boolean;
   /** Oldest first. */
   readonly lines: readonly LogLine[];

@@ -16,7 +16,10 @@ export interface MemberView extends Observed {
   readonly role: string;
   /** As printed, e.g. `ONLINE`, `UNREACHABLE`. Null if the product only knows it after asking all members. */
   readonly status: string | null;
-  /** The status is only bad because the product has not checked yet, e.g. right after all nodes were paused for a snapshot. */
+  /**
+   * The status is only bad because the product has not checked yet, e.g. right after all nodes were paused for a
+   * snapshot.
+   */
   readonly outdated?: true;
   /** Its join has begun, but has not ended. */
   readonly joining?: true;

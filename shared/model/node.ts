@@ -50,13 +50,19 @@ export interface NodeView {
   readonly since: Millis | null;
   /** Exit code of the last run. Null if the node has never ended. */
   readonly exitCode: number | null;
-  /** How the node ended, e.g. `killed`, `stopped`, `out of memory`. Null unless this process saw it end, so `quorate inspect` usually has only `exitCode`. */
+  /**
+   * How the node ended, e.g. `killed`, `stopped`, `out of memory`. Null unless this process saw it end, so
+   * `quorate inspect` usually has only `exitCode`.
+   */
   readonly ended: Ending | null;
   /** Whether the node is disconnected from a network. */
   readonly cut: boolean;
   /** One for each of its networks. */
   readonly addresses: readonly NodeAddress[];
-  /** Services as the product lists them, e.g. `central`, `chassis`, `switch`. If it has no such list, those that respond, and `chassis` while the Southbound has one. So a node that is down can have all, some or none. */
+  /**
+   * Services as the product lists them, e.g. `central`, `chassis`, `switch`. If it has no such list, those that
+   * respond, and `chassis` while the Southbound has one. So a node that is down can have all, some or none.
+   */
   readonly services: readonly string[];
   /** By program: the version that it reports while it runs. Missing if none does. */
   readonly versions?: Readonly<Record<string, string>>;

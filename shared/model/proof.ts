@@ -26,7 +26,8 @@ export interface ProofAsked {
  * - `writes`: writes worked after the kill, and the earlier ones were still there.
  * - `no-writes`: they did not work again in time.
  * - `lost-writes`: they worked, but earlier ones were gone.
- * - `other-outage`: they worked, but the headline stayed red for something that the test client does not use, e.g. another database.
+ * - `other-outage`: they worked, but the headline stayed red for something that the test client does not use, e.g.
+ *   another database.
  * - `no-first-write`: they failed before the kill, so the node was not killed.
  */
 export const happenings = ['writes', 'no-writes', 'lost-writes', 'other-outage', 'no-first-write'] as const;
@@ -41,7 +42,10 @@ export interface TrialResult {
   readonly node: string;
   /** The headline just before the kill. It can differ from the one with which the proof began. */
   readonly headline: string;
-  /** Whether this headline said that clients can write without the node. For `no-first-write`: that they can write with it. */
+  /**
+   * Whether this headline said that clients can write without the node. For `no-first-write`: that they can write with
+   * it.
+   */
   readonly predicted: boolean;
   /** Why not, without a full stop. Null if `predicted`. */
   readonly reason: string | null;
@@ -49,7 +53,10 @@ export interface TrialResult {
   readonly maybe?: true;
   readonly happened: Happened;
   readonly judgement: Judgement;
-  /** The longest time without an acknowledged write, in steps of 0.1. 0 if none failed or waited. If they did not work again, how long that was watched. */
+  /**
+   * The longest time without an acknowledged write, in steps of 0.1. 0 if none failed or waited. If they did not work
+   * again, how long that was watched.
+   */
   readonly secondsWithoutWrites: number;
   /** The node of the test client. */
   readonly from: string;
@@ -73,7 +80,10 @@ export interface ProofPreview {
   /** The nodes to kill, in this order. */
   readonly nodes: readonly string[];
   readonly skipped: readonly SkippedNode[];
-  /** Daemons that are stopped or paused now and that the start of their node brings back, e.g. `ovn-northd is stopped on node-2`. */
+  /**
+   * Daemons that are stopped or paused now and that the start of their node brings back, e.g.
+   * `ovn-northd is stopped on node-2`.
+   */
   readonly held: readonly string[];
 }
 

@@ -1,7 +1,10 @@
 import * as v from 'valibot';
 import type { Problem } from '../walkthrough/walkthrough.ts';
 
-/** What a folder may contain. `uploadBytes`: a browser tells no paths, so it sends the files, and a call has at most 1 MiB. */
+/**
+ * What a folder may contain. `uploadBytes`: a browser tells no paths, so it sends the files, and a call has at most 1
+ * MiB.
+ */
 export const folderLimits = { bytes: 128 * 1024 * 1024, files: 1000, uploadBytes: 600 * 1024 } as const;
 
 /** `.git`, `.env` and what editors leave behind are not part of a recipe. */
@@ -17,7 +20,10 @@ export const shortHash = (hash: string): string => hash.slice(0, 12);
 export interface RecipeVersion {
   /** The SHA-256 of its files. */
   readonly hash: string;
-  /** `shipped` with Quorate, `added` to the list, read from a `folder` without being added, or only known from a `lab` or snapshot. */
+  /**
+   * `shipped` with Quorate, `added` to the list, read from a `folder` without being added, or only known from a `lab`
+   * or snapshot.
+   */
   readonly origin: 'shipped' | 'added' | 'folder' | 'lab';
   /** The absolute path that it was read from. Missing if it is shipped, was uploaded, or that is not known. */
   readonly folder?: string;
@@ -33,7 +39,10 @@ export const isOwn = ({ version }: { readonly version?: RecipeVersion }): boolea
 export interface RecipeTestResult {
   /** Whether no case has failed. */
   readonly passed: boolean;
-  /** `quick` and `part` (`--only`) have left out cases. A pass of those does not replace the result of a run with more cases. */
+  /**
+   * `quick` and `part` (`--only`) have left out cases. A pass of those does not replace the result of a run with more
+   * cases.
+   */
   readonly scope: 'full' | 'quick' | 'part';
   /** Milliseconds since 1970. */
   readonly endedAt: number;
@@ -99,7 +108,9 @@ export interface RecipeReview extends RecipeVersion {
   readonly privileges: readonly ReviewedPrivilege[];
   /** The version with this name that was approved last, to which `change`, `difference` and `isNew` refer. */
   readonly earlier?: { readonly hash: string; readonly removedFiles: readonly string[] };
-  /** The hash of the added recipe with this name, if that is another version. Adding this one replaces it for new labs. */
+  /**
+   * The hash of the added recipe with this name, if that is another version. Adding this one replaces it for new labs.
+   */
   readonly replaces?: string;
 }
 
@@ -109,7 +120,10 @@ export interface ReviewedFile {
   /** Null if it is not text, or too long to show. */
   readonly text: string | null;
   readonly change?: 'new' | 'changed' | 'same';
-  /** Of a changed text: its changed lines with some around them. Each begins with `+`, `-` or a space; `@ line 12` begins a part. */
+  /**
+   * Of a changed text: its changed lines with some around them. Each begins with `+`, `-` or a space; `@ line 12`
+   * begins a part.
+   */
   readonly difference?: readonly string[];
 }
 
@@ -120,7 +134,10 @@ export interface ReviewedPrivilege {
   readonly text: string;
   /** The author's reason. */
   readonly reason: string;
-  /** `network` is highlighted. `host` is only granted in virtual machines, or after `recipe.approve` has named it in `allow`. */
+  /**
+   * `network` is highlighted. `host` is only granted in virtual machines, or after `recipe.approve` has named it in
+   * `allow`.
+   */
   readonly level: 'usual' | 'network' | 'host';
   /** For `host`: it was named already. */
   readonly allowed?: true;

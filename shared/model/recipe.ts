@@ -8,7 +8,10 @@ export interface RecipeInfo {
   readonly title: string;
   /** What the product is for, for somebody who has never heard of it. One short sentence. */
   readonly purpose?: string;
-  /** Which program of the lab is Quorate's re-creation, and what is real. Missing if all of it is the product's own software. Can contain `code`. */
+  /**
+   * Which program of the lab is Quorate's re-creation, and what is real. Missing if all of it is the product's own
+   * software. Can contain `code`.
+   */
   readonly recreated?: string;
   /** One sentence about its labs. */
   readonly summary: string;
@@ -85,15 +88,18 @@ export interface LabDocument {
   readonly setting?: string;
 }
 
-/** A way to use a lab from the user's computer: `quorate forward` to a port, then a client. Quorate only shows these commands. */
+/**
+ * A way to use a lab from the user's computer: `quorate forward` to a port, then a client. Quorate only shows these
+ * commands.
+ */
 export interface Connection {
   /** What it connects to, e.g. `OVN Northbound`. */
   readonly title: string;
   /** The TCP port in the nodes, or the key of the integer setting that has it. Its leader is used, if it has one. */
   readonly port: number | string;
   /**
-   * Lines for a POSIX shell. `$lab` is replaced by the name of the lab, `$node` by a running member, and `$port` by the port on 127.0.0.1.
-   * They fetch passwords and keys with `quorate exec` or `quorate cp`, so that none is shown.
+   * Lines for a POSIX shell. `$lab` is replaced by the name of the lab, `$node` by a running member, and `$port` by the
+   * port on 127.0.0.1. They fetch passwords and keys with `quorate exec` or `quorate cp`, so that none is shown.
    */
   readonly commands: readonly string[];
   /** The setting that a lab needs for it. */
@@ -142,7 +148,10 @@ export interface ActionInfo {
 
 /** What a promotion does with the other servers, for its forecast. */
 export interface Promotes {
-  /** The states in which it ends the role of an old primary on its side of a partition. Empty if Quorate does not know what its steps do. */
+  /**
+   * The states in which it ends the role of an old primary on its side of a partition. Empty if Quorate does not know
+   * what its steps do.
+   */
   readonly ends: readonly ('responding' | 'hung' | 'paused')[];
   /** What else it does, in whole sentences. */
   readonly also?: string;

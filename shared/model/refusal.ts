@@ -6,7 +6,10 @@ export function failedStep({ steps }: RunView): StepView | undefined {
   return steps.find(({ state }) => state === 'failed');
 }
 
-/** Why a check of an action or a change of members has refused it. Null for a run in which something went wrong, and for any other. */
+/**
+ * Why a check of an action or a change of members has refused it. Null for a run in which something went wrong, and for
+ * any other.
+ */
 export function refusalOf(run: RunView): WireError | null {
   const error = failedStep(run)?.error ?? run.error;
   const isChecked = run.kind === 'action' || run.kind === 'add-node' || run.kind === 'remove-node';

@@ -86,7 +86,10 @@ const conversation = v.object({
 const step = v.object({ title: text, hasFailed: v.boolean(), commands });
 export type ReportedStep = v.InferOutput<typeof step>;
 
-/** What is kept of a result apart from its figures. That of an experiment is `experiment.report`, and only its steps are here. */
+/**
+ * What is kept of a result apart from its figures. That of an experiment is `experiment.report`, and only its steps are
+ * here.
+ */
 export const resultReport = v.object({
   drill: v.exactOptional(drill),
   proof: v.exactOptional(proof),

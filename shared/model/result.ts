@@ -79,7 +79,9 @@ export type Answered<K extends ResultKind = ResultKind> = {
 /** An entry of the topic `results`. Its lab may not exist any more. */
 export type Result = Answered | (Listed & { readonly kind: TrialKind; readonly figures: null; readonly stop: Stop });
 
-/** The result that a run leaves. Its id can change until the first fault. Null if it is no drill, proof or experiment. */
+/**
+ * The result that a run leaves. Its id can change until the first fault. Null if it is no drill, proof or experiment.
+ */
 export function resultOfRun(run: RunView): { readonly kind: TrialKind; readonly id: string } | null {
   const { lab, drill, proof, experiment } = run;
   const idOf = (kind: TrialKind, at: Millis | null | undefined) => (at == null ? run.id : idAt(kind)({ lab, at }));

@@ -33,7 +33,10 @@ export interface Meaning<D> {
 /** A product's word as it is typed, e.g. `read-replica` for `Read replica`. */
 const typed = (word: string): string => word.toLowerCase().replaceAll(' ', '-');
 
-/** What a word stands for in a lab with these databases. Undefined if it is no role. It does not know the names of nodes. */
+/**
+ * What a word stands for in a lab with these databases. Undefined if it is no role. It does not know the names of
+ * nodes.
+ */
 export function meaningOf<D extends WordedDatabase>(word: string, databases: readonly D[]): Meaning<D> | undefined {
   const plain = plainMeaning(word, databases);
   if (plain !== undefined) return plain;
@@ -61,7 +64,10 @@ export const roleOf = (word: string, databases: readonly WordedDatabase[] = []):
 /** The word for a role in one database, e.g. `leader-nb`. */
 export const wordIn = ({ id }: Pick<WordedDatabase, 'id'>, word: string): string => `${word}-${id}`;
 
-/** The words to offer for a lab: `leader`, `follower`, those of its product, and with several databases also those of each one. */
+/**
+ * The words to offer for a lab: `leader`, `follower`, those of its product, and with several databases also those of
+ * each one.
+ */
 export function offeredWords(databases: readonly WordedDatabase[]): readonly string[] {
   const of = ({ traits: { words, leaderless } }: WordedDatabase) =>
     (leaderless === true ? [words.follower] : [words.leader, words.follower]).map(typed);

@@ -10,7 +10,9 @@ export interface Snapshot {
   readonly recipe: string;
   readonly recipeTitle: string;
   readonly nodes: readonly SnapshotNode[];
-  /** Disk space that it uses in addition to the node images, in bytes. Null if the engine could not measure it in time. */
+  /**
+   * Disk space that it uses in addition to the node images, in bytes. Null if the engine could not measure it in time.
+   */
   readonly bytes: number | null;
   /** False if taking the snapshot was interrupted. Then it cannot be restored. */
   readonly complete: boolean;
@@ -38,7 +40,10 @@ export const restoreTitle = (lab: string, name: string): string => `Restore ${la
 /** Title of the run that completes an interrupted restore. */
 export const finishRestoreTitle = (lab: string, name: string): string => `Finish restoring ${lab} to ${name}`;
 
-/** The number of the step, if a walkthrough has taken this snapshot to return to its start. Null for a snapshot of the user. */
+/**
+ * The number of the step, if a walkthrough has taken this snapshot to return to its start. Null for a snapshot of the
+ * user.
+ */
 export function stepOfSnapshot(name: string): number | null {
   const step = /^step-(\d+)-[0-9a-f]{6}$/.exec(name)?.[1];
   return step === undefined ? null : Number(step);

@@ -1,6 +1,6 @@
 /**
- * What warnings mean, by their code: `area/reason`. Scripts and the conditions of walkthroughs contain the codes, so a released one must not
- * change. Each product lists its own in `RecipeInfo.warnings`.
+ * What warnings mean, by their code: `area/reason`. Scripts and the conditions of walkthroughs contain the codes, so a
+ * released one must not change. Each product lists its own in `RecipeInfo.warnings`.
  */
 export type WarningCodes = Readonly<Record<WarningCode, string>>;
 

@@ -13,6 +13,9 @@ export interface Warning extends Advice {
   readonly database?: string;
   /** It is about a part of the setup that is missing, so it is left out while the cluster is being formed. */
   readonly unfinished?: true;
-  /** A bad link could be the cause: one from `node` to these nodes, or if there are none, to a leader. It is left out while that link is cut. */
+  /**
+   * A bad link could be the cause: one from `node` to these nodes, or if there are none, to a leader. It is left out
+   * while that link is cut.
+   */
   readonly peers?: readonly string[];
 }

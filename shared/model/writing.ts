@@ -2,14 +2,14 @@ import * as v from 'valibot';
 import type { Millis } from './observed.ts';
 
 /**
- * `starting`: no write was tried yet. `waiting`: it sends no writes for now, see `WritingView.waitsFor`. `stopping`: it makes its last check, and
- * removes its rows. `ended`: the switch is off, and the counts are final.
+ * `starting`: no write was tried yet. `waiting`: it sends no writes for now, see `WritingView.waitsFor`. `stopping`: it
+ * makes its last check, and removes its rows. `ended`: the switch is off, and the counts are final.
  */
 export type WritingState = 'starting' | 'writing' | 'waiting' | 'stopping' | 'ended';
 
 /**
- * `trial`: a drill, an experiment or a proof has clients of its own. `snapshot`: one is taken or restored. `change`: another run, e.g. one that
- * compares the copies of a split. `copies`: too many writes are at risk to keep more.
+ * `trial`: a drill, an experiment or a proof has clients of its own. `snapshot`: one is taken or restored. `change`:
+ * another run, e.g. one that compares the copies of a split. `copies`: too many writes are at risk to keep more.
  */
 export type WritingWait = 'trial' | 'snapshot' | 'change' | 'copies';
 
@@ -18,9 +18,15 @@ export interface WriteCounts {
   readonly acknowledged: number;
   /** Refused, or without an answer. */
   readonly failed: number;
-  /** Acknowledged, and only on one side or one copy that could be replaced. Always 0 where a majority decides. Null while that is not checked. */
+  /**
+   * Acknowledged, and only on one side or one copy that could be replaced. Always 0 where a majority decides. Null
+   * while that is not checked.
+   */
   readonly atRisk: number | null;
-  /** Acknowledged, then missing on every server that accepts writes. Null while none is known to be lost, and the rows cannot be checked. */
+  /**
+   * Acknowledged, then missing on every server that accepts writes. Null while none is known to be lost, and the rows
+   * cannot be checked.
+   */
   readonly lost: number | null;
 }
 
@@ -40,7 +46,10 @@ export interface WritingClient extends WriteCounts {
   readonly took: number | null;
   /** Milliseconds between two writes. */
   readonly pace: number;
-  /** The result of its last read from a server of its side. `stale`: that lacks acknowledged writes. Null before the first. */
+  /**
+   * The result of its last read from a server of its side. `stale`: that lacks acknowledged writes. Null before the
+   * first.
+   */
   readonly reads: 'current' | 'stale' | 'failed' | null;
   /** For `stale`: when the oldest write that it lacks was acknowledged. */
   readonly staleSince: Millis | null;
@@ -62,7 +71,10 @@ export interface WritePause {
   readonly to: Millis | null;
 }
 
-/** Writes that follow each other and had the same fate. Spans of `at-risk` and `lost` lie on top of those of `acknowledged`. */
+/**
+ * Writes that follow each other and had the same fate. Spans of `at-risk` and `lost` lie on top of those of
+ * `acknowledged`.
+ */
 export interface WriteSpan {
   /** The index of their side in `Sides.groups`; 0 without a partition. */
   readonly lane: number;
@@ -78,7 +90,10 @@ export interface WritingView extends WriteCounts {
   readonly waitsFor: WritingWait | null;
   readonly startedAt: Millis;
   readonly endedAt: Millis | null;
-  /** Acknowledged writes that could not be checked before a restore, another trial or the end. `lost` says nothing about them. */
+  /**
+   * Acknowledged writes that could not be checked before a restore, another trial or the end. `lost` says nothing about
+   * them.
+   */
   readonly unchecked: number;
   /** The writes of `atRisk`, the largest group first. */
   readonly risks: readonly Risk[];

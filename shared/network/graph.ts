@@ -21,7 +21,10 @@ export function portsByName({ routers, switches }: LogicalNetwork): ReadonlyMap<
   ]);
 }
 
-/** What to call the port with this name. Neutron gives none to the ports of a connection, so they take that of what they lead to. */
+/**
+ * What to call the port with this name. Neutron gives none to the ports of a connection, so they take that of what they
+ * lead to.
+ */
 export function portTitle(ports: ReadonlyMap<string, OwnedPort>, name: string): string {
   const one = ports.get(name);
   const back = one?.kind === 'router' ? [...ports.values()].find(({ port }) => port.peer === name) : undefined;

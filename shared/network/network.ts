@@ -1,6 +1,7 @@
 /**
- * Everything that a user has built in OVN's Northbound (ovn-nb(5)), with the places that the Southbound reports. An `id` is the UUID of the
- * Northbound row: the names of switches and routers can be empty, and need not be unique. All lists are sorted by name, unless they say otherwise.
+ * Everything that a user has built in OVN's Northbound (ovn-nb(5)), with the places that the Southbound reports. An
+ * `id` is the UUID of the Northbound row: the names of switches and routers can be empty, and need not be unique. All
+ * lists are sorted by name, unless they say otherwise.
  */
 export interface LogicalNetwork {
   readonly switches: readonly LogicalSwitch[];
@@ -41,15 +42,18 @@ export interface LogicalSwitch {
   /** From `other_config:subnet`, otherwise those of the router ports that it is connected to, e.g. `10.1.0.0/24`. */
   readonly subnets: readonly string[];
   readonly ports: readonly SwitchPort[];
-  /** Ids of its own ACLs and of those of each port group with a port on it: OVN applies both to the whole switch. Highest priority first. */
+  /**
+   * Ids of its own ACLs and of those of each port group with a port on it: OVN applies both to the whole switch.
+   * Highest priority first.
+   */
   readonly acls: readonly string[];
   /** Ids, including those of its groups of load balancers. */
   readonly loadBalancers: readonly string[];
 }
 
 /**
- * `down`: it is bound, but ovn-controller has not installed its flows. `node-down`: both databases still say that it is bound, but its node does
- * not run. `unknown`: the Southbound does not respond.
+ * `down`: it is bound, but ovn-controller has not installed its flows. `node-down`: both databases still say that it is
+ * bound, but its node does not run. `unknown`: the Southbound does not respond.
  */
 export type PortState = 'up' | 'down' | 'node-down' | 'unbound' | 'disabled' | 'unknown';
 
@@ -219,7 +223,10 @@ export interface Named {
   readonly alias?: string;
 }
 
-/** What to call a row on a screen: its owner's name for it, its own, or the start of its UUID, which `ovn-nbctl` accepts too. */
+/**
+ * What to call a row on a screen: its owner's name for it, its own, or the start of its UUID, which `ovn-nbctl` accepts
+ * too.
+ */
 export const titleOf = ({ id, name, alias }: Named): string => alias ?? (name === '' ? id.slice(0, 8) : name);
 
 /** `10.1.0.1` for `10.1.0.1/24`. */

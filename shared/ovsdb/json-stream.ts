@@ -2,10 +2,11 @@
 const limits = { length: 64 * 1024 * 1024, depth: 100 };
 
 /**
- * Splits concatenated JSON objects without delimiter, the framing of OVSDB and of OVS's unixctl sockets (RFC
- * 7047 section 4: JSON-RPC 1.0 over a stream), by counting braces outside strings. `push` returns the objects
- * that are complete.
- * @throws SyntaxError if a complete object is not valid JSON; RangeError as soon as one has more than 64 MiB or 100 levels
+ * Splits concatenated JSON objects without delimiter, the framing of OVSDB and of OVS's unixctl sockets (RFC 7047
+ * section 4: JSON-RPC 1.0 over a stream), by counting braces outside strings. `push` returns the objects that are
+ * complete.
+ * @throws SyntaxError if a complete object is not valid JSON; RangeError as soon as one has more than 64 MiB or 100
+ *   levels
  */
 export class JsonStream {
   #pending = '';

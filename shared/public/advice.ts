@@ -13,7 +13,10 @@ export interface Advice {
 /** Something that helps a lab. The app shows it as a button, and the command line as a command. */
 export type Remedy =
   | {
-      /** What to do. `restore` is `quorate reconnect`, `flow` an action of the recipe, and `type` a command of the product. */
+      /**
+       * What to do. `restore` is `quorate reconnect`, `flow` an action of the recipe, and `type` a command of the
+       * product.
+       */
       readonly do: 'start' | 'resume' | 'restore' | 'restart' | 'kill';
       /** The nodes to start, resume, reconnect, restart or kill. */
       readonly nodes: readonly string[];
@@ -85,6 +88,9 @@ export interface Warning extends Advice {
   readonly database?: string;
   /** It is about a part of the setup that is missing, so it is left out while the cluster is being formed. */
   readonly unfinished?: true;
-  /** A bad link could be the cause: one from `node` to these nodes, or if there are none, to a leader. It is left out while that link is cut. */
+  /**
+   * A bad link could be the cause: one from `node` to these nodes, or if there are none, to a leader. It is left out
+   * while that link is cut.
+   */
   readonly peers?: readonly string[];
 }

@@ -4,8 +4,9 @@ import type { Entity } from './lab.ts';
 import type { LabLink } from './link.ts';
 
 /**
- * What the conditions of walkthroughs and of `quorate wait` are about: the lab as `inspect` prints it, with three simplifications. Each
- * database has its `quorum`, `entities` is the list itself, and `links` has the faults of all networks.
+ * What the conditions of walkthroughs and of `quorate wait` are about: the lab as `inspect` prints it, with three
+ * simplifications. Each database has its `quorum`, `entities` is the list itself, and `links` has the faults of all
+ * networks.
  */
 export interface LabFacts extends Omit<Lab, 'databases' | 'entities'> {
   readonly databases: readonly (Database & { readonly quorum: Quorum })[];

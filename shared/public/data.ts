@@ -44,7 +44,9 @@ export interface LoadedData extends DataFile {
   }[];
   /** The paths of all files, as they were given. `file` is the first. */
   readonly files: readonly string[];
-  /** The path of the file that brings back the data from before. It is kept until the next load or the end of the lab. */
+  /**
+   * The path of the file that brings back the data from before. It is kept until the next load or the end of the lab.
+   */
   readonly earlierData: string;
   /** An estimate of the memory limit that each node needs for it. */
   readonly memoryMiB: number;

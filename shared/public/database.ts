@@ -17,27 +17,36 @@ export interface DatabaseInfo {
 
 /** How the copies of a database agree, and what its users call things. */
 export interface Traits {
-  /** `majority`: voters elect a leader. `promotion`: one copy takes the writes, and an operator or a cluster manager promotes another. */
+  /**
+   * `majority`: voters elect a leader. `promotion`: one copy takes the writes, and an operator or a cluster manager
+   * promotes another.
+   */
   readonly decides: 'majority' | 'promotion';
   /** Shown beside the title, e.g. `dqlite`, `streaming`. */
   readonly label: string;
   readonly words: RoleWords;
   /**
-   * Every server reports the list of voters (`servers`), so the quorum is unknown without one, and a listed server that no node runs any
-   * more is reported. Otherwise the replicas that vote are counted while there is no list.
+   * Every server reports the list of voters (`servers`), so the quorum is unknown without one, and a listed server that
+   * no node runs any more is reported. Otherwise the replicas that vote are counted while there is no list.
    */
   readonly listsVoters?: true;
   /** Every voter of the majority takes writes, and none leads. A `candidate` is outside the group. */
   readonly leaderless?: true;
   /** The voters are configured before the first election. Otherwise a second voter proves that there was a leader. */
   readonly startsWithAllVoters?: true;
-  /** Every server takes the writes of clients and passes them to the leader. So clients can write as long as they can use any one. */
+  /**
+   * Every server takes the writes of clients and passes them to the leader. So clients can write as long as they can
+   * use any one.
+   */
   readonly forwardsWrites?: true;
   /** The product decides which members vote, so a new member may get no vote. */
   readonly assignsVotes?: true;
   /** A group only forms if each member reaches every other one. Otherwise it is enough that all reach the leader. */
   readonly needsAllLinks?: true;
-  /** Milliseconds, of which a random part is added to the election timer. A candidate starts again if the votes take longer. */
+  /**
+   * Milliseconds, of which a random part is added to the election timer. A candidate starts again if the votes take
+   * longer.
+   */
   readonly electionSpread?: number;
   /** For the membership of a cluster: the program that acts on its quorum, e.g. `Pacemaker`. */
   readonly manager?: string;
@@ -84,17 +93,24 @@ export interface Database extends DatabaseInfo {
   readonly withoutQuorum?: 'continues' | 'freezes';
   /** The program that promotes copies in a database without votes, e.g. `Pacemaker`. Missing if an operator does. */
   readonly promotedBy?: string;
-  /** Ids of the databases whose quorum that program needs in order to promote. Missing if it needs all that have votes. */
+  /**
+   * Ids of the databases whose quorum that program needs in order to promote. Missing if it needs all that have votes.
+   */
   readonly promotionNeeds?: readonly string[];
   /** That program only promotes a backup that is in sync. Otherwise it may choose any that runs. */
   readonly promotesInSync?: true;
-  /** What that program says it would do without some nodes. A failure also holds for every larger set. Missing if it was not asked. */
+  /**
+   * What that program says it would do without some nodes. A failure also holds for every larger set. Missing if it was
+   * not asked.
+   */
   readonly predictions?: readonly Prediction[];
   /** The programs that its changes need in order to take effect. Missing if there are none. */
   readonly parts?: readonly NeededPart[];
   /** How many backups have to confirm a commit. Missing if none has to. */
   readonly needsFollowers?: NeededFollowers;
-  /** The last write that was tried as a client, without committing it. Missing if there was none to the present leader. */
+  /**
+   * The last write that was tried as a client, without committing it. Missing if there was none to the present leader.
+   */
   readonly clientCheck?: ClientCheck;
   /** Why clients cannot write. Missing if they can, and if that is unknown. */
   readonly outage?: Outage;
@@ -135,7 +151,10 @@ export interface ClientCheck {
   readonly works: boolean;
 }
 
-/** A program without a copy of the database that its changes need in order to take effect. One working instance is enough. */
+/**
+ * A program without a copy of the database that its changes need in order to take effect. One working instance is
+ * enough.
+ */
 export interface NeededPart {
   /** E.g. `northd`. */
   readonly name: string;
@@ -153,7 +172,10 @@ export interface NeededPart {
 export interface Prediction {
   /** Usually one node. */
   readonly without: readonly string[];
-  /** Why clients could not write then, without a full stop, e.g. `Pacemaker would promote no copy: fencing is not configured`. Missing if they could. */
+  /**
+   * Why clients could not write then, without a full stop, e.g.
+   * `Pacemaker would promote no copy: fencing is not configured`. Missing if they could.
+   */
   readonly fails?: string;
   /** The node whose copy would take the writes. Missing if the manager does not say. */
   readonly active?: string;

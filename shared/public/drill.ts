@@ -133,7 +133,10 @@ export interface Pings {
   /** Number of pings since the fault. `answered`: the response arrived before the next ping was sent. */
   readonly sent: number;
   readonly answered: number;
-  /** Milliseconds between the answered pings around the longest run of missed ones since the fault. Missing if there is no such run, or it has not ended. */
+  /**
+   * Milliseconds between the answered pings around the longest run of missed ones since the fault. Missing if there is
+   * no such run, or it has not ended.
+   */
   readonly gap?: number;
   /** All pings, including those before the fault. */
   readonly ticks: readonly Tick[];

@@ -26,7 +26,10 @@ export interface ExperimentSubject {
   readonly id: string;
   readonly lab: string;
   readonly recipe: string;
-  /** The lab's settings that differ from the recipe's defaults, e.g. `synchronous=true`, and `bad links` if it had any before. */
+  /**
+   * The lab's settings that differ from the recipe's defaults, e.g. `synchronous=true`, and `bad links` if it had any
+   * before.
+   */
   readonly settings: readonly string[];
   readonly name: string;
   readonly title: string;
@@ -86,7 +89,10 @@ export interface ExperimentReport extends ExperimentSubject {
   readonly clients: readonly ClientSummary[];
   /** The nodes whose servers were read at the end. */
   readonly readFrom: readonly string[];
-  /** The writes of the plot. In long experiments, each stands for its close neighbours with the same result, and is the slowest of them. */
+  /**
+   * The writes of the plot. In long experiments, each stands for its close neighbours with the same result, and is the
+   * slowest of them.
+   */
   readonly points: readonly {
     readonly node: string;
     /** When it was sent. */
@@ -104,7 +110,10 @@ export interface ExperimentReport extends ExperimentSubject {
 
 /** A fault, and how long it lasted. */
 export interface FaultSpan {
-  /** `links`: a bad link or a partition. `node`: killed, stopped, paused or disconnected. `action`: one of the recipe, e.g. a promotion. */
+  /**
+   * `links`: a bad link or a partition. `node`: killed, stopped, paused or disconnected. `action`: one of the recipe,
+   * e.g. a promotion.
+   */
   readonly kind: 'links' | 'node' | 'action';
   /** E.g. `Isolate node-1`. */
   readonly title: string;
@@ -131,7 +140,10 @@ export interface ClientSummary extends WriteCounts {
   readonly failedReads: number;
   /** Reads that lacked a lasting write which was acknowledged before they began. Null like `lost`. */
   readonly staleReads: number | null;
-  /** The age of the stalest read: how long before it the oldest write that it lacked was acknowledged. Null if none was stale. */
+  /**
+   * The age of the stalest read: how long before it the oldest write that it lacked was acknowledged. Null if none was
+   * stale.
+   */
   readonly maxAge: number | null;
 }
 
@@ -148,7 +160,10 @@ export interface ClientHistory {
   readonly reads: readonly {
     readonly ms: number;
     readonly took: number;
-    /** For each client's node, the numbers of its writes that were there, as ranges `[first, last]`. Null if the read failed. */
+    /**
+     * For each client's node, the numbers of its writes that were there, as ranges `[first, last]`. Null if the read
+     * failed.
+     */
     readonly has: Readonly<Record<string, readonly (readonly number[])[]>> | null;
   }[];
 }

@@ -30,12 +30,18 @@ export interface Lab {
   readonly logical: Logical;
   /** The product's objects, e.g. instances or resources. Null if it has none. */
   readonly entities: Entities | null;
-  /** Settings of the whole cluster as they are now, in the product's words, e.g. `cluster.max_voters`. Missing if it has none, or they are unknown. */
+  /**
+   * Settings of the whole cluster as they are now, in the product's words, e.g. `cluster.max_voters`. Missing if it has
+   * none, or they are unknown.
+   */
   readonly config?: Readonly<Record<string, string>>;
   /** How to connect from your computer. Missing if the recipe does not say, or no member runs. */
   readonly connections?: readonly LabConnection[];
   readonly warnings: readonly Warning[];
-  /** Some checks had not ended at the time limit of `inspect`, so a warning may be missing. The headline is not green then. */
+  /**
+   * Some checks had not ended at the time limit of `inspect`, so a warning may be missing. The headline is not green
+   * then.
+   */
   readonly unsettled?: true;
   /** A challenge hides all that the product reports. Only what the engine knows is left. */
   readonly concealed?: true;
@@ -90,7 +96,10 @@ export interface LabSummary {
   readonly verdict: Verdict;
 }
 
-/** The symbol in the app. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a dot. `stopped`: a square. */
+/**
+ * The symbol in the app. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a dot.
+ * `stopped`: a square.
+ */
 export type Mark = 'ok' | 'warn' | 'danger' | 'run' | 'todo' | 'stopped';
 
 /** What a lab can lose now. */
@@ -105,7 +114,10 @@ export interface Verdict {
   readonly margin: number;
   /** The running members without which clients could still write, each taken alone. */
   readonly expendable: readonly string[];
-  /** Every node and server works, clients can write, and no warning reports a fault. The lab can still be too small to lose a node. */
+  /**
+   * Every node and server works, clients can write, and no warning reports a fault. The lab can still be too small to
+   * lose a node.
+   */
   readonly healthy: boolean;
 }
 

@@ -37,13 +37,19 @@ export interface Node {
   readonly since: Millis | null;
   /** Exit code of the last run. Null if the node has never ended. */
   readonly exitCode: number | null;
-  /** How the node ended, e.g. `killed`, `stopped`, `out of memory`. Null unless this process saw it end, so `quorate inspect` usually has only `exitCode`. */
+  /**
+   * How the node ended, e.g. `killed`, `stopped`, `out of memory`. Null unless this process saw it end, so
+   * `quorate inspect` usually has only `exitCode`.
+   */
   readonly ended: string | null;
   /** Whether the node is disconnected from a network. */
   readonly cut: boolean;
   /** One for each of its networks. */
   readonly addresses: readonly NodeAddress[];
-  /** Services as the product lists them, e.g. `central`, `chassis`, `switch`. If it has no such list, those that respond, and `chassis` while the Southbound has one. So a node that is down can have all, some or none. */
+  /**
+   * Services as the product lists them, e.g. `central`, `chassis`, `switch`. If it has no such list, those that
+   * respond, and `chassis` while the Southbound has one. So a node that is down can have all, some or none.
+   */
   readonly services: readonly string[];
   /** By program: the version that it reports while it runs. Missing if none does. */
   readonly versions?: Readonly<Record<string, string>>;
@@ -109,8 +115,8 @@ export interface Tunnel {
   /** E.g. `geneve`. */
   readonly type: string;
   /**
-   * `up`: packets cross it in both directions. `down`: they do not, or one end is not running or is disconnected. `half`: only one end has
-   * it. `unknown`: not tested yet, or one end does not respond.
+   * `up`: packets cross it in both directions. `down`: they do not, or one end is not running or is disconnected.
+   * `half`: only one end has it. `unknown`: not tested yet, or one end does not respond.
    */
   readonly state: 'up' | 'half' | 'down' | 'unknown';
 }
@@ -130,7 +136,10 @@ export interface Member extends Observed {
   readonly role: string;
   /** As printed, e.g. `ONLINE`, `UNREACHABLE`. Null if the product only knows it after asking all members. */
   readonly status: string | null;
-  /** The status is only bad because the product has not checked yet, e.g. right after all nodes were paused for a snapshot. */
+  /**
+   * The status is only bad because the product has not checked yet, e.g. right after all nodes were paused for a
+   * snapshot.
+   */
   readonly outdated?: true;
   /** Its join has begun, but has not ended. */
   readonly joining?: true;
@@ -187,7 +196,10 @@ export interface EntityPlace {
   readonly absent?: true;
 }
 
-/** How a program on the user's computer connects to the lab. The commands contain no secret, but may fetch one from a node. */
+/**
+ * How a program on the user's computer connects to the lab. The commands contain no secret, but may fetch one from a
+ * node.
+ */
 export interface LabConnection {
   /** What it connects to, e.g. `OVN Northbound`. */
   readonly title: string;

@@ -1,8 +1,8 @@
 import type { Millis } from './common.ts';
 
 /**
- * A fault of what one node sends to another in a network. One direction can have several: for all packets and for single ports, lasting and
- * with an end. A packet suffers all that apply to it.
+ * A fault of what one node sends to another in a network. One direction can have several: for all packets and for
+ * single ports, lasting and with an end. A packet suffers all that apply to it.
  */
 export interface LinkState {
   /** Short name of the sender. */

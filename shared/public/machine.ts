@@ -66,7 +66,9 @@ export interface Kernel {
   readonly checks: readonly KernelCheck[] | null;
 }
 
-/** The result of a real try. `drop` is needed for cuts and loss, `delay` also for rates and all faults of an underlay. */
+/**
+ * The result of a real try. `drop` is needed for cuts and loss, `delay` also for rates and all faults of an underlay.
+ */
 export interface KernelCheck {
   readonly ability: 'drop' | 'delay' | 'capture';
   readonly works: boolean;

@@ -17,8 +17,9 @@ import type { LabEvent, LogLine, Packet } from './streams.ts';
 import type { Trace } from './trace.ts';
 
 /**
- * Everything that commands print with `--json`. Later versions can add keys, but keep those that are released, with their types and words.
- * The comments in this folder are the text of `docs/reference/inspect.md` and `docs/reference/json.md`.
+ * Everything that commands print with `--json`. Later versions can add keys, but keep those that are released, with
+ * their types and words. The comments in this folder are the text of `docs/reference/inspect.md` and
+ * `docs/reference/json.md`.
  */
 export interface Outputs {
   /** `quorate inspect`. */
@@ -65,7 +66,10 @@ export interface Outputs {
   readonly trace: Trace;
   /** `quorate graph`. */
   readonly graph: Graph;
-  /** `quorate kill`, `stop`, `start`, `restart`, `pause`, `resume`, `cut`, `disk`, and `reconnect`, whose `action` is `restore`. */
+  /**
+   * `quorate kill`, `stop`, `start`, `restart`, `pause`, `resume`, `cut`, `disk`, and `reconnect`, whose `action` is
+   * `restore`.
+   */
   readonly 'node-change': {
     readonly lab: string;
     readonly nodes: readonly string[];

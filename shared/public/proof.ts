@@ -26,7 +26,10 @@ export interface TrialResult {
   readonly node: string;
   /** The headline just before the kill. It can differ from the one with which the proof began. */
   readonly headline: string;
-  /** Whether this headline said that clients can write without the node. For `no-first-write`: that they can write with it. */
+  /**
+   * Whether this headline said that clients can write without the node. For `no-first-write`: that they can write with
+   * it.
+   */
   readonly predicted: boolean;
   /** Why not, without a full stop. Null if `predicted`. */
   readonly reason: string | null;
@@ -34,7 +37,10 @@ export interface TrialResult {
   readonly maybe?: true;
   readonly happened: Happened;
   readonly judgement: Judgement;
-  /** The longest time without an acknowledged write, in steps of 0.1. 0 if none failed or waited. If they did not work again, how long that was watched. */
+  /**
+   * The longest time without an acknowledged write, in steps of 0.1. 0 if none failed or waited. If they did not work
+   * again, how long that was watched.
+   */
   readonly secondsWithoutWrites: number;
   /** The node of the test client. */
   readonly from: string;
@@ -43,11 +49,10 @@ export interface TrialResult {
 }
 
 /**
- * `writes`: writes worked after the kill, and the earlier ones were still there.
- * `no-writes`: they did not work again in time.
- * `lost-writes`: they worked, but earlier ones were gone.
- * `other-outage`: they worked, but the headline stayed red for something that the test client does not use, e.g. another database.
- * `no-first-write`: they failed before the kill, so the node was not killed.
+ * `writes`: writes worked after the kill, and the earlier ones were still there. `no-writes`: they did not work again
+ * in time. `lost-writes`: they worked, but earlier ones were gone. `other-outage`: they worked, but the headline stayed
+ * red for something that the test client does not use, e.g. another database. `no-first-write`: they failed before the
+ * kill, so the node was not killed.
  */
 export type Happened = 'writes' | 'no-writes' | 'lost-writes' | 'other-outage' | 'no-first-write';
 

@@ -2,7 +2,10 @@
 export interface RecipeVersion {
   /** The SHA-256 of its files. */
   readonly hash: string;
-  /** `shipped` with Quorate, `added` to the list, read from a `folder` without being added, or only known from a `lab` or snapshot. */
+  /**
+   * `shipped` with Quorate, `added` to the list, read from a `folder` without being added, or only known from a `lab`
+   * or snapshot.
+   */
   readonly origin: 'shipped' | 'added' | 'folder' | 'lab';
   /** The absolute path that it was read from. Missing if it is shipped, was uploaded, or that is not known. */
   readonly folder?: string;
@@ -14,7 +17,10 @@ export interface RecipeVersion {
 export interface RecipeTestResult {
   /** Whether no case has failed. */
   readonly passed: boolean;
-  /** `quick` and `part` (`--only`) have left out cases. A pass of those does not replace the result of a run with more cases. */
+  /**
+   * `quick` and `part` (`--only`) have left out cases. A pass of those does not replace the result of a run with more
+   * cases.
+   */
   readonly scope: 'full' | 'quick' | 'part';
   /** Milliseconds since 1970. */
   readonly endedAt: number;
@@ -40,7 +46,9 @@ export interface RecipeReview extends RecipeVersion {
   readonly privileges: readonly ReviewedPrivilege[];
   /** The version with this name that was approved last, to which `change`, `difference` and `isNew` refer. */
   readonly earlier?: { readonly hash: string; readonly removedFiles: readonly string[] };
-  /** The hash of the added recipe with this name, if that is another version. Adding this one replaces it for new labs. */
+  /**
+   * The hash of the added recipe with this name, if that is another version. Adding this one replaces it for new labs.
+   */
   readonly replaces?: string;
 }
 
@@ -51,7 +59,10 @@ export interface ReviewedFile {
   /** Null if it is not text, or too long to show. */
   readonly text: string | null;
   readonly change?: 'new' | 'changed' | 'same';
-  /** Of a changed text: its changed lines with some around them. Each begins with `+`, `-` or a space; `@ line 12` begins a part. */
+  /**
+   * Of a changed text: its changed lines with some around them. Each begins with `+`, `-` or a space; `@ line 12`
+   * begins a part.
+   */
   readonly difference?: readonly string[];
 }
 
@@ -103,7 +114,10 @@ export interface Check {
   /** What the recipe or the verdict said, e.g. `writes go on`. */
   readonly claimed: string;
   readonly happened: string;
-  /** `warning`: e.g. the verdict promised too little. `skipped`: another case tries the same, or a quick run leaves it out. */
+  /**
+   * `warning`: e.g. the verdict promised too little. `skipped`: another case tries the same, or a quick run leaves it
+   * out.
+   */
   readonly result: 'passed' | 'warning' | 'failed' | 'skipped';
   /** Lines for the author: the headline, and what scripts have printed. */
   readonly details?: readonly string[];

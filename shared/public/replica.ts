@@ -36,7 +36,10 @@ export interface Replica extends Observed {
   readonly connected: boolean | null;
   /** Whether it is the leader, or the copy that takes the writes. */
   readonly leads: boolean | null;
-  /** Whether its files would make it take writes at its next start. Only set while its server is down, and if the files can be read. */
+  /**
+   * Whether its files would make it take writes at its next start. Only set while its server is down, and if the files
+   * can be read.
+   */
   readonly startsLeading?: boolean;
   /** Whether it has a vote in elections. */
   readonly votes: boolean | null;
@@ -57,7 +60,10 @@ export interface Replica extends Observed {
    * nobody has noticed yet.
    */
   readonly cut?: true;
-  /** The nodes with a copy that it cannot talk to, because a link is cut in at least one direction. Missing if there are none. */
+  /**
+   * The nodes with a copy that it cannot talk to, because a link is cut in at least one direction. Missing if there are
+   * none.
+   */
   readonly cutFrom?: readonly string[];
   /** The voters to which its link is so slow or lossy that an election may not succeed. Missing if there are none. */
   readonly farFrom?: readonly string[];
@@ -70,9 +76,15 @@ export interface Replica extends Observed {
    * problem.
    */
   readonly impaired?: Impairment;
-  /** Why clients cannot use this server, without a full stop. It still votes or replicates, but writes fail while it leads. */
+  /**
+   * Why clients cannot use this server, without a full stop. It still votes or replicates, but writes fail while it
+   * leads.
+   */
   readonly refusesClients?: string;
-  /** Why this backup would not be promoted although nothing is wrong with it, without a full stop, e.g. `node-3 is not a synchronous standby`. */
+  /**
+   * Why this backup would not be promoted although nothing is wrong with it, without a full stop, e.g.
+   * `node-3 is not a synchronous standby`.
+   */
   readonly passedOver?: string;
   /** Raft address, e.g. `ssl:172.28.31.12:6643`. */
   readonly address: string | null;
@@ -124,17 +136,25 @@ export interface Sync {
   readonly behind: number | null;
   /** Tables that are not copied, as printed, e.g. `OVN_Northbound:Address_Set`. They do not count as behind. */
   readonly exclude: readonly string[];
-  /** Set if a source that is a backup itself passes on everything at once, so that this one is in sync if that one is. */
+  /**
+   * Set if a source that is a backup itself passes on everything at once, so that this one is in sync if that one is.
+   */
   readonly cascades?: true;
   /** It goes on receiving, but applies nothing, so its readers see old data. A promotion applies the rest. */
   readonly paused?: true;
   /** Set for PostgreSQL, which does not compare rows (`behind` is null). Null while unknown. */
   readonly lag?: Lag | null;
-  /** As the source prints it, e.g. `async`, `sync`, `quorum`. It is from the source's last response. Missing while unknown. */
+  /**
+   * As the source prints it, e.g. `async`, `sync`, `quorum`. It is from the source's last response. Missing while
+   * unknown.
+   */
   readonly mode?: string;
   /** Set if commits wait for this copy, or for any of a group that it belongs to. */
   readonly synchronous?: true;
-  /** Bytes that another standby has received and this one has not. Only set while no active copy responds, and standbys can be compared. */
+  /**
+   * Bytes that another standby has received and this one has not. Only set while no active copy responds, and standbys
+   * can be compared.
+   */
   readonly lacks?: number;
 }
 

@@ -10,7 +10,9 @@ export interface Snapshot {
   readonly recipe: string;
   readonly recipeTitle: string;
   readonly nodes: readonly SnapshotNode[];
-  /** Disk space that it uses in addition to the node images, in bytes. Null if the engine could not measure it in time. */
+  /**
+   * Disk space that it uses in addition to the node images, in bytes. Null if the engine could not measure it in time.
+   */
   readonly bytes: number | null;
   /** False if taking the snapshot was interrupted. Then it cannot be restored. */
   readonly complete: boolean;

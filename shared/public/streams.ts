@@ -9,13 +9,14 @@ export interface LabEvent {
   readonly timestamp: string;
   readonly type: 'node' | 'database' | 'member' | 'entity' | 'link' | 'run' | 'terminal' | 'recorder';
   /**
-   * node: `start` `die` `stop` `kill` `pause` `unpause` `cut` `restore` `create` `destroy` `silent` `answers`,
-   * and when the host of the node is lost or back, `unreachable` `reachable`;
-   * database: `leader` `no-leader`, without votes `active` `none-active` `split`, without a leader `quorum` `no-quorum`;
-   * `term` `role` `replica-added` `replica-removed` `server` (it is `responding`, `silent` or `stopped`);
-   * member: `added` `removed` `role` `status`; entity (an object of the product): `added`
-   * `removed` `state` `on` (the nodes that have it); link: `change` (`is` lists all bad links of the lab, and `sides` is the number of sides of a partition) `heal` (none is left);
-   * run: `start` `step` `end` (in the events of a lab, with `refused` if a check has refused it); terminal: `command`; recorder: `start` `stop`.
+   * node: `start` `die` `stop` `kill` `pause` `unpause` `cut` `restore` `create` `destroy` `silent` `answers`, and when
+   * the host of the node is lost or back, `unreachable` `reachable`; database: `leader` `no-leader`, without votes
+   * `active` `none-active` `split`, without a leader `quorum` `no-quorum`; `term` `role` `replica-added`
+   * `replica-removed` `server` (it is `responding`, `silent` or `stopped`); member: `added` `removed` `role` `status`;
+   * entity (an object of the product): `added` `removed` `state` `on` (the nodes that have it); link: `change` (`is`
+   * lists all bad links of the lab, and `sides` is the number of sides of a partition) `heal` (none is left); run:
+   * `start` `step` `end` (in the events of a lab, with `refused` if a check has refused it); terminal: `command`;
+   * recorder: `start` `stop`.
    */
   readonly action: string;
   /** Engine id of the node, id of the database, id of the run, kind and name of the entity, `links`. */
@@ -29,7 +30,9 @@ export interface LabEvent {
 /** A line of a log on a node. */
 export interface LogLine {
   readonly at: Millis;
-  /** The line has no time of its own. `at` only sorts it: it is that of the line before, or of the file's last change. */
+  /**
+   * The line has no time of its own. `at` only sorts it: it is that of the line before, or of the file's last change.
+   */
   readonly untimed?: true;
   readonly node: string;
   /** The name that the recipe gives the log, e.g. `ovn-northd`. */

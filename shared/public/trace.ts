@@ -1,6 +1,9 @@
 import type { Millis } from './common.ts';
 
-/** The way of the first packet of a connection, as `ovn-trace` simulates it, combined with the state of the ports and nodes on that way. */
+/**
+ * The way of the first packet of a connection, as `ovn-trace` simulates it, combined with the state of the ports and
+ * nodes on that way.
+ */
 export interface Trace {
   /** Name of the port. */
   readonly from: string;
@@ -21,9 +24,14 @@ export interface Trace {
   readonly headline: string;
   /** In the order of the packet. The first one is the port that sends it. */
   readonly hops: readonly Hop[];
-  /** The way of the answer, from the port that sends it. Empty unless the packet is delivered to one other port, or to a router. */
+  /**
+   * The way of the answer, from the port that sends it. Empty unless the packet is delivered to one other port, or to a
+   * router.
+   */
   readonly answer: readonly Hop[];
-  /** The command as a user would type it in `node`, and all that it printed. Null if the packet would not even be sent. */
+  /**
+   * The command as a user would type it in `node`, and all that it printed. Null if the packet would not even be sent.
+   */
   readonly simulation: { readonly command: string; readonly node: string; readonly output: string } | null;
   readonly at: Millis;
   /** Null unless it was sent for real. */
@@ -42,8 +50,8 @@ export interface Hop {
   readonly inPort: string | null;
   readonly outPort: string | null;
   /**
-   * At most one hop is `dropped` or `unknown`: what happens there depends on something that a trace cannot see. Those after it are `unreached`,
-   * and their text says what they would do.
+   * At most one hop is `dropped` or `unknown`: what happens there depends on something that a trace cannot see. Those
+   * after it are `unreached`, and their text says what they would do.
    */
   readonly state: 'passed' | 'dropped' | 'unknown' | 'unreached';
   /** What happens here, without a full stop, e.g. `ACL db-default drops the packet`. */
@@ -67,7 +75,10 @@ export interface UnparsedRule {
 export interface SentPacket {
   /** Null if it could not be sent, or there was no place to wait for it. */
   readonly arrived: boolean | null;
-  /** Whether that is what the trace says, apart from the backend that a load balancer picks. Null if either does not know. */
+  /**
+   * Whether that is what the trace says, apart from the backend that a load balancer picks. Null if either does not
+   * know.
+   */
   readonly agrees: boolean | null;
   /** Whole sentences. */
   readonly text: string;

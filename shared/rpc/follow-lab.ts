@@ -3,8 +3,8 @@ import type { LabView } from '../model/lab.ts';
 import type { Client } from './client.ts';
 
 /**
- * Calls back with each view of a lab, like the topic `lab`, and continues when a lab with the same name is deployed after the first one was
- * destroyed.
+ * Calls back with each view of a lab, like the topic `lab`, and continues when a lab with the same name is deployed
+ * after the first one was destroyed.
  * @param onEnd called each time it is destroyed
  * @returns a function that stops this
  */

@@ -3,7 +3,8 @@ import type { CancelSignal, Client } from './client.ts';
 import type { CallInput } from './rpc.ts';
 
 /**
- * The nodes that the arguments of one command mean now, in their order. Names such as `node-2` take no call, and are not checked.
+ * The nodes that the arguments of one command mean now, in their order. Names such as `node-2` take no call, and are
+ * not checked.
  * @param say gets a sentence for each role, e.g. `"leader" is node-1.`
  * @throws LabError of `node.resolve`
  */

@@ -31,10 +31,15 @@ export const topicSchemas = {
   labRecipe: labName,
   /** The state of the node image of each recipe, or why it could not be built. */
   images: v.strictObject({}),
-  /** The last line of the build of the image that faults of links and captures need; null while it is not being built. */
+  /**
+   * The last line of the build of the image that faults of links and captures need; null while it is not being built.
+   */
   netImage: v.strictObject({}),
   labs: v.strictObject({}),
-  /** The observers of a lab run while it is watched. `boundPortsOnly` is for screens: conditions need all logical ports. `usage: false` spares the engine its measurements. */
+  /**
+   * The observers of a lab run while it is watched. `boundPortsOnly` is for screens: conditions need all logical ports.
+   * `usage: false` spares the engine its measurements.
+   */
   lab: v.strictObject({ lab: v.string(), boundPortsOnly: v.optional(v.boolean()), usage: v.optional(v.boolean()) }),
   /** The logical network of a lab with OVN, and again after each change. */
   network: labName,

@@ -5,7 +5,10 @@ import type { CancelSignal, Client } from './client.ts';
 /** A file or a folder of the user. */
 export interface DataSource {
   readonly name: string;
-  /** The source itself with the empty path, and then the contents of a folder. Each folder comes before its own contents. */
+  /**
+   * The source itself with the empty path, and then the contents of a folder. Each folder comes before its own
+   * contents.
+   */
   readonly entries: readonly DataEntry[];
 }
 
@@ -30,7 +33,8 @@ export interface TransferContext {
 
 /**
  * Streams files into a lab, where its product reads them without changing the lab's data.
- * @param use gets the id for `data.load`. The files are discarded when it has ended, or later if a load still needs them
+ * @param use gets the id for `data.load`. The files are discarded when it has ended, or later if a load still needs
+ *   them
  * @throws LabError
  */
 export function withCheckedFiles<T>(

@@ -2,7 +2,9 @@ import type { ActionInfo } from '../model/recipe.ts';
 
 const placeholder = /\bNODE\b/g;
 
-/** The title of an action in the menu of a node. `NODE` stands for the node: `Evacuate NODE` becomes `Evacuate node-2`. */
+/**
+ * The title of an action in the menu of a node. `NODE` stands for the node: `Evacuate NODE` becomes `Evacuate node-2`.
+ */
 export const menuTitle = ({ title }: Pick<ActionInfo, 'title'>, node: string | null): string =>
   title.replaceAll(placeholder, node ?? 'a node');
 

@@ -1,4 +1,6 @@
-/** What the runtimes of Go, Rust, Java and Node print before the frames of a stack. Python prints its error after them. */
+/**
+ * What the runtimes of Go, Rust, Java and Node print before the frames of a stack. Python prints its error after them.
+ */
 const beforeFrames = /^(?:panic: |fatal error: |thread '.*' panicked|Exception in thread |Caused by: |\w*Error: )/;
 
 /** A line of a stack. */
@@ -7,7 +9,10 @@ const frame = /^\s|^goroutine \d|^created by |^[\w./*()-]+\(.*\)$|^Node\.js v|^n
 /** What psql prints after its error: a place in the statement, or a hint. */
 const pointer = /^LINE \d+: |^\s*\^$|^password retrieved from file |^\s+Is the server running /;
 
-/** The index of the line that says why a program has ended: its last one, or the one before a stack at its end. -1 without any. */
+/**
+ * The index of the line that says why a program has ended: its last one, or the one before a stack at its end. -1
+ * without any.
+ */
 export function causeIndex(lines: readonly string[]): number {
   const last = lines.length - 1;
   if (!frame.test(lines[last] ?? '')) return last;

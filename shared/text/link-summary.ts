@@ -15,8 +15,8 @@ export function someNodes(names: readonly string[], word: 'and' | 'or' = 'and'):
 }
 
 /**
- * Cut directions in a sentence without a full stop, e.g. `The link between node-2 and node-3 is cut`, `node-1 is cut off from node-2 and
- * node-3`, or `node-1 receives nothing from node-2`.
+ * Cut directions in a sentence without a full stop, e.g. `The link between node-2 and node-3 is cut`,
+ * `node-1 is cut off from node-2 and node-3`, or `node-1 receives nothing from node-2`.
  */
 export function cutSummary(cuts: readonly Direction[]): string {
   const all = new Set(cuts.map(({ from, to }) => `${from} ${to}`));
@@ -37,7 +37,10 @@ export function cutSummary(cuts: readonly Direction[]): string {
   return [...clauses.slice(0, mostClauses), ...(clauses.length > mostClauses ? ['more links are cut'] : [])].join('; ');
 }
 
-/** Receivers that have the same senders, each with these. The smaller side comes first, and each pair of nodes is named once. */
+/**
+ * Receivers that have the same senders, each with these. The smaller side comes first, and each pair of nodes is named
+ * once.
+ */
 function sidesIn(cuts: readonly Direction[]): readonly (readonly [readonly string[], readonly string[]])[] {
   const senders = new Map<string, Set<string>>();
   for (const { from, to } of cuts) senders.set(to, (senders.get(to) ?? new Set<string>()).add(from));

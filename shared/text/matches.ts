@@ -1,6 +1,6 @@
 /**
- * Whether a text contains a pattern, in which `*` stands for any characters. Users' patterns have this form, since a stranger's regular expression
- * could keep Quorate's process busy.
+ * Whether a text contains a pattern, in which `*` stands for any characters. Users' patterns have this form, since a
+ * stranger's regular expression could keep Quorate's process busy.
  */
 export function matches(text: string, pattern: string): boolean {
   let from = 0;

@@ -1,11 +1,14 @@
-/** Names of labs and nodes, and versions, with numbers that are exact as a `number`. In the collator's order, as in ASCII, the hyphen comes first, then the dot, the digits and the letters. */
+/**
+ * Names of labs and nodes, and versions, with numbers that are exact as a `number`. In the collator's order, as in
+ * ASCII, the hyphen comes first, then the dot, the digits and the letters.
+ */
 const plain = /^(?!.*\d{16})[a-z\d.-]{0,32}$/;
 
 let collator: Intl.Collator | undefined;
 
 /**
- * Compares names as people sort them: `node-2` before `node-10`. Plain names need no collator, whose first use in a process takes 10 ms and 3 MB
- * (Node 20).
+ * Compares names as people sort them: `node-2` before `node-10`. Plain names need no collator, whose first use in a
+ * process takes 10 ms and 3 MB (Node 20).
  */
 export function compareNames(a: string, b: string): number {
   // Once it exists, it is also the faster way.

@@ -1,4 +1,7 @@
-/** Characters that a terminal obeys instead of showing them, and those that change the order in which a line is shown. Not tabs and line ends. */
+/**
+ * Characters that a terminal obeys instead of showing them, and those that change the order in which a line is shown.
+ * Not tabs and line ends.
+ */
 export const controlCharacter = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/;
 
 const all = new RegExp(controlCharacter, 'g');

@@ -37,7 +37,10 @@ export function activeWords(database: DatabaseView, { state, leaders }: Quorum):
   return state === 'no-leader' ? `${where} but disconnected` : where;
 }
 
-/** For a split, e.g. `node-2 takes writes; node-1 acknowledges no write, but still answers reads`. Null if all sides acknowledge writes. */
+/**
+ * For a split, e.g. `node-2 takes writes; node-1 acknowledges no write, but still answers reads`. Null if all sides
+ * acknowledge writes.
+ */
 export function waitingWords({ leaders, waiting = [] }: Pick<Quorum, 'leaders' | 'waiting'>): string | null {
   if (waiting.length === 0) return null;
   const working = leaders.filter((node) => !waiting.includes(node));

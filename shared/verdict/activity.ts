@@ -77,7 +77,10 @@ export function inSync(database: DatabaseView): readonly Replica[] {
   );
 }
 
-/** Nodes whose backups can take over: they copy from the active server, nothing is wrong with them, and they are not passed over. */
+/**
+ * Nodes whose backups can take over: they copy from the active server, nothing is wrong with them, and they are not
+ * passed over.
+ */
 export function followers(database: DatabaseView): readonly string[] {
   return inSync(database)
     .filter((replica) => replica.passedOver === undefined && whyUnfit(replica, database) === null)
@@ -85,15 +88,16 @@ export function followers(database: DatabaseView): readonly string[] {
 }
 
 /**
- * The copies that a manager or an operator could promote, current or not. That includes one whose node runs but says nothing, since it may
- * respond to them.
+ * The copies that a manager or an operator could promote, current or not. That includes one whose node runs but says
+ * nothing, since it may respond to them.
  */
 export function promotable({ replicas }: Pick<DatabaseView, 'replicas'>): readonly Replica[] {
   const isAlone = (own: Replica) =>
     own.cut === true ||
     (own.cutFrom !== undefined &&
       replicas.every((other) => other === own || !other.answers || isCutFrom(own, other.node)));
-  // A manager does not consider a copy that it has blocked itself, or cannot reach. It does not notice one that is behind or cannot write.
+  // A manager does not consider a copy that it has blocked itself, or cannot reach. It does not notice one that is
+  // behind or cannot write.
   const isRuledOut = ({ impaired, passedOver }: Replica) =>
     passedOver !== undefined || (impaired !== undefined && !['behind', 'cannot-write'].includes(impaired.cause));
   return replicas.filter(

@@ -9,7 +9,10 @@ function stateOf({ state, cut, outside }: Node): string | null {
   return state === 'paused' ? 'paused' : state === 'stopped' ? 'not running' : null;
 }
 
-/** The members that are stopped, paused or disconnected, by their state. `words` has no full stop, e.g. `node-1 and node-2 are paused`. */
+/**
+ * The members that are stopped, paused or disconnected, by their state. `words` has no full stop, e.g.
+ * `node-1 and node-2 are paused`.
+ */
 export function awayWords(
   all: readonly Node[],
 ): readonly { readonly nodes: readonly string[]; readonly words: string }[] {

@@ -1,7 +1,10 @@
 import type { LabView } from '../model/lab.ts';
 import { KnownLinks } from './known-links.ts';
 
-/** The nodes on which an operator on this one cannot log in, not even through other members. A fault of one port does not prevent that. */
+/**
+ * The nodes on which an operator on this one cannot log in, not even through other members. A fault of one port does
+ * not prevent that.
+ */
 export function beyondCut(view: LabView | null, node: string): readonly string[] {
   if (view === null || view.networks.every(({ links }) => links === undefined)) return [];
   const links = new KnownLinks(view);

@@ -13,8 +13,8 @@ import { listed, plural } from '../text/sentences.ts';
 export type Writability = { readonly can: true } | ({ readonly can: false } & Obstacle);
 
 /**
- * Whether clients can write to every database if these nodes fail at once, and nobody helps. A pause for an election or an automatic
- * promotion does not count. The headline, the margins and all forecasts come from this (docs/headline.md).
+ * Whether clients can write to every database if these nodes fail at once, and nobody helps. A pause for an election or
+ * an automatic promotion does not count. The headline, the margins and all forecasts come from this (docs/headline.md).
  */
 export const canWrite = (lab: Judged, lost: readonly string[]): Writability => judgeNeeds(needsOf(lab), lost);
 
@@ -71,7 +71,9 @@ function stateNeeds({ database, tally }: Counted): readonly Need[] {
   return state === 'no-leader' ? now('electing', `${short} has no leader`) : [];
 }
 
-/** The outage is certain without any server's word if the engine has taken the only copy from clients that still run. */
+/**
+ * The outage is certain without any server's word if the engine has taken the only copy from clients that still run.
+ */
 function awayFromClients({ replicas }: DatabaseView): string | null {
   const [copy, other] = replicas.filter(({ kind }) => kind !== 'none');
   if (copy === undefined || other !== undefined || !replicas.some(({ kind, answers }) => kind === 'none' && answers))

@@ -2,7 +2,10 @@ import type { Lag, Replication, Sync } from '../model/database.ts';
 import { diskSize } from '../text/disk-size.ts';
 import { listed, plural } from '../text/sentences.ts';
 
-/** What users of a database without votes call its copies: active servers and backups, or in PostgreSQL a primary and standbys. */
+/**
+ * What users of a database without votes call its copies: active servers and backups, or in PostgreSQL a primary and
+ * standbys.
+ */
 export interface CopyWords {
   /** `1 active`, `2 primaries` */
   active(number: number): string;

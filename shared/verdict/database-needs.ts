@@ -6,7 +6,10 @@ import type { Tally } from '../model/quorum.ts';
 import { impossible, type Need } from './needs.ts';
 import { plural } from '../text/sentences.ts';
 
-/** What a database needs of its own copies, as long as it has a leader or can elect one. `can-write.ts` adds the rest of the lab. */
+/**
+ * What a database needs of its own copies, as long as it has a leader or can elect one. `can-write.ts` adds the rest of
+ * the lab.
+ */
 export function databaseNeeds(database: DatabaseView, tally: Tally): readonly Need[] {
   const refusal = database.replicas.find(({ node }) => node === tally.leader)?.refusesClients;
   const outage = database.outage?.why ?? (database.traits.forwardsWrites === true ? undefined : refusal);
@@ -121,7 +124,9 @@ function successorOf({ predictions = [] }: DatabaseView, lost: readonly string[]
   return active === undefined || lost.includes(active) ? undefined : active;
 }
 
-/** A prediction can only take a promise away: the manager does not know whether the copy of its choice has all writes. */
+/**
+ * A prediction can only take a promise away: the manager does not know whether the copy of its choice has all writes.
+ */
 function predictedNeeds(database: DatabaseView, { leader }: Tally): readonly Need[] {
   return (database.predictions ?? []).flatMap(({ without: when, fails, active }): readonly Need[] => {
     if (fails !== undefined) return [{ cause: 'predicted', why: fails, ...impossible, when }];

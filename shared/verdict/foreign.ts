@@ -1,8 +1,8 @@
 import { hasVotes, type DatabaseView, type Replica } from '../model/database.ts';
 
 /**
- * The voters that respond, but belong to another cluster than the rest of the lab, e.g. after a start with empty data. They acknowledge writes
- * that the others never see. The lab's cluster is the one that lists most of its nodes.
+ * The voters that respond, but belong to another cluster than the rest of the lab, e.g. after a start with empty data.
+ * They acknowledge writes that the others never see. The lab's cluster is the one that lists most of its nodes.
  */
 export function foreignIn(database: DatabaseView): readonly Replica[] {
   if (!hasVotes(database)) return [];
@@ -16,7 +16,10 @@ export function foreignIn(database: DatabaseView): readonly Replica[] {
   return anchor === undefined ? [] : apartFrom(anchor);
 }
 
-/** A server of another cluster has no vote in this one, whatever it is there. @param nodes if the product knows them better than {@link foreignIn} */
+/**
+ * A server of another cluster has no vote in this one, whatever it is there.
+ * @param nodes if the product knows them better than {@link foreignIn}
+ */
 export function withoutForeign(
   view: DatabaseView,
   nodes: readonly string[] = foreignIn(view).map(({ node }) => node),

@@ -17,8 +17,8 @@ export function largestLeft(groups: readonly Group[], lost: readonly string[]): 
 const effort = 500_000;
 
 /**
- * The size of the smallest set of nodes without which no group has `count` left. No method is fast for all groups, so with dozens of voters
- * and many cut links the search may give up. The number is then too small, never too large.
+ * The size of the smallest set of nodes without which no group has `count` left. No method is fast for all groups, so
+ * with dozens of voters and many cut links the search may give up. The number is then too small, never too large.
  */
 export function fewestToBreak(all: readonly Group[], count: number): number {
   const size = all.reduce((sum, { nodes }) => sum + nodes.length, 0);

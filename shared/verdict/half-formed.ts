@@ -5,8 +5,8 @@ import type { Judged, Verdict } from './judged.ts';
 const plain = (cells: readonly StripCell[]) => cells.map((cell): StripCell => ({ ...cell, ground: 'none' }));
 
 /**
- * Adds to a verdict what the votes do not show. An interrupted deploy needs attention. A cluster that the user is still forming does not, although
- * it cannot lose a node yet.
+ * Adds to a verdict what the votes do not show. An interrupted deploy needs attention. A cluster that the user is still
+ * forming does not, although it cannot lose a node yet.
  */
 export function withState({ state, nodes, warnings = [] }: Judged, verdict: Verdict): Verdict {
   const outside = nodes.filter((node) => node.outside === true && node.state === 'running').map(({ name }) => name);
@@ -27,8 +27,8 @@ export function withState({ state, nodes, warnings = [] }: Judged, verdict: Verd
 }
 
 /**
- * Whether a verdict during a deploy is about a real problem. While servers join, they already count before they vote, and there are elections:
- * neither needs attention unless a node is broken.
+ * Whether a verdict during a deploy is about a real problem. While servers join, they already count before they vote,
+ * and there are elections: neither needs attention unless a node is broken.
  */
 export function isBroken({ nodes, databases }: Judged): boolean {
   return (

@@ -4,7 +4,10 @@ import type { WarningCode } from '../model/warning-codes.ts';
 import { obstaclesOf, type Obstacle } from './needs.ts';
 import { cellOf, isSound, type StripCell } from './strip-cell.ts';
 
-/** Warnings about how a lab was built, about nodes that are not part of the cluster, and about what the nodes or the headline show anyway. */
+/**
+ * Warnings about how a lab was built, about nodes that are not part of the cluster, and about what the nodes or the
+ * headline show anyway.
+ */
 const hints: readonly WarningCode[] = [
   'database/even-voters',
   'database/one-domain',
@@ -40,7 +43,8 @@ const unfinished = {
 } as const;
 
 /**
- * The first thing that keeps a lab from being healthy, without a full stop. Null if there is none. A healthy lab can be too small to lose a node.
+ * The first thing that keeps a lab from being healthy, without a full stop. Null if there is none. A healthy lab can be
+ * too small to lose a node.
  */
 export function whyUnhealthy(
   lab: Judged,

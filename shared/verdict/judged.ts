@@ -4,7 +4,10 @@ import type { NodeState } from '../model/node.ts';
 import type { Warning } from '../model/warning.ts';
 import type { Ground, StripCell } from './strip-cell.ts';
 
-/** The symbol in the app. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a dot. `stopped`: a square. */
+/**
+ * The symbol in the app. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a dot.
+ * `stopped`: a square.
+ */
 export type Mark = 'ok' | 'warn' | 'danger' | 'run' | 'todo' | 'stopped';
 
 /** The headline of a lab: how many nodes can it lose now? */
@@ -22,7 +25,10 @@ export interface Verdict {
   readonly expendable: readonly string[];
   /** How many members can fail at once, whichever they are. */
   readonly margin: number;
-  /** Every node and server works, clients can write, and no warning reports a fault. The lab can still be too small to lose a node. */
+  /**
+   * Every node and server works, clients can write, and no warning reports a fault. The lab can still be too small to
+   * lose a node.
+   */
   readonly healthy: boolean;
 }
 

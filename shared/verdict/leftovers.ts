@@ -2,7 +2,10 @@ import type { DatabaseView } from '../model/database.ts';
 import { quorumOf } from './quorum.ts';
 import { listed, plural } from '../text/sentences.ts';
 
-/** A server that a Raft database still counts although it no longer exists. It never votes again, so fewer others can fail. */
+/**
+ * A server that a Raft database still counts although it no longer exists. It never votes again, so fewer others can
+ * fail.
+ */
 export interface Leftover {
   /** Short, as printed. */
   readonly id: string;
@@ -26,7 +29,10 @@ export function leftoversOf(database: DatabaseView): readonly Leftover[] {
     });
 }
 
-/** A sentence for each leftover, without full stops, e.g. `OVN NB and OVN SB still count an earlier server of node-2`. Empty if there are none. */
+/**
+ * A sentence for each leftover, without full stops, e.g. `OVN NB and OVN SB still count an earlier server of node-2`.
+ * Empty if there are none.
+ */
 export function leftoverWords(databases: readonly DatabaseView[]): string {
   const countedBy = new Map<string, string[]>();
   for (const database of databases)

@@ -19,8 +19,8 @@ import { without } from '../without.ts';
 const subject = '{databases}';
 
 /**
- * What happens if these links are set, in sentences without a full stop: who goes on writing, which side has the majority, whether a split
- * can follow, and what the lab can lose then. Never empty. It changes nothing.
+ * What happens if these links are set, in sentences without a full stop: who goes on writing, which side has the
+ * majority, whether a split can follow, and what the lab can lose then. Never empty. It changes nothing.
  * @param wanted a link without a network applies to all
  * @param how a `partition` replaces the earlier cuts
  */

@@ -25,7 +25,9 @@ const dependsOnLinks = ({ replicas, traits }: DatabaseView, { state }: Tally): b
   traits.needsAllLinks !== true &&
   replicas.some(({ cutFrom, farFrom }) => cutFrom !== undefined || farFrom !== undefined);
 
-/** The votes of a quorum whose links have faults: a leader has to reach a majority directly. Null if counting is enough. */
+/**
+ * The votes of a quorum whose links have faults: a leader has to reach a majority directly. Null if counting is enough.
+ */
 export function linkedVoteNeeds(database: DatabaseView, tally: Tally): readonly Need[] | null {
   if (!dependsOnLinks(database, tally)) return null;
   const { leader, voting, needed, voters } = tally;
@@ -56,12 +58,17 @@ export function votersLeft(database: DatabaseView, tally: Tally, lost: readonly 
   return largestLeft(groups, lost);
 }
 
-/** Whether the leader is among these nodes, or has no majority without them. Where links are cut, another voter can still have one. */
+/**
+ * Whether the leader is among these nodes, or has no majority without them. Where links are cut, another voter can
+ * still have one.
+ */
 export const losesLeader = ({ leader, votes, voting, needed }: Tally, lost: readonly string[]): boolean =>
   leader !== null &&
   (lost.includes(leader) || (votes && voting.filter((node) => !lost.includes(node)).length < needed));
 
-/** Whether a member that cut links keep out of the group could take the place of a lost one. The product decides that. */
+/**
+ * Whether a member that cut links keep out of the group could take the place of a lost one. The product decides that.
+ */
 export function mayRegroup({ traits, replicas }: DatabaseView, { state, members, voting }: Tally): boolean {
   if (traits.needsAllLinks !== true || state === 'lost') return false;
   const out = replicas.filter(({ node, answers }) => answers && members.includes(node) && !voting.includes(node));
@@ -77,7 +84,10 @@ export function reachWords(database: DatabaseView, { node, reachedBy = [] }: Rep
 const whoReaches = (nodes: readonly string[]) =>
   nodes.length === 0 ? 'No other node reaches' : `Only ${listed(nodes)} ${plural(nodes.length, 'reaches', 'reach')}`;
 
-/** Clients run on the nodes of the lab. One that is left has to reach the server that takes the writes, now and after a failover. */
+/**
+ * Clients run on the nodes of the lab. One that is left has to reach the server that takes the writes, now and after a
+ * failover.
+ */
 export function reachNeeds(database: DatabaseView, tally: Tally): readonly Need[] {
   const { replicas, traits, short } = database;
   const { leader, voting, votes } = tally;
@@ -93,7 +103,8 @@ export function reachNeeds(database: DatabaseView, tally: Tally): readonly Need[
   if (own === undefined) return [];
   const heirs = votes ? voting : database.promotedBy === undefined ? [] : followers(database);
   const up = replicas.filter(({ answers, cut }) => answers && cut !== true);
-  // A voter is elected by nodes that it can talk to, so only a cut of the clients' port alone can hide it from them. A manager has ports of its own.
+  // A voter is elected by nodes that it can talk to, so only a cut of the clients' port alone can hide it from them. A
+  // manager has ports of its own.
   const isHidden = (one: Replica) =>
     up.some(
       ({ node }) => node !== one.node && one.reachedBy?.includes(node) === false && !(votes && isCutFrom(one, node)),

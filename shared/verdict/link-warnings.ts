@@ -33,7 +33,8 @@ const symptoms: readonly WarningCode[] = [
 export const isSymptom = ({ code, peers }: Warning): boolean => symptoms.includes(code) || peers !== undefined;
 
 /**
- * The warnings of a lab whose links have faults: these first, and then the others, without those that only describe the effect of a cut.
+ * The warnings of a lab whose links have faults: these first, and then the others, without those that only describe the
+ * effect of a cut.
  * @param lab its databases are marked by `markLinks`
  */
 export function withLinkWarnings(lab: Warned, links: KnownLinks): readonly Warning[] {

@@ -43,7 +43,10 @@ const linksOf = ({ cuts }: Case): readonly LinkState[] =>
 const talk = ({ cuts }: Case, a: number, b: number, port: number) =>
   !cuts.some((cut) => (cut.port ?? port) === port && [cut.from, cut.to].toSorted().join() === [a, b].toSorted().join());
 
-/** Whether a client on another node that is left reaches a server. If no cut keeps any away, it does not matter which are left. */
+/**
+ * Whether a client on another node that is left reaches a server. If no cut keeps any away, it does not matter which
+ * are left.
+ */
 function isReached(given: Case, server: number, left: readonly number[], port: number): boolean {
   const clients = range(given.size).filter((at) => at !== server);
   const reaching = clients.filter((at) => talk(given, at, server, port));

@@ -43,7 +43,8 @@ export function marginVerdict(
   const named = expendable.filter((node) => isWorthNaming(node, lab, cells));
   if (named.length === 0)
     return { ...headline(`cannot lose ${cells.every(isWhole) ? 'a' : 'another'} node`), detail, ...amber, ...numbers };
-  // In a ring, a voter beyond a cut can help to elect the next leader, so leaving it out would read as "do not lose it".
+  // In a ring, a voter beyond a cut can help to elect the next leader, so leaving it out would read as "do not lose
+  // it".
   const all = expendable.filter((node) => named.includes(node) || isOnlyCutOff(node, lab));
   const few = all.length <= 3 ? all : [...all.slice(0, 2), `${all.length - 2} others`];
   const colour = isAsBuilt(lab, cells, losses.flat()) ? best : amber;
@@ -54,7 +55,10 @@ export function marginVerdict(
 
 const headline = (clause: string) => ({ text: `${clause.charAt(0).toUpperCase()}${clause.slice(1)}`, clause });
 
-/** That a lab can lose a voter that is broken already is no news, unless it takes the writes of another database. Nor is a node that is still joining. */
+/**
+ * That a lab can lose a voter that is broken already is no news, unless it takes the writes of another database. Nor is
+ * a node that is still joining.
+ */
 function isWorthNaming(node: string, { state }: Judged, cells: readonly StripCell[]): boolean {
   const quorums = cells.map(({ quorum }) => quorum);
   if (state === 'forming' && !quorums.some(({ voting }) => voting.includes(node))) return false;
@@ -74,8 +78,8 @@ function isOnlyCutOff(node: string, { databases }: Judged): boolean {
 }
 
 /**
- * Whether the nodes that cannot be lost are so by design: a primary whose standbys wait for an operator, those that confirm its commits, or
- * the server of a database that has no other copy.
+ * Whether the nodes that cannot be lost are so by design: a primary whose standbys wait for an operator, those that
+ * confirm its commits, or the server of a database that has no other copy.
  */
 function isAsBuilt({ databases }: Judged, cells: readonly StripCell[], obstacles: readonly Obstacle[]): boolean {
   const hasManager = cells.some(({ traits }) => traits.manager !== undefined);

@@ -11,8 +11,8 @@ const heavyLoss = 50;
 const symptoms: readonly Impairment['cause'][] = ['unreachable', 'offline', 'behind'];
 
 /**
- * The database with what the links mean for each copy: `cutFrom`, `farFrom` and `reachedBy`. Servers need seconds or minutes to notice a cut,
- * and never notice one that only the next election would use. Marking twice changes nothing.
+ * The database with what the links mean for each copy: `cutFrom`, `farFrom` and `reachedBy`. Servers need seconds or
+ * minutes to notice a cut, and never notice one that only the next election would use. Marking twice changes nothing.
  */
 export function markLinks(database: DatabaseView, links: KnownLinks): DatabaseView {
   if (links.all.length === 0) return database;

@@ -5,7 +5,8 @@ import { fewestToBreak, largestLeft, type Group } from './groups.ts';
  * - `no-quorum`: too few votes. `electing`: enough votes, but no leader yet.
  * - `no-active`, `split`: no copy takes the writes, or several do.
  * - `outage`: see `DatabaseView.outage`. `unconfirmed`: too few backups confirm commits.
- * - `by-hand`: somebody has to promote a copy. `no-successor`: no copy can be promoted. `no-promotion`: the manager has no quorum.
+ * - `by-hand`: somebody has to promote a copy. `no-successor`: no copy can be promoted. `no-promotion`: the manager has
+ *   no quorum.
  * - `bad-successor`: the copy that takes over lacks writes, or refuses clients.
  * - `predicted`: the manager says so. `part`: see `NeededPart`. `entry`: see `NodeView.entry`.
  * - `unknown`: not observed yet.
@@ -38,8 +39,8 @@ export interface Obstacle {
 }
 
 /**
- * One condition for writes: `count` of the nodes in `among` are left. Every rule has this form, so that the margin needs no search through
- * all sets of nodes.
+ * One condition for writes: `count` of the nodes in `among` are left. Every rule has this form, so that the margin
+ * needs no search through all sets of nodes.
  */
 export interface Need extends Obstacle {
   readonly among: readonly string[];
@@ -49,7 +50,10 @@ export interface Need extends Obstacle {
   readonly when?: readonly string[];
   /** It does not apply if this node is lost, too. That is never one of `among` or `when`. */
   readonly unless?: string;
-  /** Where links are cut, the nodes only count together: `count` are left in one of these, and so is its centre. Such a need has no `when`. */
+  /**
+   * Where links are cut, the nodes only count together: `count` are left in one of these, and so is its centre. Such a
+   * need has no `when`.
+   */
   readonly groups?: readonly Group[];
 }
 
@@ -67,7 +71,8 @@ export function obstaclesOf(needs: readonly Need[], lost: readonly string[]): re
 }
 
 /**
- * The largest k for which no set of up to k nodes is an obstacle. 0 also if there is one already, and infinite if no set is.
+ * The largest k for which no set of up to k nodes is an obstacle. 0 also if there is one already, and infinite if no
+ * set is.
  * @param kept nodes that are never lost
  */
 export function marginOf(needs: readonly Need[], kept: readonly string[] = []): number {

@@ -9,7 +9,10 @@ import { returnsLeading } from './second-primary.ts';
 export interface AskedPromotion {
   readonly node: string;
   readonly promotes: Promotes;
-  /** Of the action. `others: false` leaves all other servers as they are, and `database` can name the only one to promote. */
+  /**
+   * Of the action. `others: false` leaves all other servers as they are, and `database` can name the only one to
+   * promote.
+   */
   readonly settings: Readonly<Record<string, Setting>>;
   /** The nodes beyond a partition. */
   readonly far: readonly string[];

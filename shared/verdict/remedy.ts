@@ -68,7 +68,10 @@ export const actionRemedy = (action: string, node?: string): Remedy => ({
 export const takesOut = (remedy: Remedy): remedy is Extract<Remedy, { do: 'remove-member' | 'replace-member' }> =>
   remedy.do === 'remove-member' || remedy.do === 'replace-member';
 
-/** `exec` starts no shell, so the user's own would run what comes after `&&`, and expand `$(…)` and `*` on the wrong machine. */
+/**
+ * `exec` starts no shell, so the user's own would run what comes after `&&`, and expand `$(…)` and `*` on the wrong
+ * machine.
+ */
 const onNode = (command: string): string =>
   /[|&;<>$(){}*?~\n]|^\w+=/.test(command) ? shellLine(['sh', '-c', command]) : command;
 

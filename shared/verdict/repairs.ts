@@ -11,8 +11,9 @@ import { isChangedElsewhere } from './elsewhere.ts';
 type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
 
 /**
- * What repairs a lab now, the one that loses least first. Nothing here erases writes without a question (docs/headline.md): what would
- * make a second primary has a caution and comes last, and actions compare the copies first.
+ * What repairs a lab now, the one that loses least first. Nothing here erases writes without a question
+ * (docs/headline.md): what would make a second primary has a caution and comes last, and actions compare the copies
+ * first.
  * @param actions of the recipe
  */
 export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
@@ -50,7 +51,9 @@ export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
     .toSorted((a, b) => Number('caution' in a) - Number('caution' in b));
 }
 
-/** The remedy with what the user has to know: that it would make a second primary, or that it is the way to avoid one. */
+/**
+ * The remedy with what the user has to know: that it would make a second primary, or that it is the way to avoid one.
+ */
 function described(lab: Judged, remedy: Remedy, actions: Actions): Remedy {
   if (remedy.do === 'action' && remedy.node !== undefined) {
     const { action, node, settings = {} } = remedy;
@@ -65,7 +68,10 @@ function described(lab: Judged, remedy: Remedy, actions: Actions): Remedy {
   return caution === undefined || !(remedy.do === 'action' || 'nodes' in remedy) ? remedy : { ...remedy, caution };
 }
 
-/** Brings back members that are stopped, paused or disconnected. Several are started together, so that the one with the newest data can lead. */
+/**
+ * Brings back members that are stopped, paused or disconnected. Several are started together, so that the one with the
+ * newest data can lead.
+ */
 function nodeRepairs(lab: Judged): readonly Remedy[] {
   const named = (wanted: (node: Judged['nodes'][number]) => boolean) =>
     lab.nodes.filter((node) => node.outside !== true && wanted(node)).map(({ name }) => name);
@@ -106,7 +112,10 @@ function lastResort({ databases }: Judged, actions: Actions): readonly Remedy[] 
   return [{ do: 'action', action: recoverQuorumId, node: best.node, caution }];
 }
 
-/** Starts servers that are down on running members. Without an active copy, the warning about that knows which one to start. */
+/**
+ * Starts servers that are down on running members. Without an active copy, the warning about that knows which one to
+ * start.
+ */
 function serverRepairs({ nodes, databases, warnings }: Judged, actions: Actions): readonly Remedy[] {
   const actionFor = (what: ActionInfo['repairs']) => actions.find(({ repairs }) => repairs === what)?.id;
   const usable = nodes.filter(({ state, cut, outside }) => state === 'running' && cut !== true && outside !== true);

@@ -22,7 +22,10 @@ export interface RoleContext {
   readonly database?: string | undefined;
   /** Nodes that are taken, so that `follower` is another one. */
   readonly except?: readonly string[];
-  /** Groups of nodes that reach each other. A follower is from the first group that has one, even if its leader is in another. */
+  /**
+   * Groups of nodes that reach each other. A follower is from the first group that has one, even if its leader is in
+   * another.
+   */
   readonly sides?: readonly (readonly string[])[];
   /** The node that counts as the leader if it is one of several. */
   readonly inSplit?: string | null;
@@ -38,7 +41,8 @@ export interface Resolved {
 }
 
 /**
- * The node that a name or a role means now. The name of a node wins over a role. The words are those of `model/role-words.ts`.
+ * The node that a name or a role means now. The name of a node wins over a role. The words are those of
+ * `model/role-words.ts`.
  * - A leader is the one node that takes the writes. In a database without a leader, every member does.
  * - A follower is connected and replicates; see {@link followersIn}.
  * @throws LabError 'input/unknown' for any other word; 'input/invalid' if no node has the role, or several lead
@@ -63,7 +67,9 @@ export function resolveNode(lab: RoledLab, word: string, context: RoleContext = 
   return { node, says: `"${word}" is ${node}${shorts.length === 0 ? '' : ` (${shorts.join(', ')})`}${remark}.` };
 }
 
-/** The same for the arguments of one command, in their order. Each `follower` is a node that no other argument means. */
+/**
+ * The same for the arguments of one command, in their order. Each `follower` is a node that no other argument means.
+ */
 export function resolveNodes(lab: RoledLab, words: readonly string[], context: RoleContext = {}): readonly Resolved[] {
   const turnOf = (word: string) =>
     lab.nodes.some(({ name }) => name === word) ? 0 : meaningOf(word, lab.databases)?.role === 'follower' ? 2 : 1;
@@ -117,8 +123,9 @@ export function mainDatabases(databases: readonly DatabaseView[]): readonly Data
 }
 
 /**
- * The nodes that are connected and replicate from the leader of a database. First come those that can take over, and of these those that
- * also follow in the lab's other databases. The order does not depend on their lag, so that two commands in a row mean the same node.
+ * The nodes that are connected and replicate from the leader of a database. First come those that can take over, and of
+ * these those that also follow in the lab's other databases. The order does not depend on their lag, so that two
+ * commands in a row mean the same node.
  */
 export function followersIn(lab: RoledLab, database: DatabaseView): readonly string[] {
   const heirs = hasVotes(database) ? tallyOf(database).voting : followers(database);
@@ -131,7 +138,10 @@ export function followersIn(lab: RoledLab, database: DatabaseView): readonly str
     .toSorted((a, b) => rank(b) - rank(a));
 }
 
-/** The one node that takes the writes of a database, and that clients can use. Null during an election, without a quorum, and in a split. */
+/**
+ * The one node that takes the writes of a database, and that clients can use. Null during an election, without a
+ * quorum, and in a split.
+ */
 export function writingNode(lab: Pick<RoledLab, 'nodes'>, database: DatabaseView): string | null {
   const [node, another] = leadersIn(lab, database, []);
   const runs = lab.nodes.some(({ name, state = 'running' }) => name === node && state === 'running');
@@ -215,8 +225,8 @@ function replicating(database: DatabaseView): readonly string[] {
 }
 
 /**
- * The connected copies that only lack a leader, because it is down or beyond a cut, and those that do not say whether they replicate.
- * After `kill primary`, `promote standby` means one of them. Those that reach most others come first.
+ * The connected copies that only lack a leader, because it is down or beyond a cut, and those that do not say whether
+ * they replicate. After `kill primary`, `promote standby` means one of them. Those that reach most others come first.
  * @param side only a leader among these nodes counts
  */
 function waitingIn(lab: RoledLab, database: DatabaseView, side: readonly string[] | undefined): readonly string[] {

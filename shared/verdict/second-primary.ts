@@ -6,12 +6,16 @@ import type { Judged } from './judged.ts';
 import { quorumOf } from './quorum.ts';
 import type { Remedy } from './remedy.ts';
 
-// The one place that decides whether bringing a node back makes a second primary. Buttons, questions and the command line all ask it.
+// The one place that decides whether bringing a node back makes a second primary. Buttons, questions and the command
+// line all ask it.
 
 type Lab = Pick<Judged, 'nodes' | 'databases'>;
 type Actions = readonly Pick<ActionInfo, 'id' | 'repairs'>[];
 
-/** A way to let the servers of a node run and be reached again. `start` of a paused node resumes it, as when a whole lab is started. */
+/**
+ * A way to let the servers of a node run and be reached again. `start` of a paused node resumes it, as when a whole lab
+ * is started.
+ */
 export type WayBack = 'start' | 'resume' | 'reconnect' | 'restart';
 
 /** Whether an action on a node is a {@link WayBack}. */
@@ -66,7 +70,10 @@ export function secondPrimaryBy(lab: Lab, remedy: Remedy, actions: Actions): Sec
   return startsServer ? secondPrimary(lab, 'restart', [remedy.node], actions) : null;
 }
 
-/** The action that brings back a replaced primary as a follower. Null unless it is away, and there is one primary that it can reach. */
+/**
+ * The action that brings back a replaced primary as a follower. Null unless it is away, and there is one primary that
+ * it can reach.
+ */
 export function bringBack(lab: Lab, node: string, actions: Actions): Extract<Remedy, { do: 'action' }> | null {
   const action = actions.find(({ repairs }) => repairs === 'old primary')?.id;
   const byHand = lab.databases.filter((one) => !hasVotes(one) && one.promotedBy === undefined);

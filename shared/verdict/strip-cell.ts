@@ -117,7 +117,10 @@ export function seconds(ms: number): string {
   return ms < 120_000 ? `${Math.round(ms / 1000)} s` : `${Math.round(ms / 60_000)} min`;
 }
 
-/** What a database waits for that would have a majority otherwise, e.g. `the upgrade of node-3`. Null if it lacks servers. */
+/**
+ * What a database waits for that would have a majority otherwise, e.g. `the upgrade of node-3`. Null if it lacks
+ * servers.
+ */
 export function waitsFor(database: DatabaseView): string | null {
   const reason = database.replicas.find(({ impaired }) => impaired?.waitsFor !== undefined)?.impaired?.waitsFor;
   if (reason === undefined) return null;

@@ -3,7 +3,10 @@ import type { Remedy } from './remedy.ts';
 import { repairsOf } from './repairs.ts';
 import type { Judged, Verdict } from './judged.ts';
 
-/** What is offered beside the headline of a lab in trouble, the best first. A lab that works but cannot lose a node is offered another one. */
+/**
+ * What is offered beside the headline of a lab in trouble, the best first. A lab that works but cannot lose a node is
+ * offered another one.
+ */
 export function stripRepairs(
   lab: Judged,
   { mark, ground, healthy }: Verdict,

@@ -13,7 +13,10 @@ export interface VerdictSummary {
   readonly margin: number;
   /** The running members without which clients could still write, each taken alone. */
   readonly expendable: readonly string[];
-  /** Every node and server works, clients can write, and no warning reports a fault. The lab can still be too small to lose a node. */
+  /**
+   * Every node and server works, clients can write, and no warning reports a fault. The lab can still be too small to
+   * lose a node.
+   */
   readonly healthy: boolean;
 }
 

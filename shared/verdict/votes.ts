@@ -149,7 +149,10 @@ function largestGroup(awake: readonly Replica[], leader: Replica | null, traits:
   return awake.map(around).reduce<readonly Replica[]>((best, group) => (group.length > best.length ? group : best), []);
 }
 
-/** Those that all reach each other. Where the links leave a choice, the servers' own reports show which one the product has made. */
+/**
+ * Those that all reach each other. Where the links leave a choice, the servers' own reports show which one the product
+ * has made.
+ */
 function allLinked(near: readonly Replica[], centre: Replica): readonly Replica[] {
   const rank = (one: Replica) => (one === centre ? 0 : one.impaired === undefined && one.connected !== false ? 1 : 2);
   const group: Replica[] = [];

@@ -28,7 +28,10 @@ export function askedLabs(
 /** What decides the rights of a lab that exists. */
 export type ExistingLab = Pick<LabRequest, 'settings' | 'on' | 'vm'>;
 
-/** @param existing the lab that is used instead of a new one. It can have more rights than the file asks for, and containers instead of machines */
+/**
+ * @param existing the lab that is used instead of a new one. It can have more rights than the file asks for, and
+ *   containers instead of machines
+ */
 export function rightsOf(asked: readonly AskedLab[], existing: ExistingLab | null = null): Rights {
   const overHost = new Set<string>();
   const labs = asked.map(({ title, needs, privileges }, index) => {

@@ -7,7 +7,10 @@ export type CheckState = 'open' | 'done' | 'unknown';
 
 export interface CheckView {
   readonly state: CheckState;
-  /** What was seen, and what is missing, e.g. `node-3 is not a member yet; 2 of 3 nodes are`. Empty before the first answer. */
+  /**
+   * What was seen, and what is missing, e.g. `node-3 is not a member yet; 2 of 3 nodes are`. Empty before the first
+   * answer.
+   */
   readonly message: string;
   /** When it got this state. */
   readonly since: Millis;
@@ -46,7 +49,9 @@ export interface WalkthroughWork {
   readonly message: string;
   /** The run that does it, if there is one. */
   readonly runId: string | null;
-  /** Where a command is typed now. `key` is that of the terminal; null while the node has none that waits for a command. */
+  /**
+   * Where a command is typed now. `key` is that of the terminal; null while the node has none that waits for a command.
+   */
   readonly terminal?: { readonly node: string; readonly key: string | null };
 }
 
@@ -95,6 +100,9 @@ export interface StepProgress {
   readonly title: string;
   /** `skipped`: a later step was shown before this one was complete. */
   readonly state: 'todo' | 'done' | 'skipped';
-  /** Whether a snapshot of its start exists, so that a jump takes seconds. Otherwise the steps before it are played first. */
+  /**
+   * Whether a snapshot of its start exists, so that a jump takes seconds. Otherwise the steps before it are played
+   * first.
+   */
   readonly saved: boolean;
 }

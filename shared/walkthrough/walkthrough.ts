@@ -8,8 +8,9 @@ import { plural } from '../text/sentences.ts';
 import type { DiskFault } from '../model/disk.ts';
 
 /**
- * A walkthrough: text that teaches something on a real lab, with commands to run and checks that see what was done. It is written as one
- * Markdown file (`docs/writing-walkthroughs.md`); these are its parts after parsing. They contain no HTML, only the types below.
+ * A walkthrough: text that teaches something on a real lab, with commands to run and checks that see what was done. It
+ * is written as one Markdown file (`docs/writing-walkthroughs.md`); these are its parts after parsing. They contain no
+ * HTML, only the types below.
  */
 export interface Walkthrough {
   readonly title: string;
@@ -18,14 +19,19 @@ export interface Walkthrough {
   /** How long it takes, in minutes. */
   readonly minutes: number;
   readonly needs: LabNeeds;
-  /** Names for nodes that are only known in a running lab, each with the field that names it, e.g. `databases.nb.quorum.leader` for `$leader`. */
+  /**
+   * Names for nodes that are only known in a running lab, each with the field that names it, e.g.
+   * `databases.nb.quorum.leader` for `$leader`.
+   */
   readonly find?: Readonly<Record<string, string>>;
   /** What it has taught, for the summary at its end. Sentences that can contain `code`. */
   readonly learned?: readonly string[];
   readonly steps: readonly WalkthroughStep[];
 }
 
-/** The lab that a walkthrough needs. The keys are those of lab files; settings that are not named can have any value. */
+/**
+ * The lab that a walkthrough needs. The keys are those of lab files; settings that are not named can have any value.
+ */
 export type LabNeeds = Pick<RequestInput, 'recipe' | 'memoryMiB' | 'settings' | 'then' | 'on'> & {
   /** Only if the walkthrough names the folder of its recipe. */
   readonly recipeVersion?: string | undefined;
@@ -58,7 +64,10 @@ export type Inline =
   /** Words that stand for something on the screen, which is highlighted while they are hovered or focused. */
   | { readonly type: 'pointer'; readonly to: Target; readonly content: readonly Inline[] };
 
-/** Something on the screen, by its meaning: `#node-2`, `#leader-nb` (the node that leads it now), `#database-nb`, `#verdict`. */
+/**
+ * Something on the screen, by its meaning: `#node-2`, `#leader-nb` (the node that leads it now), `#database-nb`,
+ * `#verdict`.
+ */
 export type Target =
   | { readonly kind: 'node'; readonly node: string }
   | { readonly kind: 'leader' | 'database'; readonly database: string }
@@ -191,7 +200,9 @@ export interface CardProgress {
   readonly at: number;
 }
 
-/** The file of a walkthrough as it is now, for a preview, and to ask before a walkthrough of somebody else is started. */
+/**
+ * The file of a walkthrough as it is now, for a preview, and to ask before a walkthrough of somebody else is started.
+ */
 export interface WalkthroughFile {
   /** Null if it has mistakes. */
   readonly walkthrough: Walkthrough | null;

@@ -16,8 +16,9 @@ const viewport = { width: 1440, height: 900 };
 const tick = 250;
 
 /**
- * Milliseconds per frame while the canvas is panned and zoomed with one wheel event per frame, and one node changes four times a second.
- * Compared with an empty page that gets the same events. Rendering uses the processor, not a graphics card.
+ * Milliseconds per frame while the canvas is panned and zoomed with one wheel event per frame, and one node changes
+ * four times a second. Compared with an empty page that gets the same events. Rendering uses the processor, not a
+ * graphics card.
  */
 export async function benchCanvas(): Promise<Result[]> {
   const browser = await chromium.launch({ executablePath: chromiumPath });

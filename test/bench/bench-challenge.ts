@@ -5,7 +5,9 @@ import { openSubject } from './subject.ts';
 
 const lab = 'bench-challenge';
 
-/** The start of a challenge until its report, compared with the deploy of the same lab. Each round has another trouble. */
+/**
+ * The start of a challenge until its report, compared with the deploy of the same lab. Each round has another trouble.
+ */
 export async function benchChallenge(): Promise<Result[]> {
   const subject = await openSubject();
   const { client } = subject;

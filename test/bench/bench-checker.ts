@@ -4,7 +4,10 @@ import { compare, roundsOr, type Result } from './measure.ts';
 
 const nodes = ['node-1', 'node-2', 'node-3', 'node-4', 'node-5'];
 
-/** Five clients with two writes for each read. In each hundred writes, some are lost, refused and unknown, and every read is stale. */
+/**
+ * Five clients with two writes for each read. In each hundred writes, some are lost, refused and unknown, and every
+ * read is stale.
+ */
 function historyOf(operations: number): { history: ClientHistory[]; final: FinalRead; duration: number } {
   const count = Math.round((operations / nodes.length / 3) * 2);
   const numbers = Array.from({ length: count }, (_, index) => index + 1);

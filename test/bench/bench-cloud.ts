@@ -31,7 +31,10 @@ async function timed(work: () => Promise<unknown>): Promise<number> {
   return performance.now() - begun;
 }
 
-/** The Northbound of a cloud, through the command line: 600 ports in a lab with default settings, and 6,000 against OVN's own commands. */
+/**
+ * The Northbound of a cloud, through the command line: 600 ports in a lab with default settings, and 6,000 against
+ * OVN's own commands.
+ */
 export async function benchCloud(chosen: ReadonlySet<string>): Promise<Result[]> {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-cloud-'));
   const file = join(folder, 'cloud.db');
@@ -88,7 +91,10 @@ function loading(deploy: () => Promise<void>, file: string): Promise<Result> {
   });
 }
 
-/** A trace has the way there and the answer, for which ovn-trace runs twice. It is also compared with the first run alone. */
+/**
+ * A trace has the way there and the answer, for which ovn-trace runs twice. It is also compared with the first run
+ * alone.
+ */
 async function tracing(): Promise<Result[]> {
   const commands = { there: '', back: '' };
   const [traces, firstRuns]: [number[], number[]] = [[], []];

@@ -11,7 +11,10 @@ const inNode = async (line: string) => (await run('docker', ['exec', container, 
 
 const quorate = (...words: string[]) => peakOf(words);
 
-/** `cp`: 1 GiB in and out. `logs`: the memory for a log of 200 MiB. Both with one node of `postgres`, which has its default memory. */
+/**
+ * `cp`: 1 GiB in and out. `logs`: the memory for a log of 200 MiB. Both with one node of `postgres`, which has its
+ * default memory.
+ */
 export async function benchCopy(parts: ReadonlySet<string>): Promise<Result[]> {
   // `/tmp` can be kept in memory.
   const folder = await mkdtemp('/var/tmp/quorate-bench-');
@@ -55,7 +58,9 @@ async function copies(folder: string): Promise<Result[]> {
   ];
 }
 
-/** The highest resident memory of the copy's program in MiB. Looking for it takes time, so this is a copy of its own. */
+/**
+ * The highest resident memory of the copy's program in MiB. Looking for it takes time, so this is a copy of its own.
+ */
 async function peakInNode(from: string, to: string): Promise<number> {
   const watch = `for try in $(seq 1500); do pid=$(pgrep -ox quorate-copy) && break; sleep 0.02; done
 while grep -s VmHWM /proc/$pid/status; do sleep 0.05; done`;

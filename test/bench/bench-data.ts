@@ -15,8 +15,8 @@ const inNode = async (node: string, script: string, count = 0) =>
   (await run('docker', ['exec', node, 'bash', '-ec', script, 'bash', String(count)])).stdout.trim();
 
 /**
- * `data-RECIPE`: a load into an empty lab of three nodes against the product's own tools, and against a file with a quarter of the data.
- * `data-memory`: the memory of the command line, which contains the backend, for 2 GiB of SQL.
+ * `data-RECIPE`: a load into an empty lab of three nodes against the product's own tools, and against a file with a
+ * quarter of the data. `data-memory`: the memory of the command line, which contains the backend, for 2 GiB of SQL.
  */
 export async function benchData(parts: ReadonlySet<string>): Promise<Result[]> {
   // `/tmp` can be kept in memory.

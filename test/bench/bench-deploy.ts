@@ -11,8 +11,8 @@ const docker = new Docker();
 const reference = { name: 'bench-raw', mgmt: '172.27.101', underlay: '172.27.102' };
 
 /**
- * Time until a lab is healthy and its workloads have pinged each other, compared with the fewest engine calls with the same image. Time of a destroy,
- * compared with a forced removal. Cleaning up is not measured.
+ * Time until a lab is healthy and its workloads have pinged each other, compared with the fewest engine calls with the
+ * same image. Time of a destroy, compared with a forced removal. Cleaning up is not measured.
  */
 export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]> {
   const subject = await openSubject();

@@ -5,9 +5,9 @@ import { openBrowserDoor } from '../../electron/web/browser-door.ts';
 import { createWorkbench } from '../../electron/backend/workbench.ts';
 
 /**
- * Runs Quorate's web server in its own process, and records the highest number of bytes that were waiting in one of its WebSockets. This number
- * only grows when something is sent, so checking it after each send is enough. The process sends `{url}` once, and responds to each message
- * `peak` with `{peak}`: the maximum since the last request.
+ * Runs Quorate's web server in its own process, and records the highest number of bytes that were waiting in one of its
+ * WebSockets. This number only grows when something is sent, so checking it after each send is enough. The process
+ * sends `{url}` once, and responds to each message `peak` with `{peak}`: the maximum since the last request.
  */
 let peak = 0;
 const send = Reflect.get(WebSocket.prototype, 'send') as (this: WebSocket, ...words: unknown[]) => void;

@@ -81,7 +81,10 @@ async function deploying(subject: Subject, recipe: string): Promise<Result> {
   return { ...result, where: stepTimes(runs) };
 }
 
-/** What an idle lab costs with a watcher beyond its cost without one, and that the open backend of `subject` leaves it alone. */
+/**
+ * What an idle lab costs with a watcher beyond its cost without one, and that the open backend of `subject` leaves it
+ * alone.
+ */
 async function watching(subject: Subject, nodes: readonly string[], recipe: string, bar: number): Promise<Result[]> {
   const rounds: (Unwatched & { readonly watched: number })[] = [];
   for (let round = 0; round < roundsOr(3); round++) {

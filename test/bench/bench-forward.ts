@@ -26,7 +26,10 @@ const server = String.raw`
     select undef, undef, undef, 0.01;
   }`;
 
-/** KiB of the forwarding program, of the two processes of the agent that has started it, and of the kernel's buffers for its sockets. */
+/**
+ * KiB of the forwarding program, of the two processes of the agent that has started it, and of the kernel's buffers for
+ * its sockets.
+ */
 const usage = String.raw`
   pipe=$(pgrep -x quorate-pipe); waiter=$(ps -o ppid= -p $pipe); agent=$(ps -o ppid= -p $waiter)
   for pid in $pipe $waiter $agent; do awk '$1 == "Pss:" { print $2 }' /proc/$pid/smaps_rollup; done
@@ -34,8 +37,9 @@ const usage = String.raw`
     awk '{ print ($1 + $2 + $3) / 1024 }'`;
 
 /**
- * What `quorate forward` takes from a node's memory for 500 connections with bulk data in both directions: while nobody reads, and while
- * everybody does. It is added up from its parts, because the node's total includes the server, and with cgroup v1 leaves out sockets.
+ * What `quorate forward` takes from a node's memory for 500 connections with bulk data in both directions: while nobody
+ * reads, and while everybody does. It is added up from its parts, because the node's total includes the server, and
+ * with cgroup v1 leaves out sockets.
  */
 export async function benchForward(): Promise<Result[]> {
   const subject = await openSubject();

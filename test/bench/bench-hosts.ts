@@ -11,8 +11,9 @@ const stopped = 100;
 const { signal } = new AbortController();
 
 /**
- * `t`: time until a lab on three hosts is healthy, compared with the same lab on this machine. `u`: how the time to create, start and list nodes grows with
- * their number. The hosts are containers of this machine, so no real network is measured.
+ * `t`: time until a lab on three hosts is healthy, compared with the same lab on this machine. `u`: how the time to
+ * create, start and list nodes grows with their number. The hosts are containers of this machine, so no real network is
+ * measured.
  * @param parts the names of the selected parts
  */
 export async function benchHosts(parts: ReadonlySet<string>): Promise<Result[]> {

@@ -20,8 +20,8 @@ interface Sight {
 }
 
 /**
- * Time from a database server's own message that it leads until the lab's page shows this leader. The benchmark gets the message with its
- * own monitor. The page runs in Chromium, and its web server in a separate process.
+ * Time from a database server's own message that it leads until the lab's page shows this leader. The benchmark gets
+ * the message with its own monitor. The page runs in Chromium, and its web server in a separate process.
  */
 export async function benchLeader(): Promise<Result[]> {
   const subject = await openSubject();
@@ -96,7 +96,10 @@ async function monitor(engine: NodeAccess, id: string, onLeads: () => void): Pro
   return session;
 }
 
-/** Opens the lab's page and reports each new leader of the Northbound on a card, with the time of the frame that shows it. */
+/**
+ * Opens the lab's page and reports each new leader of the Northbound on a card, with the time of the frame that shows
+ * it.
+ */
 async function watchPage(page: Page, url: string, onLeader: (sight: Sight) => void): Promise<void> {
   await page.exposeFunction('benchLeader', (node: string, at: number) => onLeader({ node, at }));
   await openPage(page, url);

@@ -9,8 +9,9 @@ const partition = { shape: 'groups' as const, groups: [['node-1']] };
 const delayMs = 50;
 
 /**
- * Setting and healing a partition of `ovn-raft`, compared with the engine's own command: for each node at the same time, a container beside it that
- * loads one rule of nftables, and its removal. And the round trip over a link with 50 ms in one direction.
+ * Setting and healing a partition of `ovn-raft`, compared with the engine's own command: for each node at the same
+ * time, a container beside it that loads one rule of nftables, and its removal. And the round trip over a link with 50
+ * ms in one direction.
  */
 export async function benchLinks(): Promise<Result[]> {
   const subject = await openSubject();

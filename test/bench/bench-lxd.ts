@@ -9,7 +9,10 @@ const docker = new Docker();
 const lab = 'bench-lxd';
 const raw = { name: 'bench-lxd-raw', mgmt: '172.27.103' };
 
-/** Time until an LXD cluster of three and of seven is healthy, compared with the fewest engine calls for the same preseeds. */
+/**
+ * Time until an LXD cluster of three and of seven is healthy, compared with the fewest engine calls for the same
+ * preseeds.
+ */
 export async function benchLxd(parts: ReadonlySet<string>): Promise<Result[]> {
   const subject = await openSubject();
   const images = new Images({

@@ -40,7 +40,9 @@ export async function benchMachines(): Promise<Result[]> {
   }
 }
 
-/** The same machines and commands without observers: each node starts, runs one script, and waits until it is a member. */
+/**
+ * The same machines and commands without observers: each node starts, runs one script, and waits until it is a member.
+ */
 async function deployDirectly({ client, workbench }: Subject): Promise<number> {
   const { signal } = new AbortController();
   const engine = await workbench.engine.at('vm');

@@ -58,7 +58,8 @@ export async function benchNetwork(): Promise<Result[]> {
     const start = other === undefined ? [] : [await startAgainst(scene, dirname(other))];
     const least = await measured(scene, 1, async () => []);
     const large = await measured(scene, 10, timesOf);
-    // On two cores, OVN itself needs minutes and more than the nodes' memory to compile 4000 ports. A paused northd would keep a core busy.
+    // On two cores, OVN itself needs minutes and more than the nodes' memory to compile 4000 ports. A paused northd
+    // would keep a core busy.
     for (const shell of await shellsOf(subject, lab)) await shell('sv -w 20 stop ovn-northd');
     const huge = await measured({ ...scene, settle: untilIdle }, 100, timesOf);
     const perPort = ({ heapKiB, ports }: typeof least) => [(heapKiB - least.heapKiB) / (ports - least.ports)];
@@ -169,7 +170,10 @@ export async function gesturesOf(browser: Browser, page: Page, size: string): Pr
   return results;
 }
 
-/** A script that changes the Northbound, and prints when the transaction was sent. That is after `ovn-nbctl` has read the database. */
+/**
+ * A script that changes the Northbound, and prints when the transaction was sent. That is after `ovn-nbctl` has read
+ * the database.
+ */
 const timedChange = (commands: string) =>
   `log=$(mktemp); ovn-nbctl --log-file="$log" -vjsonrpc:file:dbg ${commands}; grep -m 1 'method="transact"' "$log" | cut -c 1-24; rm "$log"`;
 const addSwitch = timedChange(

@@ -9,7 +9,10 @@ const docker = new Docker();
 const lab = 'bench-pacemaker';
 const raw = { name: 'bench-pacemaker-raw', mgmt: '172.27.104', underlay: '172.27.105' };
 
-/** Time until a lab of OVN on Pacemaker is healthy, compared with the fewest engine calls for the same daemons and commands. */
+/**
+ * Time until a lab of OVN on Pacemaker is healthy, compared with the fewest engine calls for the same daemons and
+ * commands.
+ */
 export async function benchPacemaker(): Promise<Result[]> {
   const subject = await openSubject();
   const resources = join(import.meta.dirname, '..', 'resources', 'images');

@@ -32,7 +32,10 @@ async function pageWithoutBackend(): Promise<{ url: string; close: () => void }>
   return { url: `http://127.0.0.1:${address.port}/`, close: () => server.close() };
 }
 
-/** Milliseconds from navigation until the first paint, and until Home shows its heading and the area of the cards, and reacts to input. */
+/**
+ * Milliseconds from navigation until the first paint, and until Home shows its heading and the area of the cards, and
+ * reacts to input.
+ */
 async function open(browser: Browser, url: string): Promise<{ paint: number; usable: number }> {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
   try {
@@ -50,7 +53,10 @@ async function open(browser: Browser, url: string): Promise<{ paint: number; usa
   }
 }
 
-/** First paint with a backend, and a usable Home without an engine. Both are compared with the same page without a backend. */
+/**
+ * First paint with a backend, and a usable Home without an engine. Both are compared with the same page without a
+ * backend.
+ */
 export async function benchStart(): Promise<Result[]> {
   const browser = await chromium.launch({ executablePath: chromiumPath });
   const files = await pageWithoutBackend();

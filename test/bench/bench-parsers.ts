@@ -73,7 +73,9 @@ const parsed: readonly Parsed[] = [
 /** Milliseconds for each call that are worth measuring. */
 const repeats = 20;
 
-/** One text of ten times the usual size, compared with ten of the usual size. About 1 if the time grows in proportion. */
+/**
+ * One text of ten times the usual size, compared with ten of the usual size. About 1 if the time grows in proportion.
+ */
 export async function benchParsers(): Promise<Result[]> {
   const results: Result[] = [];
   for (const { name, text, read } of parsed) {

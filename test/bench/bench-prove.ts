@@ -11,15 +11,18 @@ until ovsdb-client wait unix:/var/run/ovn/ovnnb_db.sock OVN_Northbound connected
   ovsdb-client wait unix:/var/run/ovn/ovnsb_db.sock OVN_Southbound connected &&
   [ "$(ovn-appctl -t ovn-controller connection-status)" = connected ]; do sleep 0.05; done`;
 
-/** Milliseconds for which a headline must stay the same, and after a kill until a write counts. See `electron/features/trials/proof/`. */
+/**
+ * Milliseconds for which a headline must stay the same, and after a kill until a write counts. See
+ * `electron/features/trials/proof/`.
+ */
 interface Waits {
   readonly steady: number;
   readonly hold: number;
 }
 
 /**
- * `prove` of three `ovn-raft` nodes, compared with the same kills, elections and starts by the engine's own commands: at once, and with the waits
- * of a proof's checks.
+ * `prove` of three `ovn-raft` nodes, compared with the same kills, elections and starts by the engine's own commands:
+ * at once, and with the waits of a proof's checks.
  */
 export async function benchProve(): Promise<Result[]> {
   const inNewLab = (work: () => Promise<unknown>) => () => withLab(lab, ['ovn-raft'], () => timed(work));

@@ -8,8 +8,8 @@ const nodes = ['node-1', 'node-2', 'node-3'];
 const writableWithin = 60_000;
 
 /**
- * How long taking a snapshot pauses a lab of `ovn-raft`, according to the engine's events. Time from the start of a restore until both
- * databases accept writes, compared with a restart of the same lab.
+ * How long taking a snapshot pauses a lab of `ovn-raft`, according to the engine's events. Time from the start of a
+ * restore until both databases accept writes, compared with a restart of the same lab.
  */
 export async function benchSnapshots(parts: ReadonlySet<string>): Promise<Result[]> {
   const subject = await openSubject();

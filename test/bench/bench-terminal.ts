@@ -10,15 +10,18 @@ const lab = 'bench-tty';
 const node = 'node-1';
 const docker = new Docker();
 
-/** Two kinds of output: lines of text, and very short lines, which are the most expensive for a terminal. Both files are created on the node first; `\n` becomes `\r\n`. */
+/**
+ * Two kinds of output: lines of text, and very short lines, which are the most expensive for a terminal. Both files are
+ * created on the node first; `\n` becomes `\r\n`.
+ */
 const floods = {
   'lines of 80': { file: '/var/tmp/bench-long', make: `yes ${'0123456789abcdef'.repeat(5)} | head -c 30000000` },
   'short lines': { file: '/var/tmp/bench-short', make: 'seq 1 3000000' },
 } as const;
 
 /**
- * The throughput of Quorate's terminal over its WebSocket, compared with the engine's own tty stream of the same shell on the same node.
- * The part `terminal` adds its buffers, Ctrl-C and the echo of keys.
+ * The throughput of Quorate's terminal over its WebSocket, compared with the engine's own tty stream of the same shell
+ * on the same node. The part `terminal` adds its buffers, Ctrl-C and the echo of keys.
  */
 export async function benchTerminal(parts: ReadonlySet<string>): Promise<Result[]> {
   const door = await openWatchedDoor();
@@ -74,7 +77,10 @@ export async function benchTerminal(parts: ReadonlySet<string>): Promise<Result[
 /** Marks the end of a command. It is printed in two parts, so that it does not match the echo of the typed command. */
 const mark = `printf 'bench-%s' end\r`;
 
-/** Time from Ctrl-C during endless output until the prompt is on the screen. The client renders before it acknowledges (xterm without a page). */
+/**
+ * Time from Ctrl-C during endless output until the prompt is on the screen. The client renders before it acknowledges
+ * (xterm without a page).
+ */
 async function interrupts(door: WatchedDoor, shell: Shell): Promise<Result> {
   const screen = new Screen({ cols: 200, rows: 50 });
   const samples: number[] = [];
@@ -117,7 +123,10 @@ async function interrupts(door: WatchedDoor, shell: Shell): Promise<Result> {
   };
 }
 
-/** Bytes that wait in the server's WebSocket and in the kernel while the page reads nothing during two seconds of endless output. */
+/**
+ * Bytes that wait in the server's WebSocket and in the kernel while the page reads nothing during two seconds of
+ * endless output.
+ */
 async function stalled(door: WatchedDoor, shell: Shell): Promise<Result> {
   const samples: number[] = [];
   for (let round = 0; round < roundsOr(8); round++) {
@@ -138,7 +147,10 @@ async function stalled(door: WatchedDoor, shell: Shell): Promise<Result> {
   return limit({ name: 'socket buffer, page that reads nothing', unit: 'kB', judged: 'worst', bar: 1000, samples });
 }
 
-/** Bytes in the kernel's buffers for all connections to a port on this machine, in both directions and at both ends (proc_net_tcp). */
+/**
+ * Bytes in the kernel's buffers for all connections to a port on this machine, in both directions and at both ends
+ * (proc_net_tcp).
+ */
 async function queued(port: number): Promise<number> {
   const lines = (await readFile('/proc/net/tcp', 'utf8')).trim().split('\n').slice(1);
   const name = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
@@ -149,7 +161,10 @@ async function queued(port: number): Promise<number> {
     .reduce((sum, hex) => sum + Number.parseInt(hex, 16), 0);
 }
 
-/** The echo of keys by the shell's line editor: how much longer the 95th percentile is than with the engine's own stream. */
+/**
+ * The echo of keys by the shell's line editor: how much longer the 95th percentile is than with the engine's own
+ * stream.
+ */
 async function echoes(ours: Shell, theirs: Shell): Promise<Result> {
   const samples = { ours: [] as number[], theirs: [] as number[] };
   for (let key = 0; key < 100; key++) {

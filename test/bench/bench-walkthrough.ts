@@ -40,8 +40,8 @@ ovn-nbctl ls-add second
 `;
 
 /**
- * Time of a jump to a step whose snapshot exists, until its checks have an answer. Processor time of a lab and its backend while the
- * pane of a walkthrough is open, minus that of the same lab without it.
+ * Time of a jump to a step whose snapshot exists, until its checks have an answer. Processor time of a lab and its
+ * backend while the pane of a walkthrough is open, minus that of the same lab without it.
  */
 export async function benchWalkthrough(parts: ReadonlySet<string>): Promise<Result[]> {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-bench-'));

@@ -12,7 +12,10 @@ import { openSubject, type Subject } from './subject.ts';
 
 const docker = new Docker();
 const kinds = ['ovn-raft', 'microovn', 'postgres', 'lxd', 'ovn-pacemaker'];
-/** Milliseconds for the first requests, which cost more than watching, and for a sample, which has to include the rarest check. */
+/**
+ * Milliseconds for the first requests, which cost more than watching, and for a sample, which has to include the rarest
+ * check.
+ */
 const usualTimes = { start: 20_000, sample: 60_000 };
 
 const labOf = (kind: string) => `bench-watch-${kind}`;

@@ -2,7 +2,10 @@ import { loadavg } from 'node:os';
 import { format, line, table, type Result } from './measure.ts';
 import { allParts } from './parts.ts';
 
-/** Runs the parts that are named, or all. With `--check`, only checks the names. Exit codes: 1 a part failed, 2 an unknown name. */
+/**
+ * Runs the parts that are named, or all. With `--check`, only checks the names. Exit codes: 1 a part failed, 2 an
+ * unknown name.
+ */
 const words = process.argv.slice(2);
 const named = words.filter((word) => word !== '--check');
 const known = allParts.flatMap(({ names }) => names);

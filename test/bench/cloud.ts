@@ -13,8 +13,9 @@ const macOf = (address: string) =>
   ['fa', '16', ...address.split('.').map((byte) => Number(byte).toString(16).padStart(2, '0'))].join(':');
 
 /**
- * A Northbound file as Neutron would fill it. Each project has 60 ports: a router with a gateway, three networks with a security group each,
- * trunks, three floating addresses and five load balancers. In the first, `p0-web-0` may reach port 5432 of `p0-db-0`.
+ * A Northbound file as Neutron would fill it. Each project has 60 ports: a router with a gateway, three networks with a
+ * security group each, trunks, three floating addresses and five load balancers. In the first, `p0-web-0` may reach
+ * port 5432 of `p0-db-0`.
  */
 export function cloudFile(schema: Schema, ports: number): string {
   const contents = new Contents(schema);

@@ -5,7 +5,8 @@ export const mean = (spans: readonly number[]) => spans.reduce((sum, span) => su
 
 /**
  * Milliseconds between frames during two seconds, in each of which the element gets an event.
- * @param gesture `zoom` turns the wheel to twice the size and back, at changing positions. `pan` drags in a circle with a diameter of 600 pixels
+ * @param gesture `zoom` turns the wheel to twice the size and back, at changing positions. `pan` drags in a circle with
+ *   a diameter of 600 pixels
  */
 export function frames(page: Page, selector: string, gesture: 'zoom' | 'pan' = 'zoom'): Promise<readonly number[]> {
   return page.evaluate(

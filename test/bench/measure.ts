@@ -1,4 +1,7 @@
-/** The result of a comparison: medians and quartiles in the unit of the samples, and the ratio of the medians with its limit. */
+/**
+ * The result of a comparison: medians and quartiles in the unit of the samples, and the ratio of the medians with its
+ * limit.
+ */
 export interface Comparison {
   readonly name: string;
   readonly unit: string;
@@ -76,8 +79,8 @@ export interface Contest {
 }
 
 /**
- * Runs subject and reference alternately in the same process, so that changes in the load of the machine affect both. The one that goes first
- * changes with each round. The first round does not count.
+ * Runs subject and reference alternately in the same process, so that changes in the load of the machine affect both.
+ * The one that goes first changes with each round. The first round does not count.
  */
 export async function compare(contest: Contest): Promise<Comparison> {
   const subject: number[] = [];
@@ -129,7 +132,10 @@ export function format(value: number | undefined): string {
   return value === undefined || Number.isNaN(value) ? '–' : Number(value.toPrecision(3)).toString();
 }
 
-/** One line of the report, e.g. `destroy: ratio 1.21 (bar at most 1.3: reached); 1270 ms [1240, 1310] against 1050 [1040, 1080], n = 8`. */
+/**
+ * One line of the report, e.g. `destroy: ratio 1.21 (bar at most 1.3: reached); 1270 ms [1240, 1310] against 1050
+ * [1040, 1080], n = 8`.
+ */
 export function line(result: Result): string {
   const range = (part: Spread) => `${format(part.median)} [${format(part.lower)}, ${format(part.upper)}]`;
   const verdict = result.reached ? 'reached' : 'NOT reached';

@@ -7,12 +7,13 @@ const ctl = '/usr/share/ovn/scripts/ovn-ctl';
 const insecure = '--db-nb-create-insecure-remote=yes --db-sb-create-insecure-remote=yes';
 
 /**
- * The fewest engine calls we know for a lab of `ovn-active-backup`. It creates a network and three containers in parallel, starts
- * the active node and then the others. Starting all three together takes longer: a backup that is up first waits a second for a response to its
- * first ARP request. The first process of each node starts the daemons with the same commands as Quorate; a backup waits until its source listens.
- * The databases are queried directly over TCP.
+ * The fewest engine calls we know for a lab of `ovn-active-backup`. It creates a network and three containers in
+ * parallel, starts the active node and then the others. Starting all three together takes longer: a backup that is up
+ * first waits a second for a response to its first ARP request. The first process of each node starts the daemons with
+ * the same commands as Quorate; a backup waits until its source listens. The databases are queried directly over TCP.
  * @param mgmt first three bytes of its network
- * @returns milliseconds from the first call until all backups have the row of their source, and northd has written to the database
+ * @returns milliseconds from the first call until all backups have the row of their source, and northd has written to
+ *   the database
  */
 export async function deployActiveBackup(docker: Docker, image: string, name: string, mgmt: string): Promise<number> {
   const begun = performance.now();
@@ -39,7 +40,10 @@ function create(docker: Docker, image: string, name: string, mgmt: string, k: nu
   return createContainer(docker, { image, name, mgmt, k, script });
 }
 
-/** Waits until the rows of NB_Global and SB_Global are the same on all servers, and northd has written its version to the active one. */
+/**
+ * Waits until the rows of NB_Global and SB_Global are the same on all servers, and northd has written its version to
+ * the active one.
+ */
 async function healthy(mgmt: string): Promise<void> {
   const deadline = performance.now() + 60_000;
   for (;;) {

@@ -1,4 +1,6 @@
-/** How the benchmark of `quorate data` fills a lab of one recipe, and how an operator would load the same file by hand. */
+/**
+ * How the benchmark of `quorate data` fills a lab of one recipe, and how an operator would load the same file by hand.
+ */
 export interface DataSubject {
   readonly recipe: string;
   readonly deployOptions: readonly string[];

@@ -16,8 +16,8 @@ export interface RawLab {
 type Values = Readonly<Record<string, string>>;
 
 /**
- * A recipe's own commands without Quorate: one `docker exec` for each step and node, with the default settings. It waits where Quorate does, but
- * only in the nodes, with `node-status --wait`.
+ * A recipe's own commands without Quorate: one `docker exec` for each step and node, with the default settings. It
+ * waits where Quorate does, but only in the nodes, with `node-status --wait`.
  * @returns milliseconds from the first call until all three nodes work in every database
  */
 export async function deployRaw(docker: Docker, file: RecipeFile, lab: RawLab): Promise<number> {

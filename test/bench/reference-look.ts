@@ -25,8 +25,9 @@ const triedWrite = (port: number, schema: string, table: string) =>
   `ovsdb-client transact tcp:$peer:${port} '["${schema}",{"op":"insert","table":"${table}","row":{}},{"op":"abort"}]'`;
 
 /**
- * The questions of `inspect` about `ovn-raft` for which OVN has a command. Unlike {@link ownChecks}, they include a client's write to each server,
- * a packet into the tunnels and the connections of ovn-northd, and they read the logical network only once.
+ * The questions of `inspect` about `ovn-raft` for which OVN has a command. Unlike {@link ownChecks}, they include a
+ * client's write to each server, a packet into the tunnels and the connections of ovn-northd, and they read the logical
+ * network only once.
  */
 export const inspectChecks = `
 read node </etc/hostname; peer=\${QUORATE_MGMT%.*}.$((11 + \${node#node-} % 3))
@@ -41,7 +42,10 @@ ovs-ofctl --no-names packet-out br-int controller all ffffffffffff02000000000088
 ovs-ofctl --no-names dump-ports br-int
 if [ $node = node-1 ]; then ovn-nbctl show; ovn-sbctl show; fi`;
 
-/** Quorate's start, and then one engine exec in each of the three nodes of these labs at once. @param labs each with its command */
+/**
+ * Quorate's start, and then one engine exec in each of the three nodes of these labs at once.
+ * @param labs each with its command
+ */
 export async function lookByHand(labs: readonly (readonly [lab: string, command: readonly string[]])[]): Promise<void> {
   await quorate('--version');
   await Promise.all(labs.map(([lab, command]) => execInAll(lab, command)));

@@ -17,9 +17,10 @@ const numbers = (count: number) => Array.from({ length: count }, (_, index) => i
 const network = ({ name }: ReferenceLab) => `${name}-mgmt`;
 
 /**
- * The fewest engine calls we know for an LXD cluster with the same preseeds and containers. It creates all containers in parallel and
- * starts them in parallel. One command on the first node waits for the daemon, bootstraps the cluster and prints a token for each other node. Then
- * there is one command per join, one after the other, because parallel joins hang, and one that waits until all members are ready.
+ * The fewest engine calls we know for an LXD cluster with the same preseeds and containers. It creates all containers
+ * in parallel and starts them in parallel. One command on the first node waits for the daemon, bootstraps the cluster
+ * and prints a token for each other node. Then there is one command per join, one after the other, because parallel
+ * joins hang, and one that waits until all members are ready.
  * @returns milliseconds from the first call until LXD lists all members as Online, and three (or all) of them as voters
  */
 export async function deployLxdReference(

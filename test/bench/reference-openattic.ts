@@ -7,8 +7,8 @@ const settings = '/etc/postgresql/17/main';
 const ini = '/etc/openattic/database.ini';
 
 /**
- * The fewest engine calls we know for a lab of `openattic`: the first process of each host runs the commands of the four steps. The second host
- * waits on a port for the password.
+ * The fewest engine calls we know for a lab of `openattic`: the first process of each host runs the commands of the
+ * four steps. The second host waits on a port for the password.
  * @param mgmt first three bytes of its network
  * @returns milliseconds from the first call until the second host is registered
  */

@@ -14,7 +14,10 @@ interface ReferenceLab {
 
 const members = [1, 2, 3] as const;
 
-/** Runs on node-1 before the cluster starts: the commands of the recipe in the same order. `$1` is the first three bytes of the network. */
+/**
+ * Runs on node-1 before the cluster starts: the commands of the recipe in the same order. `$1` is the first three bytes
+ * of the network.
+ */
 const prepare = `set -e
 corosync-keygen -l
 dd if=/proc/sys/kernel/random/uuid of=/var/lib/pcsd/token bs=36 count=1 status=none
@@ -43,7 +46,10 @@ crm_attribute --type crm_config --name no-quorum-policy --update stop
 pcs cluster cib-push /root/cluster.xml diff-against=/root/cluster-before.xml
 until [ "$(crm_mon -1 --output-as=xml | grep -cE '<resource id=.*role="(Promoted|Unpromoted|Started)"')" = 4 ]; do sleep 0.3; done`;
 
-/** Runs on every node once the virtual IP address exists. `$1`: the network, `$2`: the node's name, `$3`: the local address of its tunnels. */
+/**
+ * Runs on every node once the virtual IP address exists. `$1`: the network, `$2`: the node's name, `$3`: the local
+ * address of its tunnels.
+ */
 const chassis = `set -e
 ovs-vsctl --timeout=20 set open_vswitch . external-ids:system-id=$2 external-ids:hostname=$2 \
   external-ids:ovn-remote="\\"tcp:$1.100:6642\\"" external-ids:ovn-nb="\\"tcp:$1.100:6641\\"" \
@@ -57,9 +63,11 @@ const follows = `until ovn-appctl -t /var/run/ovn/ovnnb_db.ctl ovsdb-server/sync
   ovn-appctl -t /var/run/ovn/ovnsb_db.ctl ovsdb-server/sync-status | grep -qE 'state: active|replicating'; do sleep 0.1; done`;
 
 /**
- * The fewest engine calls we know for OVN on Pacemaker with the same commands and containers. It creates all containers in parallel and
- * starts them in parallel. One shell runs all commands on node-1 before the cluster starts, another one those after it, and then one per node.
- * @returns milliseconds from the first call until one server is promoted, the others replicate and the Southbound lists three chassis
+ * The fewest engine calls we know for OVN on Pacemaker with the same commands and containers. It creates all containers
+ * in parallel and starts them in parallel. One shell runs all commands on node-1 before the cluster starts, another one
+ * those after it, and then one per node.
+ * @returns milliseconds from the first call until one server is promoted, the others replicate and the Southbound lists
+ *   three chassis
  */
 export async function deployPacemakerReference(docker: Docker, image: string, lab: ReferenceLab): Promise<number> {
   const begun = performance.now();

@@ -17,8 +17,8 @@ const prepare = [
 const start = `as ${bin}/pg_ctl start --pgdata=${settings} --log=/var/log/postgresql/postgresql-17-main.log`;
 
 /**
- * The fewest engine calls we know for a lab of `postgres`: the first process of each node runs the same commands as Quorate, and a standby copies the
- * primary as soon as that responds.
+ * The fewest engine calls we know for a lab of `postgres`: the first process of each node runs the same commands as
+ * Quorate, and a standby copies the primary as soon as that responds.
  * @param mgmt first three bytes of its network
  * @returns milliseconds from the first call until the primary has two standbys
  */

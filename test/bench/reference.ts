@@ -21,10 +21,11 @@ const memory = memoryLimits.default * 1024 * 1024;
 const script = readFileSync(join(import.meta.dirname, '..', 'test', 'bench', 'reference-node.sh'), 'utf8');
 
 /**
- * The fewest engine calls we know for a healthy OVN Raft cluster with three nodes. It creates two networks, then three containers, and
- * starts them, each in parallel. One script per node starts the daemons. The databases are queried directly over TCP.
- * @returns milliseconds from the first call until all six database servers are connected, each database has one leader, the
- * Southbound lists three chassis, and the workload port of the first node has pinged the two others
+ * The fewest engine calls we know for a healthy OVN Raft cluster with three nodes. It creates two networks, then three
+ * containers, and starts them, each in parallel. One script per node starts the daemons. The databases are queried
+ * directly over TCP.
+ * @returns milliseconds from the first call until all six database servers are connected, each database has one leader,
+ *   the Southbound lists three chassis, and the workload port of the first node has pinged the two others
  */
 export async function deployReference(docker: Docker, image: string, lab: ReferenceLab): Promise<number> {
   const begun = performance.now();
@@ -103,7 +104,10 @@ async function pinged(docker: Docker, container: string): Promise<void> {
   throw new Error(`${container} has ended: ${output}`);
 }
 
-/** Resolves when all database servers are connected, each database has a leader, and the Southbound has a chassis per node. */
+/**
+ * Resolves when all database servers are connected, each database has a leader, and the Southbound has a chassis per
+ * node.
+ */
 async function healthy({ mgmt, keys }: ReferenceLab): Promise<void> {
   const addresses = members.map((k) => `${mgmt}.${10 + k}`);
   const done = new AbortController();

@@ -1,7 +1,7 @@
 /**
- * Replaces the `electron` module on machines without its binary. `start-up.test.ts` bundles it into the packages of a copy of `dist/`.
- * The window is a page in real Chromium with the real preload script, and the backend is a real process. This module passes the messages of
- * their ports on. It writes all calls to Electron to stdout, as JSON lines.
+ * Replaces the `electron` module on machines without its binary. `start-up.test.ts` bundles it into the packages of a
+ * copy of `dist/`. The window is a page in real Chromium with the real preload script, and the backend is a real
+ * process. This module passes the messages of their ports on. It writes all calls to Electron to stdout, as JSON lines.
  */
 import { fork, type ChildProcess } from 'node:child_process';
 import { EventEmitter } from 'node:events';

@@ -1,5 +1,8 @@
 #!/usr/bin/env node
-/** Replaces `fpm`, which electron-builder downloads to make Debian packages: puts the files in their places, and packs them with dpkg-deb. */
+/**
+ * Replaces `fpm`, which electron-builder downloads to make Debian packages: puts the files in their places, and packs
+ * them with dpkg-deb.
+ */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -8,7 +8,10 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { zip } from './zip.ts';
 
-/** Tests how `npm start` gets and starts Electron: with Electron's real installer, a local mirror, and a script as the binary. */
+/**
+ * Tests how `npm start` gets and starts Electron: with Electron's real installer, a local mirror, and a script as the
+ * binary.
+ */
 const project = join(import.meta.dirname, '..', '..');
 const load = (name: string): Promise<unknown> => import(join(project, 'electron', 'setup', name));
 const { electronBinary, fetchElectron, runWindow, sandboxProblem } = (await load('window.mjs')) as {

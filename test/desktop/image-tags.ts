@@ -4,7 +4,10 @@ import { Images } from '../../electron/engines/images/images.ts';
 import { nodeImages } from '../../electron/core/recipes/node-images.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';
 
-/** Tags of all node images that a Quorate in this folder would build, and the versions of its shipped recipes. They are hashes of all their files. */
+/**
+ * Tags of all node images that a Quorate in this folder would build, and the versions of its shipped recipes. They are
+ * hashes of all their files.
+ */
 export async function imageTags(folder: string): Promise<readonly string[]> {
   const resources = join(folder, 'resources');
   const recipes = allRecipes({ shipped: join(resources, 'recipes'), state: join(folder, 'no-state') });

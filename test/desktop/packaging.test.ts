@@ -10,13 +10,17 @@ import { parse } from 'yaml';
 import { imageTags } from './image-tags.ts';
 
 /**
- * Tests packaging without Electron's binary. app-builder-lib itself checks the configuration. electron-builder then packs a stand-in binary
- * that contains the fuse sentinel, and the tests read back the packed files and the fuses, and run the command line of the package.
+ * Tests packaging without Electron's binary. app-builder-lib itself checks the configuration. electron-builder then
+ * packs a stand-in binary that contains the fuse sentinel, and the tests read back the packed files and the fuses, and
+ * run the command line of the package.
  */
 const root = join(import.meta.dirname, '..', '..');
 const require = createRequire(join(root, 'package.json'));
 const run = promisify(execFile);
-/** What electron/fuses looks for in the binary: a sentinel, the version of the fuse wire, the number of fuses, and the state of each (`0` is off). */
+/**
+ * What electron/fuses looks for in the binary: a sentinel, the version of the fuse wire, the number of fuses, and the
+ * state of each (`0` is off).
+ */
 const sentinel = 'dL7pKGdnNz796PbbjQWNKmHXBZaB9tsX';
 const fuseCount = Object.values(FuseV1Options).filter((value) => typeof value === 'number').length;
 /** Runs scripts as Electron does with this variable, and nothing else. */

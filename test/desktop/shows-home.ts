@@ -3,8 +3,9 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 
 /**
- * `node test/desktop/shows-home.ts PROGRAM [ARGUMENT…]`, with Node 24: starts a packaged app, and fails unless it shows Home with the recipes
- * from its backend. The fuses switch Node's inspector off, so Playwright connects to Chromium's port and not through its launcher for Electron.
+ * `node test/desktop/shows-home.ts PROGRAM [ARGUMENT…]`, with Node 24: starts a packaged app, and fails unless it shows
+ * Home with the recipes from its backend. The fuses switch Node's inspector off, so Playwright connects to Chromium's
+ * port and not through its launcher for Electron.
  */
 const [program = '', ...words] = process.argv.slice(2);
 const timeout = 60_000;

@@ -73,8 +73,8 @@ export function freshName(word: string): string {
 }
 
 /**
- * Waits until the page is loaded. Chromium stops loading when a network is added to or removed from the machine (ERR_NETWORK_CHANGED), which
- * every lab does. The page then says so, and this reloads it as a user would.
+ * Waits until the page is loaded. Chromium stops loading when a network is added to or removed from the machine
+ * (ERR_NETWORK_CHANGED), which every lab does. The page then says so, and this reloads it as a user would.
  */
 export async function loaded(page: Page): Promise<void> {
   const unloaded = page.getByText('Quorate did not load whole.');

@@ -14,7 +14,8 @@ export const ofColours = ['color-contrast', 'link-in-text-block'];
  * @param rules runs only these rules; all rules take twice as long as {@link ofColours}
  */
 export async function expectAccessible(page: Page, where: string, rules?: string[]): Promise<void> {
-  // `evaluate` is not affected by the page's content security policy. Load axe only once per page, because this takes a third of the time.
+  // `evaluate` is not affected by the page's content security policy. Load axe only once per page, because this takes a
+  // third of the time.
   if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(source);
   // Colours have the wrong contrast while they change, e.g. to another theme.
   await page.waitForFunction(() => document.getAnimations().every((one) => !(one instanceof CSSTransition)));

@@ -23,7 +23,11 @@ export interface Backend {
   close(signal?: 'SIGTERM' | 'SIGKILL'): Promise<void>;
 }
 
-/** Starts a backend and waits until it prints its URL. @param script in `dist/` @throws with its log if it ends before that */
+/**
+ * Starts a backend and waits until it prints its URL.
+ * @param script in `dist/`
+ * @throws with its log if it ends before that
+ */
 export async function startBackend(
   environment: Readonly<Record<string, string>>,
   script = 'serve.js',

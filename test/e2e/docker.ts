@@ -46,7 +46,10 @@ export function tryInNode(lab: string, node: string, ...words: readonly string[]
   );
 }
 
-/** Reports when the database server of one of these nodes says that it leads OVN Northbound. Asks the servers directly, not Quorate. */
+/**
+ * Reports when the database server of one of these nodes says that it leads OVN Northbound. Asks the servers directly,
+ * not Quorate.
+ */
 export function watchLeaders(lab: string, nodes: readonly string[], onLeads: (node: string, at: number) => void) {
   const children = nodes.map((node) => {
     const monitor = ['monitor', 'unix:/var/run/ovn/ovnnb_db.sock', '_Server', 'Database', 'name,leader'];

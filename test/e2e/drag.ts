@@ -1,6 +1,9 @@
 import type { Locator, Page } from '@playwright/test';
 
-/** Drags files or folders of this machine over an element, as from a file manager. Playwright itself cannot drag folders. */
+/**
+ * Drags files or folders of this machine over an element, as from a file manager. Playwright itself cannot drag
+ * folders.
+ */
 export async function dragOver(
   page: Page,
   target: Locator,

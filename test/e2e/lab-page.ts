@@ -141,7 +141,9 @@ export class Shell {
     await expect(this.rows).toContainText(words, { timeout: 30_000 });
   }
 
-  /** Runs a command and returns its output, which must be short. The typed line itself is not mistaken for the output. */
+  /**
+   * Runs a command and returns its output, which must be short. The typed line itself is not mistaken for the output.
+   */
   async ask(command: string): Promise<string> {
     const mark = Math.floor(Math.random() * 0xffffff).toString(16);
     await this.type(`echo ${mark.slice(0, 2)}""${mark.slice(2)}=$(${command})=`);

@@ -21,7 +21,10 @@ test.beforeAll(async () => {
   name = await app.deploy({ recipe: 'microovn', name: freshName('look') });
 });
 
-/** Takes a picture in both themes and sizes. Checks it with axe in the light theme, and only the colours in the dark one. */
+/**
+ * Takes a picture in both themes and sizes. Checks it with axe in the light theme, and only the colours in the dark
+ * one.
+ */
 async function look(page: Page, screen: string): Promise<void> {
   for (const size of sizes) {
     for (const colorScheme of ['light', 'dark'] as const) {

@@ -6,8 +6,8 @@ import { contentSecurityPolicy } from '../../electron/lib/security-policy.ts';
 import { lab, setScene } from './shell/stage.ts';
 
 /**
- * When a network of the machine appears or goes, as with each node that starts, Chromium cancels the requests and the sockets that are being
- * opened (`ERR_NETWORK_CHANGED`). These tests cancel them in the same places.
+ * When a network of the machine appears or goes, as with each node that starts, Chromium cancels the requests and the
+ * sockets that are being opened (`ERR_NETWORK_CHANGED`). These tests cancel them in the same places.
  */
 const test = base.extend<{ url: string }>({
   url: async ({}, use) => {

@@ -3,7 +3,9 @@ import { expect, test, useApp } from './app.ts';
 
 const app = useApp();
 
-/** Positions of the groups of recipes or their placeholders in their section, in a large window and in the smallest one. */
+/**
+ * Positions of the groups of recipes or their placeholders in their section, in a large window and in the smallest one.
+ */
 async function placesOf(page: Page): Promise<readonly unknown[]> {
   await page.setViewportSize({ width: 1024, height: 700 });
   const small = await boxesOf(page);

@@ -6,7 +6,10 @@ import { lab, setScene } from './shell/stage.ts';
 
 const running = ['running', 'running', 'running'] as const;
 
-/** The screen of `this-lab`, beside a lab that is listed first and has a shorter name. `changes` are the calls that would change a lab. */
+/**
+ * The screen of `this-lab`, beside a lab that is listed first and has a shorter name. `changes` are the calls that
+ * would change a lab.
+ */
 const test = base.extend<{ changes: unknown[] }>({
   changes: [
     async ({ page, doors }, use) => {

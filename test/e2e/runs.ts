@@ -15,7 +15,10 @@ export function finished(client: Client, runId: string): Promise<RunView> {
   });
 }
 
-/** Repairs everything that a test broke, and waits until the lab can lose a node again. @throws with the last view after a minute */
+/**
+ * Repairs everything that a test broke, and waits until the lab can lose a node again.
+ * @throws with the last view after a minute
+ */
 export async function repairLab(client: Client, lab: string): Promise<void> {
   const view = await client.call('lab.inspect', { lab });
   for (const { name: node, state, cut } of view.nodes) {

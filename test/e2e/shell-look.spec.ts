@@ -6,7 +6,10 @@ import { expectFits } from './layout/layout.ts';
 import { screens } from './shell/screens.ts';
 import { setScene, type Scene } from './shell/stage.ts';
 
-/** Checks every state of Home and of a run, and every dialog: with axe in both themes, and that nothing is clipped or covered. Also saves screenshots. */
+/**
+ * Checks every state of Home and of a run, and every dialog: with axe in both themes, and that nothing is clipped or
+ * covered. Also saves screenshots.
+ */
 const test = base.extend<{ door: (scene: Scene) => ReturnType<typeof setScene> }>({
   door: async ({}, use) => {
     const doors: Awaited<ReturnType<typeof setScene>>[] = [];

@@ -12,8 +12,8 @@ type Recording = typeof globalThis & { samples: StripSample[]; ticks: number[] }
 const tick = 20;
 
 /**
- * Records every change of a database's cell. This happens in the page itself, so that the time until the test is notified does not count. Also
- * records the ticks of a timer, which show how long the page had to wait for a processor.
+ * Records every change of a database's cell. This happens in the page itself, so that the time until the test is
+ * notified does not count. Also records the ticks of a timer, which show how long the page had to wait for a processor.
  */
 export async function recordCell(page: Page, title: string): Promise<void> {
   const record = { wanted: title, tick };

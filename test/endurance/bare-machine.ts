@@ -17,11 +17,15 @@ const passedOn = /^(https?_proxy|no_proxy|npm_config_registry)$/i;
 export type User = 'root' | 'sudoer' | 'typist';
 
 /**
- * Debian 13 with its required packages, Node and npm, and a copy of the project's files. It has mounts, processes and a network of its own, so
- * it cannot see the engines of this machine. It has no terminal, and its Docker cannot reach a registry. Needs root, mmdebstrap and slirp4netns.
+ * Debian 13 with its required packages, Node and npm, and a copy of the project's files. It has mounts, processes and a
+ * network of its own, so it cannot see the engines of this machine. It has no terminal, and its Docker cannot reach a
+ * registry. Needs root, mmdebstrap and slirp4netns.
  */
 export interface BareMachine {
-  /** Starts a shell command in the project's folder, as from a login that began before the set-up. stderr goes to stdout. */
+  /**
+   * Starts a shell command in the project's folder, as from a login that began before the set-up. stderr goes to
+   * stdout.
+   */
   start(command: string): ChildProcessByStdio<Writable, Readable, null>;
   /** Ends all its processes, and removes its files. */
   close(): Promise<void>;

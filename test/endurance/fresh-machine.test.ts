@@ -8,8 +8,9 @@ import { expectDownload, workloadOf, type Exec } from '../engine/tunnels.ts';
 import { bareMachine, type BareMachine } from './bare-machine.ts';
 
 /**
- * Runs the commands of the README on a machine that has nothing but Node, so that a missing step of the set-up fails. The tests of a user
- * build on each other. The output has the seconds since each command began: `-t "root.* deploys"` measures the time to the first lab.
+ * Runs the commands of the README on a machine that has nothing but Node, so that a missing step of the set-up fails.
+ * The tests of a user build on each other. The output has the seconds since each command began: `-t "root.* deploys"`
+ * measures the time to the first lab.
  */
 const project = join(import.meta.dirname, '..', '..');
 const { ensurePackages } = (await import(join(project, 'electron', 'setup', 'packages.mjs'))) as {

@@ -32,7 +32,9 @@ const labs: readonly (readonly [string, NonNullable<Trouble['settings']>, readon
 
 const roles = ['leader', 'follower', 'other'] as const;
 
-/** A pair has no known warning to wait for, and some probes only run every 20 s. So it waits on a node that still runs. */
+/**
+ * A pair has no known warning to wait for, and some probes only run every 20 s. So it waits on a node that still runs.
+ */
 function withTimeToNotice(moves: readonly Move[]): readonly Move[] {
   const lost = moves.flatMap((move) => ('act' in move || 'remedy' in move ? move.on : []));
   const isLost = (role: Who) =>

@@ -46,8 +46,8 @@ export class KillLab {
   }
 
   /**
-   * Waits until nothing has changed for a second, and returns what is left. This is necessary because an engine completes a request even if
-   * the client was killed, and there is no response to wait for.
+   * Waits until nothing has changed for a second, and returns what is left. This is necessary because an engine
+   * completes a request even if the client was killed, and there is no response to wait for.
    */
   async atRest(): Promise<readonly string[]> {
     const look = async () => JSON.stringify(await this.engine.list(this.name));
@@ -123,7 +123,10 @@ export class KillLab {
     return (found?.nodes ?? []).map(({ name }) => name);
   }
 
-  /** Waits until the lab has this number of nodes, is complete and healthy, its tunnels work, and no backend is running anything on its nodes. */
+  /**
+   * Waits until the lab has this number of nodes, is complete and healthy, its tunnels work, and no backend is running
+   * anything on its nodes.
+   */
   async expectHealthy(nodes: number): Promise<void> {
     let seen: unknown;
     const healthy = await until(

@@ -77,7 +77,10 @@ const kinds: Readonly<Record<KillPoint['kind'], Kind>> = {
   },
 };
 
-/** The point in `KILL_POINT`, e.g. `deploy 4`. Null if all points are to be tested. @throws if `KILL_POINT` is invalid */
+/**
+ * The point in `KILL_POINT`, e.g. `deploy 4`. Null if all points are to be tested.
+ * @throws if `KILL_POINT` is invalid
+ */
 export function chosenPoint(): KillPoint | null {
   const named = process.env['KILL_POINT'];
   if (named === undefined) return null;

@@ -7,19 +7,26 @@ import { chosenPoint, killOnce } from './kill-point.ts';
 export interface Killable {
   readonly recipe: string;
   readonly nodes: number;
-  /** Also kills a deploy at each n-th event of the engine. A higher number saves time, because most events are the same for all recipes. */
+  /**
+   * Also kills a deploy at each n-th event of the engine. A higher number saves time, because most events are the same
+   * for all recipes.
+   */
   readonly acts: number;
 }
 
-/** A killed deploy is destroyed after each n-th step. Not after every step, because most of them do not change what a destroy has to remove. */
+/**
+ * A killed deploy is destroyed after each n-th step. Not after every step, because most of them do not change what a
+ * destroy has to remove.
+ */
 const stride = 6;
 const never = new Promise(() => {});
 const long = { timeout: 900_000 };
 
 /**
- * Kills the backend with SIGKILL after each step of each kind of run. It must then be possible to finish or destroy the lab, and a destroy
- * must leave nothing behind: no object in the engine, no process on this machine or in a node, no file. All tests share one lab if possible,
- * because some labs take a minute to deploy. With `KILL_POINT`, it tests a single kill.
+ * Kills the backend with SIGKILL after each step of each kind of run. It must then be possible to finish or destroy the
+ * lab, and a destroy must leave nothing behind: no object in the engine, no process on this machine or in a node, no
+ * file. All tests share one lab if possible, because some labs take a minute to deploy. With `KILL_POINT`, it tests a
+ * single kill.
  */
 export function killSuite({ recipe, nodes, acts }: Killable): void {
   describe(recipe, () => {
@@ -140,7 +147,9 @@ async function killedAt(lab: KillLab, count: number, words: readonly string[]): 
   stop();
 }
 
-/** Kills each command after its first step that no earlier command has completed, so that each one gets a step further. */
+/**
+ * Kills each command after its first step that no earlier command has completed, so that each one gets a step further.
+ */
 class NewSteps {
   readonly #did = new Set<string>();
 

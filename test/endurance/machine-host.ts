@@ -47,15 +47,18 @@ incus profile device add default root disk path=/ pool=local --project tests
 echo "token $(incus config trust add tests --restricted --projects tests --quiet) end"
 wait`;
 
-/** An Incus cluster of one host that can run one virtual machine: with two, the emulator crashes. In the first network it has 10.99.0.1. */
+/**
+ * An Incus cluster of one host that can run one virtual machine: with two, the emulator crashes. In the first network
+ * it has 10.99.0.1.
+ */
 export interface MachineHost {
   readonly token: string;
   close(): Promise<void>;
 }
 
 /**
- * The host is an emulated machine itself. Only its API can be reached, on a port of the loopback address. It runs in a container of its own image,
- * so that the version of QEMU is the same everywhere.
+ * The host is an emulated machine itself. Only its API can be reached, on a port of the loopback address. It runs in a
+ * container of its own image, so that the version of QEMU is the same everywhere.
  */
 export async function openMachineHost(): Promise<MachineHost> {
   const image = await hostImage(new AbortController().signal);

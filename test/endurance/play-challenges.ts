@@ -9,7 +9,9 @@ import { answer, buildCli, cli, ownState, quorate } from '../engine/quorate.ts';
 import { sampled } from '../runner/sample.ts';
 import { subjectNamed, subjectNames } from '../troubles/subjects.ts';
 
-/** Seconds in which a challenge must not solve itself. After a restart, it is the time of a failover if that is longer. */
+/**
+ * Seconds in which a challenge must not solve itself. After a restart, it is the time of a failover if that is longer.
+ */
 const idle = 15;
 
 /** Runs a line of a hint, as a learner's shell does. */

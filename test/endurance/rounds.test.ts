@@ -9,11 +9,14 @@ import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { until } from '../engine/until.ts';
 
-/** One backend deploys and destroys this lab again and again, as in an app that stays open all day. Nothing may be left behind. */
+/**
+ * One backend deploys and destroys this lab again and again, as in an app that stays open all day. Nothing may be left
+ * behind.
+ */
 const lab = 'rel-rounds';
 /**
- * Every tenth round uses a lab with the highest number of nodes, all others with the lowest. Pacemaker has fewer rounds, because each takes
- * 13 s.
+ * Every tenth round uses a lab with the highest number of nodes, all others with the lowest. Pacemaker has fewer
+ * rounds, because each takes 13 s.
  */
 const recipes = [
   { recipe: 'ovn-raft', rounds: 20, fewest: 1, most: 3 },
@@ -83,8 +86,8 @@ async function kept() {
 const calls = 32;
 
 /**
- * Counts the open files of this process. It fills the pool of idle connections first: otherwise their number would depend on how many calls
- * happened to run at the same time, not on the number of rounds.
+ * Counts the open files of this process. It fills the pool of idle connections first: otherwise their number would
+ * depend on how many calls happened to run at the same time, not on the number of rounds.
  */
 async function openFiles(): Promise<{ sockets: number; others: number }> {
   await Promise.all(Array.from({ length: calls }, () => workbench.engine.list(lab)));

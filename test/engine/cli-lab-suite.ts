@@ -60,7 +60,8 @@ export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
     const events = readEvents(stdout);
     expect(events[0]).toMatchObject({ type: 'run', action: 'start', attributes: { lab, kind: 'deploy' } });
     expect(events.at(-1)).toMatchObject({ type: 'run', action: 'end', attributes: { lab, state: 'done' } });
-    // Another test may take the same subnet at the same time. Then that step fails, and the deploy chooses another subnet.
+    // Another test may take the same subnet at the same time. Then that step fails, and the deploy chooses another
+    // subnet.
     const failed = events.filter(({ attributes }) => attributes.state === 'failed' && attributes.step !== 'networks');
     expect(failed).toEqual([]);
   });

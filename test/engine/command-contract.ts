@@ -3,7 +3,10 @@ import { type ContractLab, signal } from './contract-lab.ts';
 import { testNodes } from './node-contract.ts';
 import { until } from './until.ts';
 
-/** Tests commands in a running node with their streams, and copying files. Real engines also get the tests that need a real node. */
+/**
+ * Tests commands in a running node with their streams, and copying files. Real engines also get the tests that need a
+ * real node.
+ */
 export function testCommands(at: ContractLab): void {
   describe('commands', () => {
     let id = '';

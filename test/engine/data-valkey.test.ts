@@ -21,7 +21,9 @@ v SHUTDOWN; wait)`;
 
 const digestOfLab = `cd /tmp; valkey-cli --rdb dump.rdb &>/dev/null; ${withServer('', 'v DEBUG DIGEST')}`;
 
-/** Keys of every type, with binary names, in several databases, and small enough or too large for the compact encodings. */
+/**
+ * Keys of every type, with binary names, in several databases, and small enough or too large for the compact encodings.
+ */
 const randomKeys = (seed: number) => `v EVAL 'math.randomseed(${seed})
 local function bytes() return struct.pack("I4", math.random(1e9)) .. string.rep("x", math.random(0, 80)) end
 for n = 1, 300 do

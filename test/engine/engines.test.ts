@@ -10,7 +10,10 @@ import { eachSubject } from './each-subject.ts';
 import { answer, inspected, quorate } from './quorate.ts';
 import { findSubjects } from './subjects.ts';
 
-/** Runs recipes on every engine of this machine, chosen with `--on` as by a user. The other commands find the engine by the lab's name. */
+/**
+ * Runs recipes on every engine of this machine, chosen with `--on` as by a user. The other commands find the engine by
+ * the lab's name.
+ */
 const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
 const engines = (await findSubjects()).filter(({ name }) => name !== 'fake');
 const lab = 'rel-engine';
@@ -92,7 +95,10 @@ eachSubject(engines, ({ name }) => {
     await once(load, 'close');
   }
 
-  /** With Docker on the same machine, Podman's nodes may not reach each other. If so, this applies the fix of `quorate doctor` during the test. */
+  /**
+   * With Docker on the same machine, Podman's nodes may not reach each other. If so, this applies the fix of
+   * `quorate doctor` during the test.
+   */
   let fix = '';
   beforeAll(async () => {
     const { engine, health, close } = await open();

@@ -8,7 +8,9 @@ import type { OpenLab } from './recipe-suite-lab.ts';
 /** Usage is only measured while a lab is watched, and the others depend on the moment or on the engines in use. */
 const passing = /^(nodes\[]\.usage[.:]|warnings\[]|place|cli|unsettled)|\.(asking|lag\.seconds:)/;
 
-/** Checks that `inspect --json` of a lab that was just deployed has every key that the releases printed for its recipe. */
+/**
+ * Checks that `inspect --json` of a lab that was just deployed has every key that the releases printed for its recipe.
+ */
 export async function expectReleasedKeys({ labs, name }: OpenLab): Promise<void> {
   const missing = async () => {
     const view = await labs.inspect(name, { timeout: 60_000 });

@@ -9,7 +9,10 @@ beforeAll(buildCli, 300_000);
 
 const long = 480_000;
 
-/** A lab for the tests of one group. @param rows a command that prints the rows of the clients on a node, or what holds them */
+/**
+ * A lab for the tests of one group.
+ * @param rows a command that prints the rows of the clients on a node, or what holds them
+ */
 function labOf(recipe: string, rows: readonly string[], ...settings: readonly string[]) {
   const name = `experiments-${recipe.split('-').at(-1)}-${process.pid}`;
   beforeAll(() => output('deploy', recipe, '--name', name, ...settings.flatMap((one) => ['--set', one])), 900_000);

@@ -7,7 +7,10 @@ import { run, seen } from '../endurance/place-suite.ts';
 import { buildCli, quorate } from './quorate.ts';
 import { inNode, rowCommands } from './recipe-rows.ts';
 
-/** A lab of a shipped recipe folder for the tests of one file, through the command line. The tests deploy it, and it is destroyed after them. */
+/**
+ * A lab of a shipped recipe folder for the tests of one file, through the command line. The tests deploy it, and it is
+ * destroyed after them.
+ */
 export function folderLab(recipe: string, purpose: string) {
   const name = `${recipe}-${purpose}-${process.pid}`;
   const { write, read } = rowCommands(recipe);

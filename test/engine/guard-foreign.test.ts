@@ -11,7 +11,10 @@ const ownNorthbound = (service: string, file: string) =>
 
 const microovn = '/var/snap/microovn/common';
 
-/** As after a reinstallation with the commands for a first node: the others still count it, and it takes writes that they never see. */
+/**
+ * As after a reinstallation with the commands for a first node: the others still count it, and it takes writes that
+ * they never see.
+ */
 describe.each([
   {
     recipe: 'ovn-raft',

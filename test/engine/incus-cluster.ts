@@ -15,8 +15,8 @@ const needs: readonly Need[] = [
 ];
 
 /**
- * What a machine has and a container lacks: cgroups that can be written, and tun devices for all users. The daemon reads both when it starts.
- * Without the route, it asks no server on the internet.
+ * What a machine has and a container lacks: cgroups that can be written, and tun devices for all users. The daemon
+ * reads both when it starts. Without the route, it asks no server on the internet.
  */
 const likeMachine = `
 ip route del default

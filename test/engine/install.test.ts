@@ -41,7 +41,10 @@ async function fromTarball(): Promise<Installed> {
   return { command: join(prefix, 'bin', 'quorate'), folder: join(prefix, 'lib', 'node_modules', 'quorate') };
 }
 
-/** Packages that only tests and the desktop packages need. npm would install them too, which takes longer than everything else here. */
+/**
+ * Packages that only tests and the desktop packages need. npm would install them too, which takes longer than
+ * everything else here.
+ */
 const notForBuild =
   /^(@electron|@playwright|@types|axe-core|electron|eslint|fast-check|oxfmt|svelte-check|typescript|vitest)/;
 

@@ -22,8 +22,8 @@ export interface Killed {
 const stepLine = /^\S (\d+)(?:\/(\d+))? (.*?)(?: {2}|$)/;
 
 /**
- * Runs the command line and kills it with SIGKILL as soon as it has reported step number `after`, or the first step for which `after` returns
- * true. With 0, it is killed when `first` resolves.
+ * Runs the command line and kills it with SIGKILL as soon as it has reported step number `after`, or the first step for
+ * which `after` returns true. With 0, it is killed when `first` resolves.
  * @throws if the command fails before that, or leaves a process or a temporary file behind
  */
 export async function killedAfter(
@@ -78,8 +78,8 @@ async function marked(mark: string): Promise<readonly string[]> {
 }
 
 /**
- * Prints the names of processes in a node that were started from outside. Their parent is not in the node. Skips the node's first process
- * and this script itself.
+ * Prints the names of processes in a node that were started from outside. Their parent is not in the node. Skips the
+ * node's first process and this script itself.
  */
 const strangers = String.raw`for status in /proc/[0-9]*/status; do
   while read -r key value; do

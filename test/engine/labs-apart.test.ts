@@ -11,14 +11,19 @@ import { answer, inspected, quorate } from './quorate.ts';
 const [one, other] = ['rel-one', 'rel-other'] as const;
 const foreign = 'rel-foreign';
 
-/** Two labs with two nodes each, and commands to query them. They run on `node-1`, except for `join`, which runs on `node-2`. */
+/**
+ * Two labs with two nodes each, and commands to query them. They run on `node-1`, except for `join`, which runs on
+ * `node-2`.
+ */
 interface Apart {
   readonly recipe: string;
   /** Roles of the lab's networks. */
   readonly roles: readonly string[];
   /** Prints the addresses of both nodes. */
   readonly list: readonly string[];
-  /** Prints the secret shared by the members of a cluster, or a hash of it. Not set if servers accept every connection. */
+  /**
+   * Prints the secret shared by the members of a cluster, or a hash of it. Not set if servers accept every connection.
+   */
   readonly secret?: readonly string[];
   /** Prints a token for a node of this name in its last line. */
   readonly token: (node: string) => readonly string[];

@@ -14,7 +14,8 @@ export function testLinks(source: SubjectSource): void {
   const lab = new LinkLab(at);
   beforeAll(async () => {
     await at.open();
-    // Docker's packet filter drops all traffic in the internal networks of a Podman beside it. Faults act the same in other networks.
+    // Docker's packet filter drops all traffic in the internal networks of a Podman beside it. Faults act the same in
+    // other networks.
     await at.twoNetworks({ isUnderlayInternal: lackOf(at.engine, ['internal-traffic']) === undefined });
     await Promise.all([1, 2, 3].map((node) => lab.add(node)));
   }, 600_000);

@@ -8,7 +8,10 @@ import { withLinks } from '../../shared/links/change.ts';
 import type { LabLink } from '../../shared/model/link.ts';
 import { signal, type ContractLab } from './contract-lab.ts';
 
-/** Sends datagrams to a closed port, and gives them a moment to arrive. Arguments: address, port, count, bytes, own address or ''. */
+/**
+ * Sends datagrams to a closed port, and gives them a moment to arrive. Arguments: address, port, count, bytes, own
+ * address or ''.
+ */
 const sender = `use Socket;
 my ($to, $port, $count, $bytes, $from) = @ARGV;
 socket my $udp, AF_INET, SOCK_DGRAM, 0 or die $!;
@@ -77,7 +80,10 @@ export class LinkLab {
     await this.greet(node);
   }
 
-  /** Lets a node speak to the others, as its servers would. Until then they can send to the Ethernet address that it had before its start. */
+  /**
+   * Lets a node speak to the others, as its servers would. Until then they can send to the Ethernet address that it had
+   * before its start.
+   */
   async greet(node: number): Promise<void> {
     const peers = [...this.#ids.keys()].flatMap((peer) => [this.address(peer), this.address(peer, 'underlay')]);
     await this.#exec(node, ['perl', '-e', greeter, ...peers]);

@@ -21,7 +21,10 @@ let engine: Engine;
 const exec: Exec = (node, ...command) => quorate('exec', lab, node, '--', ...command);
 const shown = async () => linksFound(await engine.list(lab));
 
-/** Pings the workload of node `to` through the tunnel, or the node itself. Returns the shortest round trip in milliseconds, or null. */
+/**
+ * Pings the workload of node `to` through the tunnel, or the node itself. Returns the shortest round trip in
+ * milliseconds, or null.
+ */
 async function ping(from: number, to: number, network: 'mgmt' | 'tunnel'): Promise<number | null> {
   const found = (await engine.list(lab)).nodes;
   const address = found[to - 1]?.attached.find((one) => one.network === `${lab}-mgmt`)?.address ?? '';

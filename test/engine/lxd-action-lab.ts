@@ -90,8 +90,8 @@ export class LxdActionLab {
   }
 
   /**
-   * Waits until three nodes vote, one leads, and every daemon can query the database. The actions that break something need this. After the loss of a
-   * leader, the first query of a daemon fails because its connection is broken.
+   * Waits until three nodes vote, one leads, and every daemon can query the database. The actions that break something
+   * need this. After the loss of a leader, the first query of a daemon fails because its connection is broken.
    */
   async threeVote(): Promise<void> {
     await this.seen((view) => {

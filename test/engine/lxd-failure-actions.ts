@@ -37,7 +37,8 @@ export function failureActions(lab: LxdActionLab, quick: boolean): void {
       code: 'input/invalid',
       message: expect.stringContaining('There is still a majority') as string,
     });
-    // If the address of a lost node is gone, a daemon waits up to 20 s for it when it starts. If only its daemon is dead, it does not.
+    // If the address of a lost node is gone, a daemon waits up to 20 s for it when it starts. If only its daemon is
+    // dead, it does not.
     for (const node of lost) await (quick ? lab.killDaemon(node) : lab.killNode(node));
     await lab.seen((now) => (quorumIn(now).state === 'lost' ? null : quorumIn(now).state));
     const output = await lab.do('recover-quorum', survivor);

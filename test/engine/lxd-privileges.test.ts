@@ -9,8 +9,8 @@ const clustering: readonly Need[] = ['net-admin', 'net-raw', 'net-settings', 'al
 const without = (need: Need) => clustering.filter((other) => other !== need);
 
 /**
- * What fails without each privilege, according to the README of the images. `low-ports` is not tested, because Docker allows these ports for every
- * node (`net.ipv4.ip_unprivileged_port_start=0`), but Podman does not.
+ * What fails without each privilege, according to the README of the images. `low-ports` is not tested, because Docker
+ * allows these ports for every node (`net.ipv4.ip_unprivileged_port_start=0`), but Podman does not.
  */
 const failures: readonly (readonly [Need, (nodes: LxdNodes) => string, RegExp])[] = [
   [

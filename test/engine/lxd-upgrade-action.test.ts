@@ -71,7 +71,9 @@ it('finishing a lab replaces lost containers with the right version, but not tho
   expect((await engine.list(lab)).nodes.map(({ node }) => node)).toEqual(['node-1']);
 }, 200_000);
 
-/** Waits until `inspect` shows these members with status and message, because a busy machine may not respond in time. */
+/**
+ * Waits until `inspect` shows these members with status and message, because a busy machine may not respond in time.
+ */
 async function shows(...members: readonly (readonly string[])[]): Promise<void> {
   let last: unknown = null;
   await until(

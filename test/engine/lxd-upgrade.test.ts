@@ -20,9 +20,10 @@ afterEach(async () => {
 const online = ['Online', 'Fully operational'];
 
 /**
- * Upgrades the members of a cluster of two, one after the other. The first one waits for the second and serves no requests. LXD 5.0 should call the
- * second one Blocked, but compares with a version that it never sets (lxd/db/node.go, `ToAPI`: the local `maxVersion`), so it is Online, as the README
- * of the image says. Incus calls it Blocked; see `lxd-upgrade-action.test.ts`.
+ * Upgrades the members of a cluster of two, one after the other. The first one waits for the second and serves no
+ * requests. LXD 5.0 should call the second one Blocked, but compares with a version that it never sets (lxd/db/node.go,
+ * `ToAPI`: the local `maxVersion`), so it is Online, as the README of the image says. Incus calls it Blocked; see
+ * `lxd-upgrade-action.test.ts`.
  */
 it('an upgrade of LXD, member by member, keeps the data', { timeout: 400_000 }, async () => {
   nodes = await LxdNodes.open('lxd', '10.218.6');

@@ -27,7 +27,8 @@ export function lxdSuite(dialect: Dialect): RecipeSuite {
           .split('\n')
           .map((line) => line.replace(/[ ,].*/, '')),
     },
-    // If its container is killed, its address is gone, too. Then the others get no reset, and need half a minute for the election.
+    // If its container is killed, its address is gone, too. Then the others get no reset, and need half a minute for
+    // the election.
     leader: {
       dies: async (lab, node) => {
         await ok(lab, node, 'sv', 'once', service);

@@ -8,7 +8,10 @@ vi.setConfig({ testTimeout: 900_000 });
 const wrap = (program: string, script: string) =>
   `install /dev/stdin /usr/local/bin/${program} <<'END'\n#!/bin/sh\n${script}\nEND`;
 
-/** A third node whose `lxd init` does not return, although the daemon has joined. The quorum needs its vote, because node-2 hangs. */
+/**
+ * A third node whose `lxd init` does not return, although the daemon has joined. The quorum needs its vote, because
+ * node-2 hangs.
+ */
 async function slowJoin() {
   const lab = await operatedLab('members-slow-join', 'lxd', '--nodes', '2');
   await lab.read(

@@ -189,7 +189,10 @@ test('with two members, the only voter cannot leave while the other one is pause
   );
 });
 
-/** Waits until one of these two members is the voter and the other a spare. Either of them can be the voter. Returns the voter first. */
+/**
+ * Waits until one of these two members is the voter and the other a spare. Either of them can be the voter. Returns the
+ * voter first.
+ */
 async function ofTwo(pair: readonly [number, number]): Promise<readonly [voter: number, spare: number]> {
   const [low, high] = pair;
   const row = (k: number, role: string) => `node-${k} ${role} ONLINE`;

@@ -146,8 +146,9 @@ export class MicroovnNodes {
   }
 
   /**
-   * Keeps the servers of NB and SB on node `k` awake, until the returned function is called. The servers check their certificate files
-   * whenever something wakes them, so without this it would depend on chance when they notice a change.
+   * Keeps the servers of NB and SB on node `k` awake, until the returned function is called. The servers check their
+   * certificate files whenever something wakes them, so without this it would depend on chance when they notice a
+   * change.
    */
   async keepServersAwake(k: number): Promise<() => Promise<unknown>> {
     const mark = '/tmp/awake';
@@ -166,7 +167,9 @@ export class MicroovnNodes {
     return () => this.ok(k, 'rm', mark);
   }
 
-  /** Serial numbers of the certificates of NB and SB on node `k`: those that its servers use, and those in the files. */
+  /**
+   * Serial numbers of the certificates of NB and SB on node `k`: those that its servers use, and those in the files.
+   */
   async serials(k: number): Promise<{ readonly shown: string; readonly filed: string }> {
     const pki = '/var/snap/microovn/common/data/pki';
     const client = `-cert ${pki}/client-cert.pem -key ${pki}/client-privkey.pem`;

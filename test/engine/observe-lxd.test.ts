@@ -18,7 +18,10 @@ function observation(dialect: Dialect): void {
   /** For tests that would use the same code and data with Incus. */
   const onlyLxd: (title: string, run: () => Promise<void>) => void = kind === 'lxd' ? test : () => undefined;
 
-  /** Reads LXD's own list in a node again and again. `listed` resolves with the time when it first contains another leader. */
+  /**
+   * Reads LXD's own list in a node again and again. `listed` resolves with the time when it first contains another
+   * leader.
+   */
   async function witness(on: string, leader: string): Promise<{ attached: Attached; listed: Promise<number> }> {
     const list = `curl -s -m 1 --unix-socket ${socket} 'unix/1.0/cluster/members?recursion=1'`;
     const leaders = `jq -r '.metadata[]? | select(.roles | index("database-leader")) | .server_name'`;

@@ -89,7 +89,10 @@ const isHealthy = () =>
     return tunnels === 3 ? null : `${tunnels} tunnels are up`;
   });
 
-/** Measures independently of Quorate when the `_Server` database of that node first reports that it leads the Northbound. */
+/**
+ * Measures independently of Quorate when the `_Server` database of that node first reports that it leads the
+ * Northbound.
+ */
 async function witness(id: string): Promise<{ attached: Attached; led: Promise<number> }> {
   const socket = 'unix:/var/run/ovn/ovnnb_db.sock';
   const columns = ['Database', 'name,leader'];

@@ -44,7 +44,10 @@ export interface ObservedLxd {
   inNode(name: string, ...command: string[]): Promise<ExecResult>;
 }
 
-/** Deploys and watches the lab before the first test of a `describe`, repairs it after each test and destroys it in the end. */
+/**
+ * Deploys and watches the lab before the first test of a `describe`, repairs it after each test and destroys it in the
+ * end.
+ */
 export function observedLxd({ kind, service, daemon }: Dialect): ObservedLxd {
   const name = `see-${kind}-${process.pid}`;
   const targets = new EngineTargets();

@@ -42,7 +42,10 @@ const products = [
   },
 ];
 
-/** What a load leaves out depends on the loader, so that list may be empty. `printed-types.test.ts` checks the keys of its items. */
+/**
+ * What a load leaves out depends on the loader, so that list may be empty. `printed-types.test.ts` checks the keys of
+ * its items.
+ */
 function expectReleasedKeys(command: string, recipe: string, output: unknown): void {
   const released = printedFor(command, recipe);
   expect(released).not.toEqual([]);

@@ -20,8 +20,8 @@ const restart = `
   (ulimit -v 40000; with-faults --run /data /bin/true true)`;
 
 /**
- * Runs Perl code that writes to /data/file as `F`, and undoes these writes. The log is copied while the writer still runs, as a power failure
- * would leave it, so that the test does not depend on how fast the engine kills a node.
+ * Runs Perl code that writes to /data/file as `F`, and undoes these writes. The log is copied while the writer still
+ * runs, as a power failure would leave it, so that the test does not depend on how fast the engine kills a node.
  * @returns the size of the log
  */
 async function writeAndUndo(code: string): Promise<number> {

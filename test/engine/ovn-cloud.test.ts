@@ -6,7 +6,10 @@ import { stopOf, type TraceInput } from '../../shared/network/trace.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
 import { build, sync } from './traces.ts';
 
-/** A Northbound as Neutron fills it: UUIDs as names, a trunk, and ports that ask for chassis which the lab does not have. */
+/**
+ * A Northbound as Neutron fills it: UUIDs as names, a trunk, and ports that ask for chassis which the lab does not
+ * have.
+ */
 const name = `cloud-${process.pid}`;
 let lab: ByHandLab;
 let networks: Networks;

@@ -12,7 +12,10 @@ export interface NorthboundServer {
   readonly protocol: 'tcp' | 'ssl';
 }
 
-/** Tests adding and removing members while one is down, and after a server was rebuilt. Begins and ends with node-1, node-3 and node-5. */
+/**
+ * Tests adding and removing members while one is down, and after a server was rebuilt. Begins and ends with node-1,
+ * node-3 and node-5.
+ */
 export function membersChange({ service, file, control, protocol }: NorthboundServer): RecipeTests {
   return (lab) => {
     /** Addresses of the servers that node-1 lists, in their order. */

@@ -5,8 +5,8 @@ import { ovnRaft } from '../../electron/products/ovn/raft/ovn-raft.ts';
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
 
 /**
- * Gives the example network random rules, routes and translations, and compares each verdict of a trace with a real ping or TCP connection.
- * `NETWORK_SEED` and `NETWORK_COUNT` choose other networks.
+ * Gives the example network random rules, routes and translations, and compares each verdict of a trace with a real
+ * ping or TCP connection. `NETWORK_SEED` and `NETWORK_COUNT` choose other networks.
  */
 const { NETWORK_SEED = '1', NETWORK_COUNT = '12' } = process.env;
 const name = `random-${process.pid}`;

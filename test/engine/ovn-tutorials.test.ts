@@ -29,7 +29,10 @@ const download = (address: string) =>
   `curl -sSf -m 10 --retry 4 --retry-all-errors -o /dev/null -w '%{size_download}' http://${address}/`;
 const whole = '1000000';
 
-/** Two ports with DHCP and IPv6 behind a router, whose provider network has the VLAN 7. `blue` has a floating address on its own node. */
+/**
+ * Two ports with DHCP and IPv6 behind a router, whose provider network has the VLAN 7. `blue` has a floating address on
+ * its own node.
+ */
 const network = `
   dhcp=$(ovn-nbctl create dhcp_options cidr=10.5.0.0/24 options='server_id=10.5.0.1 server_mac="0a:00:00:00:00:01" lease_time=600'"$router")
   ovn-nbctl ls-add inner -- ls-add outer -- lr-add r

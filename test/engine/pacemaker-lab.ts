@@ -16,11 +16,16 @@ export interface PacemakerLab {
   action(action: string, node?: string, settings?: Readonly<Record<string, Setting>>): Promise<RunView>;
   /** The promoted node. @throws if there is none, or more than one */
   promoted(): Promise<string>;
-  /** Runs `ovn-nbctl` on a node and returns its output. Repeats it if necessary, because the server listens only a moment after its address has moved. */
+  /**
+   * Runs `ovn-nbctl` on a node and returns its output. Repeats it if necessary, because the server listens only a
+   * moment after its address has moved.
+   */
   nbctl(node: string, ...words: string[]): Promise<string>;
   /** Writes to the node's own server, which also works if the node is disconnected. @throws if the server refuses */
   write(node: string, name: string): Promise<void>;
-  /** Sorted names of the switches in the node's own copy, e.g. `after before`. Without `ls0`, which has the workloads. */
+  /**
+   * Sorted names of the switches in the node's own copy, e.g. `after before`. Without `ls0`, which has the workloads.
+   */
   copyOn(node: string): Promise<string>;
   /** Waits until the node's own copy has exactly these switches. */
   copyIs(node: string, names: string): Promise<void>;

@@ -2,7 +2,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { failureOf } from './failure-of.ts';
 import { openPostgres, type PostgresLab } from './postgres-lab.ts';
 
-/** No action loses an acknowledged write without `force`, and one that fails goes back. Each test leaves node-1 as the primary of a healthy lab. */
+/**
+ * No action loses an acknowledged write without `force`, and one that fails goes back. Each test leaves node-1 as the
+ * primary of a healthy lab.
+ */
 const name = `rec-postgres-safety-${process.pid}`;
 let lab: PostgresLab;
 

@@ -3,8 +3,9 @@ import { expect } from 'vitest';
 type Exec = (node: string, ...command: string[]) => Promise<{ readonly exitCode: number; readonly stdout: string }>;
 
 /**
- * Checks that a node has exactly these capabilities and cannot get more: the bounding set (`CapBnd`) is the same, none are inheritable,
- * programs cannot gain privileges, system calls are filtered, and the settings of the machine are read-only.
+ * Checks that a node has exactly these capabilities and cannot get more: the bounding set (`CapBnd`) is the same, none
+ * are inheritable, programs cannot gain privileges, system calls are filtered, and the settings of the machine are
+ * read-only.
  * @param capabilities in the kernel's format, e.g. `0000000000003000` (capabilities(7), linux/capability.h)
  */
 export async function expectPrivileges(exec: Exec, node: string, capabilities: string): Promise<void> {

@@ -89,7 +89,10 @@ export function startQuorate(
   return { child, ended };
 }
 
-/** If this command brings a node back, the tunnels of its lab are checked after the test, unless the lab is gone by then. */
+/**
+ * If this command brings a node back, the tunnels of its lab are checked after the test, unless the lab is gone by
+ * then.
+ */
 function noticeReturn(words: readonly string[], environment: Readonly<Record<string, string>> = {}): void {
   const [verb = '', lab] = words[0] === 'snapshot' ? words.slice(1) : words;
   if (lab === undefined || !['start', 'restart', 'resume', 'restore', 'drill'].includes(verb)) return;

@@ -40,8 +40,8 @@ export class RecipeLab implements SuiteLab {
   }
 
   /**
-   * Waits for what the recipe itself calls healthy, and then checks that the product works on all nodes. Pacemaker needs half a minute after a
-   * lost quorum, and twice that on a busy machine.
+   * Waits for what the recipe itself calls healthy, and then checks that the product works on all nodes. Pacemaker
+   * needs half a minute after a lost quorum, and twice that on a busy machine.
    */
   async repaired(): Promise<void> {
     const found = await this.open.labs.find(this.name);

@@ -76,7 +76,8 @@ describe('a cluster', () => {
       const { exitCode, stdout } = await fresh.engine.exec(id ?? '', ['lxd', 'init'], { timeout: 30_000, stdin });
       expect({ exitCode, stdout }).toMatchObject({ exitCode: 0 });
     };
-    // Answers: clustering, address, joining, name, trust password, local and remote pools, an existing bridge, a new one, images, the preseed.
+    // Answers: clustering, address, joining, name, trust password, local and remote pools, an existing bridge, a new
+    // one, images, the preseed.
     await init(
       view.nodes[0]?.id,
       'yes',
@@ -110,7 +111,10 @@ it('a bootstrap or join that hangs is repeated after its time limit', { timeout:
     addMember: (...asked) => lxd.addMember(...asked).map(limited),
   });
   const { exec, runs, name } = hanging;
-  /** Freezes the daemon in the middle, when it has the certificate of the cluster. A loop in the node is fast enough for this. */
+  /**
+   * Freezes the daemon in the middle, when it has the certificate of the cluster. A loop in the node is fast enough for
+   * this.
+   */
   const freeze = async (name: string) => {
     await until(async () => {
       const { nodes } = await hanging.labs.find(hanging.name).catch(() => ({ nodes: [] }));

@@ -27,7 +27,10 @@ const waitFor = (unmet: (view: LabView) => string | null, timeout = 60_000) =>
 const act = (node: string, action: Parameters<typeof actOnNode>[3]) =>
   actOnNode({ engine: open.engine, labs: open.labs }, lab, node, action);
 const codes = ({ warnings }: LabView) => warnings.map(({ code }) => code);
-/** The first warning about the balancer. Failures in Pacemaker's list stay until they are cleaned up, so they are ignored here. */
+/**
+ * The first warning about the balancer. Failures in Pacemaker's list stay until they are cleaned up, so they are
+ * ignored here.
+ */
 const ofBalancer = (view: LabView) => codes(view).find((code) => code.startsWith('balancer/')) ?? null;
 
 /** Nodes to which HAProxy sends the clients of a database. */

@@ -135,7 +135,8 @@ function moreOfThree(shared: RecipeLab): void {
   });
 
   it('is incomplete if the daemons of OVN were never started on a member, and starts them when it is finished', async () => {
-    // As after a deploy that was killed shortly before its end: the services were never started, and there is no chassis.
+    // As after a deploy that was killed shortly before its end: the services were never started, and there is no
+    // chassis.
     await lab.output('node-2', 'sv down ovn-controller');
     await lab.output('node-2', 'touch /etc/service/ovn-controller/down');
     await lab.output('node-2', 'ovn-sbctl --if-exists chassis-del node-2');
@@ -159,5 +160,6 @@ function moreOfThree(shared: RecipeLab): void {
   });
 }
 
-// The commands of the actions are tested with the recipe. Their effects, and adding and removing nodes, in `recipe-ovn-pacemaker-two`.
+// The commands of the actions are tested with the recipe. Their effects, and adding and removing nodes, in
+// `recipe-ovn-pacemaker-two`.
 recipeSuite(pacemakerSuite, [failures, finishes, moreOfThree]);

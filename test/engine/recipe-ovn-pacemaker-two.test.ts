@@ -5,9 +5,9 @@ import { openPacemaker, type PacemakerLab } from './pacemaker-lab.ts';
 import { until } from './until.ts';
 
 /**
- * A cluster of two nodes: what operators do with its resources, what can go wrong with them, and a network failure, after which both nodes keep
- * quorum and are promoted, because nothing fences. Finally it gets a third node, and loses one. The Northbound uses TLS and the Southbound does
- * not, to test both modes of the agent.
+ * A cluster of two nodes: what operators do with its resources, what can go wrong with them, and a network failure,
+ * after which both nodes keep quorum and are promoted, because nothing fences. Finally it gets a third node, and loses
+ * one. The Northbound uses TLS and the Southbound does not, to test both modes of the agent.
  */
 const name = `rec-pcm-two-${process.pid}`;
 const two = ['node-1', 'node-2'];

@@ -15,7 +15,10 @@ import { runsWithTrials } from '../fakes/trials/backend.ts';
 
 const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
 
-/** A backend on this machine's engine that tests call directly, with one lab. After a test that brought a node back, its tunnels are checked. */
+/**
+ * A backend on this machine's engine that tests call directly, with one lab. After a test that brought a node back, its
+ * tunnels are checked.
+ */
 export interface OpenLab {
   readonly name: string;
   readonly engine: Engine;

@@ -52,7 +52,9 @@ export interface RecipeSuite {
 /** Defines tests that begin and end with a healthy lab. */
 export type RecipeTests = (lab: RecipeLab) => void;
 
-/** Deploys one lab of three nodes on a real engine, runs these groups of tests on it in their order, and destroys it. */
+/**
+ * Deploys one lab of three nodes on a real engine, runs these groups of tests on it in their order, and destroys it.
+ */
 export function recipeSuite(suite: RecipeSuite, groups: readonly RecipeTests[] = [basics]): void {
   const { kind, settings, networks } = suite;
   const lab = new RecipeLab(suite);

@@ -1,7 +1,10 @@
 import type { Engine } from '../../electron/engines/engine.ts';
 import { until } from './until.ts';
 
-/** Waits until each of these nodes runs this number of the backend's programs: one while the lab is observed, otherwise none. */
+/**
+ * Waits until each of these nodes runs this number of the backend's programs: one while the lab is observed, otherwise
+ * none.
+ */
 export async function relaysAre(
   engine: Pick<Engine, 'exec'>,
   nodes: readonly { readonly id: string }[],

@@ -18,7 +18,8 @@ export interface RemoteServer {
 const portOf = (server: NetServer) => (server.address() as AddressInfo).port;
 
 /**
- * An SSH server on this machine that only forwards to Docker's socket. The folder gets the keys and a program `ssh` that uses them.
+ * An SSH server on this machine that only forwards to Docker's socket. The folder gets the keys and a program `ssh`
+ * that uses them.
  */
 export async function startSshServer(folder: string): Promise<RemoteServer> {
   for (const name of ['host', 'user'])
@@ -53,7 +54,10 @@ export async function startSshServer(folder: string): Promise<RemoteServer> {
   return { port, connections: () => count, close };
 }
 
-/** A TLS server in front of Docker's socket that demands a certificate. The folder gets `ca.pem`, `cert.pem` and `key.pem`. */
+/**
+ * A TLS server in front of Docker's socket that demands a certificate. The folder gets `ca.pem`, `cert.pem` and
+ * `key.pem`.
+ */
 export async function startTlsServer(folder: string): Promise<RemoteServer> {
   const openssl = (...words: readonly string[]) => execFileSync('openssl', words, { cwd: folder, stdio: 'pipe' });
   const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes'];

@@ -27,7 +27,9 @@ export interface SubjectSource {
   open(): Promise<Subject>;
 }
 
-/** Each engine has its own, since virtual machines and Incus get theirs from the container engine, and remove it there. */
+/**
+ * Each engine has its own, since virtual machines and Incus get theirs from the container engine, and remove it there.
+ */
 export const imageFor = (name: SubjectSource['name']): string => `quorate/contract:${name}-${process.pid}`;
 
 /** The fake engine and the container engines. @throws if this machine has none of them */
@@ -96,8 +98,8 @@ async function openReal(name: 'docker' | 'podman' | 'vm'): Promise<Subject> {
 }
 
 /**
- * Builds an image that only sleeps. The label makes it an image of its own: builds from one Dockerfile are one image with several tags, and
- * Docker removes such a tag even while a container uses it.
+ * Builds an image that only sleeps. The label makes it an image of its own: builds from one Dockerfile are one image
+ * with several tags, and Docker removes such a tag even while a container uses it.
  */
 export async function buildImage(engine: Engine, tag: string): Promise<void> {
   const { signal } = new AbortController();

@@ -4,8 +4,8 @@ import { Networks, recipes } from '../../electron/products/index.ts';
 import type { ByHandLab } from './by-hand-lab.ts';
 
 /**
- * `packet` is `icmp`, or e.g. `tcp 22`. `way` is a pattern for the names of the hops that it reaches. `arrives` is null if there is no interface
- * at which a real packet could be awaited.
+ * `packet` is `icmp`, or e.g. `tcp 22`. `way` is a pattern for the names of the hops that it reaches. `arrives` is null
+ * if there is no interface at which a real packet could be awaited.
  */
 export type Case = readonly [
   from: string,

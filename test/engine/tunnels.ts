@@ -11,8 +11,8 @@ export type Exec = (
 ) => Promise<{ exitCode: number; stdout: string; stderr: string }>;
 
 /**
- * Milliseconds for one port to reach another. An `ovn-controller` that found nobody at the Southbound's address tries again after 8 s, for 8 s
- * (OVN 23.03): where that address had to move first, its node has no actions for as long.
+ * Milliseconds for one port to reach another. An `ovn-controller` that found nobody at the Southbound's address tries
+ * again after 8 s, for 8 s (OVN 23.03): where that address had to move first, its node has no actions for as long.
  */
 const limit = 60_000;
 
@@ -31,7 +31,10 @@ export const workloadOf = (node: string): WorkloadAt => ({
   address: node.replace('node-', '10.0.0.'),
 });
 
-/** One workload downloads from another over TCP. Unlike a ping, this fails if full packets do not fit the tunnel, or have wrong checksums. */
+/**
+ * One workload downloads from another over TCP. Unlike a ping, this fails if full packets do not fit the tunnel, or
+ * have wrong checksums.
+ */
 export async function expectDownload(
   exec: Exec,
   client: WorkloadAt,
@@ -83,7 +86,9 @@ async function pingAll(nodes: readonly string[], exec: Exec): Promise<void> {
   await Promise.all(nodes.map(reachesOthers));
 }
 
-/** Pings and downloads between all nodes that run and are connected, if the lab was deployed with workloads on tunnels. */
+/**
+ * Pings and downloads between all nodes that run and are connected, if the lab was deployed with workloads on tunnels.
+ */
 export function expectTunnels({ request, networks, nodes }: LabView, exec: Exec): Promise<void> {
   const { demo, form } = request.settings;
   const hasWorkloads = demo === true && form !== false && networks.some(({ role }) => role === 'underlay');
@@ -92,12 +97,15 @@ export function expectTunnels({ request, networks, nodes }: LabView, exec: Exec)
 }
 
 /**
- * The labs in which the current test has brought a node back, with the check of their tunnels. `openLab` and `quorate` add them, and
- * `tunnels-after-each.ts` runs the checks.
+ * The labs in which the current test has brought a node back, with the check of their tunnels. `openLab` and `quorate`
+ * add them, and `tunnels-after-each.ts` runs the checks.
  */
 export const broughtBack = new Map<string, () => Promise<void>>();
 
-/** The same engine, which calls `onReturn` when a node is started again, resumed, reconnected or restored from a snapshot. */
+/**
+ * The same engine, which calls `onReturn` when a node is started again, resumed, reconnected or restored from a
+ * snapshot.
+ */
 export function noticingReturns(engine: Engine, onReturn: () => void): Engine {
   /** Nodes that are yet to run for the first time. */
   const fresh = new Set<string>();

@@ -1,6 +1,9 @@
 import { inNode } from './recipe-rows.ts';
 
-/** What tutorials need and engines differ in: a namespace, IPv6, and the provider network. For an OVN lab with `namespaces=true`. */
+/**
+ * What tutorials need and engines differ in: a namespace, IPv6, and the provider network. For an OVN lab with
+ * `namespaces=true`.
+ */
 export async function expectTutorialBasics(lab: string): Promise<void> {
   const steps = [
     ['node-1', 'ovs-vsctl add-br br-ex -- add-port br-ex provider'],

@@ -1,6 +1,6 @@
 /**
- * Repeats `ask` until its result is not null. Pauses three times as long as the last attempt took, because most of them start programs and
- * should leave processor time for the program they wait for.
+ * Repeats `ask` until its result is not null. Pauses three times as long as the last attempt took, because most of them
+ * start programs and should leave processor time for the program they wait for.
  * @param timeout milliseconds
  * @throws with `seen()` at the time limit
  */

@@ -8,7 +8,10 @@ import { processes } from './processes.ts';
 import { answer, buildCli, inspected, ownState, quorate, startQuorate } from './quorate.ts';
 import { until } from './until.ts';
 
-/** A lab of virtual machines from its deploy to its end, as a user controls it. They are emulated where KVM does not work. */
+/**
+ * A lab of virtual machines from its deploy to its end, as a user controls it. They are emulated where KVM does not
+ * work.
+ */
 const lab = `vm-${process.pid}`;
 const nodes = ['node-1', 'node-2', 'node-3'];
 const folder = join(ownState.XDG_STATE_HOME, 'quorate', 'machines');

@@ -10,7 +10,9 @@ export function useFastClock(): void {
   onTestFinished(() => void vi.useRealTimers());
 }
 
-/** Runs the clock of {@link useFastClock} about 25 times as fast until `work` ends. Real I/O proceeds between its steps. */
+/**
+ * Runs the clock of {@link useFastClock} about 25 times as fast until `work` ends. Real I/O proceeds between its steps.
+ */
 export async function fastForward<T>(work: Promise<T>): Promise<T> {
   let hasEnded = false;
   const end = () => (hasEnded = true);

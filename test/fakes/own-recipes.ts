@@ -36,7 +36,9 @@ export const mine = (lines = '', build = 'true') => ({
   Dockerfile: `FROM quorate/node\nRUN ${build}\n`,
 });
 
-/** A whole backend on a fake engine, with a state folder of its own. Its labs form no cluster, so no step waits for one. */
+/**
+ * A whole backend on a fake engine, with a state folder of its own. Its labs form no cluster, so no step waits for one.
+ */
 export class OwnRecipes {
   readonly engine = new FakeEngine();
   readonly state = folderWith();

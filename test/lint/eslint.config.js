@@ -13,6 +13,7 @@ export default tseslint.config(...tseslint.configs.recommended, ...svelte.config
   rules: {
     ...oxlint.overrides.find(({ files }) => files.includes('renderer/**/*.ts')).rules,
     'max-lines': oxlint.rules['max-lines'],
+    'quorate/comment-width': 'error',
     'quorate/literal-spread': 'error',
     'quorate/own-words': 'error',
   },

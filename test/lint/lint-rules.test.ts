@@ -29,6 +29,8 @@ const samples = [
   ['resources/a.ts', 'f({ ...{ a: 1 } });', 'literal-spread'],
   ['resources/b.mjs', 'const _a = 1; export {};', 'no-unused-vars'],
   ['resources/c.ts', 'export type A = any;', 'no-explicit-any'],
+  ['resources/d.ts', `// ${'word '.repeat(24)}\nf();`, 'comment-width'],
+  ['resources/e.ts', `// See https://example.com/${'a'.repeat(120)}\nf();`, null],
   ['test/a.ts', 'f();\n'.repeat(401), 'max-lines'],
 ] as const;
 
@@ -39,6 +41,7 @@ it('Oxlint applies each rule in its folders', () => {
     'package.json',
     '.oxlintrc.json',
     'test/lint/own-rules.js',
+    'test/lint/comment-width.js',
     'test/lint/import-order.js',
     'test/lint/own-words.js',
   ])

@@ -1,3 +1,4 @@
+import { commentWidth } from './comment-width.js';
 import { importOrder } from './import-order.js';
 import { ownWords } from './own-words.js';
 
@@ -16,6 +17,7 @@ const earlyReturn = [
 export default {
   meta: { name: 'quorate' },
   rules: {
+    'comment-width': commentWidth,
     'import-order': importOrder,
     'own-words': ownWords,
     'early-return': forbid(earlyReturn, 'The test would count as passed. Call `skip(condition, reason)` instead.'),

@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * Finds forgotten promises, with the rules in `oxlint.json`. They need types, which Oxlint gets from TypeScript 7 in seconds, and ESLint
- * from TypeScript 6 in many minutes.
+ * Finds forgotten promises, with the rules in `oxlint.json`. They need types, which Oxlint gets from TypeScript 7 in
+ * seconds, and ESLint from TypeScript 6 in many minutes.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -12,7 +12,12 @@ const root = join(import.meta.dirname, '..', '..');
 const modules = join(root, 'node_modules');
 const suffix = '.script.ts';
 
-/** Prints what Oxlint finds. @param {string} cwd @param {readonly string[]} paths @returns {boolean} whether they pass */
+/**
+ * Prints what Oxlint finds.
+ * @param {string} cwd
+ * @param {readonly string[]} paths
+ * @returns {boolean} whether they pass
+ */
 function lint(cwd, paths) {
   const options = ['--type-aware', '--config', join(import.meta.dirname, 'oxlint.json'), '--format=unix'];
   const { error, status, stdout, stderr } = spawnSync(

@@ -36,8 +36,8 @@ export async function emptyEngine(api: DockerApi, kind: 'docker' | 'podman'): Pr
 }
 
 /**
- * Copies the node images that an engine lacks from the Docker of the machine, which builds them first if necessary. Removes the copies of
- * images that the machine no longer has.
+ * Copies the node images that an engine lacks from the Docker of the machine, which builds them first if necessary.
+ * Removes the copies of images that the machine no longer has.
  * @param names folders of `resources/images`, or recipes
  */
 export async function copyImages(

@@ -26,8 +26,8 @@ export const allTrials: readonly Trial[] = ['stop', 'kill', 'pause', 'cut', 'par
 const victim = 'node-2';
 
 /**
- * Tests a lab from its deploy to its end, with the command line. After each repair a client writes, the repaired node must have the row, and
- * packets must pass all tunnels.
+ * Tests a lab from its deploy to its end, with the command line. After each repair a client writes, the repaired node
+ * must have the row, and packets must pass all tunnels.
  * @param settings `KEY=VALUE`
  */
 export function labLife(

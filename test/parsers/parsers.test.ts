@@ -28,7 +28,10 @@ import { anyText } from './any-text.ts';
 import { nodeAt, packetOf, tcpFrame, udpFrame } from '../fakes/captures/frames.ts';
 import { clusterStatus, crmMon, showStat } from './printed-outputs.ts';
 
-/** Tests parsers with generated input. The seed makes every run the same; fast-check prints the smallest input that fails. */
+/**
+ * Tests parsers with generated input. The seed makes every run the same; fast-check prints the smallest input that
+ * fails.
+ */
 const runs = { seed: 20261221, numRuns: 100 };
 
 /** Text in a value. Without spaces and curly quotes around it, which are removed because they come from web pages. */

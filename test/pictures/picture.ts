@@ -5,7 +5,10 @@ import { join } from 'node:path';
 import { expect, type Page } from '@playwright/test';
 import { root } from '../e2e/backend.ts';
 
-/** Takes a picture of the page, without focus rings and tooltips of the pointer. @throws if the page shows something of this machine */
+/**
+ * Takes a picture of the page, without focus rings and tooltips of the pointer.
+ * @throws if the page shows something of this machine
+ */
 export async function capture(page: Page): Promise<Buffer> {
   await page.mouse.move(0, 0);
   const png = await page.screenshot({ animations: 'disabled' });

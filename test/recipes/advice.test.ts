@@ -7,11 +7,16 @@ import { readRemedy } from '../../shared/verdict/remedy.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
-/** Texts that only the command line prints, those about the commands in walkthrough files, and how to connect from a shell. */
+/**
+ * Texts that only the command line prints, those about the commands in walkthrough files, and how to connect from a
+ * shell.
+ */
 const notOnScreens =
   /^electron\/(?:cli|setup|features\/(?:walkthroughs|trials\/recipe-test))\/|\/connections\.ts$|\.test\.ts$|-for-tests\.ts$/;
 
-/** Commands without a button, each with the words of the same text that name another way, or say why there can be none. */
+/**
+ * Commands without a button, each with the words of the same text that name another way, or say why there can be none.
+ */
 const withAnotherWay: Readonly<Record<string, RegExp>> = {
   'quorate doctor': /Home and |Podman is installed/,
   'quorate doctor --clean': /Free some space/,

@@ -2,7 +2,10 @@ import type { RecipeInfo } from '../../shared/model/recipe.ts';
 import { page, table } from './markdown.ts';
 import { namesOf, type Names } from './names.ts';
 
-/** The faults that Quorate recognises, and the repair that it advises for each. @throws if one names an action or warning that does not exist */
+/**
+ * The faults that Quorate recognises, and the repair that it advises for each.
+ * @throws if one names an action or warning that does not exist
+ */
 export function causesPage(recipes: readonly RecipeInfo[]): string {
   const names = namesOf(recipes);
   return page('Causes and repairs', [

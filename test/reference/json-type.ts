@@ -50,7 +50,9 @@ function typeReader(checker: ts.TypeChecker) {
   const commentOf = (symbol?: ts.Symbol) =>
     ts.displayPartsToString(symbol?.getDocumentationComment(checker)).replaceAll(/\s+/g, ' ');
 
-  /** The compiler forgets an alias of a plain type, and one in a union with null, so it is taken from the declaration. */
+  /**
+   * The compiler forgets an alias of a plain type, and one in a union with null, so it is taken from the declaration.
+   */
   function aliasesOf(node: ts.TypeNode | undefined): ts.Symbol[] {
     if (node !== undefined && ts.isUnionTypeNode(node)) return node.types.flatMap(aliasesOf);
     const named = node && ts.isTypeReferenceNode(node) ? checker.getSymbolAtLocation(node.typeName) : undefined;

@@ -2,7 +2,10 @@ import type { RecipeInfo } from '../../shared/model/recipe.ts';
 import { page, table } from './markdown.ts';
 import { namesOf, type Names } from './names.ts';
 
-/** When a change is refused to keep data, or because links are cut. @throws if it names an action that does not exist */
+/**
+ * When a change is refused to keep data, or because links are cut.
+ * @throws if it names an action that does not exist
+ */
 export const refusalsPage = (recipes: readonly RecipeInfo[]): string =>
   page('Refusals', [
     'These changes are refused before they stop or erase anything. [The headline and your data](../headline.md#your-data) has the rules behind them.',

@@ -6,7 +6,10 @@ const renamed: Readonly<Record<string, string>> = {
   flows: 'actions',
 };
 
-/** Public JSON in the words of the model. The releases printed their model as it was, so this makes a value of today's from their output. */
+/**
+ * Public JSON in the words of the model. The releases printed their model as it was, so this makes a value of today's
+ * from their output.
+ */
 export function asModel(json: unknown): unknown {
   if (Array.isArray(json)) return json.map(asModel);
   if (typeof json !== 'object' || json === null) return json;

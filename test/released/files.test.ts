@@ -4,7 +4,10 @@ import { recipes } from '../../electron/products/index.ts';
 import { checkFile } from '../../electron/backend/check-file.ts';
 import { readWalkthrough } from '../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
 
-/** Each JSON file is what the commit 57292c8 made of the file with its name. Never write them again with a later version. */
+/**
+ * Each JSON file is what the commit 57292c8 made of the file with its name. Never write them again with a later
+ * version.
+ */
 const fixture = (name: string) => readFileSync(new URL(`../fixtures/released/${name}`, import.meta.url), 'utf8');
 
 it('reads a walkthrough as the release did, with the ids that stored progress has', () => {

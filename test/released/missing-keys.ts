@@ -2,7 +2,10 @@
 const words =
   /^(databases\[]\.(id|protocol|replicas\[]\.(kind|role))|members\[]\.(role|status)|networks\[]\.role|nodes\[]\.services\[]|.*\.facts\[]\.label|entities\.entities\[]\.kind)$/;
 
-/** The keys, types and words of recorded outputs that a new one lacks, e.g. `nodes[].cut: boolean`. Null says nothing about a type. */
+/**
+ * The keys, types and words of recorded outputs that a new one lacks, e.g. `nodes[].cut: boolean`. Null says nothing
+ * about a type.
+ */
 export function missingKeys(recorded: readonly unknown[], now: unknown): string[] {
   const present = new Set(linesOf(JSON.parse(JSON.stringify(now)), ''));
   return [...new Set(recorded.flatMap((output) => linesOf(output, '')))].filter((line) => !present.has(line));

@@ -5,8 +5,9 @@ import { asModel } from './as-model.ts';
 import { ofAllReleases, recorded, releases, type Printed } from './recordings.ts';
 
 /**
- * Most outputs need real nodes, so they are compared with the public types, and sent through today's keys. `stored-labs.test.ts` runs the
- * commands that need none, and the recipe tests in `test/engine/` compare `inspect` of real labs.
+ * Most outputs need real nodes, so they are compared with the public types, and sent through today's keys.
+ * `stored-labs.test.ts` runs the commands that need none, and the recipe tests in `test/engine/` compare `inspect` of
+ * real labs.
  */
 const outputs = readPublicTypes('Outputs').Outputs.keys ?? [];
 const typeOf = (output: string) => outputs.find(({ name }) => name === output)?.type;

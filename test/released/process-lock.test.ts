@@ -12,7 +12,10 @@ const modules = {
   released: recordingPath('ea21df4a', 'process-lock.mjs'),
 };
 
-/** The desktop app has Electron's Node, and the command line has the user's. The tests run on the oldest that Quorate supports. */
+/**
+ * The desktop app has Electron's Node, and the command line has the user's. The tests run on the oldest that Quorate
+ * supports.
+ */
 const nodes = { this: process.execPath, newer: process.env['QUORATE_NEWER_NODE'] ?? '' };
 
 type Program = readonly [keyof typeof modules, keyof typeof nodes];

@@ -51,7 +51,10 @@ export function useBackend(name: string) {
     engine: new FakeEngine(),
     stateFolder: '',
 
-    /** Starts the backend again, as after an update. @param prepare changes the state folder, which has the files of the release */
+    /**
+     * Starts the backend again, as after an update.
+     * @param prepare changes the state folder, which has the files of the release
+     */
     async restartWithState(prepare?: (folder: string) => Promise<void>, release: Release = '19e4a0b2'): Promise<void> {
       await workbench?.close();
       await cp(recordingPath(release, 'state'), backend.stateFolder, { recursive: true });
@@ -59,7 +62,10 @@ export function useBackend(name: string) {
       await start();
     },
 
-    /** Puts the objects of a lab into the engine. Its nodes are stopped, so that nothing waits for their response. Returns their ids. */
+    /**
+     * Puts the objects of a lab into the engine. Its nodes are stopped, so that nothing waits for their response.
+     * Returns their ids.
+     */
     async load({ networks, nodes }: StoredLab): Promise<string[]> {
       const { engine } = backend;
       engine.imageTags.add('released');

@@ -4,8 +4,9 @@ import type { Reporter, TestCase, TestModule } from 'vitest/node';
 import { entryOf, notePassed, passedEarlier } from '../../electron/setup/journal.mjs';
 
 /**
- * Writes what each test file came to, as JSON to the file that `TEST_REPORT` names: `Report` in `electron/setup/report.mjs`. Vitest's own JSON
- * has neither the time that hooks take nor what failed outside the tests.
+ * Writes what each test file came to, as JSON to the file that `TEST_REPORT` names: `Report` in
+ * `electron/setup/report.mjs`. Vitest's own JSON has neither the time that hooks take nor what failed outside the
+ * tests.
  */
 export class FileReport implements Reporter {
   onTestCaseResult(test: TestCase): void {

@@ -1,8 +1,9 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /**
- * Files of `test/engine/` and `test/endurance/` that take more than about a minute, the longest first. Only the order within a part
- * matters, and the summary of a run lists its slowest files. The last line has unit tests, which mostly wait while the linters work.
+ * Files of `test/engine/` and `test/endurance/` that take more than about a minute, the longest first. Only the order
+ * within a part matters, and the summary of a run lists its slowest files. The last line has unit tests, which mostly
+ * wait while the linters work.
  */
 const longest = `
   cases-ovn-pacemaker cases-patroni cases-valkey cases-ovn-raft cases-postgres cases-lxd cases-microovn
@@ -16,7 +17,10 @@ const longest = `
   .trim()
   .split(/\s+/);
 
-/** Begins with the files that take longest. Vitest would begin with the biggest, and a small, long one would run alone at the end. */
+/**
+ * Begins with the files that take longest. Vitest would begin with the biggest, and a small, long one would run alone
+ * at the end.
+ */
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification) => {

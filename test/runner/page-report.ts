@@ -12,8 +12,8 @@ interface FileResult {
 }
 
 /**
- * Writes what `file-report.ts` writes for Vitest, to the file that `TEST_REPORT` names: Playwright's own JSON does not have the time that
- * hooks take, e.g. to bring up a lab.
+ * Writes what `file-report.ts` writes for Vitest, to the file that `TEST_REPORT` names: Playwright's own JSON does not
+ * have the time that hooks take, e.g. to bring up a lab.
  */
 export default class PageReport implements Reporter {
   readonly #files = new Map<string, FileResult>();

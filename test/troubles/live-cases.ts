@@ -67,7 +67,9 @@ export function expectNoFailure(ended: CaseResult): void {
   if (ended.result === 'failed') expect.fail(report);
 }
 
-/** `npm run record` sets it. `all` renews the recording of each trouble, and `missing` only runs those that have none. */
+/**
+ * `npm run record` sets it. `all` renews the recording of each trouble, and `missing` only runs those that have none.
+ */
 const recordMode = process.env['RECORD'];
 
 /** The sibling whose folder has the recording of a trouble. */
@@ -85,7 +87,9 @@ function isChosen(name: string, id: string): boolean {
   return recorded === undefined ? isInSample(name, id, '1') : recordMode === 'all' && recorded === name;
 }
 
-/** Defines a test for each case of `quorate recipe test`. A trouble that passes is recorded, unless it has a recording. */
+/**
+ * Defines a test for each case of `quorate recipe test`. A trouble that passes is recorded, unless it has a recording.
+ */
 export function testCasesOf(name: string): void {
   const subject = subjectNamed(name);
   const run = useCaseRunner(subject);

@@ -21,7 +21,10 @@ function namesOfIds(moments: readonly RecordedMoment[]): ReadonlyMap<string, str
   return names;
 }
 
-/** Replaces the random ids by names, and sorts what products list by id, so that a renewed recording only differs in what happened. */
+/**
+ * Replaces the random ids by names, and sorts what products list by id, so that a renewed recording only differs in
+ * what happened.
+ */
 export function withStableIds(moments: readonly RecordedMoment[]): readonly RecordedMoment[] {
   const names = namesOfIds(moments);
   const idOf = (entry: string | { id: string }) => (typeof entry === 'string' ? entry : entry.id);

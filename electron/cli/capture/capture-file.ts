@@ -8,8 +8,9 @@ import { Drafts } from '../../lib/files/drafts.ts';
 import { openPipe, reasonOf, type Output } from '../special-files.ts';
 
 /**
- * Checks that a path can be written, and returns a function that opens it. An existing file is only replaced at a good end; until then the packets
- * are in a file beside it. Only the user can read a new file, since packets can have passwords.
+ * Checks that a path can be written, and returns a function that opens it. An existing file is only replaced at a good
+ * end; until then the packets are in a file beside it. Only the user can read a new file, since packets can have
+ * passwords.
  * @param onWait called if it is a named pipe that nobody reads yet
  * @throws LabError 'input/invalid'
  */

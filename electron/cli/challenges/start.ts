@@ -19,7 +19,10 @@ export interface ChallengeOptions extends ApprovalOptions {
 /** Milliseconds. Each wait of the set-up has a shorter limit of its own. */
 const setUpTimeout = 1_800_000;
 
-/** Starts a challenge, and prints its report. If it cannot be set up, its lab is removed. Without a recipe, lists the challenges. */
+/**
+ * Starts a challenge, and prints its report. If it cannot be set up, its lab is removed. Without a recipe, lists the
+ * challenges.
+ */
 export async function challenge(cli: Cli, target: string | undefined, options: ChallengeOptions): Promise<void> {
   const { again, name, level, seed, on } = options;
   if (target === undefined && [again, name, level, seed, on].every((one) => one === undefined)) return list(cli);

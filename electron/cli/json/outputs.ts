@@ -186,7 +186,10 @@ export const outputKeys: { readonly [Name in OutputName]: Keys<ResultFor<Name>, 
   error: { error: failureKeys },
 };
 
-/** The text of an output. It is the only way from the model to the JSON on stdout. @param indent without it, the text is one line */
+/**
+ * The text of an output. It is the only way from the model to the JSON on stdout.
+ * @param indent without it, the text is one line
+ */
 export function jsonOf<Name extends OutputName>(name: Name, result: ResultFor<Name>, indent?: number): string {
   return JSON.stringify(publish<ResultFor<Name>, Json.Outputs[Name]>(outputKeys[name], result), null, indent);
 }

@@ -26,7 +26,8 @@ export interface ApplyOptions extends ApprovalOptions {
 
 /**
  * Shows how a lab file differs from its lab. Then it adds or removes nodes, and runs the actions that are new.
- * @throws LabError 'input/*' before anything is changed, also if the file needs a new lab; the error of a run; 'cancelled'
+ * @throws LabError 'input/*' before anything is changed, also if the file needs a new lab; the error of a run;
+ *   'cancelled'
  */
 export async function apply(cli: Cli, path: string, options: ApplyOptions): Promise<void> {
   const named = options.name === undefined ? [] : ['--name', options.name];
@@ -162,7 +163,8 @@ async function start(
 const follow = (cli: Cli, { runId }: Started) => followRun(cli, runId, { keep: false, lines: false });
 
 /**
- * A lab file for an existing lab means the version of the recipe that the lab has, also if the folder has changed or is gone.
+ * A lab file for an existing lab means the version of the recipe that the lab has, also if the folder has changed or is
+ * gone.
  * @param path of the lab file
  * @returns `otherVersion`: the hash that a new lab would get instead
  */

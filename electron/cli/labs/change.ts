@@ -161,7 +161,10 @@ export async function allNodes(cli: Cli, lab: string): Promise<string[]> {
   throw unknownLab(lab);
 }
 
-/** Says so before an action makes a second primary. It asks and refuses nothing, because scripts cause splits on purpose. */
+/**
+ * Says so before an action makes a second primary. It asks and refuses nothing, because scripts cause splits on
+ * purpose.
+ */
 export async function warnOfSecondPrimary(
   cli: Cli,
   action: NodeAction,

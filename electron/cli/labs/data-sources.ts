@@ -8,7 +8,10 @@ import { cannotRead } from '../../lib/files/read-text-file.ts';
 /** As Base64, a part of this size is still a small object for V8, whose memory is reused at once. */
 const partBytes = 90 * 1024;
 
-/** Lists a file, a pipe or a folder of the user, and checks that all of it can be read. Links are followed. @throws LabError 'input/invalid' */
+/**
+ * Lists a file, a pipe or a folder of the user, and checks that all of it can be read. Links are followed.
+ * @throws LabError 'input/invalid'
+ */
 export async function listSource(root: string, signal: AbortSignal): Promise<DataSource> {
   const entries: DataEntry[] = [];
   const add = async (path: string, relative: string): Promise<void> => {

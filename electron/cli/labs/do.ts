@@ -19,8 +19,8 @@ export interface DoOptions {
 }
 
 /**
- * Runs an action of the lab's recipe, and prints the output of its commands. Without an action, it lists the available ones.
- * An action that loses data asks first.
+ * Runs an action of the lab's recipe, and prints the output of its commands. Without an action, it lists the available
+ * ones. An action that loses data asks first.
  * @returns for the upgrade of all nodes, the exit code of an experiment
  * @throws LabError 'input/*' before anything was done; the error of the run; 'cancelled'
  */

@@ -21,7 +21,8 @@ export interface ExperimentOptions extends ReportOptions {
 
 /**
  * Runs an experiment and prints its report, also if it ends early. Without one, lists those that are part of Quorate.
- * @returns the exit code: 1 if an acknowledged write was lost, if that is unknown, or if the lab is not as it was; 2 for mistakes in the file
+ * @returns the exit code: 1 if an acknowledged write was lost, if that is unknown, or if the lab is not as it was; 2
+ *   for mistakes in the file
  * @throws LabError 'input/*' | 'engine/*' before anything was changed; the error of the run; 'cancelled'
  */
 export async function experiment(
@@ -54,7 +55,11 @@ export async function experiment(
   return followExperiment(cli, runId, options);
 }
 
-/** Prints the report of an experiment when it has ended. @returns the exit code @throws LabError of the run; 'cancelled' */
+/**
+ * Prints the report of an experiment when it has ended.
+ * @returns the exit code
+ * @throws LabError of the run; 'cancelled'
+ */
 export async function followExperiment(cli: Cli, runId: string, options: ReportOptions = {}): Promise<number> {
   let ended: RunView | undefined;
   try {

@@ -154,7 +154,10 @@ function roleWords(replica: Replica): string {
   return unanswered[replica.kind] ?? (replica.refusesStatus === true ? 'unknown' : 'no response');
 }
 
-/** If a replica does not respond, its term and index are old, so the time of its last response is shown. A stopped server has no such time. */
+/**
+ * If a replica does not respond, its term and index are old, so the time of its last response is shown. A stopped
+ * server has no such time.
+ */
 function statusWords({ answers, kind, status, impaired, observedAt }: Replica): string {
   if (answers || kind === 'stopped' || observedAt === null) return status ?? impaired?.message ?? '';
   return `last response ${new Date(observedAt).toLocaleTimeString('en-GB')}`;
@@ -211,7 +214,10 @@ function entityLines(entities: readonly EntityView[]): string[] {
   ];
 }
 
-/** A warning with its error in one line, so that `grep` finds all of it. A second line has the command that shows the error in its log. */
+/**
+ * A warning with its error in one line, so that `grep` finds all of it. A second line has the command that shows the
+ * error in its log.
+ */
 function warningLines(lab: string, { message, fix, code, quote }: Warning): string[] {
   const error = quote === undefined ? '' : ` ${quoteSource(quote)}: "${quote.text}"`;
   return [

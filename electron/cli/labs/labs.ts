@@ -16,7 +16,10 @@ export async function labSummaries(cli: Cli): Promise<readonly LabSummary[]> {
   return firstValue(cli, 'labs', {}, { what: 'the list of labs' });
 }
 
-/** Adds what only the nodes know, not the engine: whether each is a member, and the verdict. Null if the lab was destroyed meanwhile. */
+/**
+ * Adds what only the nodes know, not the engine: whether each is a member, and the verdict. Null if the lab was
+ * destroyed meanwhile.
+ */
 async function observed(cli: Cli, lab: LabSummary): Promise<WithVerdict | null> {
   const unobserved = { ...lab, verdict: summaryOf(lab) };
   if (!lab.nodes.some(({ state }) => state === 'running' || state === 'paused')) return unobserved;
@@ -32,7 +35,9 @@ async function observed(cli: Cli, lab: LabSummary): Promise<WithVerdict | null> 
   }
 }
 
-/** Prints the labs, one per line. A terminal shows their names at once, and each headline when its nodes have responded. */
+/**
+ * Prints the labs, one per line. A terminal shows their names at once, and each headline when its nodes have responded.
+ */
 export async function list(cli: Cli): Promise<void> {
   const found = await labSummaries(cli);
   const linesOf = (labs: readonly Listed[]) => labLines(labs, !isNarrow(cli.stdout));

@@ -3,8 +3,8 @@ import { faultWords } from '../../../shared/text/link-words.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 
 /**
- * A line for each fault, e.g. `link in mgmt, node-1 to node-2: everything lost, for another 28 s`. Equal faults of both directions, and of
- * several networks, share a line.
+ * A line for each fault, e.g. `link in mgmt, node-1 to node-2: everything lost, for another 28 s`. Equal faults of both
+ * directions, and of several networks, share a line.
  */
 export function linkLines(links: readonly LabLink[], now = Date.now()): string[] {
   const wordsOf = ({ port, until, ...fault }: LabLink) => {

@@ -13,7 +13,8 @@ import { beside } from '../../core/recipes/catalogue.ts';
 import { neededRecipe } from '../../features/walkthroughs/needed-recipe.ts';
 
 /**
- * Checks a lab file, a preseed, a walkthrough, an experiment or a recipe, and prints every mistake and warning with its line. Returns 2 if there is a mistake.
+ * Checks a lab file, a preseed, a walkthrough, an experiment or a recipe, and prints every mistake and warning with its
+ * line. Returns 2 if there is a mistake.
  * @param name a file, the folder of a recipe, or a walkthrough or experiment that is part of Quorate
  */
 export async function validate(cli: Cli, name: string): Promise<number> {

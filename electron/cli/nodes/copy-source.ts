@@ -24,7 +24,10 @@ export class LocalSource {
     private readonly remarks: CopyRemarks,
   ) {}
 
-  /** Sends a file or a folder. A link is followed there, but not inside a folder. @throws LabError, and the errors of `node:fs` */
+  /**
+   * Sends a file or a folder. A link is followed there, but not inside a folder.
+   * @throws LabError, and the errors of `node:fs`
+   */
   async send(path: Buffer, relative: Buffer = Buffer.alloc(0)): Promise<void> {
     const isRoot = relative.length === 0;
     try {

@@ -16,9 +16,9 @@ interface Destination {
 const unusable = process.platform === 'win32' ? /^[. ]*$|[\0\\:]/ : /^\.{0,2}$|\0/;
 
 /**
- * Writes the frames of a copy (`nodes/copy-frames.ts`) to this computer, as `cp -r` does. The node is not trusted: it does not name the copy,
- * and an entry is only accepted in a folder that came before it, so never through a link that it has sent.
- * `resources/node-programs/receive-files.pl` has the same rules for a node.
+ * Writes the frames of a copy (`nodes/copy-frames.ts`) to this computer, as `cp -r` does. The node is not trusted: it
+ * does not name the copy, and an entry is only accepted in a folder that came before it, so never through a link that
+ * it has sent. `resources/node-programs/receive-files.pl` has the same rules for a node.
  */
 export class LocalTarget {
   readonly #drafts = new Drafts();
@@ -42,7 +42,10 @@ export class LocalTarget {
     this.current = Buffer.from(target);
   }
 
-  /** Takes a frame, or for `B` a piece of it. After `E` everything is in its place. @throws LabError, and the errors of `node:fs` */
+  /**
+   * Takes a frame, or for `B` a piece of it. After `E` everything is in its place.
+   * @throws LabError, and the errors of `node:fs`
+   */
   async take(type: string, number: number, content: Buffer): Promise<void> {
     if (type === 'B') return this.#addBytes(content);
     if (type === 'Z') return this.#addHole(number);

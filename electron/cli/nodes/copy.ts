@@ -35,7 +35,8 @@ interface Copy {
 const inNode = /^([a-z][a-z0-9-]+):(.*)$/s;
 
 /**
- * Copies a file or a folder into a node or out of it, as `cp -r` does, in constant memory. Each file of the target is whole or untouched.
+ * Copies a file or a folder into a node or out of it, as `cp -r` does, in constant memory. Each file of the target is
+ * whole or untouched.
  * @throws LabError 'input/*' | 'node/not-running' | 'command/failed' with the words of the node, 'cancelled'
  */
 export async function copy(cli: CopyCli, lab: string, from: string, to: string, options: CopyOptions): Promise<number> {

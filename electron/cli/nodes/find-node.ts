@@ -5,7 +5,8 @@ import { nodesOfLab, runningNodeOf } from '../../engines/nodes/running-node.ts';
 import { needEngine, note, type Cli, type EngineCli } from '../cli.ts';
 
 /**
- * The nodes that the arguments of a command mean: names, or roles such as `leader`. Says on stderr which node each role is.
+ * The nodes that the arguments of a command mean: names, or roles such as `leader`. Says on stderr which node each role
+ * is.
  * @param port the roles are those of the database with this port, if there is one
  * @throws LabError 'input/*' | 'engine/*'
  */
@@ -30,7 +31,8 @@ export async function namedNode<Word extends string | undefined>(
 }
 
 /**
- * The same for commands that only have the engine and connect to the streams of a node. They only start a backend for a role.
+ * The same for commands that only have the engine and connect to the streams of a node. They only start a backend for a
+ * role.
  * @throws LabError 'input/*' | 'node/not-running' | 'engine/*'
  */
 export async function runningNode(

@@ -25,8 +25,8 @@ export function readPorts(text: string): Omit<Mapping, 'node'> {
 }
 
 /**
- * The local port for each port of each node. Of several nodes, node-1 gets `local`, node-2 the next one, and so on, also if a node
- * between them was removed. Nodes with other names follow.
+ * The local port for each port of each node. Of several nodes, node-1 gets `local`, node-2 the next one, and so on,
+ * also if a node between them was removed. Nodes with other names follow.
  * @throws LabError 'input/invalid' if two get the same one, or one is too large
  */
 export function mapPorts(nodes: readonly string[], ports: readonly Omit<Mapping, 'node'>[], isAll: boolean): Mapping[] {

@@ -10,7 +10,9 @@ import { NodePipes } from './node-pipes.ts';
 import { jsonOf } from '../json/outputs.ts';
 import { namedNodes } from './find-node.ts';
 
-/** Milliseconds for which the same message about a connection is not repeated. A pool tries again many times a second. */
+/**
+ * Milliseconds for which the same message about a connection is not repeated. A pool tries again many times a second.
+ */
 const quietTime = 5000;
 
 interface Forward extends Mapping {
@@ -18,7 +20,8 @@ interface Forward extends Mapping {
 }
 
 /**
- * Makes ports of a node, of the leader or of all nodes reachable on 127.0.0.1 until Ctrl-C. It prints the addresses once it listens.
+ * Makes ports of a node, of the leader or of all nodes reachable on 127.0.0.1 until Ctrl-C. It prints the addresses
+ * once it listens.
  * @param words each `PORT[:LOCAL]`
  * @throws LabError 'input/*' | 'node/not-running' before it listens; 'engine/not-found' when the lab is destroyed
  */
@@ -49,7 +52,8 @@ export async function forward(cli: Cli, lab: string, word: string, words: readon
     if (obstacle !== null) throw new LabError('node/not-running', obstacle);
     for (const { listener, port } of forwards) await listener.open(port);
     if (!follows) {
-      // A client with several addresses only tries the next one if it is refused, not if it is accepted and then closed.
+      // A client with several addresses only tries the next one if it is refused, not if it is accepted and then
+      // closed.
       const adjust = () =>
         forwards.forEach(({ node, port, listener }) => listener.refuseFor(pipes.obstacle(node, port)));
       pipes.on('change', adjust);
@@ -64,7 +68,9 @@ export async function forward(cli: Cli, lab: string, word: string, words: readon
   }
 }
 
-/** Whether a word stands for the leader, which is followed. Any other role stays with the node that has it at the start. */
+/**
+ * Whether a word stands for the leader, which is followed. Any other role stays with the node that has it at the start.
+ */
 async function isLeaderWord({ client, engine }: Cli, lab: string, word: string): Promise<boolean> {
   if (word === allWord || isNumbered(word)) return false;
   if ((await nodesOfLab(engine, lab)).some(({ node }) => node === word)) return false;

@@ -14,7 +14,8 @@ export interface LogsOptions {
 }
 
 /**
- * Prints the logs of a lab or of one node, merged by time. With `follow` it goes on until Ctrl-C, or until the lab is gone.
+ * Prints the logs of a lab or of one node, merged by time. With `follow` it goes on until Ctrl-C, or until the lab is
+ * gone.
  * @returns 1 if a log could not be read, unless it follows
  * @throws LabError 'input/*' | 'engine/*'
  */
@@ -72,7 +73,10 @@ function textOf({ at, untimed, node, file, text }: LogLine, width: number): stri
 
 const ages = { unit: 'ms', min: 0, max: Infinity, fractions: true, needsUnit: true } as const;
 
-/** Reads an age such as `10m`, or a time in ISO 8601, which is local if it has no zone. @throws LabError 'input/invalid' */
+/**
+ * Reads an age such as `10m`, or a time in ISO 8601, which is local if it has no zone.
+ * @throws LabError 'input/invalid'
+ */
 export function readSince(text: string, now: Millis): Millis {
   const age = readAmount(text, ages);
   const isTime = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d|$)/.test(text);

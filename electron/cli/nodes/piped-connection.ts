@@ -3,9 +3,14 @@ import type { Socket } from 'node:net';
 const KiB = 1024;
 /** Bytes that can be on their way in each direction of one connection. */
 const largestWindow = 256 * KiB;
-/** Bytes that a connection can always have on their way to the server. It must exceed those after which `pipe.pl` reports. */
+/**
+ * Bytes that a connection can always have on their way to the server. It must exceed those after which `pipe.pl`
+ * reports.
+ */
 const smallestWindow = 2 * KiB;
-/** Bytes for the larger windows of all connections to a node. The node has to hold them while its servers do not read. */
+/**
+ * Bytes for the larger windows of all connections to a node. The node has to hold them while its servers do not read.
+ */
 const sharedWindow = 1024 * KiB;
 
 /** What the connections of one `pipe.pl` share. */
@@ -24,7 +29,10 @@ export function reset(client: Socket): void {
   else client.resetAndDestroy();
 }
 
-/** One client of `quorate forward`. Each direction has its own flow control and its own end. The frames are those of `pipe.pl`. */
+/**
+ * One client of `quorate forward`. Each direction has its own flow control and its own end. The frames are those of
+ * `pipe.pl`.
+ */
 export class PipedConnection {
   /** What was read from the client, and has no room yet. */
   #unsent: Buffer = Buffer.alloc(0);

@@ -5,7 +5,10 @@ import type { FoundNode } from '../../engines/found.ts';
 import type { Attached } from '../../engines/node-access.ts';
 import { PipedConnection, reset, type Carrier } from './piped-connection.ts';
 
-/** Most connections to one node, of all its ports together. It bounds the memory that forwarding takes from the node's servers. */
+/**
+ * Most connections to one node, of all its ports together. It bounds the memory that forwarding takes from the node's
+ * servers.
+ */
 export const connectionLimit = 512;
 
 /** The command that a {@link PortPipe} talks to. */

@@ -6,7 +6,8 @@ import { Script } from 'node:vm';
 import { cacheFile, checksum, readCached, writeCached } from '../../lib/cache-file.ts';
 
 /**
- * Where the compiled code for a command line is kept. Each verb has its own file, because V8 only compiles the functions that run.
+ * Where the compiled code for a command line is kept. Each verb has its own file, because V8 only compiles the
+ * functions that run.
  * @returns null if nothing is to be kept
  */
 export function codeFile(words: readonly string[]): string | null {
@@ -19,11 +20,15 @@ export function codeFile(words: readonly string[]): string | null {
 /** Bytes before the code: the processor time of the command that kept it, in ms. */
 const timeBytes = 4;
 
-/** The code is kept again if a command needs this many times that processor time, e.g. `list` once there are labs. Measuring the code would take 8 ms. */
+/**
+ * The code is kept again if a command needs this many times that processor time, e.g. `list` once there are labs.
+ * Measuring the code would take 8 ms.
+ */
 const moreWork = 1.25;
 
 /**
- * Runs a CommonJS file, with the code that an earlier process has compiled from it, if there is any. Node only does this itself from version 22.8.
+ * Runs a CommonJS file, with the code that an earlier process has compiled from it, if there is any. Node only does
+ * this itself from version 22.8.
  * @returns a function that keeps what has been compiled by then, unless the kept code was enough. It never throws
  */
 export function runScript(filename: string, kept: string | null): () => void {

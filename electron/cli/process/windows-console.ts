@@ -2,8 +2,8 @@ import { open } from 'node:fs/promises';
 import { LabError } from '../../../shared/errors.ts';
 
 /**
- * Whether a person typed the desktop app's `quorate` in a console of Windows. `Quorate.exe` is a GUI program, so its stdin is no terminal
- * even then. `resources/desktop/quorate.cmd` finds it out.
+ * Whether a person typed the desktop app's `quorate` in a console of Windows. `Quorate.exe` is a GUI program, so its
+ * stdin is no terminal even then. `resources/desktop/quorate.cmd` finds it out.
  */
 export const isInWindowsConsole = (): boolean => process.env['QUORATE_CONSOLE'] === 'yes';
 

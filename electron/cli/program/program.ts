@@ -35,7 +35,10 @@ export function createProgram(runner: Runner, version: string): Command {
   return program;
 }
 
-/** A command and all those below it, in the order of the help. `words` is what is typed after `quorate`, e.g. `member add`. */
+/**
+ * A command and all those below it, in the order of the help. `words` is what is typed after `quorate`, e.g.
+ * `member add`.
+ */
 export function commandsOf(command: Command, words = ''): { readonly command: Command; readonly words: string }[] {
   return [{ command, words }, ...command.commands.flatMap((one) => commandsOf(one, `${words} ${one.name()}`.trim()))];
 }

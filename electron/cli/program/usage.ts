@@ -51,8 +51,8 @@ function otherWay(mistake: string, command: Command): string {
 }
 
 /**
- * Turns `help snapshot take` into `snapshot take --help`. Commander's own `help` reads only one word, and ends with the exit code that the
- * process has so far, which is a failure until the command has ended.
+ * Turns `help snapshot take` into `snapshot take --help`. Commander's own `help` reads only one word, and ends with the
+ * exit code that the process has so far, which is a failure until the command has ended.
  */
 export function withHelpOption(program: Command, words: readonly string[]): readonly string[] {
   const path: string[] = [];
@@ -84,7 +84,10 @@ function meantBy(word: string, command: Command): readonly string[] {
 /** The options of `deploy`, by the key that a lab file has for them. */
 const options: Readonly<Record<string, string>> = { nodes: '--nodes', memoryMiB: '--memory' };
 
-/** The backend names a value as lab files do. This names those of a command line as they were typed, e.g. `--set transport`. */
+/**
+ * The backend names a value as lab files do. This names those of a command line as they were typed, e.g.
+ * `--set transport`.
+ */
 export function withOptionNames(text: string, words: readonly string[]): string {
   const typed = words.join(' ').replaceAll(/(^| )(--[\w-]+)=/g, '$1$2 ');
   return text.replaceAll(/`(?:settings\.([\w-]+)|(nodes|memoryMiB))`/g, (all, setting?: string, key?: string) => {

@@ -5,7 +5,9 @@ import type * as verbs from '../verbs.ts';
 /** A command that needs the whole backend. Returns its exit code, or nothing for 0. */
 export type WorkbenchVerb = (cli: Cli, all: typeof verbs) => Promise<number | void>;
 
-/** How the program runs its commands: with a workbench, with only the engines, or (`completion`, `serve`) with neither. */
+/**
+ * How the program runs its commands: with a workbench, with only the engines, or (`completion`, `serve`) with neither.
+ */
 export interface Runner {
   /** @param before runs while only the engines are loaded */
   withWorkbench(json: boolean, verb: WorkbenchVerb, before?: (cli: EngineCli) => Promise<void>): Promise<void>;

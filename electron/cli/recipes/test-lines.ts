@@ -26,7 +26,11 @@ export function caseLines({ id, title, result, seconds, checks }: CaseResult): r
   ];
 }
 
-/** The table of all checks, and the result. @param recipe e.g. `demo (version 3f2a9c81d0e4)` @param isRecorded it is a folder */
+/**
+ * The table of all checks, and the result.
+ * @param recipe e.g. `demo (version 3f2a9c81d0e4)`
+ * @param isRecorded it is a folder
+ */
 export function reportLines(recipe: string, report: TestReport, isRecorded = true): readonly string[] {
   const ran = report.cases.filter(({ checks }) => checks.length > 0);
   const rows = ran.flatMap(({ checks }) =>

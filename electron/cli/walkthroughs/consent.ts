@@ -4,8 +4,8 @@ import { note, requireConsent, type Cli } from '../cli.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 
 /**
- * Shows what the file of somebody else gets, and asks. Rights over the host have a question of their own. With `--yes` or without a terminal,
- * they are a warning. Returns whether it gets such rights.
+ * Shows what the file of somebody else gets, and asks. Rights over the host have a question of their own. With `--yes`
+ * or without a terminal, they are a warning. Returns whether it gets such rights.
  * @param question null to ask only about rights over the host
  * @throws LabError 'cancelled'
  */
@@ -33,7 +33,10 @@ export async function consentToFile(
   return isOverHost;
 }
 
-/** Asks for the recipes of these labs that are folders, so that the walkthrough does not stop at one later. @throws LabError 'input/*' | 'cancelled' */
+/**
+ * Asks for the recipes of these labs that are folders, so that the walkthrough does not stop at one later.
+ * @throws LabError 'input/*' | 'cancelled'
+ */
 export async function approveRecipes(
   cli: Cli,
   labs: WalkthroughFile['labs'] = [],

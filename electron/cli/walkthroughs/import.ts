@@ -11,7 +11,10 @@ export interface ImportOptions {
   readonly out?: string;
 }
 
-/** Converts a scenario of Killercoda, and says what is left to correct. Never replaces a file. @throws LabError 'input/*' */
+/**
+ * Converts a scenario of Killercoda, and says what is left to correct. Never replaces a file.
+ * @throws LabError 'input/*'
+ */
 export async function importWalkthrough(cli: Cli, path: string, { recipe, out }: ImportOptions): Promise<void> {
   const { text, notes } = await importKillercoda(path, findRecipe(recipe, cli).info.kind);
   if (out === undefined) cli.write(text);

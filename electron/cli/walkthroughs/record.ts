@@ -4,8 +4,8 @@ import { Recorder } from '../../features/walkthroughs/record/recorder.ts';
 import { needEngine, note, type Cli } from '../cli.ts';
 
 /**
- * Records what is typed and done in a lab until Ctrl-C, then prints it as the draft of a walkthrough. Commands can be typed in the app or with
- * `quorate shell`.
+ * Records what is typed and done in a lab until Ctrl-C, then prints it as the draft of a walkthrough. Commands can be
+ * typed in the app or with `quorate shell`.
  */
 export async function recordWalkthrough(cli: Cli, lab: string, options: { readonly out?: string }): Promise<void> {
   await needEngine(cli);

@@ -11,7 +11,9 @@ const known = recipes as Map<string, Recipe>;
 beforeAll(() => void known.set('toy', toyRecipe));
 afterAll(() => void known.delete('toy'));
 
-/** Runs `quorate walkthrough VERB` with a file that has one command on this node in line 9, and this check in line 13. */
+/**
+ * Runs `quorate walkthrough VERB` with a file that has one command on this node in line 9, and this check in line 13.
+ */
 async function walkthrough(verb: string, node = 'node-1', check = 'members.node-1') {
   const { client, engine, folder, typed } = await ToyLab.open();
   const file = join(folder, '10-toys.md');

@@ -18,8 +18,8 @@ export interface RunOptions extends ApprovalOptions {
 }
 
 /**
- * Plays a walkthrough on a lab of its own, and prints a line for each step. Returns 1 if a command or check is not as it should be, 2 if the
- * file has mistakes.
+ * Plays a walkthrough on a lab of its own, and prints a line for each step. Returns 1 if a command or check is not as
+ * it should be, 2 if the file has mistakes.
  */
 export async function runWalkthroughFile(cli: Cli, name: string, options: RunOptions): Promise<number> {
   const path = await pathOf(name);

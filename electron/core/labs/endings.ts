@@ -2,12 +2,15 @@ import type { Ending } from '../../../shared/model/node.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { EngineEvent } from '../../engines/found.ts';
 
-/** Milliseconds within which a node ends if the kernel's kill was the cause. After any other, it goes on without that program. */
+/**
+ * Milliseconds within which a node ends if the kernel's kill was the cause. After any other, it goes on without that
+ * program.
+ */
 const fatalWithin = 3000;
 
 /**
- * How nodes ended, and when they were paused. This is derived from the order of the engine's events: `kill` and `oom` come before `die`,
- * and `stop` comes after it (a stop also sends a `kill`).
+ * How nodes ended, and when they were paused. This is derived from the order of the engine's events: `kill` and `oom`
+ * come before `die`, and `stop` comes after it (a stop also sends a `kill`).
  */
 export class Endings {
   readonly #killed = new Set<string>();

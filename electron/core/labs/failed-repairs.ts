@@ -3,7 +3,10 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import { repairKey } from '../../../shared/verdict/remedy.ts';
 
-/** Milliseconds for which a repair that has failed is left out. The user may remove its obstacle in a terminal, which no history shows. */
+/**
+ * Milliseconds for which a repair that has failed is left out. The user may remove its obstacle in a terminal, which no
+ * history shows.
+ */
 const memory = 180_000;
 
 /** Passes on the history of a lab now, and after each change by any process. @returns a function that stops this */

@@ -2,8 +2,8 @@ import type { DatabaseView } from '../../../shared/model/database.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 
 /**
- * Remembers to which databases clients could write. A deploy starts the address of the clients last, so until then their missing access is no
- * fault.
+ * Remembers to which databases clients could write. A deploy starts the address of the clients last, so until then
+ * their missing access is no fault.
  */
 export class FirstWrites {
   readonly #writable = new Set<string>();

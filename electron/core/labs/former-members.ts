@@ -1,7 +1,10 @@
 import type { Observations } from '../observers/observer.ts';
 import { memberNodes } from './member-nodes.ts';
 
-/** Remembers which nodes were members while the lab was observed. If such a node is no member any more, somebody has removed it on purpose. */
+/**
+ * Remembers which nodes were members while the lab was observed. If such a node is no member any more, somebody has
+ * removed it on purpose.
+ */
 export class FormerMembers {
   readonly #seen = new Set<string>();
 

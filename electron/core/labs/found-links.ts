@@ -18,7 +18,10 @@ export function linksOf({ nodes, networks }: Pick<Found, 'nodes' | 'networks'>, 
   });
 }
 
-/** Milliseconds on a link for which the usual time limits are added once more. A login and a write take about ten round trips. */
+/**
+ * Milliseconds on a link for which the usual time limits are added once more. A login and a write take about ten round
+ * trips.
+ */
 const perFactor = 500;
 const largestFactor = 10;
 

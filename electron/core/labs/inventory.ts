@@ -10,8 +10,8 @@ const resubscribe = { first: 250, most: 5000 };
 export type InventoryScope = 'all' | 'asked';
 
 /**
- * The containers and networks of each lab. Those in its scope are listed once; after that, each engine event refreshes only the node it names. If the
- * engine goes away, the subscription is renewed when it comes back.
+ * The containers and networks of each lab. Those in its scope are listed once; after that, each engine event refreshes
+ * only the node it names. If the engine goes away, the subscription is renewed when it comes back.
  */
 export class Inventory {
   readonly #found = new Map<string, Found>();
@@ -57,7 +57,10 @@ export class Inventory {
     await this.look();
   }
 
-  /** Resolves when its scope is listed or the engine cannot be reached. If it could not be reached before, this tries again immediately. */
+  /**
+   * Resolves when its scope is listed or the engine cannot be reached. If it could not be reached before, this tries
+   * again immediately.
+   */
   look(): Promise<void> {
     if (this.#subscribed) return this.#following ?? Promise.resolve();
     if (this.#timer !== null) clearTimeout(this.#timer);
@@ -118,7 +121,9 @@ export class Inventory {
     }
   }
 
-  /** @param repeats how often everything is listed again if the events end meanwhile, because another engine was found */
+  /**
+   * @param repeats how often everything is listed again if the events end meanwhile, because another engine was found
+   */
   async #follow(repeats = 5): Promise<void> {
     const { signal } = this.#abort;
     try {

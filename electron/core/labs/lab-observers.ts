@@ -32,7 +32,9 @@ export interface LabObserverDependencies {
   readonly records: LabRecords;
 }
 
-/** Everything that polls one lab while it is watched: the product's observer, and the sources that all recipes share. */
+/**
+ * Everything that polls one lab while it is watched: the product's observer, and the sources that all recipes share.
+ */
 export class LabObservers {
   readonly product: Observer;
   readonly startRoles: StartRoles | null;

@@ -102,7 +102,10 @@ export function labView(parts: ViewParts): LabView {
 export const isAboutSetUp = ({ code, unfinished }: Warning): boolean =>
   unfinished === true || code === 'node/not-a-member' || code === 'database/even-voters';
 
-/** Whether a warning is only about a cluster that a run or the user is forming, or about a node that the user has taken out of it. */
+/**
+ * Whether a warning is only about a cluster that a run or the user is forming, or about a node that the user has taken
+ * out of it.
+ */
 function isIntended(warning: Warning, { runId, forms, wereMembers }: ViewParts, outside: ReadonlySet<string>): boolean {
   if (runId !== null) return isAboutSetUp(warning);
   const { code, node = '', unfinished } = warning;
@@ -125,9 +128,9 @@ export function isCut(node: FoundNode): boolean {
 }
 
 /**
- * A lab is incomplete if a node was never started, is not a member of the cluster, or is not completely set up. Members are those that the
- * product lists, otherwise the servers of its databases; if neither responds, the state is unknown. Without a cluster (`forms` is false),
- * it is enough that all nodes were started.
+ * A lab is incomplete if a node was never started, is not a member of the cluster, or is not completely set up. Members
+ * are those that the product lists, otherwise the servers of its databases; if neither responds, the state is unknown.
+ * Without a cluster (`forms` is false), it is enough that all nodes were started.
  */
 export function labState(
   nodes: readonly FoundNode[],
@@ -235,7 +238,10 @@ export function hostWarnings(nodes: readonly FoundNode[]): readonly Warning[] {
   });
 }
 
-/** The request of a lab, from the labels of any of its objects. If no label is readable, it is derived from the objects themselves. */
+/**
+ * The request of a lab, from the labels of any of its objects. If no label is readable, it is derived from the objects
+ * themselves.
+ */
 export function labelledRequest(lab: string, found: Found): LabRequest {
   for (const { labels } of [...found.nodes, ...found.networks]) {
     const request = labelledSpec(labels);

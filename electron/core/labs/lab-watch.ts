@@ -57,7 +57,10 @@ export interface ViewSources {
 /** Publishes the {@link ViewSources} of each view, from which tests record troubles. */
 export const viewChannel = channel('quorate:view');
 
-/** Milliseconds that observers stay open without a watcher, so that switching between two pages of a lab does not restart them. */
+/**
+ * Milliseconds that observers stay open without a watcher, so that switching between two pages of a lab does not
+ * restart them.
+ */
 const linger = 5000;
 
 /** One lab: runs its observers while it has watchers, and sends them its views. */

@@ -80,7 +80,8 @@ export class Labs {
    */
   watchList(onValue: (labs: readonly LabSummary[]) => void): () => void {
     let isWanted = true;
-    // The listener is added after the listing. Otherwise an event of one engine would send it a list without the labs of a slower one.
+    // The listener is added after the listing. Otherwise an event of one engine would send it a list without the labs
+    // of a slower one.
     void this.#inventory.lookAtAll().then(() => {
       if (!isWanted) return;
       this.#listeners.add(onValue);
@@ -158,7 +159,10 @@ export class Labs {
     return look(own).finally(() => own.close());
   }
 
-  /** The warnings of its observers, also those that a view leaves out during a run. @throws LabError of {@link inspect} */
+  /**
+   * The warnings of its observers, also those that a view leaves out during a run.
+   * @throws LabError of {@link inspect}
+   */
   async productWarnings(lab: string): Promise<readonly Warning[]> {
     await this.inspect(lab, { timeout: causeTimeout, warnings: true });
     return this.#watch(lab).productWarnings;

@@ -23,7 +23,10 @@ export function lastSeenOf({ state, databases, warnings, saving, nodes }: LabVie
   return { state, databases, warnings, outside, saving, nodeStates: statesOf(found) };
 }
 
-/** What still holds for a lab that nobody observes. A node that was stopped, paused, cut or restarted since makes the old headline wrong. */
+/**
+ * What still holds for a lab that nobody observes. A node that was stopped, paused, cut or restarted since makes the
+ * old headline wrong.
+ */
 export function stillKnown(seen: LastSeen, found: Found): LastSeen {
   const { state, outside, nodeStates } = seen;
   return nodeStates === statesOf(found) ? seen : { state, outside, nodeStates };

@@ -16,7 +16,8 @@ const delay = 2000;
 const aboutSize: readonly Warning['code'][] = ['lab/at-risk', 'database/even-voters'];
 
 /**
- * Completes the warnings of a product, so that whatever is not green has one that names the node, and says if no repair is known.
+ * Completes the warnings of a product, so that whatever is not green has one that names the node, and says if no repair
+ * is known.
  * @param actions of the recipe
  */
 export function withMissingWarnings(view: LabView, actions: readonly ActionInfo[], lasts: Lasts): LabView {
@@ -45,7 +46,9 @@ export function withMissingWarnings(view: LabView, actions: readonly ActionInfo[
   return { ...named, warnings: [{ code: 'lab/at-risk', message, ...advice }, ...named.warnings] };
 }
 
-/** The repairs beside the headline bring these nodes back, since only they know which start would make a second primary. */
+/**
+ * The repairs beside the headline bring these nodes back, since only they know which start would make a second primary.
+ */
 function awayWarnings({ nodes, warnings }: LabView): readonly Warning[] {
   const unnamed = nodes.filter(({ name }) => warnings.every(({ node }) => node !== name));
   return awayWords(unnamed).map(({ nodes: [node = '', other], words }) => ({

@@ -1,4 +1,7 @@
-/** Finds out which response about an object is the newest, because responses to parallel requests can arrive in any order. */
+/**
+ * Finds out which response about an object is the newest, because responses to parallel requests can arrive in any
+ * order.
+ */
 export class NewestAnswers {
   #asked = 0;
   #waiting = 0;

@@ -7,8 +7,8 @@ import { isAboutSetUp } from './lab-view.ts';
 const interval = 3000;
 
 /**
- * Knows whether an observed lab has an open trial or change that is not a run of this backend. It looks for a new one only when the nodes or
- * links change.
+ * Knows whether an observed lab has an open trial or change that is not a run of this backend. It looks for a new one
+ * only when the nodes or links change.
  */
 export class OpenRunWatch {
   /** Undefined until the first answer. */
@@ -42,7 +42,10 @@ export class OpenRunWatch {
     clearTimeout(this.#timer);
   }
 
-  /** Adds the warning. An interrupted proof makes a lab incomplete, so it is not known to be complete before the first answer. */
+  /**
+   * Adds the warning. An interrupted proof makes a lab incomplete, so it is not known to be complete before the first
+   * answer.
+   */
   mark(view: LabView): LabView {
     const warning = this.#warning;
     if (warning === undefined) return view.state === 'complete' ? { ...view, state: 'unknown' } : view;

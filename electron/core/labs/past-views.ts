@@ -15,8 +15,8 @@ const ages: ReadonlySet<string> = new Set(['at', 'observedAt']);
 const figures: ReadonlySet<string> = new Set(['usage', 'index', 'log', 'notCommitted', 'lag']);
 
 /**
- * The history of one lab's views, to show the lab as it was at a moment. A view is only stored if it differs in more than ages and figures,
- * and is valid until the next one. For times without observation there is no view.
+ * The history of one lab's views, to show the lab as it was at a moment. A view is only stored if it differs in more
+ * than ages and figures, and is valid until the next one. For times without observation there is no view.
  */
 export class PastViews {
   readonly #kept: Kept[] = [];

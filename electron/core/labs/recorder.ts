@@ -17,7 +17,10 @@ const longestDelay = 3000;
 /** Ports and rules kept per lab, in all its past networks together. The oldest networks are dropped first. */
 const rowLimit = 40_000;
 
-/** The history of one lab's logical network. It is kept apart from the views, because it is larger and changes less often. */
+/**
+ * The history of one lab's logical network. It is kept apart from the views, because it is larger and changes less
+ * often.
+ */
 export class PastNetworks {
   readonly #kept: { readonly at: Millis; readonly network: LogicalNetwork | null }[] = [];
   #rows = 0;
@@ -47,13 +50,16 @@ interface LabRecord {
   readonly past: PastViews;
   readonly networks: PastNetworks;
   cut: ReadonlyMap<string, boolean>;
-  /** The nodes that run in the last view, with the time of the engine's event if they have died or were paused since. */
+  /**
+   * The nodes that run in the last view, with the time of the engine's event if they have died or were paused since.
+   */
   running: Map<string, Millis | null>;
 }
 
 /**
- * The flight recorder: the events of each lab since this backend started. Node events are always recorded; databases and members only while
- * the lab is observed. `recorder start` and `recorder stop` mark this time, so that a gap is not mistaken for a quiet period.
+ * The flight recorder: the events of each lab since this backend started. Node events are always recorded; databases
+ * and members only while the lab is observed. `recorder start` and `recorder stop` mark this time, so that a gap is not
+ * mistaken for a quiet period.
  */
 export class Recorder {
   readonly #records = new Map<string, LabRecord>();
@@ -178,8 +184,8 @@ export class Recorder {
 }
 
 /**
- * From when a view is valid. An event has the engine's time, and a view shows it a little later. In between, the past must not show the node as
- * running.
+ * From when a view is valid. An event has the engine's time, and a view shows it a little later. In between, the past
+ * must not show the node as running.
  */
 function sinceOf({ at, nodes }: LabView, running: LabRecord['running']): Millis {
   const halted = nodes.flatMap(({ name, state }) => (state === 'running' ? [] : (running.get(name) ?? [])));

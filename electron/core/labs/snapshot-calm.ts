@@ -3,7 +3,10 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 
-/** In ms. `ask`: between two questions, since no engine reports the end. `recover`: for the servers to respond again afterwards. */
+/**
+ * In ms. `ask`: between two questions, since no engine reports the end. `recover`: for the servers to respond again
+ * afterwards.
+ */
 const times = { ask: 1000, recover: 15_000 } as const;
 
 /** A snapshot for which a process of this machine has paused the nodes. */
@@ -21,7 +24,10 @@ interface Parts {
   readonly now: () => Millis;
 }
 
-/** Marks the views in which a lab only looks broken because a snapshot has paused its nodes, and gives them the warnings from before. */
+/**
+ * Marks the views in which a lab only looks broken because a snapshot has paused its nodes, and gives them the warnings
+ * from before.
+ */
 export class SnapshotCalm {
   /** The last complete view before it. */
   #before: LabView | null = null;

@@ -13,7 +13,10 @@ interface Reading {
 
 const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped' || kind === 'frozen';
 
-/** Reads from the files of servers that are down in which role they would start. Observers only know that if they saw them run. */
+/**
+ * Reads from the files of servers that are down in which role they would start. Observers only know that if they saw
+ * them run.
+ */
 export class StartRoles {
   readonly #readings = new Map<string, Reading>();
 

@@ -5,7 +5,10 @@ import type { Quote } from '../../../shared/model/quote.ts';
 import { tokenPattern } from '../../lib/secrets/is-secret.ts';
 import { maskPasswords } from '../../lib/secrets/mask-passwords.ts';
 
-/** Milliseconds for which an error is still shown after a newer one has come: one with other words, and one that was shown before. */
+/**
+ * Milliseconds for which an error is still shown after a newer one has come: one with other words, and one that was
+ * shown before.
+ */
 export const quoteTimes = { other: 30_000, repeated: 600_000 } as const;
 
 /** Characters of an error. A logged statement can have thousands. */
@@ -24,8 +27,9 @@ interface Problems {
 }
 
 /**
- * Makes the errors that observers quote fit for a view: without secrets, and the same from one retry to the next. Otherwise each retry would be a
- * new view in the flight recorder. An error with another cause is shown at once, because its advice is different.
+ * Makes the errors that observers quote fit for a view: without secrets, and the same from one retry to the next.
+ * Otherwise each retry would be a new view in the flight recorder. An error with another cause is shown at once,
+ * because its advice is different.
  */
 export class SteadyQuotes {
   #held: ReadonlyMap<string, Held> = new Map();

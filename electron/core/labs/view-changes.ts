@@ -9,8 +9,9 @@ import { quorumOf } from '../../../shared/verdict/quorum.ts';
 type Draft = Omit<LabEvent, 'timestamp'>;
 
 /**
- * Turns successive views of a lab into events. The first view only reports the leaders, the bad links, and where moving addresses and
- * gateways are; after that, every change is an event. If something stops responding, its last values are kept and compared with its next response.
+ * Turns successive views of a lab into events. The first view only reports the leaders, the bad links, and where moving
+ * addresses and gateways are; after that, every change is an event. If something stops responding, its last values are
+ * kept and compared with its next response.
  */
 export class ViewChanges {
   readonly #known = new Map<string, string>();

@@ -1,11 +1,20 @@
-/** Milliseconds, one frame of a screen. The first of several changes is sent immediately, the others together after this time. */
+/**
+ * Milliseconds, one frame of a screen. The first of several changes is sent immediately, the others together after this
+ * time.
+ */
 const frame = 16;
 /** Most milliseconds that the next view waits after a slow one. */
 const longestRest = 200;
-/** Milliseconds between views that nobody uses. They are still made, since they start probes and time how long a problem lasts. */
+/**
+ * Milliseconds between views that nobody uses. They are still made, since they start probes and time how long a problem
+ * lasts.
+ */
 const unusedFrame = 100;
 
-/** What the next view is for. `shown`: watchers follow every change. `awaited`: a watcher waits for just this one. `unused`: all will skip it. */
+/**
+ * What the next view is for. `shown`: watchers follow every change. `awaited`: a watcher waits for just this one.
+ * `unused`: all will skip it.
+ */
 export type ViewUse = 'shown' | 'awaited' | 'unused';
 
 /** Decides when the next view of a lab is made. */

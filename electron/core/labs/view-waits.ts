@@ -21,7 +21,10 @@ export interface SettleOptions {
   readonly once?: true;
 }
 
-/** The first view in which every source has responded, or the last one within the time limit. @throws LabError 'input/unknown' */
+/**
+ * The first view in which every source has responded, or the last one within the time limit.
+ * @throws LabError 'input/unknown'
+ */
 export function settledView(lab: string, watch: LabWatch, options: SettleOptions): Promise<LabView> {
   return new Promise((resolve, reject) => {
     let last: LabView | null = null;

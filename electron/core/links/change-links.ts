@@ -48,7 +48,10 @@ export const partitionLab = async (
   options?: LinkOptions,
 ): Promise<LinksChanged> => apply(deps, input.lab, await planSplit(deps, input), options);
 
-/** Ends all faults of links. Nodes that are stopped or disconnected stay so. @throws LabError 'input/unknown' | 'engine/*' */
+/**
+ * Ends all faults of links. Nodes that are stopped or disconnected stay so.
+ * @throws LabError 'input/unknown' | 'engine/*'
+ */
 export const healLinks = async (deps: LinkDeps, lab: string, options?: LinkOptions): Promise<LinksChanged> =>
   apply(deps, lab, await planHealing(deps, lab), options);
 

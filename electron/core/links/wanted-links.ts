@@ -5,7 +5,8 @@ import { label } from '../../engines/labels.ts';
 import { labelledAddresses } from '../../engines/nodes/addresses.ts';
 
 /**
- * Checks links against a lab, and gives each its networks. Only the lab's own networks count, also those from which a node is disconnected now.
+ * Checks links against a lab, and gives each its networks. Only the lab's own networks count, also those from which a
+ * node is disconnected now.
  * @param skipsUnlinked leaves out two nodes without a common network, instead of refusing them
  * @throws LabError 'input/unknown' | 'input/invalid'
  */

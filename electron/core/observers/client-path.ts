@@ -29,7 +29,10 @@ export interface PathOptions {
   readonly pace: 'often' | 'rarely';
   /** The nodes on which clients can run now, the preferred one first. */
   readonly clients: () => readonly string[];
-  /** The client that tries if the only one is refused. A refusal shows that the network works, so it can be on the server's own node. */
+  /**
+   * The client that tries if the only one is refused. A refusal shows that the network works, so it can be on the
+   * server's own node.
+   */
   readonly witness?: string | undefined;
   /** @throws LabError if it does not work */
   readonly attempt: (from: string) => Promise<void>;

@@ -46,18 +46,22 @@ export interface ClientProbe {
   /** The address by which clients reach this server. Null if they do not connect to it in this role, or not yet. */
   addressOf(replica: Replica, writes: boolean): string | null;
   /**
-   * The address that the client on a node is configured with now, if that is not the one of `addressOf`. Such clients are tried apart from
-   * the others, but only with the server that takes the writes.
+   * The address that the client on a node is configured with now, if that is not the one of `addressOf`. Such clients
+   * are tried apart from the others, but only with the server that takes the writes.
    */
   configured?(from: string, target: Target): string | undefined;
-  /** The client on each node has a login or certificate that no server shares, so one that works says nothing about the others. */
+  /**
+   * The client on each node has a login or certificate that no server shares, so one that works says nothing about the
+   * others.
+   */
   readonly hasOwnLogin?: boolean;
   /** The probe of another database already tries each of these logins. */
   readonly sharesLogins?: boolean;
   /**
    * Opens a new connection, since an old one outlives a changed password, rule or certificate. If the server takes the
    * writes, tries one that is not committed. If this works, it must leave nothing in data, indexes or logs.
-   * @throws LabError 'source/unreadable' with the server's own words if it refuses, 'source/silent' if it is not reached
+   * @throws LabError 'source/unreadable' with the server's own words if it refuses, 'source/silent' if it is not
+   *   reached
    */
   attempt(attempt: Attempt): Promise<void>;
   /** See `explain` in `recipes/causes.ts`. */

@@ -1,7 +1,10 @@
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 
-/** Adds the losses after which no server could be elected, because followers that only talk to the leader cannot reach each other. */
+/**
+ * Adds the losses after which no server could be elected, because followers that only talk to the leader cannot reach
+ * each other.
+ */
 export function withFollowersApart(
   database: DatabaseView,
   areApart: (a: Replica, b: Replica) => boolean,

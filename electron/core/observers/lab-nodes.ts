@@ -45,7 +45,10 @@ export class LabNodes {
     return this.#byAddress.get(hostOf(address)) ?? null;
   }
 
-  /** Without those on nodes that are cut off, if others remain: what a cut node reports about the others may be out of date. */
+  /**
+   * Without those on nodes that are cut off, if others remain: what a cut node reports about the others may be out of
+   * date.
+   */
   preferConnected<T extends { readonly node: string }>(sources: readonly T[]): readonly T[] {
     const cut = new Set(this.#all.filter((node) => detachedAddresses(node).length > 0).map(({ node }) => node));
     const connected = sources.filter(({ node }) => !cut.has(node));

@@ -18,7 +18,10 @@ import type { NodeFilter, ObservedLab, OpenSource, OpenWatch, Part, Source, Watc
 /** Milliseconds by which a view may lag behind answers that contain nothing new. */
 const confirmLag = 1500;
 
-/** Makes the `observe` of a recipe from a watch. @param probesPeers its nodes elect a leader, and can have firewalls of their own */
+/**
+ * Makes the `observe` of a recipe from a watch.
+ * @param probesPeers its nodes elect a leader, and can have firewalls of their own
+ */
 export function observeWith(open: OpenWatch, { probesPeers = false } = {}): (context: ObserveContext) => Observer {
   return (context) => {
     const sockets = new LabSockets(context.engine);

@@ -27,7 +27,10 @@ export function watchedNodes(nodes: readonly FoundNode[]): readonly WatchedNode[
 /** One source on each node that is running or paused. Opens a new one after each start of a node. */
 export class NodeSources<S extends { readonly asking: boolean; close(): void }> {
   readonly #open = new Map<string, { readonly node: WatchedNode; readonly source: S; isClosed: boolean }>();
-  /** Nodes that were already running at first. Only for these, a missing answer means that they were not asked for long enough. */
+  /**
+   * Nodes that were already running at first. Only for these, a missing answer means that they were not asked for long
+   * enough.
+   */
   #runningAtFirst: Set<string> | null = null;
   #nodes: readonly WatchedNode[] = [];
 
@@ -74,7 +77,10 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
     }
   }
 
-  /** The first answer of that node is still missing, and nothing has failed: it is too early to say that it does not respond. */
+  /**
+   * The first answer of that node is still missing, and nothing has failed: it is too early to say that it does not
+   * respond.
+   */
   asking(node: string): boolean {
     const state = this.#nodes.find((one) => one.name === node)?.state;
     return state === 'running' && this.#runningAtFirst?.has(node) === true && this.of(node)?.asking === true;

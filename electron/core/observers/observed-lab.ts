@@ -56,10 +56,16 @@ export interface ObservedLab {
   readonly request: LabRequest;
   readonly engine: NodeAccess;
   readonly nodes: LabNodes;
-  /** The verdict gets them anyway (`markLinks`). A watch only needs them for what is not a database, and for its own judgements. */
+  /**
+   * The verdict gets them anyway (`markLinks`). A watch only needs them for what is not a database, and for its own
+   * judgements.
+   */
   readonly links: KnownLinks;
   readonly now: () => Millis;
-  /** Milliseconds since all sources had their first result, and 0 until then. In a large lab, that can be seconds after it was opened. */
+  /**
+   * Milliseconds since all sources had their first result, and 0 until then. In a large lab, that can be seconds after
+   * it was opened.
+   */
   readonly settledFor: () => number;
   /** All sources of a node share these, also those of nested watches. @param id the engine's id of the node */
   readonly sockets: (id: string) => NodeSockets;

@@ -35,7 +35,10 @@ export interface Observations {
   readonly clients?: readonly string[];
   /** Members that no list of voters has, e.g. a learner. */
   readonly otherMembers?: readonly string[];
-  /** Silent nodes that may be members, while the product's list cannot be read. They get a member's warnings and repairs. */
+  /**
+   * Silent nodes that may be members, while the product's list cannot be read. They get a member's warnings and
+   * repairs.
+   */
   readonly possibleMembers?: readonly string[];
   /** Members that are not completely set up; absent if this is not observed. */
   readonly unfinished?: ReadonlySet<string>;
@@ -61,7 +64,10 @@ export interface Observer {
   current(): Observations;
   /** True once every source of the running nodes has responded, or is known not to exist or not to respond. */
   settled(): boolean;
-  /** True while a problem has not lasted long enough for a warning, or is still being measured: then the warning may follow soon. */
+  /**
+   * True while a problem has not lasted long enough for a warning, or is still being measured: then the warning may
+   * follow soon.
+   */
   awaitsWarnings?(): boolean;
   close(): void;
 }

@@ -48,8 +48,8 @@ const knock: PeerCheck = {
 type Seen = Pick<Observations, 'databases' | 'warnings'>;
 
 /**
- * Followers only talk to their leader, so their status shows a firewall between two of them late or never. It can keep them from electing
- * the next leader.
+ * Followers only talk to their leader, so their status shows a firewall between two of them late or never. It can keep
+ * them from electing the next leader.
  * @returns a function for every `current()`, which adds what tries of these ways have shown
  */
 export function probePeers(lab: ObservedLab, check = knock): <S extends Seen>(seen: S) => S {

@@ -5,8 +5,8 @@ import { nodeTimers } from '../../lib/node-timers.ts';
 const slowest = 10_000;
 
 /**
- * A source in a node that is polled, because it does not push everything it knows. There is one question at a time, and none while the node is paused
- * or after `close`.
+ * A source in a node that is polled, because it does not push everything it knows. There is one question at a time, and
+ * none while the node is paused or after `close`.
  */
 export abstract class PolledSource {
   #answers = false;
@@ -42,7 +42,9 @@ export abstract class PolledSource {
     return this.#lastAnswerAt;
   }
 
-  /** The engine has paused or resumed the node. A paused node would receive all questions at once when it is resumed. */
+  /**
+   * The engine has paused or resumed the node. A paused node would receive all questions at once when it is resumed.
+   */
   freeze(frozen: boolean): void {
     if (frozen === this.#frozen) return;
     this.#frozen = frozen;

@@ -1,9 +1,13 @@
-/** A value without keys of its own. `flag` is true or missing, `value` has several types, and `any` is an object whose keys are data. */
+/**
+ * A value without keys of its own. `flag` is true or missing, `value` has several types, and `any` is an object whose
+ * keys are data.
+ */
 export type Leaf = 'text' | 'number' | 'boolean' | 'flag' | 'value' | 'any';
 
 /**
- * How a value of the model becomes public JSON: a leaf is copied, `[KEYS]` is a list, and an object has an entry for each public key. What
- * has no entry is not published. It does not compile if an entry is missing, or if the model no longer has what the public type promises.
+ * How a value of the model becomes public JSON: a leaf is copied, `[KEYS]` is a list, and an object has an entry for
+ * each public key. What has no entry is not published. It does not compile if an entry is missing, or if the model no
+ * longer has what the public type promises.
  */
 export type Keys<Model, Json> = [Extract<Model, null>] extends [Json] ? Present<Model & {}, Json & {}> : never;
 

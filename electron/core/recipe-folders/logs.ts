@@ -24,7 +24,9 @@ export const serviceLog = (name: string): LogFile => ({
   format: { ...levels, time: /^([\d-]{10}T[\d:]{8}\.\d{3})\d* / },
 });
 
-/** The output of each service, then the recipe's other logs. Their lines have a time if they begin with one in ISO 8601. */
+/**
+ * The output of each service, then the recipe's other logs. Their lines have a time if they begin with one in ISO 8601.
+ */
 export function logsOf({ services, logs }: Pick<RecipeFile, 'services' | 'logs'>): readonly LogFile[] {
   const time = /^\[?([\d-]{10}[T ][\d:]{8}(?:\.\d+)?)(?:,\d+)?(?:Z|\+00:?00| UTC)?\]? /;
   return [

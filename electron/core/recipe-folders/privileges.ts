@@ -2,7 +2,10 @@ import type { ReviewedPrivilege } from '../../../shared/model/recipe-folder.ts';
 import type { Privilege } from '../../../shared/model/recipe.ts';
 import type { Need } from '../../engines/specs.ts';
 
-/** What `engines/docker/needs.ts` grants for each need. An author only gives the reason, so a recipe cannot play down what it gets. */
+/**
+ * What `engines/docker/needs.ts` grants for each need. An author only gives the reason, so a recipe cannot play down
+ * what it gets.
+ */
 const meanings: Readonly<Record<Need, Pick<ReviewedPrivilege, 'text' | 'level'>>> = {
   'low-ports': { level: 'usual', text: 'NET_BIND_SERVICE: listen on ports below 1024' },
   'all-files': { level: 'usual', text: 'CHOWN, DAC_OVERRIDE: use the files of all users in the node' },

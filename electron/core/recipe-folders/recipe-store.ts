@@ -75,7 +75,10 @@ export class RecipeStore implements Catalogue {
     return this.keys().flatMap((name) => this.get(name) ?? []);
   }
 
-  /** Calls back when any process has added, removed, approved or tested a recipe. @returns a function that stops this */
+  /**
+   * Calls back when any process has added, removed, approved or tested a recipe.
+   * @returns a function that stops this
+   */
   onChange(listener: () => void): () => void {
     const stops = [this.#versions.kept.watch(listener), this.#tests.watch(listener)];
     this.#listeners.add(listener);

@@ -12,7 +12,8 @@ export const addressOf = (node: string, subnets: Subnets): string => placeOf(nod
 
 /**
  * The words that run a script in a node. Steps use the node's `run-script` instead, which does the same.
- * @param timeout milliseconds. The caller has this limit, too, but root in a node may not be able to end the processes of another user
+ * @param timeout milliseconds. The caller has this limit, too, but root in a node may not be able to end the processes
+ *   of another user
  */
 export function scriptWords(script: Script, user: string | null, timeout: number): readonly string[] {
   const asUser = user === null ? [] : ['as-user', user, 'timeout', '-s', 'KILL', String(timeout / 1000 + 0.5)];

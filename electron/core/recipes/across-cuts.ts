@@ -12,16 +12,24 @@ import { replicaOn } from './promote-by-hand.ts';
 
 export { beyondCut } from '../../../shared/verdict/beyond-cut.ts';
 
-// The engine runs commands in every node, whatever the links are. An operator could not, so actions do not either (docs/headline.md).
+// The engine runs commands in every node, whatever the links are. An operator could not, so actions do not either
+// (docs/headline.md).
 
-/** The refusal of a change that a cut link prevents. @param message without a full stop @param otherwise a sentence with another way */
+/**
+ * The refusal of a change that a cut link prevents.
+ * @param message without a full stop
+ * @param otherwise a sentence with another way
+ */
 export const cutError = (lab: string, message: string, otherwise = ''): LabError =>
   new LabError('input/invalid', `${message}. Nothing was changed.`, {
     field: 'node',
     fix: `End the cut first: ${quoted(lab, { do: 'heal' })}${otherwise === '' ? '' : `. ${otherwise}`}`,
   });
 
-/** The first database with votes whose quorum a node cannot use because of a cut link. Commands for the cluster would hang there. */
+/**
+ * The first database with votes whose quorum a node cannot use because of a cut link. Commands for the cluster would
+ * hang there.
+ */
 export function quorumBeyondCut(view: LabView | null, node: string): DatabaseView | undefined {
   return view?.databases.filter(hasVotes).find((database) => {
     const own = replicaOn(database, node);
@@ -34,7 +42,10 @@ export function quorumBeyondCut(view: LabView | null, node: string): DatabaseVie
   });
 }
 
-/** These nodes in their order, but those last that cut links keep from a quorum, and before them those that miss another node. */
+/**
+ * These nodes in their order, but those last that cut links keep from a quorum, and before them those that miss another
+ * node.
+ */
 export function bestLinked(view: LabView | null, nodes: readonly string[]): readonly string[] {
   const isCut = (node: string) => view?.databases.some((one) => replicaOn(one, node)?.cutFrom !== undefined) === true;
   const rank = (node: string) => (!isCut(node) ? 0 : quorumBeyondCut(view, node) === undefined ? 1 : 2);
@@ -47,7 +58,10 @@ export function refuseCutSource(lab: string, database: DatabaseView | undefined,
     throw cutError(lab, `${node} cannot replicate from ${source}, because their link is cut`);
 }
 
-/** @throws LabError 'input/invalid' if a copy that is to be promoted is cut off alone, while the others still work together */
+/**
+ * @throws LabError 'input/invalid' if a copy that is to be promoted is cut off alone, while the others still work
+ *   together
+ */
 export function refuseAlone(lab: string, database: DatabaseView | undefined, node: string): void {
   if (database === undefined || !isCutOffAlone(database, node)) return;
   const anyway = quoted(lab, { do: 'action', action: 'promote', node, settings: { others: false } });

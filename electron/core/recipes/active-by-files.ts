@@ -2,7 +2,10 @@ import { LabError } from '../../../shared/errors.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import type { Recipe } from './recipe.ts';
 
-/** The ids of the databases in which the files of a node make it take writes when it starts. Null if they cannot be read. */
+/**
+ * The ids of the databases in which the files of a node make it take writes when it starts. Null if they cannot be
+ * read.
+ */
 export async function activeByFiles(
   engine: Pick<NodeAccess, 'copyFrom'>,
   recipe: Pick<Recipe, 'startsActive'>,

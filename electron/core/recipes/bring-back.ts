@@ -5,7 +5,10 @@ import { viewOf } from './lab-objects.ts';
 import { replicaOn } from './promote-by-hand.ts';
 import type { NodeActionRequest } from './lab.ts';
 
-/** The steps around those with which a product makes an old primary refuse writes. In between, no other node can reach it. */
+/**
+ * The steps around those with which a product makes an old primary refuse writes. In between, no other node can reach
+ * it.
+ */
 export interface Apart {
   /** Disconnect the node, and let it run. */
   readonly wake: readonly Step[];
@@ -15,9 +18,11 @@ export interface Apart {
 }
 
 /**
- * How to bring back an old primary that is stopped, paused or disconnected, without clients reaching it in that role. Null for any other node.
- * @param file makes its servers start without taking writes. A paused node is then killed and started, so that it commits nothing that clients
- * have sent meanwhile. Without it, a paused node is resumed, because nothing says that its writes are on disk.
+ * How to bring back an old primary that is stopped, paused or disconnected, without clients reaching it in that role.
+ * Null for any other node.
+ * @param file makes its servers start without taking writes. A paused node is then killed and started, so that it
+ *   commits nothing that clients have sent meanwhile. Without it, a paused node is resumed, because nothing says that
+ *   its writes are on disk.
  * @param isDown the node runs, but its server is stopped, and can only be started as it was
  */
 export function apart(

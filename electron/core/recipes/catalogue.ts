@@ -20,11 +20,20 @@ export type Carriers = readonly { readonly labels: Readonly<Record<string, strin
 
 /** The recipes that are folders. They have versions, which are named by their hashes. */
 export interface RecipeFolders {
-  /** @throws LabError 'source/unreadable' if neither these networks nor this machine have it in a form that can be read */
+  /**
+   * @throws LabError 'source/unreadable' if neither these networks nor this machine have it in a form that can be read
+   */
   withHash(name: string, hash: string, carriers: Carriers): Recipe;
-  /** What a folder contains now. Runs nothing. @param path absolute @throws LabError 'input/invalid' with all its mistakes */
+  /**
+   * What a folder contains now. Runs nothing.
+   * @param path absolute
+   * @throws LabError 'input/invalid' with all its mistakes
+   */
   inFolder(path: string): Recipe;
-  /** @throws LabError 'input/unapproved' unless the user has agreed that these nodes are created, and their image is built */
+  /**
+   * @throws LabError 'input/unapproved' unless the user has agreed that these nodes are created, and their image is
+   *   built
+   */
   refuseUnapproved(request: LabRequest, nodes: readonly NodeSpec[], carriers: Carriers): Promise<void>;
 }
 

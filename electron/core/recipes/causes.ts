@@ -7,14 +7,17 @@ import { readEnd } from '../../engines/nodes/read-file.ts';
 import { readLines, type LogFile } from './log-file.ts';
 
 /**
- * A cause that a product recognises by an error: by the product's own words, or by the reason of an error that Quorate has worded. A test has
- * to follow its advice on a real lab.
+ * A cause that a product recognises by an error: by the product's own words, or by the reason of an error that Quorate
+ * has worded. A test has to follow its advice on a real lab.
  */
 export type KnownCause =
   | { readonly pattern: RegExp; advice(match: RegExpExecArray): Advice }
   | { readonly reason: ErrorReason; advice(): Advice };
 
-/** What a warning says instead of a repair that might do harm. @param more what can be tried all the same, in sentences */
+/**
+ * What a warning says instead of a repair that might do harm.
+ * @param more what can be tried all the same, in sentences
+ */
 export const unknownCause = (more = ''): Advice => ({
   fix: `The cause is not known. ${more}`.trimEnd(),
   isCauseUnknown: true,

@@ -35,8 +35,8 @@ export function missingMembership(view: LabView, nodes: readonly string[]): stri
 }
 
 /**
- * Null if the product lists this node as a member with a role and this status, e.g. `ONLINE`. A join only waits for this, because it can succeed while
- * another member is down.
+ * Null if the product lists this node as a member with a role and this status, e.g. `ONLINE`. A join only waits for
+ * this, because it can succeed while another member is down.
  */
 export function missingJoin(view: LabView, node: string, word: string): string | null {
   const member = view.members.find(({ name }) => name === node);
@@ -62,8 +62,8 @@ function reason({ nodes }: LabView, name: string): string {
 }
 
 /**
- * Ids of the Raft servers that a database lists for a node. Usually this is one. After a server was recreated, the old one is still listed with the
- * same address, so `cluster/kick` needs the id.
+ * Ids of the Raft servers that a database lists for a node. Usually this is one. After a server was recreated, the old
+ * one is still listed with the same address, so `cluster/kick` needs the id.
  * @param which `old`: without the server that is running there
  */
 export function serversOn(database: DatabaseView, node: string, which: 'all' | 'old'): readonly string[] {
@@ -79,7 +79,8 @@ export function serversOn(database: DatabaseView, node: string, which: 'all' | '
 }
 
 /**
- * Refuses to remove a node if a database would lose its quorum, or has none to commit the removal. Only responding servers count.
+ * Refuses to remove a node if a database would lose its quorum, or has none to commit the removal. Only responding
+ * servers count.
  * @throws LabError 'input/invalid' with field `node`
  */
 export function refuseQuorumLoss(view: LabView, node: string, ids: readonly string[]): void {

@@ -9,8 +9,8 @@ import { versionParameter } from './versions.ts';
 type Optional = 'actions' | 'addMember' | 'removeMember';
 
 /**
- * A recipe as it is written. It gets the settings, the action and the steps that follow from `versions` and `disk`. Only with `info.canResize`
- * does it need plans for members.
+ * A recipe as it is written. It gets the settings, the action and the steps that follow from `versions` and `disk`.
+ * Only with `info.canResize` does it need plans for members.
  */
 export function defineRecipe(
   recipe: Omit<Recipe, 'info' | Optional> &

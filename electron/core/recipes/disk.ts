@@ -20,7 +20,10 @@ export interface DiskPart {
   readonly folders: readonly string[];
   /** Their owner. Null for root. */
   readonly user: string | null;
-  /** The server's program, as a path or on the PATH. Only if it changes these files with `write`, and syncs them with `fsync` or `fdatasync`. */
+  /**
+   * The server's program, as a path or on the PATH. Only if it changes these files with `write`, and syncs them with
+   * `fsync` or `fdatasync`.
+   */
   readonly writtenBy?: string;
 }
 

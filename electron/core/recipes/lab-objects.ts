@@ -27,8 +27,8 @@ export function placeOf<R extends string>(node: string, subnets: Subnets<R>): No
 }
 
 /**
- * The nodes that a deploy has to set up. All containers are created before the first one is started. So if one has ever run, the others exist,
- * too, and a missing one was removed on purpose.
+ * The nodes that a deploy has to set up. All containers are created before the first one is started. So if one has ever
+ * run, the others exist, too, and a missing one was removed on purpose.
  */
 export function requestedNodes(request: LabRequest, found: Found): readonly string[] {
   const existing = found.nodes.map((node) => node.node);

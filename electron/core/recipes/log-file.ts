@@ -14,9 +14,14 @@ export interface LogFile {
 
 /** How a product writes its lines. Nodes have the time zone UTC. */
 export interface LogFormat {
-  /** Matches the start of a line up to the end of its time, which is the first group: ISO 8601, also with a space, or `Dec 26 03:10:36.614`. */
+  /**
+   * Matches the start of a line up to the end of its time, which is the first group: ISO 8601, also with a space, or
+   * `Dec 26 03:10:36.614`.
+   */
   readonly time?: RegExp;
-  /** Finds the product's word for the level in the rest of the line, as its first group. A line without one is `info`. */
+  /**
+   * Finds the product's word for the level in the rest of the line, as its first group. A line without one is `info`.
+   */
   readonly level?: RegExp;
   /** Words that are not `info`, in lower case. `same`: the line belongs to the one before it. */
   readonly levels?: Readonly<Record<string, LogLevel | 'same'>>;
@@ -31,7 +36,8 @@ const longest = 4000;
 /**
  * Parses whole lines of a log.
  * @param before the line before them, if it is known
- * @param changedAt when the file was last changed. It gives a year to times without one, and a place to a file without times
+ * @param changedAt when the file was last changed. It gives a year to times without one, and a place to a file without
+ *   times
  */
 export function readLines(
   text: string,

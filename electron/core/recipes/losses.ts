@@ -44,7 +44,10 @@ export const consentToRemove = ({ request, node, force, isReplaced }: Pick<Lab, 
   howToForce: quoted(request.name, { do: isReplaced ? 'replace-member' : 'remove-member', node, force: true }),
 });
 
-/** The text of a file in a node. Null if there is none, and undefined if the engine cannot read it: that proves nothing, and must not defeat `force`. */
+/**
+ * The text of a file in a node. Null if there is none, and undefined if the engine cannot read it: that proves nothing,
+ * and must not defeat `force`.
+ */
 export const fileIfReadable = (operator: Operator, node: string, path: string): Promise<string | null | undefined> =>
   ifReadable(operator.file(node, path));
 

@@ -4,7 +4,8 @@ import type { Images } from '../../engines/images/images.ts';
 import type { Catalogue } from './catalogue.ts';
 
 /**
- * Names of the images that are built in advance, without duplicates and in the order of their recipes. Those of folders never are.
+ * Names of the images that are built in advance, without duplicates and in the order of their recipes. Those of folders
+ * never are.
  * @param withUpgrades also the images to which nodes can be upgraded
  */
 export function nodeImages(recipes: Catalogue, withUpgrades = false): readonly string[] {
@@ -17,8 +18,8 @@ export function nodeImages(recipes: Catalogue, withUpgrades = false): readonly s
 }
 
 /**
- * Builds images in this order. The first one is built alone, since most users deploy it first. The others follow two at a time: one can
- * unpack packages while the other downloads. A failure does not stop the others.
+ * Builds images in this order. The first one is built alone, since most users deploy it first. The others follow two at
+ * a time: one can unpack packages while the other downloads. A failure does not stop the others.
  * @returns the errors, by the name of the image
  */
 export async function makeImages(
@@ -38,8 +39,10 @@ export async function makeImages(
 }
 
 /**
- * Calls `push` with the image state of each recipe, or why one of its images could not be built: at once and after each possible change. Returns a function that stops this.
- * @param onEngine calls its listener at once and after each change of the engine or the recipes, and returns a function that stops this
+ * Calls `push` with the image state of each recipe, or why one of its images could not be built: at once and after each
+ * possible change. Returns a function that stops this.
+ * @param onEngine calls its listener at once and after each change of the engine or the recipes, and returns a function
+ *   that stops this
  */
 export function watchImages(
   images: Images,

@@ -19,19 +19,26 @@ import type { Disk } from './disk.ts';
 import type { Versions } from './versions.ts';
 
 /**
- * A kind of lab. Plans are data: the same list of steps is run, shown before it runs, tested without an engine, and exported as a script.
- * A plan leaves out what the lab already has, so the plan of a deploy also finishes an incomplete lab. `define-recipe.ts` creates one.
+ * A kind of lab. Plans are data: the same list of steps is run, shown before it runs, tested without an engine, and
+ * exported as a script. A plan leaves out what the lab already has, so the plan of a deploy also finishes an incomplete
+ * lab. `define-recipe.ts` creates one.
  */
 export interface Recipe {
   /** What Home, the command line and lab files show. */
   readonly info: RecipeInfo;
-  /** If the recipe is a folder: the hash of its files. Its image is only built when a lab needs it, and a lab keeps that image. */
+  /**
+   * If the recipe is a folder: the hash of its files. Its image is only built when a lab needs it, and a lab keeps that
+   * image.
+   */
   readonly version?: string;
   /** The name of its node image for `Images`: a folder in `resources/images/`, unless it has a `version`. */
   readonly image: string;
   /** Folders of the images of nodes that are not members, e.g. a load balancer. */
   readonly otherImages?: readonly string[];
-  /** Present if the containers of nodes can be replaced by those of the product's next version. Their data must be in volumes (`NodeKind.data`). */
+  /**
+   * Present if the containers of nodes can be replaced by those of the product's next version. Their data must be in
+   * volumes (`NodeKind.data`).
+   */
   readonly upgrade?: {
     /** Folder of the next version's image. */
     readonly image: string;
@@ -51,9 +58,14 @@ export interface Recipe {
   readonly actions: readonly RecipeAction[];
   /** What a drill writes to. Without it the recipe has no drills. */
   readonly canary?: ClientSpec;
-  /** What `quorate recipe test` stages in a built-in recipe, and the client by which it judges. A folder has them in its file. */
+  /**
+   * What `quorate recipe test` stages in a built-in recipe, and the client by which it judges. A folder has them in its
+   * file.
+   */
   readonly troubles?: RecipeTroubles;
-  /** How the guard compares the copies of a database without votes. Without it, every change of a primary needs `force`. */
+  /**
+   * How the guard compares the copies of a database without votes. Without it, every change of a primary needs `force`.
+   */
   copies?(lab: Lab): Copies;
   /** How `quorate data` saves and loads its database. Without it, both are refused. */
   readonly data?: RecipeData;
@@ -74,18 +86,25 @@ export interface Recipe {
   /** The files that a lab was deployed with, for recipes with `info.documents`. Empty if this lab has none. */
   documents?(lab: Pick<Lab, 'request' | 'subnets' | 'found'>): readonly LabDocument[];
   /**
-   * A command that waits in a node until the commands of a killed backend have ended, and prints those that are running. It fails if they take
-   * too long. Needed if such commands could disturb the next plan.
+   * A command that waits in a node until the commands of a killed backend have ended, and prints those that are
+   * running. It fails if they take too long. Needed if such commands could disturb the next plan.
    */
   waitUntilIdle?(node: string): NodeCommand;
   /**
-   * For databases whose copies are promoted by hand: the ids of those that take writes as soon as this node starts, whatever the others do.
+   * For databases whose copies are promoted by hand: the ids of those that take writes as soon as this node starts,
+   * whatever the others do.
    * @param file reads a file of the node; null if there is none
    */
   startsActive?(file: (path: string) => Promise<string | null>): Promise<readonly string[]>;
-  /** True if nodes respond as soon as they run, even without a cluster. A node that does not respond is then busy or broken. */
+  /**
+   * True if nodes respond as soon as they run, even without a cluster. A node that does not respond is then busy or
+   * broken.
+   */
   readonly respondsUnformed?: true;
-  /** False if the nodes of such a lab are not joined to a cluster, because the user wants to do that. Without this function they always are. */
+  /**
+   * False if the nodes of such a lab are not joined to a cluster, because the user wants to do that. Without this
+   * function they always are.
+   */
   formsCluster?(request: LabRequest): boolean;
 }
 
@@ -102,19 +121,34 @@ export interface NetworkRole {
 /** An action for a running lab, as a plan of the commands that a user would type. */
 export interface RecipeAction {
   readonly info: ActionInfo;
-  /** Refuses settings that are wrong for any lab, before a lab is created whose file contains this action. @throws LabError 'input/*' */
+  /**
+   * Refuses settings that are wrong for any lab, before a lab is created whose file contains this action.
+   * @throws LabError 'input/*'
+   */
   check?(asked: Pick<ActionRequest, 'request' | 'settings'>): void;
   /** @throws LabError 'input/*' if the action is not possible now, before anything runs */
   plan(asked: ActionRequest): readonly Step[];
-  /** E.g. to start a daemon that is running, or to delete an instance if there is none. Menus leave it out then, but it can still be started. */
+  /**
+   * E.g. to start a daemon that is running, or to delete an instance if there is none. Menus leave it out then, but it
+   * can still be started.
+   */
   hasNothingToDo?(asked: ActionRequest): boolean;
-  /** Id of a database. Menus leave the action out while that has no quorum or no active copy, because its commands would fail or hang. */
+  /**
+   * Id of a database. Menus leave the action out while that has no quorum or no active copy, because its commands would
+   * fail or hang.
+   */
   readonly needs?: string;
   /** It changes nothing, so it may ask nodes on both sides of a cut link. Other plans are refused if they would. */
   readonly onlyReads?: true;
-  /** For `info.warns`: what the user has to know before it runs in this lab, in whole sentences. Null if there is nothing. */
+  /**
+   * For `info.warns`: what the user has to know before it runs in this lab, in whole sentences. Null if there is
+   * nothing.
+   */
   caution?(asked: ActionRequest): string | null;
-  /** The nodes that it deletes at its end. If it is interrupted after its checks, `finish` plans it again, with `gaveUp`. */
+  /**
+   * The nodes that it deletes at its end. If it is interrupted after its checks, `finish` plans it again, with
+   * `gaveUp`.
+   */
   givesUp?(asked: ActionRequest): readonly string[];
 }
 
@@ -153,10 +187,16 @@ export interface ClientSpec {
   readonly database: string;
   /** The test client on a node. */
   client(from: ClientNode): TestClient;
-  /** Multiplies the delay of slow links in the client's limits and pace. For a database whose writes need many round trips. Default 1. */
+  /**
+   * Multiplies the delay of slow links in the client's limits and pace. For a database whose writes need many round
+   * trips. Default 1.
+   */
   readonly linkWeight?: number;
   readonly workloads?: Workloads;
-  /** How clients reach the servers, if labs of this recipe differ in that, e.g. `haproxy`. Only drills with the same value are compared. */
+  /**
+   * How clients reach the servers, if labs of this recipe differ in that, e.g. `haproxy`. Only drills with the same
+   * value are compared.
+   */
   way?(request: LabRequest): string;
   /** Kills only the node's server of this database, with SIGKILL. */
   killServer(node: string): NodeCommand;
@@ -164,14 +204,20 @@ export interface ClientSpec {
   startServer?(node: string): NodeCommand;
   /** The node that `promote` chooses, which the guard then checks. Null if it promotes none. */
   heir?(drill: DrillRequest): string | null;
-  /** The commands an operator types after the fault, one after the other, if the product promotes no other server by itself. */
+  /**
+   * The commands an operator types after the fault, one after the other, if the product promotes no other server by
+   * itself.
+   */
   promote?(drill: DrillRequest): readonly NodeCommand[];
   /**
    * The commands an operator types when the broken node is back, because it does not know that another was promoted.
-   * @param typed the commands of `promote` that were run: the broken node can still have the only active copy of a database that was not promoted
+   * @param typed the commands of `promote` that were run: the broken node can still have the only active copy of a
+   *   database that was not promoted
    */
   rejoin?(drill: DrillRequest, typed: readonly NodeCommand[]): readonly NodeCommand[];
-  /** The recipe's settings that can change after the deploy, as they are observed now. Reports of experiments name them. */
+  /**
+   * The recipe's settings that can change after the deploy, as they are observed now. Reports of experiments name them.
+   */
   settingsNow?(database: DatabaseView): LabRequest['settings'];
   /** What experiments need if the product promotes no other server by itself. */
   readonly byHand?: ByHand;
@@ -191,7 +237,10 @@ export interface ByHand {
   readonly replaceCopies: readonly string[];
   /** Missing if copies cannot be compared without the rows of test clients. */
   readonly digest?: Digest;
-  /** Lets an old primary refuse writes while it can still be read, and the commands that end this. `follow` and `rejoin` work on it all the same. */
+  /**
+   * Lets an old primary refuse writes while it can still be read, and the commands that end this. `follow` and `rejoin`
+   * work on it all the same.
+   */
   readonly holdWrites?: (node: string) => {
     readonly hold: readonly NodeCommand[];
     readonly release: readonly NodeCommand[];

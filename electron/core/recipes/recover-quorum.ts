@@ -23,7 +23,10 @@ export interface Recovery {
   /** Ids of the databases that only have what the product makes again, e.g. locks. */
   readonly madeAgain: readonly string[];
   copies(asked: NodeActionRequest): Copies;
-  /** Apart from checks, they run when the other members are turned off, and again if they were interrupted. @throws LabError 'input/invalid' if this node cannot do it */
+  /**
+   * Apart from checks, they run when the other members are turned off, and again if they were interrupted.
+   * @throws LabError 'input/invalid' if this node cannot do it
+   */
   steps(asked: NodeActionRequest, lost: readonly string[]): readonly Step[];
 }
 

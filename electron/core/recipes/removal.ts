@@ -4,7 +4,10 @@ import type { LabNow, Leaving } from './lab.ts';
 
 const working: readonly ReplicaKind[] = ['leader', 'voter', 'active', 'standby', 'spare', 'none'];
 
-/** Whether the others take a node out of the cluster without asking it. One that is replaced because it is broken could not leave by itself. */
+/**
+ * Whether the others take a node out of the cluster without asking it. One that is replaced because it is broken could
+ * not leave by itself.
+ */
 export function isPutOut({ node, force, isReplaced, view }: Leaving & Pick<LabNow, 'view'>): boolean {
   if (force || isReplaced !== true || view === null) return force;
   if (view.nodes.some(({ name, outside, cut }) => name === node && (outside === true || cut))) return true;

@@ -7,7 +7,10 @@ import type { ObservedLab, Part } from '../observers/observed-lab.ts';
 import { readLines, type LogFile } from './log-file.ts';
 import { Restarts, serviceStates, type ServiceState } from './service-states.ts';
 
-/** In ms. `quick`: between two looks while a service may be crashing. `linger`: a server that keeps crashing can seem to work in between. */
+/**
+ * In ms. `quick`: between two looks while a service may be crashing. `linger`: a server that keeps crashing can seem to
+ * work in between.
+ */
 const times = { quick: 600, usual: 2000, linger: 8000, command: 3000 } as const;
 
 /** After so many looks, `inspect` no longer waits to see whether a service that has just started ends again. */

@@ -10,7 +10,10 @@ export interface ServiceState {
   readonly isWanted: boolean;
 }
 
-/** Parses `sv status` of runit 2.1 and 2.2, e.g. `down: /etc/service/etcd: 1s, normally up, want up; run: log: (pid 9) 5s`. By name. */
+/**
+ * Parses `sv status` of runit 2.1 and 2.2, e.g. `down: /etc/service/etcd: 1s, normally up, want up; run: log: (pid 9)
+ * 5s`. By name.
+ */
 export function serviceStates(printed: string): ReadonlyMap<string, ServiceState> {
   const lines = printed.matchAll(/^(run|down|finish): (?:\S*\/)?([^\s/]+)\/?: (?:\(pid (\d+)\) )?(\d+)s([^;\n]*)/gm);
   return new Map(
@@ -21,7 +24,10 @@ export function serviceStates(printed: string): ReadonlyMap<string, ServiceState
   );
 }
 
-/** A service is crashing if it has ended so often within so many milliseconds, and has not run for so many seconds since. */
+/**
+ * A service is crashing if it has ended so often within so many milliseconds, and has not run for so many seconds
+ * since.
+ */
 const crashing = { ends: 2, within: 30_000, seconds: 8 } as const;
 
 /** Tells a service that keeps crashing from one that was restarted, by repeated looks at one node. */

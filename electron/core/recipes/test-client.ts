@@ -24,7 +24,10 @@ export interface ClientNode {
   readonly node: string;
   /** Opens connections from this node. */
   readonly sockets: NodeSockets;
-  /** Runs a command in any node of the lab. Slow nodes get more time. @throws LabError 'node/not-running' | 'engine/*' */
+  /**
+   * Runs a command in any node of the lab. Slow nodes get more time.
+   * @throws LabError 'node/not-running' | 'engine/*'
+   */
   readonly exec: (node: string, words: readonly string[], options: ExecOptions) => Promise<ExecResult>;
   /** How many times as long as usual it waits for a response. */
   readonly timeoutFactor?: number;
@@ -42,12 +45,13 @@ export interface TestClient {
   /** All servers that could accept writes, or the one address that clients know. */
   readonly remotes: readonly Remote[];
   /**
-   * The server of the client's own node, by a way that needs no network. A node that is disconnected has lost its address, but its server can
-   * still accept writes. Default: that of `remotes`.
+   * The server of the client's own node, by a way that needs no network. A node that is disconnected has lost its
+   * address, but its server can still accept writes. Default: that of `remotes`.
    */
   readonly local?: Remote;
   /**
-   * Each request is a process. It then gets fewer of them, and a drill only reads from the servers with the role `copy`.
+   * Each request is a process. It then gets fewer of them, and a drill only reads from the servers with the role
+   * `copy`.
    */
   readonly isCostly?: true;
   /** Starts to connect. Reports no event before it has returned. */

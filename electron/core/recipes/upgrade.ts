@@ -27,7 +27,10 @@ function olderNodes(versions: Versions, asked: ActionRequest): readonly string[]
   );
 }
 
-/** The upgrades of single nodes that bring a whole lab to the current version. @throws LabError 'input/invalid' if there are none */
+/**
+ * The upgrades of single nodes that bring a whole lab to the current version.
+ * @throws LabError 'input/invalid' if there are none
+ */
 export function upgradeOrder(versions: Versions, asked: ActionRequest): readonly NodeUpgrade[] {
   refuseCurrent(versions, asked.request);
   const leads = (node: string) =>
@@ -100,7 +103,10 @@ export function refuseRestart({ view, node, settings, again }: NodeActionRequest
   );
 }
 
-/** Waits until programs of a node report the current version, and its servers work as they did. @param programs by default all */
+/**
+ * Waits until programs of a node report the current version, and its servers work as they did.
+ * @param programs by default all
+ */
 export function upgradedStep(
   { view: before, node }: NodeActionRequest,
   current: string,

@@ -10,7 +10,9 @@ export interface NodeUpgrade {
   readonly settings?: ActionRequest['settings'];
 }
 
-/** The two versions of a product that a lab can have, and the way from one to the other. The key `versions` of a recipe. */
+/**
+ * The two versions of a product that a lab can have, and the way from one to the other. The key `versions` of a recipe.
+ */
 export interface Versions extends Readonly<Record<Version, string>> {
   /** E.g. `OVN`. */
   readonly product: string;
@@ -19,7 +21,10 @@ export interface Versions extends Readonly<Record<Version, string>> {
   /** What the upgrade of a node does, in one or two sentences. */
   readonly help: string;
   readonly parameters?: readonly Parameter[];
-  /** The nodes that have the previous version. By default, those with a program whose version does not begin with `current`. */
+  /**
+   * The nodes that have the previous version. By default, those with a program whose version does not begin with
+   * `current`.
+   */
   older?(asked: ActionRequest): readonly string[];
   /** Whether something is left to do although the node is not older, e.g. to convert a schema. */
   isUnfinished?(asked: NodeActionRequest): boolean;

@@ -10,9 +10,10 @@ export interface Scripted {
 }
 
 /**
- * Runs a script with a folder as `$file`, which is removed with the command, even if Quorate is killed. The script comes first in the command,
- * since screens cut off long lines.
- * @param name for screens @param archive a tar file with gzip
+ * Runs a script with a folder as `$file`, which is removed with the command, even if Quorate is killed. The script
+ * comes first in the command, since screens cut off long lines.
+ * @param name for screens
+ * @param archive a tar file with gzip
  */
 export function withFolder(
   node: string,

@@ -59,7 +59,10 @@ export function checkLabFile(
   return [...file.mistakes, ...laterMistakes(file, errors.all, asked.elsewhere)];
 }
 
-/** The errors of `readRequest` with their places. What the file's own check has refused is missing in the input, and not reported again. */
+/**
+ * The errors of `readRequest` with their places. What the file's own check has refused is missing in the input, and not
+ * reported again.
+ */
 export function laterMistakes(
   file: LabFile,
   errors: readonly WireError[],

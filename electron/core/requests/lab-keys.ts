@@ -4,7 +4,10 @@ import { onlyWritten, optional, required, section } from '../../lib/files/shape/
 import { listOf, mapped, refined, type Shape } from '../../lib/files/shape/shape.ts';
 import { amount, settingValue, settingValues, text, truth } from '../../lib/files/shape/values.ts';
 
-/** A wrong value stays as it was typed, for `readRequest`: the limits depend on the recipe, and an option can replace the value. */
+/**
+ * A wrong value stays as it was typed, for `readRequest`: the limits depend on the recipe, and an option can replace
+ * the value.
+ */
 function checkedLater(wanted: Wanted): Shape<number | string> {
   const { what, schema } = amount(wanted);
   const typed = mapped(settingValue, (value) => {

@@ -86,8 +86,8 @@ export interface RecipeRules extends Pick<Recipe, 'info' | 'version' | 'check' |
 }
 
 /**
- * Validates the actions that run after a deploy, each against the nodes that the lab will have at that point. Adds the errors to these, with
- * fields such as `then.0.do`, `then.0.on`, `then.0.with.value`.
+ * Validates the actions that run after a deploy, each against the nodes that the lab will have at that point. Adds the
+ * errors to these, with fields such as `then.0.do`, `then.0.on`, `then.0.with.value`.
  */
 export function readFollowUps(
   asked: NonNullable<RequestInput['then']>,

@@ -9,8 +9,8 @@ import { AllErrors } from '../../lib/all-errors.ts';
  * Validates settings and fills in the defaults.
  * @param of who has these settings, for error messages
  * @param under name of the field that contains them
- * @throws LabError 'input/unknown' | 'input/invalid' with the field `UNDER.KEY`, e.g. `settings.tls`. If several values are invalid, the
- * rest is in `others`
+ * @throws LabError 'input/unknown' | 'input/invalid' with the field `UNDER.KEY`, e.g. `settings.tls`. If several values
+ *   are invalid, the rest is in `others`
  */
 export function readSettings(
   given: Readonly<Record<string, Setting>>,
@@ -24,7 +24,9 @@ export function readSettings(
   return settings;
 }
 
-/** Like {@link readSettings}, but adds the errors to these. Values that are not valid are replaced by their defaults. */
+/**
+ * Like {@link readSettings}, but adds the errors to these. Values that are not valid are replaced by their defaults.
+ */
 export function collectSettings(
   given: Readonly<Record<string, Setting>>,
   parameters: readonly Parameter[],

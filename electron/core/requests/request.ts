@@ -26,8 +26,8 @@ export interface RequestContext {
 
 /**
  * Validates a request and fills in all defaults.
- * @throws LabError 'input/invalid' | 'input/unknown' | 'input/taken' with `field`, the reason, and a fix if there is one.
- * If several values are invalid, the rest is in `others`
+ * @throws LabError 'input/invalid' | 'input/unknown' | 'input/taken' with `field`, the reason, and a fix if there is
+ *   one. If several values are invalid, the rest is in `others`
  */
 export function readRequest(input: RequestInput, context: RequestContext): LabRequest {
   const parsed = v.safeParse(requestInput, input);
@@ -54,7 +54,8 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
   const areValid = errors.all.length === 0;
   const inTexts = new AllErrors();
   inTexts.of(() => recipe.check?.(request), undefined);
-  // Some conflicts are only there because a default has replaced what was refused. Mistakes within a text do not depend on other settings.
+  // Some conflicts are only there because a default has replaced what was refused. Mistakes within a text do not depend
+  // on other settings.
   for (const error of inTexts.all) if (areValid || error.at !== undefined) errors.add(fromWireError(error));
   const next = readFollowUps(then ?? [], areValid ? recipe : { info }, request, errors);
   errors.end();
@@ -99,7 +100,10 @@ export function recipeFor(
   });
 }
 
-/** Whether a recipe is named by its folder. Not by `//host/share`: Windows would log in there because a file or a link says so. */
+/**
+ * Whether a recipe is named by its folder. Not by `//host/share`: Windows would log in there because a file or a link
+ * says so.
+ */
 export const isRecipePath = (name: string): boolean => /^(\.\.?([/\\]|$)|\/(?![/\\])|[a-z]:[/\\])/i.test(name);
 
 function recipeInFolder(path: string, { folders, base }: RequestContext['recipes']): RecipeRules {
@@ -111,7 +115,10 @@ function recipeInFolder(path: string, { folders, base }: RequestContext['recipes
   });
 }
 
-/** @param name or a path @throws LabError 'input/unknown' with the most similar name, 'input/invalid' with the mistakes of a folder */
+/**
+ * @param name or a path
+ * @throws LabError 'input/unknown' with the most similar name, 'input/invalid' with the mistakes of a folder
+ */
 export function findRecipe(name: string, { recipes }: Pick<RequestContext, 'recipes'>): RecipeRules {
   if (isRecipePath(name)) return recipeInFolder(name, recipes);
   const recipe = recipeNamed(name, recipes);

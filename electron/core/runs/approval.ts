@@ -4,8 +4,9 @@ import { labelledSpec } from '../labs/request-of.ts';
 import type { Step } from '../steps/step.ts';
 
 /**
- * The one check before a recipe that is a folder gets to run: every run passes its steps here before it executes them. Only steps that create
- * nodes need an approval, together with the build of their image. All others run in nodes that exist.
+ * The one check before a recipe that is a folder gets to run: every run passes its steps here before it executes them.
+ * Only steps that create nodes need an approval, together with the build of their image. All others run in nodes that
+ * exist.
  * @param existing lists what the engine has of the lab
  * @throws LabError 'input/unapproved'
  */

@@ -15,7 +15,10 @@ export interface RunsDeps {
   readonly openChanges?: OpenChanges;
   /** Removes what this computer has stored for a lab that no longer exists. */
   readonly onDestroyed?: (lab: string) => Promise<void>;
-  /** Keeps the terminals of a lab open while its nodes are replaced by new ones with the same names. @returns a function that ends this */
+  /**
+   * Keeps the terminals of a lab open while its nodes are replaced by new ones with the same names.
+   * @returns a function that ends this
+   */
   readonly holdTerminals?: (lab: string) => () => void;
   /** @returns the number of closed terminals */
   readonly closeTerminals: (lab: string, node?: string) => number;

@@ -5,7 +5,10 @@ import { allEnded } from '../../lib/all-ended.ts';
 import type { Step } from '../steps/step.ts';
 import type { Inventory } from './lab-inventory.ts';
 
-/** Milliseconds in which Docker ends the save of a node that was removed meanwhile. It has no call or event that says whether one is running. */
+/**
+ * Milliseconds in which Docker ends the save of a node that was removed meanwhile. It has no call or event that says
+ * whether one is running.
+ */
 const lateSave = 3000;
 
 /** Removes everything in the inventory. There is no step for a kind of object that the lab does not have. */

@@ -16,8 +16,10 @@ export interface NewLab {
 }
 
 /**
- * The engine of a new lab: the one that the request names, otherwise the default one, or another container engine if only that one can run it.
- * @throws LabError 'engine/refused' with the fix if a note of `quorate doctor` means that this deploy would fail; 'input/*' | 'engine/*'
+ * The engine of a new lab: the one that the request names, otherwise the default one, or another container engine if
+ * only that one can run it.
+ * @throws LabError 'engine/refused' with the fix if a note of `quorate doctor` means that this deploy would fail;
+ *   'input/*' | 'engine/*'
  */
 export async function engineFor(engines: Engines, lab: NewLab): Promise<Engine> {
   const { on, vm } = lab.request;
@@ -36,7 +38,10 @@ export async function engineFor(engines: Engines, lab: NewLab): Promise<Engine> 
   throw new LabError(refusal.code, refusal.message, { fix });
 }
 
-/** An app stays open while its user runs a fix, or while Docker starts and changes the packet filter that Podman depends on. */
+/**
+ * An app stays open while its user runs a fix, or while Docker starts and changes the packet filter that Podman depends
+ * on.
+ */
 async function currentObstacle(engines: Engines, engine: Engine, lab: NewLab): Promise<Lack | undefined> {
   if (engine.traits.kind !== 'podman' && (await obstacle(engines, engine, lab)) === undefined) return undefined;
   await engine.health();

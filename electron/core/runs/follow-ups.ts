@@ -4,8 +4,9 @@ import type { Step } from '../steps/step.ts';
 import { writeStates, type FollowUpList } from './recovery/follow-up-states.ts';
 
 /**
- * The actions that a run performs after the deploy. Their states are stored on the nodes, so that a later run can continue if the backend is killed.
- * In all methods, `done` is the number of actions that this run has already completed.
+ * The actions that a run performs after the deploy. Their states are stored on the nodes, so that a later run can
+ * continue if the backend is killed. In all methods, `done` is the number of actions that this run has already
+ * completed.
  */
 export class FollowUps {
   #states: readonly FollowUpState[];
@@ -35,7 +36,10 @@ export class FollowUps {
     await this.#write(this.#states);
   }
 
-  /** Stores the state of the next action, before its first command and after its last one. @throws LabError if no node can store it */
+  /**
+   * Stores the state of the next action, before its first command and after its last one.
+   * @throws LabError if no node can store it
+   */
   async mark(done: number, state: 'begun' | 'done'): Promise<void> {
     await this.#write(this.#states.with(this.from + done, state));
   }

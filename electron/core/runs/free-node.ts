@@ -4,8 +4,8 @@ import type { Found } from '../../engines/found.ts';
 
 /**
  * The lowest free name for a new node.
- * @param left nodes that the cluster still lists although their containers are gone. With one of them, a lab does not become healthy after a node
- * was added
+ * @param left nodes that the cluster still lists although their containers are gone. With one of them, a lab does not
+ *   become healthy after a node was added
  * @throws LabError 'input/invalid' if there is such a node, or if the lab already has the maximum number of nodes
  */
 export function freeNode(found: Found, left: readonly string[], max: number = nodeLimits.usual): string {

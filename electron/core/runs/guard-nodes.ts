@@ -8,8 +8,8 @@ import { copiesOf, guardNow, type GuardDeps } from './guard-now.ts';
 import { refuseSecondCluster } from './recovery/retained-nodes.ts';
 
 /**
- * The guard in front of starting, restarting, resuming or reconnecting nodes. It only looks at a lab whose recipe knows a way in which that loses
- * writes, because looking takes longer than a start.
+ * The guard in front of starting, restarting, resuming or reconnecting nodes. It only looks at a lab whose recipe knows
+ * a way in which that loses writes, because looking takes longer than a start.
  * @param names without them, all nodes of the lab
  * @param isImplied the start is a part of another command
  * @throws LabError 'input/invalid' if an emptier copy would become the source of the others

@@ -27,7 +27,10 @@ export async function copiesOf(deps: GuardDeps, lab: string, found: Found): Prom
   return recipe.copies({ request, subnets, found, view: null, ...(await imageTags(deps.images, recipe, request)) });
 }
 
-/** Looks at a lab, and asks the guard about a change that has no plan. @throws LabError 'input/invalid' if it would lose writes */
+/**
+ * Looks at a lab, and asks the guard about a change that has no plan.
+ * @throws LabError 'input/invalid' if it would lose writes
+ */
 export async function guardNow(
   deps: GuardDeps,
   { lab, found, copies }: { readonly lab: string; readonly found: Found; readonly copies: Copies },

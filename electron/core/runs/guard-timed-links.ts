@@ -6,7 +6,10 @@ import { takeProcessLock } from '../../lib/state/process-lock.mjs';
 import { guardLinks } from './guard-links.ts';
 import type { GuardDeps } from './guard-now.ts';
 
-/** In ms. `lead`: how long before an end the guard begins to look, which has to cover a node that hangs. The others are pauses. */
+/**
+ * In ms. `lead`: how long before an end the guard begins to look, which has to cover a node that hangs. The others are
+ * pauses.
+ */
 const times = { lead: 20_000, near: 500, far: 2000 } as const;
 
 /** What the job judges and waits with. Tests pass their own. */
@@ -18,8 +21,8 @@ const usualTools = {
 const withoutTimed: LinkEdit = (now) => now.filter(({ until }) => until === undefined);
 
 /**
- * Judges the end of timed faults as it comes, since the user can change a manager's rules while they last. Resolves when the lab has none left.
- * After a failure it tries again, for as long as a fault can still be in effect.
+ * Judges the end of timed faults as it comes, since the user can change a manager's rules while they last. Resolves
+ * when the lab has none left. After a failure it tries again, for as long as a fault can still be in effect.
  * @param connect finds the engine of the lab. It is called again after each failure
  * @param keep makes them last, so that only `heal` ends them, behind the guard
  * @throws LabError 'input/unknown' if the lab is destroyed; the last failure if the last fault has ended unchecked
@@ -59,7 +62,10 @@ export async function guardTimedLinks(
   }
 }
 
-/** When the timed faults end. @throws LabError 'engine/unreachable' if none is seen, but an unreachable node may have one */
+/**
+ * When the timed faults end.
+ * @throws LabError 'engine/unreachable' if none is seen, but an unreachable node may have one
+ */
 async function comingEnds({ labs }: GuardDeps, lab: string): Promise<readonly number[]> {
   const found = await labs.find(lab);
   const ends = linksFound(found).flatMap(({ until = 0 }) => (until > Date.now() ? until : []));

@@ -3,9 +3,10 @@ import type { Labs } from '../labs/labs.ts';
 import type { LiveRun } from './live-run.ts';
 
 /**
- * Keeps the status sources of a lab open during a run. They are opened one step before the first wait: early enough for the wait to find them
- * open, and late enough not to slow down the steps before. Without a wait they are open from the start, because actions and drills can need them.
- * A deploy opens them only with its first wait: following a cluster while it forms costs more time than this saves.
+ * Keeps the status sources of a lab open during a run. They are opened one step before the first wait: early enough for
+ * the wait to find them open, and late enough not to slow down the steps before. Without a wait they are open from the
+ * start, because actions and drills can need them. A deploy opens them only with its first wait: following a cluster
+ * while it forms costs more time than this saves.
  * @returns a function that ends this
  */
 export function observeDuringRun(

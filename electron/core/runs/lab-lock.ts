@@ -11,7 +11,9 @@ export type LockLab = (engine: Engine, lab: string) => Promise<(() => void) | nu
 
 const lockName = (engine: Engine, lab: string) => `runs of ${lab} on ${engine.traits.cli}`;
 
-/** Among the processes of this machine. Two runs that each go back after a failure can otherwise start two primaries. */
+/**
+ * Among the processes of this machine. Two runs that each go back after a failure can otherwise start two primaries.
+ */
 export const lockLab: LockLab = (engine, lab) => takeProcessLock(lockName(engine, lab), timeout);
 
 /** Whether a run of any process on this machine has the lab. */

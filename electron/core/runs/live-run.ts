@@ -21,7 +21,9 @@ export interface RunDeps extends StepDeps {
 /** What these runs have done stays when they are cancelled. */
 const withoutUndo: readonly RunKind[] = ['destroy', 'remove-node', 'restore-snapshot'];
 
-/** A run, also after it has ended. Pushes a new {@link RunView} after changes, at most one per turn of the event loop. */
+/**
+ * A run, also after it has ended. Pushes a new {@link RunView} after changes, at most one per turn of the event loop.
+ */
 export class LiveRun {
   readonly startedAt = Date.now();
   readonly record: ExecutionRecord;
@@ -165,7 +167,8 @@ export class LiveRun {
       const made = new Set(this.record.steps.flatMap((step) => step.made));
       this.#closedTerminals += this.plan.closeTerminals();
       const failures = await undoExecution(this.record, this.deps, () => this.#changed());
-      // A container that the undo has recreated could be the only one, and has no states of the actions after the deploy.
+      // A container that the undo has recreated could be the only one, and has no states of the actions after the
+      // deploy.
       if (this.record.steps.some(({ step }) => step.kind === 'remove-nodes' && step.again !== undefined))
         await this.plan.nodesMade?.().catch(() => undefined);
       // The others create nothing in the engine. Their steps show what was undone.

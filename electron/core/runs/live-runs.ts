@@ -105,8 +105,8 @@ export class LiveRuns {
 
   /**
    * Makes a plan and runs it. If there is no plan, there is no run.
-   * @param options `at`: the engine of a new lab. `always`: also while another process changes the lab, since a destroy has to work, and the
-   * engine itself refuses a second lab with the same name
+   * @param options `at`: the engine of a new lab. `always`: also while another process changes the lab, since a destroy
+   *   has to work, and the engine itself refuses a second lab with the same name
    * @throws LabError 'lab/busy'
    */
   protected async begin(

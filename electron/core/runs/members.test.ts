@@ -10,7 +10,10 @@ join: [{ title: Check, on: leader, check: true, run: check }, { title: Join, run
 leave: [{ title: Leave, on: peer, run: leave }]
 recoverQuorum: { steps: [{ title: Check, check: true, run: check }, { title: Alone, run: alone }, { title: Tune, run: tune }] }`);
 
-/** Real runs on a Raft cluster that node-1 leads while it has a majority. The recipe's scripts change the voters, unless they are `failing`. */
+/**
+ * Real runs on a Raft cluster that node-1 leads while it has a majority. The recipe's scripts change the voters, unless
+ * they are `failing`.
+ */
 async function cluster(size: number, ...killed: readonly number[]) {
   const lab = new StatusLab(file, size);
   const { engine } = lab;

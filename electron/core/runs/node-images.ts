@@ -49,7 +49,8 @@ export function nodesWithImage(
 }
 
 /**
- * The image for a new node. It has the version of the other nodes, because a cluster does not accept members of another version.
+ * The image for a new node. It has the version of the other nodes, because a cluster does not accept members of another
+ * version.
  * @throws LabError 'input/invalid' with field `node` in the middle of an upgrade
  */
 export function imageForNewNode(nodes: readonly FoundNode[], { usual, next, upgraded }: LabImages): NodeImage {
@@ -76,8 +77,8 @@ export const imageStep = ({ folder, tag }: NodeImage, vm?: true): Step => ({
 });
 
 /**
- * The tag of the image that the nodes of a lab have, if its recipe is a folder. New nodes get the same: the folder may be gone, and an update of
- * Quorate changes the parent image. Null if there is none.
+ * The tag of the image that the nodes of a lab have, if its recipe is a folder. New nodes get the same: the folder may
+ * be gone, and an update of Quorate changes the parent image. Null if there is none.
  * @param lab `image`: the tag for a new lab
  */
 export async function keptImage(

@@ -14,7 +14,10 @@ export interface StepDeps extends ExecutionDeps {
   readonly approve?: (steps: readonly Step[]) => Promise<void>;
 }
 
-/** Runs the steps of a plan, and then the actions after the deploy, each of which is planned when the previous one is done. */
+/**
+ * Runs the steps of a plan, and then the actions after the deploy, each of which is planned when the previous one is
+ * done.
+ */
 export class PlannedSteps {
   /** What the engine has of the lab, if that is known. The first step changes it. */
   #found: Found | undefined;
@@ -52,7 +55,10 @@ export class PlannedSteps {
     }
   }
 
-  /** Adds steps, and runs only these. If one fails, what they have stopped is started again. @throws LabError of the failed step, or 'cancelled' */
+  /**
+   * Adds steps, and runs only these. If one fails, what they have stopped is started again.
+   * @throws LabError of the failed step, or 'cancelled'
+   */
   async add(steps: readonly Step[], signal: AbortSignal): Promise<void> {
     const from = this.record.steps.length;
     this.record.append(steps);
@@ -116,7 +122,10 @@ export class PlannedSteps {
     });
   }
 
-  /** Starts `nodesMade` as soon as nodes are running. If the backend is killed from now on, they know that no action has started. */
+  /**
+   * Starts `nodesMade` as soon as nodes are running. If the backend is killed from now on, they know that no action has
+   * started.
+   */
   #note(): void {
     this.#noted ??= this.plan.nodesMade?.() ?? null;
     // `#runOwn` awaits it, and throws its error.

@@ -43,7 +43,10 @@ export class Plans {
     private readonly subnets: SubnetChoice,
   ) {}
 
-  /** A new lab, and the actions after its deploy. If it is planned again, it chooses other subnets, or completes what exists. */
+  /**
+   * A new lab, and the actions after its deploy. If it is planned again, it chooses other subnets, or completes what
+   * exists.
+   */
   async deploy(request: LabRequest): Promise<RunPlan> {
     const lab = request.name;
     const recipe = recipeOf(this.deps.recipes, request);
@@ -182,7 +185,10 @@ export class Plans {
     };
   }
 
-  /** An action of the recipe. A recovery that was interrupted is resumed. @throws LabError 'input/*' before anything runs */
+  /**
+   * An action of the recipe. A recovery that was interrupted is resumed.
+   * @throws LabError 'input/*' before anything runs
+   */
   async action(lab: string, asked: ActionInput): Promise<RunPlan> {
     const planNow = async (more: Pick<ActionRequest, 'again'>) => {
       const planned = await this.actionSteps(lab, asked, { ...more, ...(await resumed(this.deps, lab, asked)) });
@@ -246,7 +252,10 @@ export class Plans {
       .map(({ info }) => info.id);
   }
 
-  /** Checks an action before the nodes are asked, which can take long if one does not respond. @throws LabError 'input/*' */
+  /**
+   * Checks an action before the nodes are asked, which can take long if one does not respond.
+   * @throws LabError 'input/*'
+   */
   async readAction(
     lab: string,
     asked: ActionInput,

@@ -17,9 +17,9 @@ export function planAction(action: RecipeAction, asked: ActionRequest): readonly
 }
 
 /**
- * Whether an action could be started now, and has something to do. Its plan is made for this, and not run, so menus know the same as the action itself. It is possible if
- * the plan works with the default settings, or with one choice or switch changed. Text and numbers are entered by the user later: an error
- * about a setting does not count.
+ * Whether an action could be started now, and has something to do. Its plan is made for this, and not run, so menus
+ * know the same as the action itself. It is possible if the plan works with the default settings, or with one choice or
+ * switch changed. Text and numbers are entered by the user later: an error about a setting does not count.
  */
 export function isPossible(action: RecipeAction, asked: Omit<ActionRequest, 'settings'>): boolean {
   if (lacksDatabase(action, asked)) return false;

@@ -13,7 +13,10 @@ import type { RunsDeps } from './deps.ts';
 import { knownRecipeOf, recipeOf } from '../recipes/catalogue.ts';
 import { imageOf } from '../recipes/node-setup.ts';
 
-/** Milliseconds for the nodes of a lab to respond before a plan is made. 10 s were not enough on a busy machine, and a plan needs the whole view. */
+/**
+ * Milliseconds for the nodes of a lab to respond before a plan is made. 10 s were not enough on a busy machine, and a
+ * plan needs the whole view.
+ */
 export const inspectTimeout = 30_000;
 
 /** A lab that does not exist yet. */
@@ -25,7 +28,8 @@ export interface LabWithRecipe extends Lab {
 
 /**
  * Reads everything that the plan for a change needs.
- * @throws LabError 'engine/not-found' if its networks are missing, 'input/unknown' for its recipe, 'source/unreadable' for its labels
+ * @throws LabError 'engine/not-found' if its networks are missing, 'input/unknown' for its recipe, 'source/unreadable'
+ *   for its labels
  */
 export async function readLab(deps: RunsDeps, lab: string): Promise<LabWithRecipe> {
   const { found, view } = await inspectLab(deps, lab);

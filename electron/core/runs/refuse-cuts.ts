@@ -12,7 +12,8 @@ import { nodesOf, type Step } from '../steps/step.ts';
 import type { Leaving } from '../recipes/lab.ts';
 
 /**
- * Passes a plan that an operator could carry out with these links: all its nodes are on one side, and that side has the quorums.
+ * Passes a plan that an operator could carry out with these links: all its nodes are on one side, and that side has the
+ * quorums.
  * @param about the node that the plan is for
  * @param otherwise a sentence with another way than healing
  * @throws LabError 'input/invalid'

@@ -22,8 +22,8 @@ export const replaceTitle = (lab: string, node: string): string => `Replace ${no
 const numberOf = (node: string) => Number(/^node-([1-9]\d*)$/.exec(node)?.[1]);
 
 /**
- * Removes a node, then lets an empty one with its name join. If the lab has lost that node altogether, it is only added.
- * The join is planned and checked before the removal, and the old disk is kept until the new node works.
+ * Removes a node, then lets an empty one with its name join. If the lab has lost that node altogether, it is only
+ * added. The join is planned and checked before the removal, and the old disk is kept until the new node works.
  * @throws LabError 'input/*' before anything is changed, also for what would only fail after the removal
  */
 export async function planReplace(deps: RunsDeps, plans: Plans, lab: string, leaving: Leaving): Promise<RunPlan> {
@@ -61,7 +61,10 @@ export async function planReplace(deps: RunsDeps, plans: Plans, lab: string, lea
   };
 }
 
-/** What `finish` does once the old container is gone. Null if the new one has to be started first, as the usual `finish` does. */
+/**
+ * What `finish` does once the old container is gone. Null if the new one has to be started first, as the usual `finish`
+ * does.
+ */
 export async function planRestOfReplace(
   deps: RunsDeps,
   plans: Plans,
@@ -87,8 +90,8 @@ async function planJoin(
 }
 
 /**
- * The lab as the new node will find it. The old node's replicas still count, since the plan of the removal makes sure of a quorum and a primary
- * without them. Only its side of a split ends with it.
+ * The lab as the new node will find it. The old node's replicas still count, since the plan of the removal makes sure
+ * of a quorum and a primary without them. Only its side of a split ends with it.
  */
 function afterRemoval(lab: LabWithRecipe, node: string): LabWithRecipe {
   const { found, view } = lab;

@@ -19,7 +19,10 @@ export interface Conductor {
   finish(steps: readonly Step[]): Promise<void>;
 }
 
-/** A run whose steps depend on the results of earlier ones. It is never retried or undone: it puts the lab back itself before it throws. */
+/**
+ * A run whose steps depend on the results of earlier ones. It is never retried or undone: it puts the lab back itself
+ * before it throws.
+ */
 export interface Conducted {
   conduct(conductor: Conductor): Promise<void>;
   /** False if putting the lab back has failed. */
@@ -41,7 +44,8 @@ export interface RunPlan {
   readonly steps: readonly Step[];
   /**
    * Plans the remaining steps again, from what exists now.
-   * @param failed the error because of which the plan must change, e.g. a subnet that is in use; null for a retry by the user
+   * @param failed the error because of which the plan must change, e.g. a subnet that is in use; null for a retry by
+   *   the user
    * @returns null if the steps stay the same
    */
   readonly replan: (failed: LabError | null) => Promise<readonly Step[] | null>;

@@ -35,7 +35,10 @@ import { breakSteps, type DiskBreak } from './disks/break-disks.ts';
 
 /** Everything that users can ask to be changed in a lab. */
 export class Runs extends LiveRuns {
-  /** Checks a request and its plan, and fills in its defaults, without creating anything. @throws LabError 'input/*' | 'engine/*' */
+  /**
+   * Checks a request and its plan, and fills in its defaults, without creating anything.
+   * @throws LabError 'input/*' | 'engine/*'
+   */
   async check(input: RequestInput): Promise<LabRequest> {
     const request = this.#read(input, await takenNames(this.deps.engine, input.name));
     await this.#engineFor(request);
@@ -58,9 +61,11 @@ export class Runs extends LiveRuns {
   }
 
   /**
-   * Completes a lab after its backend was killed, or after a failed run. Then runs the remaining actions after the deploy.
+   * Completes a lab after its backend was killed, or after a failed run. Then runs the remaining actions after the
+   * deploy.
    * @param from number of the action to continue with, starting with 1. By default the first one that has not run
-   * @throws LabError 'input/invalid' with field `from` if an action was interrupted, because the user has to decide about it
+   * @throws LabError 'input/invalid' with field `from` if an action was interrupted, because the user has to decide
+   *   about it
    */
   async finish(lab: string, from?: number): Promise<{ readonly runId: string }> {
     if ((await this.deps.trials?.isAbandoned(lab)) === true) return this.destroy(lab);
@@ -103,7 +108,9 @@ export class Runs extends LiveRuns {
     return { runId, node };
   }
 
-  /** @throws LabError 'input/unknown' | 'input/invalid' (a database would lose its quorum), before anything is changed */
+  /**
+   * @throws LabError 'input/unknown' | 'input/invalid' (a database would lose its quorum), before anything is changed
+   */
   async removeMember(lab: string, node: string, force: boolean): Promise<{ readonly runId: string }> {
     const found = await this.deps.labs.find(lab);
     const isThere = found.nodes.some((one) => one.node === node);
@@ -177,7 +184,10 @@ export class Runs extends LiveRuns {
     return { runId, name };
   }
 
-  /** Replaces a lab by a snapshot, or creates it again if it was destroyed. @throws LabError 'input/*' | 'engine/*' before anything is changed */
+  /**
+   * Replaces a lab by a snapshot, or creates it again if it was destroyed.
+   * @throws LabError 'input/*' | 'engine/*' before anything is changed
+   */
   async restoreSnapshot(lab: string, name: string): Promise<{ readonly runId: string }> {
     const plan: Prepare = async (_plans, deps) => {
       const planned = await planRestore(deps, lab, name);
@@ -215,7 +225,10 @@ export class Runs extends LiveRuns {
     return guardLinks(await this.depsOf(lab), lab, edit, howToForce);
   }
 
-  /** For a change without a run. @throws LabError 'lab/busy' while a trial of any process would take it for the effect of its faults */
+  /**
+   * For a change without a run.
+   * @throws LabError 'lab/busy' while a trial of any process would take it for the effect of its faults
+   */
   async refuseDuringTrial(lab: string): Promise<void> {
     await this.deps.trials?.refuseWhileRunning(await this.depsOf(lab), lab);
   }
@@ -225,7 +238,11 @@ export class Runs extends LiveRuns {
     return labScript(this.deps, this.subnets, target);
   }
 
-  /** Starts a run whose plan depends on the nodes. @param run its title is for the time until it is planned @returns its id */
+  /**
+   * Starts a run whose plan depends on the nodes.
+   * @param run its title is for the time until it is planned
+   * @returns its id
+   */
   change(run: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot' | 'asRemedy'>, plan: Prepare): Promise<string> {
     const { lab, asRemedy } = run;
     return this.begin(lab, async (plans, deps) => {

@@ -2,7 +2,10 @@ import type { Engines } from '../../engines/engine.ts';
 import { chooseSubnets, chosenRange, hostSubnets, overlaps } from '../../engines/subnets.ts';
 import type { Subnets } from '../../engines/subnets.ts';
 
-/** Chooses the subnets of new labs. Remembers them until the engine has the networks, so that two labs that are deployed at once get different ones. */
+/**
+ * Chooses the subnets of new labs. Remembers them until the engine has the networks, so that two labs that are deployed
+ * at once get different ones.
+ */
 export class SubnetChoice {
   readonly #chosen = new Map<string, Subnets>();
 
@@ -33,8 +36,8 @@ export class SubnetChoice {
   }
 
   /**
-   * Waits until the engine lists the network that uses one of these CIDRs, for a second at most. The engine refuses a subnet a moment before it lists
-   * the network that took it.
+   * Waits until the engine lists the network that uses one of these CIDRs, for a second at most. The engine refuses a
+   * subnet a moment before it lists the network that took it.
    */
   async whenListed(taken: readonly string[]): Promise<void> {
     for (const until = Date.now() + 1000; Date.now() < until; await new Promise((resolve) => setTimeout(resolve, 50))) {

@@ -6,7 +6,8 @@ import type { StepRecord } from '../steps/execution-record.ts';
 const timeouts: readonly ErrorCode[] = ['step/timeout', 'command/timeout'];
 
 /**
- * The error of a failed step, together with what the lab's observers know about the node that it is about. A timeout alone names no cause.
+ * The error of a failed step, together with what the lab's observers know about the node that it is about. A timeout
+ * alone names no cause.
  * @param observe gives the warnings of the lab now, also those about nodes that are not set up yet
  */
 export async function withCause(

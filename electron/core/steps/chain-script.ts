@@ -1,8 +1,8 @@
 /**
- * Runs several commands on one node in a single exec, because an exec costs far more time than most commands. The script never changes:
- * the commands are its arguments, each preceded by its number of words, so the shell never interprets a word. A `<` after the number
- * passes the exec's input to that command. The script prints a marker before and after each command, stops at the first one that fails
- * and returns its exit code.
+ * Runs several commands on one node in a single exec, because an exec costs far more time than most commands. The
+ * script never changes: the commands are its arguments, each preceded by its number of words, so the shell never
+ * interprets a word. A `<` after the number passes the exec's input to that command. The script prints a marker before
+ * and after each command, stops at the first one that fails and returns its exit code.
  */
 const script = `i=0
 while [ $# -gt 0 ]; do

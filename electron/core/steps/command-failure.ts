@@ -4,7 +4,10 @@ import { outOfMemoryError } from '../../engines/nodes/out-of-memory.ts';
 import type { CommandRecord } from './execution-record.ts';
 import type { NodeCommand, StepOf } from './step.ts';
 
-/** Whether the program itself refused. It did not if it never ran (126 and 127) or was killed together with its node (128 + SIGKILL). */
+/**
+ * Whether the program itself refused. It did not if it never ran (126 and 127) or was killed together with its node
+ * (128 + SIGKILL).
+ */
 export const isRefusal = (exitCode: number): boolean => ![0, 126, 127, killedCode].includes(exitCode);
 
 /** A killed command prints nothing, and its exit code alone would look like an error of the command itself. */

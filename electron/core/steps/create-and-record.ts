@@ -27,9 +27,9 @@ export async function createAndRecord<T>(
 }
 
 /**
- * A signal that fires `grace` milliseconds after another one. An engine completes a request even if the client has disconnected. A
- * cancelled run therefore waits for the response: otherwise, something created after the undo would be left behind. Call `stop` when the
- * response has arrived.
+ * A signal that fires `grace` milliseconds after another one. An engine completes a request even if the client has
+ * disconnected. A cancelled run therefore waits for the response: otherwise, something created after the undo would be
+ * left behind. Call `stop` when the response has arrived.
  */
 function lateAbort(signal: AbortSignal, grace: number): { readonly signal: AbortSignal; stop(): void } {
   const late = new AbortController();

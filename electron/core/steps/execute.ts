@@ -10,9 +10,9 @@ import type { Step } from './step.ts';
 import { succeeds, undoStep } from './undo-step.ts';
 
 /**
- * Runs all steps of a record that are not done yet, one after the other unless a step says otherwise. Returns when all are done. If a step
- * fails, the record keeps its error and the later steps do not start. Containers and networks from an earlier attempt are found by their
- * labels and not created again.
+ * Runs all steps of a record that are not done yet, one after the other unless a step says otherwise. Returns when all
+ * are done. If a step fails, the record keeps its error and the later steps do not start. Containers and networks from
+ * an earlier attempt are found by their labels and not created again.
  * @throws LabError of the failed step, or 'cancelled'
  */
 export async function execute(
@@ -51,7 +51,10 @@ function takeBeside(open: StepRecord[]): readonly StepRecord[] {
   return open.splice(0, others === -1 ? open.length : others);
 }
 
-/** Runs these steps in parallel: the commands start as soon as the first node runs. Returns or throws when all have ended. */
+/**
+ * Runs these steps in parallel: the commands start as soon as the first node runs. Returns or throws when all have
+ * ended.
+ */
 async function runAsNodesStart(
   nodes: StepRecord,
   commands: readonly StepRecord[],

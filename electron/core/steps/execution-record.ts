@@ -9,7 +9,10 @@ import type { Step } from './step.ts';
 /** Characters kept of a command's output, from its end. */
 const outputLimit = 16 * 1024;
 
-/** The state of one command, with its secrets. It leaves the backend only through {@link ExecutionRecord.views}, or when the user reveals it. */
+/**
+ * The state of one command, with its secrets. It leaves the backend only through {@link ExecutionRecord.views}, or when
+ * the user reveals it.
+ */
 export interface CommandRecord {
   on: string;
   line: string;

@@ -32,7 +32,10 @@ export interface Execution extends ExecutionDeps {
   readonly networks: Set<string>;
   /** Short names of running nodes. */
   readonly running: Set<string>;
-  /** Nodes that a step is starting while the next step already runs, by short name. Resolves to whether the node was started. */
+  /**
+   * Nodes that a step is starting while the next step already runs, by short name. Resolves to whether the node was
+   * started.
+   */
   readonly starting: Map<string, Deferred<boolean>>;
 }
 

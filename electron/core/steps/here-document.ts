@@ -2,9 +2,10 @@
 export type Piece = string | { readonly variable: string };
 
 /**
- * A POSIX here-document that passes exactly this text to a command. `open` (`<<EOF`) goes at the end of the command's line; `body` is the
- * lines after it, including the delimiter. Only our variables are expanded: if there are any, `$`, backquotes and backslashes in the text
- * are escaped; if there are none, the delimiter is quoted where necessary (POSIX.1-2017, XCU 2.7.4).
+ * A POSIX here-document that passes exactly this text to a command. `open` (`<<EOF`) goes at the end of the command's
+ * line; `body` is the lines after it, including the delimiter. Only our variables are expanded: if there are any, `$`,
+ * backquotes and backslashes in the text are escaped; if there are none, the delimiter is quoted where necessary
+ * (POSIX.1-2017, XCU 2.7.4).
  */
 export function hereDocument(pieces: readonly Piece[]): { readonly open: string; readonly body: string } {
   const plain = pieces.map((piece) => (typeof piece === 'string' ? piece : '')).join('');

@@ -13,7 +13,10 @@ export interface LedgerCommand {
   readonly line: string;
 }
 
-/** The step for progress, errors and the history: with a placeholder for the label that has a whole file. Scripts have the file. */
+/**
+ * The step for progress, errors and the history: with a placeholder for the label that has a whole file. Scripts have
+ * the file.
+ */
 export function abridged(step: Step): Step {
   if (step.kind !== 'networks') return step;
   const networks = step.networks.map((network) =>

@@ -7,7 +7,10 @@ import { createAndRecord } from './create-and-record.ts';
 import type { StepOf } from './step.ts';
 import { skipCommand, track } from './track.ts';
 
-/** Creates networks one after the other. If two processes use the same lab name at the same time, the first network decides which one gets it. */
+/**
+ * Creates networks one after the other. If two processes use the same lab name at the same time, the first network
+ * decides which one gets it.
+ */
 export async function makeNetworks(step: StepOf<'networks'>, record: StepRecord, execution: Execution): Promise<void> {
   const owner = currentOwner();
   for (const [index, planned] of step.networks.entries()) {

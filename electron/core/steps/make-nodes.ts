@@ -8,8 +8,8 @@ import type { StepOf } from './step.ts';
 import { skipCommand, track } from './track.ts';
 
 /**
- * Creates all missing containers at the same time, then starts the ones that are not running. `first` starts before the others; idle
- * nodes are never started.
+ * Creates all missing containers at the same time, then starts the ones that are not running. `first` starts before the
+ * others; idle nodes are never started.
  */
 export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execution: Execution): Promise<void> {
   const { nodes, replaces = [] } = step;
@@ -64,8 +64,9 @@ export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execu
 }
 
 /**
- * Networks that still have to be connected to a container, by node. They are connected one after the other, and the backend may have been
- * killed in between. This only applies to containers that never ran: if a node has run and lacks a network, a user disconnected it.
+ * Networks that still have to be connected to a container, by node. They are connected one after the other, and the
+ * backend may have been killed in between. This only applies to containers that never ran: if a node has run and lacks
+ * a network, a user disconnected it.
  */
 async function missingNetworks(
   specs: readonly NodeSpec[],

@@ -19,7 +19,10 @@ interface ChainEntry {
   readonly command: CommandRecord;
 }
 
-/** Runs all chains of a step in parallel. @throws LabError 'command/failed' | 'command/timeout' with the output as detail */
+/**
+ * Runs all chains of a step in parallel.
+ * @throws LabError 'command/failed' | 'command/timeout' with the output as detail
+ */
 export async function runChains(step: CommandsStep, record: StepRecord, execution: Execution): Promise<void> {
   let next = 0;
   const chains = step.chains.map((chain) => {
@@ -103,7 +106,10 @@ async function retry(
   await runEntries(step, record, [...more.slice(-1), ...rest], execution, false);
 }
 
-/** Waits until the failed command has had its effect (true), or may be retried (false). @throws its error if neither happens */
+/**
+ * Waits until the failed command has had its effect (true), or may be retried (false).
+ * @throws its error if neither happens
+ */
 async function succeedsLate(
   guard: RetryGuard,
   timeout: number,
@@ -127,7 +133,10 @@ async function succeedsLate(
   }
 }
 
-/** Repeats a command that is temporarily refused. The record keeps the first and the last attempt. @throws the last refusal at the step's limit */
+/**
+ * Repeats a command that is temporarily refused. The record keeps the first and the last attempt.
+ * @throws the last refusal at the step's limit
+ */
 async function retryWhileBusy(
   step: CommandsStep,
   record: StepRecord,
@@ -162,9 +171,9 @@ function freshEntry(nodeCommand: NodeCommand, { record }: Execution): ChainEntry
 }
 
 /**
- * Groups consecutive commands on the same node into one exec. Commands with captured output, variables or an expected failure run alone. An exec has
- * only one input, so only one command per group can read it. If the step has `again`, a command that reads input (a preseed) is the one
- * that can hang, and runs alone to have the full time limit for itself.
+ * Groups consecutive commands on the same node into one exec. Commands with captured output, variables or an expected
+ * failure run alone. An exec has only one input, so only one command per group can read it. If the step has `again`, a
+ * command that reads input (a preseed) is the one that can hang, and runs alone to have the full time limit for itself.
  */
 function groups(entries: readonly ChainEntry[], { again }: CommandsStep): readonly (readonly ChainEntry[])[] {
   const all: ChainEntry[][] = [];

@@ -164,7 +164,10 @@ async function removeAll(
   await allEnded(removals.map((remove, index) => track(record.commands[index], execution, remove)));
 }
 
-/** Ends the faults of links of nodes that go for good. Otherwise a later node with the same name and address would have them. */
+/**
+ * Ends the faults of links of nodes that go for good. Otherwise a later node with the same name and address would have
+ * them.
+ */
 async function forgetLinks(nodes: readonly string[], { engine, lab, signal }: Execution): Promise<void> {
   const stays = ({ from, to }: LabLink) => !nodes.includes(from) && !nodes.includes(to);
   await engine.links.change(lab, (links) => links.filter(stays), { signal });

@@ -1,6 +1,9 @@
 const dots = '••••••';
 
-/** The secrets of one run, which must not appear on any screen or in any record, log or export. Commands add to them while they run. */
+/**
+ * The secrets of one run, which must not appear on any screen or in any record, log or export. Commands add to them
+ * while they run.
+ */
 export class Secrets {
   readonly #masks = new Map<string, string>();
 
@@ -21,8 +24,8 @@ export class Secrets {
 }
 
 /**
- * The first 14 characters of a long secret, otherwise only dots. A join token begins with base64 of `{"secret":"`, so these 14 characters
- * show what it is, but contain nothing secret.
+ * The first 14 characters of a long secret, otherwise only dots. A join token begins with base64 of `{"secret":"`, so
+ * these 14 characters show what it is, but contain nothing secret.
  */
 function maskSecret(value: string): string {
   return value.length >= 40 ? `${value.slice(0, 14)}…` : dots;

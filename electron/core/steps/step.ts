@@ -3,8 +3,8 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeAddress } from '../../../shared/model/node.ts';
 
 /**
- * One word of a command: literal text, or the trimmed output of an earlier command, by the name of its `capture`. A captured secret is
- * masked on every screen and in every record. An exported script uses a shell variable for it.
+ * One word of a command: literal text, or the trimmed output of an earlier command, by the name of its `capture`. A
+ * captured secret is masked on every screen and in every record. An exported script uses a shell variable for it.
  */
 export type Word = string | { readonly captured: string };
 
@@ -32,7 +32,10 @@ export interface NodeCommand {
   };
   /** Its input: these words joined, with a newline at the end. An exported script uses a here-document. */
   readonly stdin?: readonly Word[];
-  /** Its input, if that is too long to be shown. Its line ends with `< NAME` instead. Not for plans that are exported as a script. */
+  /**
+   * Its input, if that is too long to be shown. Its line ends with `< NAME` instead. Not for plans that are exported as
+   * a script.
+   */
   readonly input?: { readonly name: string; readonly text: string };
   /** The command demonstrates a failure: the step succeeds if the exit code is not zero, and fails if it is. */
   readonly refused?: true;
@@ -45,7 +48,9 @@ export interface Explanation {
 
 /** Decides from the observed lab whether a failed command may be retried. */
 export interface RetryGuard {
-  /** Whether the command has had its effect after all, e.g. a join that the daemon completed after its client timed out. */
+  /**
+   * Whether the command has had its effect after all, e.g. a join that the daemon completed after its client timed out.
+   */
   hasSucceeded(view: LabView): boolean;
   /** Why a retry would do harm now, or null. The step waits for that, and fails if the reason remains. */
   unmet(view: LabView): string | null;
@@ -83,7 +88,10 @@ export interface Operator {
   read(command: NodeCommand): Promise<string>;
   /** For a command whose failure is an answer, too. @throws LabError 'command/timeout' */
   attempt(command: NodeCommand, onOutput?: (text: string) => void): Promise<Printed>;
-  /** The text of a file, also of a node that is not running. Null if there is no such file. @throws LabError 'engine/*' */
+  /**
+   * The text of a file, also of a node that is not running. Null if there is no such file.
+   * @throws LabError 'engine/*'
+   */
   file(node: string, path: string): Promise<string | null>;
   /** The same for the files in a folder, by name. @throws LabError, also if the path is a link */
   folder(node: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null>;
@@ -107,15 +115,26 @@ interface StepBase {
   readonly node?: string;
   /** Milliseconds for the whole step. */
   readonly timeout: number;
-  /** A remark next to the title, until the step reports something itself, e.g. the form of the command in older documentation. */
+  /**
+   * A remark next to the title, until the step reports something itself, e.g. the form of the command in older
+   * documentation.
+   */
   readonly note?: string;
-  /** Why its undo would do harm now, or null. The undo waits for that, and fails without a change if the reason remains. */
+  /**
+   * Why its undo would do harm now, or null. The undo waits for that, and fails without a change if the reason remains.
+   */
   readonly undoGuard?: (view: LabView) => string | null;
 }
 
-/** An execution is a list of steps. Recipes build it as data, and `execute.ts` runs it. Each kind of step knows how to undo what it created. */
+/**
+ * An execution is a list of steps. Recipes build it as data, and `execute.ts` runs it. Each kind of step knows how to
+ * undo what it created.
+ */
 export type Step =
-  /** `image` is the folder in `resources/images/`, `tag` the image's name in the engine. With `vm`, a disk is made of it. Undo keeps images. */
+  /**
+   * `image` is the folder in `resources/images/`, `tag` the image's name in the engine. With `vm`, a disk is made of
+   * it. Undo keeps images.
+   */
   | (StepBase & {
       readonly kind: 'image';
       readonly image: string;
@@ -125,22 +144,26 @@ export type Step =
   /** Creates networks, one after the other. */
   | (StepBase & { readonly kind: 'networks'; readonly networks: readonly NetworkSpec[] })
   /**
-   * Creates all nodes in parallel, then starts them in parallel. So if a node was never started, the lab was never set up. `first` is
-   * started before the others; use it if the others connect to it as soon as they run, because the first packet to an address that does
-   * not exist yet costs a second.
+   * Creates all nodes in parallel, then starts them in parallel. So if a node was never started, the lab was never set
+   * up. `first` is started before the others; use it if the others connect to it as soon as they run, because the first
+   * packet to an address that does not exist yet costs a second.
    */
   | (StepBase & {
       readonly kind: 'nodes';
       readonly nodes: readonly NodeSpec[];
       readonly first?: string;
-      /** Short names of nodes whose containers are removed first. Undo keeps their new ones, so that the lab loses no node. */
+      /**
+       * Short names of nodes whose containers are removed first. Undo keeps their new ones, so that the lab loses no
+       * node.
+       */
       readonly replaces?: readonly string[];
       /** What the other nodes have to be told after an undo has removed these. */
       readonly afterUndo?: readonly NodeCommand[];
     })
   /**
-   * Runs the chains in parallel, and the commands of each chain one after the other. A non-zero exit code fails the step. `undo` reverts
-   * what the commands changed on other nodes; it is not needed if it is enough to remove the step's nodes.
+   * Runs the chains in parallel, and the commands of each chain one after the other. A non-zero exit code fails the
+   * step. `undo` reverts what the commands changed on other nodes; it is not needed if it is enough to remove the
+   * step's nodes.
    */
   | (StepBase & {
       readonly kind: 'commands';
@@ -149,15 +172,19 @@ export type Step =
       readonly isCheck?: true;
       readonly undo?: readonly NodeCommand[];
       /**
-       * Whether the output of a failed `undo` command means that there was nothing to undo. Other failures are reported to the user. Without
-       * this function none are.
+       * Whether the output of a failed `undo` command means that there was nothing to undo. Other failures are reported
+       * to the user. Without this function none are.
        */
       readonly nothingToUndo?: (output: string) => boolean;
-      /** The lab must not stay as this step leaves it, e.g. without a primary. If the run fails, `undo` runs without asking the user. */
+      /**
+       * The lab must not stay as this step leaves it, e.g. without a primary. If the run fails, `undo` runs without
+       * asking the user.
+       */
       readonly undoAtOnce?: true;
       /**
-       * Earlier steps must not be undone once this one has had its effect: starting the old primary after a promotion would split the cluster. If this
-       * step has failed, they are undone only if the command `hadNoEffect` succeeds, after the step's own `undo`. Without that command they never are.
+       * Earlier steps must not be undone once this one has had its effect: starting the old primary after a promotion
+       * would split the cluster. If this step has failed, they are undone only if the command `hadNoEffect` succeeds,
+       * after the step's own `undo`. Without that command they never are.
        */
       readonly noWayBack?: {
         readonly hadNoEffect?: NodeCommand;
@@ -171,19 +198,23 @@ export type Step =
       /** Explains a failure or timeout and how to fix it. Null if the command's own output says it best. */
       readonly explain?: (output: string, command: NodeCommand, timedOut: boolean) => Explanation | null;
       /**
-       * Commands that prepare the nodes for a second attempt after a failure or timeout. After them, the failed command runs again with a
-       * new time limit, and then the rest of the chain. The step lists all of these after the failed command. Null fails the step at once,
-       * as does a second failure.
+       * Commands that prepare the nodes for a second attempt after a failure or timeout. After them, the failed command
+       * runs again with a new time limit, and then the rest of the chain. The step lists all of these after the failed
+       * command. Null fails the step at once, as does a second failure.
        */
       readonly again?: (command: NodeCommand, output: string, timedOut: boolean) => readonly NodeCommand[] | null;
       /** Needed if the commands of `again` erase something. */
       readonly retryGuard?: RetryGuard;
-      /** Whether this output means that the command is only refused temporarily. It is then repeated until the step's time limit. */
+      /**
+       * Whether this output means that the command is only refused temporarily. It is then repeated until the step's
+       * time limit.
+       */
       readonly busy?: (output: string) => boolean;
     })
   /**
-   * Runs commands that depend on the output of earlier ones, e.g. to compare two copies before one is erased. `run` throws to refuse the rest of the
-   * plan, and returns its result in words. `timeout` is for each command. It has no undo and no script, so it is not for the deploy of a new lab.
+   * Runs commands that depend on the output of earlier ones, e.g. to compare two copies before one is erased. `run`
+   * throws to refuse the rest of the plan, and returns its result in words. `timeout` is for each command. It has no
+   * undo and no script, so it is not for the deploy of a new lab.
    */
   | (StepBase & {
       readonly kind: 'procedure';
@@ -197,8 +228,8 @@ export type Step =
       readonly paths: readonly string[];
     })
   /**
-   * Waits until `unmet` returns null for the observed lab. Until then, it returns what is still missing, in words. `script` are commands
-   * that wait for the same in an exported script.
+   * Waits until `unmet` returns null for the observed lab. Until then, it returns what is still missing, in words.
+   * `script` are commands that wait for the same in an exported script.
    */
   | (StepBase & {
       readonly kind: 'wait';
@@ -218,12 +249,21 @@ export type Step =
       readonly action: 'start' | 'kill' | 'resume' | 'cut' | 'reconnect';
       /** Of the node before the step, for the commands that are shown. */
       readonly addresses: readonly NodeAddress[];
-      /** Written before a start. Not every engine can do that: the note then says so, and later steps must not rely on it. */
+      /**
+       * Written before a start. Not every engine can do that: the note then says so, and later steps must not rely on
+       * it.
+       */
       readonly file?: StartFile;
-      /** Runs without a question if the run fails before the node is reconnected. `restore` is left out if the node still runs. */
+      /**
+       * Runs without a question if the run fails before the node is reconnected. `restore` is left out if the node
+       * still runs.
+       */
       readonly undo?: 'stop' | 'pause' | 'reconnect';
     })
-  /** Runs a function of the backend instead of commands in a node, e.g. a drill's fault. `lines` are the commands a user would type for it. */
+  /**
+   * Runs a function of the backend instead of commands in a node, e.g. a drill's fault. `lines` are the commands a user
+   * would type for it.
+   */
   | (StepBase & {
       readonly kind: 'work';
       readonly lines: readonly { readonly on: string; readonly line: string }[];

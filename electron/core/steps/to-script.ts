@@ -13,8 +13,8 @@ export interface ScriptOptions {
 }
 
 /**
- * A plan as a POSIX shell script, for a machine with the engine and the node image. Captured values become shell variables, and waits
- * become commands that wait. Chains run one after the other: this is slower, but easier to follow.
+ * A plan as a POSIX shell script, for a machine with the engine and the node image. Captured values become shell
+ * variables, and waits become commands that wait. Chains run one after the other: this is slower, but easier to follow.
  */
 export function toScript(steps: readonly Step[], options: ScriptOptions): string {
   const hasVolumes = steps.some(
@@ -72,8 +72,9 @@ function stepLines(step: Step, options: ScriptOptions): readonly string[] {
 }
 
 /**
- * One command, with its here-document. A failure ends the script (`set -e`), and so does the success of a command that is expected to
- * fail. The last line of captured output is extracted in a separate command, because a pipe would hide the exit code.
+ * One command, with its here-document. A failure ends the script (`set -e`), and so does the success of a command that
+ * is expected to fail. The last line of captured output is extracted in a separate command, because a pipe would hide
+ * the exit code.
  */
 function execLine(command: NodeCommand, { lines, lab }: ScriptOptions): string {
   const { open, body } = commandParts(command);

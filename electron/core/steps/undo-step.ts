@@ -12,8 +12,10 @@ const commandTimeout = 30_000;
 const creationTimeout = 60_000;
 
 /**
- * Undoes one step; calling it twice is not an error. Removes only what the step itself created, and only if it has this lab's label.
- * @returns whether there was anything to undo @throws LabError
+ * Undoes one step; calling it twice is not an error. Removes only what the step itself created, and only if it has this
+ * lab's label.
+ * @returns whether there was anything to undo
+ * @throws LabError
  */
 export async function undoStep(record: StepRecord, execution: Execution): Promise<boolean> {
   const { step } = record;
@@ -31,7 +33,8 @@ export async function undoStep(record: StepRecord, execution: Execution): Promis
   if (record.made.length === 0) return false;
   const found = await execution.engine.list(execution.lab);
   if (step.kind === 'nodes') {
-    // Keep containers that took over existing data: they may have upgraded it, and then the old container could not read it.
+    // Keep containers that took over existing data: they may have upgraded it, and then the old container could not
+    // read it.
     const stays = new Set(step.nodes.flatMap(({ name, takesOver }) => (takesOver === true ? [name] : [])));
     const ours = found.nodes.filter(({ name }) => record.made.includes(name) && !stays.has(name));
     if (ours.some(({ state }) => state !== 'created')) await passGuard(record, execution);

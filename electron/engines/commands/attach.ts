@@ -5,8 +5,9 @@ import type { NodeAgents } from './agents.ts';
 import { guardSession, killSession, type NodeProcess, type NodeSessions, type Session } from '../node-sessions.ts';
 
 /**
- * Starts a command with its streams. Output is buffered until the first listener is added. At 64 KiB, and while paused, nothing more is
- * read, so the command blocks. It is killed when the signal fires or when this process ends, even if this process is killed.
+ * Starts a command with its streams. Output is buffered until the first listener is added. At 64 KiB, and while paused,
+ * nothing more is read, so the command blocks. It is killed when the signal fires or when this process ends, even if
+ * this process is killed.
  * @throws LabError 'node/not-running'
  */
 export async function attach(
@@ -36,7 +37,10 @@ export async function attach(
   return attached;
 }
 
-/** Exit codes that the engine reports for a command whose node died: 137 for a killed one, 126 for one that had just started. */
+/**
+ * Exit codes that the engine reports for a command whose node died: 137 for a killed one, 126 for one that had just
+ * started.
+ */
 const codesOfDeadNodes: ReadonlySet<number | null> = new Set([137, 126, null]);
 
 /** Null if the command ended because its node died, or if the engine is unreachable. */

@@ -17,7 +17,10 @@ export interface StreamControl {
   resize?(cols: number, rows: number): Promise<void> | undefined;
 }
 
-/** The streams of a command on one connection. Output is buffered until the first listener is added. At 64 KiB, and while paused, nothing more is read. */
+/**
+ * The streams of a command on one connection. Output is buffered until the first listener is added. At 64 KiB, and
+ * while paused, nothing more is read.
+ */
 export class AttachedStream implements Attached {
   private readonly listeners = { stdout: [] as Listener[], stderr: [] as Listener[] };
   private readonly endListeners: ((exitCode: number | null) => void)[] = [];
@@ -111,7 +114,10 @@ export class AttachedStream implements Attached {
     if (this.bufferedBytes > bufferLimit) this.socket.pause();
   }
 
-  /** Delivers the buffered output. Does so in a microtask, so that the caller can add the listener of the other stream first. */
+  /**
+   * Delivers the buffered output. Does so in a microtask, so that the caller can add the listener of the other stream
+   * first.
+   */
   private flush(): void {
     if (this.buffer === null || this.listeners.stdout.length + this.listeners.stderr.length > 1) return;
     queueMicrotask(() => {

@@ -1,7 +1,8 @@
 /**
- * Separates stdout and stderr of an exec without tty. Each frame is `[1|2, 0, 0, 0, length as 4 bytes big-endian]` and its bytes (Engine
- * API v1.41, ContainerAttach, "Stream format"). Chunks can end anywhere in a frame. Bytes are passed on immediately, so a frame can have any
- * size. The limits are where bytes are collected: 16 MiB in `exec.ts` and in `frames.ts`.
+ * Separates stdout and stderr of an exec without tty. Each frame is `[1|2, 0, 0, 0, length as 4 bytes big-endian]` and
+ * its bytes (Engine API v1.41, ContainerAttach, "Stream format"). Chunks can end anywhere in a frame. Bytes are passed
+ * on immediately, so a frame can have any size. The limits are where bytes are collected: 16 MiB in `exec.ts` and in
+ * `frames.ts`.
  */
 export class Demux {
   private readonly header = Buffer.alloc(8);

@@ -13,9 +13,10 @@ const usualOutputLimit = 16 * 1024 * 1024;
 const graceSeconds = 2;
 
 /**
- * Runs a command and collects its output. `timeout` in the node ends the command and its children at the deadline, so this also works if
- * this process is gone. If the command is still running 3 s later (in a paused node, or because it left the process group of `timeout`),
- * its session is killed. When the signal fires, the session gets TERM, after 1 s KILL, and `cancelled` is thrown.
+ * Runs a command and collects its output. `timeout` in the node ends the command and its children at the deadline, so
+ * this also works if this process is gone. If the command is still running 3 s later (in a paused node, or because it
+ * left the process group of `timeout`), its session is killed. When the signal fires, the session gets TERM, after 1 s
+ * KILL, and `cancelled` is thrown.
  * @throws LabError 'node/not-running' | 'cancelled' | 'engine/*'
  */
 export async function exec(
@@ -99,7 +100,10 @@ async function waitForEnd(
   });
 }
 
-/** Waits for the exit code. The engine may know it only after the output has ended, and a command can close its output and keep running. */
+/**
+ * Waits for the exit code. The engine may know it only after the output has ended, and a command can close its output
+ * and keep running.
+ */
 async function codeAfterEnd(
   process: NodeProcess,
   until: number,

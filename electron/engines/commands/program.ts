@@ -7,7 +7,10 @@ export type NodeProgram = 'agent' | 'relay' | 'pipe' | 'receive-files' | 'send-f
 
 const commands = new Map<NodeProgram, readonly string[]>();
 
-/** The command that starts one of our Perl programs in a node. The program is an argument, so nothing has to be installed there. */
+/**
+ * The command that starts one of our Perl programs in a node. The program is an argument, so nothing has to be
+ * installed there.
+ */
 export function nodeProgram(name: NodeProgram): readonly string[] {
   const known = commands.get(name);
   if (known !== undefined) return known;

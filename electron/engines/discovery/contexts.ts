@@ -13,7 +13,10 @@ export interface DockerContext {
   readonly skipVerify: boolean;
 }
 
-/** Docker's current context: DOCKER_CONTEXT, else `currentContext` of config.json. Null for `default`, which has no entry of its own. */
+/**
+ * Docker's current context: DOCKER_CONTEXT, else `currentContext` of config.json. Null for `default`, which has no
+ * entry of its own.
+ */
 export async function currentContext(host: Host): Promise<string | null> {
   const config = await readJson(join(folderOf(host), 'config.json'));
   const name = host.env['DOCKER_CONTEXT'] ?? text(config, 'currentContext') ?? '';
@@ -44,7 +47,8 @@ async function readContext(folder: string, id: string): Promise<DockerContext | 
 }
 
 /**
- * The proxies for image builds in Docker's config.json, as build arguments: `HTTP_PROXY` and `http_proxy` for `httpProxy`, and so on.
+ * The proxies for image builds in Docker's config.json, as build arguments: `HTTP_PROXY` and `http_proxy` for
+ * `httpProxy`, and so on.
  * @param address of the engine, which can have its own proxies
  */
 export async function proxyArguments(host: Host, address: string): Promise<Readonly<Record<string, string>>> {

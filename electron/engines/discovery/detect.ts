@@ -10,8 +10,9 @@ import { isLocal, probe, type Answer, type Failure } from './probe.ts';
 import { findSockets, socketsAt, type Candidate, type Candidates } from './sockets.ts';
 
 /**
- * Searches for an engine. All sockets of `findSockets` are tried at once, and the first in their order that responds within 6 s is used. If
- * none does and Podman is installed (Linux), its service is started as a child of this process. Does not throw if there is no engine.
+ * Searches for an engine. All sockets of `findSockets` are tried at once, and the first in their order that responds
+ * within 6 s is used. If none does and Podman is installed (Linux), its service is started as a child of this process.
+ * Does not throw if there is no engine.
  */
 export async function detectEngine(host: Host = thisHost()): Promise<Detected> {
   const found = await findSockets(host);

@@ -25,8 +25,8 @@ export interface EndpointOptions {
 }
 
 /**
- * Reads the value of DOCKER_HOST, CONTAINER_HOST or of a Docker context, e.g. `unix:///var/run/docker.sock`, `tcp://far:2376` or
- * `ssh://me@far`. Returns null for anything else.
+ * Reads the value of DOCKER_HOST, CONTAINER_HOST or of a Docker context, e.g. `unix:///var/run/docker.sock`,
+ * `tcp://far:2376` or `ssh://me@far`. Returns null for anything else.
  */
 export async function readEndpoint(url: string, options: EndpointOptions = {}): Promise<Endpoint | null> {
   const socketPath = /^(?:unix|npipe):\/\/(.+)$/.exec(url)?.[1];

@@ -16,8 +16,9 @@ export const looking: EngineHealth = {
 };
 
 /**
- * The health when no engine could be used: what was tried, the most useful failure, and the command that fixes it on this platform. A
- * refused permission is more useful than a socket that does not respond, and that more than a missing one.
+ * The health when no engine could be used: what was tried, the most useful failure, and the command that fixes it on
+ * this platform. A refused permission is more useful than a socket that does not respond, and that more than a missing
+ * one.
  */
 export async function explainFailure(
   host: Host,

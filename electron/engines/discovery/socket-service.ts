@@ -15,8 +15,9 @@ export interface SocketService {
 }
 
 /**
- * Ends the program when the input ends, which also happens if this process is killed. Its own input would be closed too late: not every
- * program reads it. The signal goes to the whole process group: rootless Podman runs itself again in a child, and does not always pass it on.
+ * Ends the program when the input ends, which also happens if this process is killed. Its own input would be closed too
+ * late: not every program reads it. The signal goes to the whole process group: rootless Podman runs itself again in a
+ * child, and does not always pass it on.
  */
 const untilInputEnds =
   'exec 3<&0; "$@" </dev/null 3<&- & child=$!; trap "" TERM; { read -r _ <&3; kill 0; } 2>/dev/null & wait $child';

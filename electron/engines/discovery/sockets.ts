@@ -25,8 +25,9 @@ export interface Candidates {
 const formats = 'must be unix://PATH, npipe://PATH, tcp://HOST:PORT or ssh://USER@HOST';
 
 /**
- * Addresses to try, best first: DOCKER_HOST, CONTAINER_HOST, Docker's current context, then the usual sockets. If DOCKER_HOST or CONTAINER_HOST
- * is set, nothing else is tried. QUORATE_ENGINE=docker|podman limits the search to one engine.
+ * Addresses to try, best first: DOCKER_HOST, CONTAINER_HOST, Docker's current context, then the usual sockets. If
+ * DOCKER_HOST or CONTAINER_HOST is set, nothing else is tried. QUORATE_ENGINE=docker|podman limits the search to one
+ * engine.
  */
 export async function findSockets(host: Host): Promise<Candidates> {
   const wanted = host.env['QUORATE_ENGINE'] ?? '';
@@ -54,7 +55,10 @@ export async function hasChosenEngine(host: Host): Promise<boolean> {
   return ['DOCKER_HOST', 'CONTAINER_HOST', 'QUORATE_ENGINE'].some(isSet) || (await currentContext(host)) !== null;
 }
 
-/** The addresses of one place: `docker` and `podman` are the first of their kind that respond, everything else is a Docker context. */
+/**
+ * The addresses of one place: `docker` and `podman` are the first of their kind that respond, everything else is a
+ * Docker context.
+ */
 export async function socketsAt(host: Host, place: string): Promise<Candidates> {
   if (place !== 'docker' && place !== 'podman') return only(await fromContext(host, place));
   const found = await fromVariable(host, place);

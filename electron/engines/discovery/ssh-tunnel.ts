@@ -11,8 +11,9 @@ const timeout = 10_000;
 const dockerSocket = '/var/run/docker.sock';
 
 /**
- * Forwards a private socket to an engine's socket on another machine. All calls use this one SSH connection, because a server only accepts a few
- * new ones at a time. The program `ssh` makes it, so the user's configuration, keys and known hosts count. It cannot ask for a password.
+ * Forwards a private socket to an engine's socket on another machine. All calls use this one SSH connection, because a
+ * server only accepts a few new ones at a time. The program `ssh` makes it, so the user's configuration, keys and known
+ * hosts count. It cannot ask for a password.
  * @throws LabError 'engine/unreachable' with the output of `ssh`
  */
 export function openTunnel(target: SshTarget, env: Environment): Promise<SocketService> {
@@ -30,7 +31,10 @@ export function openTunnel(target: SshTarget, env: Environment): Promise<SocketS
   });
 }
 
-/** The socket that Docker's command line uses on that machine, e.g. of a rootless engine. Null if there is no such command. */
+/**
+ * The socket that Docker's command line uses on that machine, e.g. of a rootless engine. Null if there is no such
+ * command.
+ */
 export async function askForSocket(target: SshTarget, env: Environment): Promise<string | null> {
   const command = `docker context inspect --format '{{.Endpoints.docker.Host}}'`;
   const asked = promisify(execFile)('ssh', [...optionsOf(target), '--', target.host, command], {

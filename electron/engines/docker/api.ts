@@ -56,7 +56,10 @@ interface CallKind {
   readonly hijack?: true;
 }
 
-/** The engine's HTTP API, through dockerode. Every request has a deadline and takes a signal, and every failure is a LabError. */
+/**
+ * The engine's HTTP API, through dockerode. Every request has a deadline and takes a signal, and every failure is a
+ * LabError.
+ */
 export class DockerApi {
   readonly #agent: Agent;
   #modem: Promise<Modem> | null = null;
@@ -74,9 +77,9 @@ export class DockerApi {
   }
 
   /**
-   * Makes one of dockerode's calls. Some of them take no signal, and each insists on the statuses of Docker, so they get
-   * a modem that adds the options. Its types are those of a recent Docker: an empty list or map can also be null, and
-   * the response with a status in `accept` has none of the fields.
+   * Makes one of dockerode's calls. Some of them take no signal, and each insists on the statuses of Docker, so they
+   * get a modem that adds the options. Its types are those of a recent Docker: an empty list or map can also be null,
+   * and the response with a status in `accept` has none of the fields.
    */
   async ask<T>(options: CallOptions, use: (docker: Docker) => Promise<T>): Promise<T> {
     const dial: Modem['dial'] = (request, done) => {
@@ -112,7 +115,9 @@ export class DockerApi {
     throw toEngineError(new Error('the engine did not upgrade the connection'), call.what);
   }
 
-  /** Whether this is a named pipe of Windows. Node does not see when Docker ends a stream there (docker-modem issue 83). */
+  /**
+   * Whether this is a named pipe of Windows. Node does not see when Docker ends a stream there (docker-modem issue 83).
+   */
   get isPipe(): boolean {
     return 'socketPath' in this.address && /^[\\/]{2}\.[\\/]pipe/.test(this.address.socketPath);
   }
@@ -220,7 +225,9 @@ async function openModem(address: DockerAddress, agent: Agent): Promise<Modem> {
   }
 }
 
-/** dockerode formats all options of each request as text for its debug log, even if that is off. This makes it short. */
+/**
+ * dockerode formats all options of each request as text for its debug log, even if that is off. This makes it short.
+ */
 function hide(value: object): void {
   Object.defineProperty(value, inspect.custom, { value: () => '' });
 }

@@ -17,8 +17,8 @@ export interface VolumeCopy {
 }
 
 /**
- * Copies all files of a volume to another one, with owners, modes, times, links, sockets and attributes. Runs `cp` in a container without
- * network, since on some engines only containers can access volumes.
+ * Copies all files of a volume to another one, with owners, modes, times, links, sockets and attributes. Runs `cp` in a
+ * container without network, since on some engines only containers can access volumes.
  * @throws LabError 'engine/refused' with the output of `cp`
  */
 export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: AbortSignal): Promise<void> {

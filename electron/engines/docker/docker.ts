@@ -45,7 +45,10 @@ export interface DockerEngineOptions {
   readonly buildArguments?: () => Promise<Readonly<Record<string, string>>>;
 }
 
-/** If dozens of containers leave a network at once, Docker 20.10 can miscount them, and then keeps the network until it is restarted. */
+/**
+ * If dozens of containers leave a network at once, Docker 20.10 can miscount them, and then keeps the network until it
+ * is restarted.
+ */
 const removalsAtOnce = 4;
 
 /**

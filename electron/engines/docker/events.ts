@@ -13,7 +13,9 @@ interface EventLine {
   readonly Actor?: { readonly ID?: string; readonly Attributes?: Readonly<Record<string, string>> };
 }
 
-/** Reported actions of the engine, with the names used here. Podman says `remove` and `died` for `destroy` and `die`. */
+/**
+ * Reported actions of the engine, with the names used here. Podman says `remove` and `died` for `destroy` and `die`.
+ */
 const actions: Readonly<Record<string, string>> = {
   create: 'create',
   start: 'start',
@@ -44,7 +46,10 @@ export class DockerEvents {
 
   constructor(private readonly api: DockerApi) {}
 
-  /** Resolves when the engine has accepted the request. Later events are not missed. @throws LabError 'engine/unreachable' */
+  /**
+   * Resolves when the engine has accepted the request. Later events are not missed.
+   * @throws LabError 'engine/unreachable'
+   */
   async follow(onEvent: (event: EngineEvent) => void, onEnd: () => void, signal: AbortSignal): Promise<void> {
     if (signal.aborted) return;
     const follower = { onEvent, onEnd };
@@ -82,8 +87,9 @@ export class DockerEvents {
 }
 
 /**
- * Follows `/events` until the signal fires or the connection ends. Resolves when the engine has accepted the request. Network events have
- * no labels, so their lab is looked up. `connect` and `disconnect` are reported as events of the node.
+ * Follows `/events` until the signal fires or the connection ends. Resolves when the engine has accepted the request.
+ * Network events have no labels, so their lab is looked up. `connect` and `disconnect` are reported as events of the
+ * node.
  */
 async function followEvents(
   api: DockerApi,
@@ -95,7 +101,8 @@ async function followEvents(
   const stream = await api.stream({
     method: 'GET',
     path: '/events',
-    // A label filter would drop all network events. Filtering by action leaves out events of execs: every command causes some.
+    // A label filter would drop all network events. Filtering by action leaves out events of execs: every command
+    // causes some.
     query: { filters: { type: ['container', 'network'], event: Object.keys(actions) } },
     what: 'follow events',
     signal,
@@ -153,7 +160,10 @@ async function readEvent(line: EventLine, names: Names): Promise<EngineEvent | n
   return { at, kind: 'node', action, lab, name, id, exitCode: code === undefined ? null : Number(code) };
 }
 
-/** Maps container ids and network names to their labs. Filled from passing events, and from the engine when something is unknown. */
+/**
+ * Maps container ids and network names to their labs. Filled from passing events, and from the engine when something is
+ * unknown.
+ */
 class Names {
   private readonly nodes = new Map<string, { readonly lab: string; readonly name: string; readonly id: string }>();
   private readonly networks = new Map<string, string>();

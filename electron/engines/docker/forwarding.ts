@@ -6,7 +6,10 @@ import type { Lack } from '../specs.ts';
 
 /** Reads the packet filter of this machine. Tests pass their own. */
 export interface PacketFilter {
-  /** `1` if iptables also filters packets between ports of the same bridge; null if the kernel does not have this setting. */
+  /**
+   * `1` if iptables also filters packets between ports of the same bridge; null if the kernel does not have this
+   * setting.
+   */
   bridged(): Promise<string | null>;
   /** Output of `iptables -S`; null without permission or without iptables. */
   rules(): Promise<string | null>;
@@ -33,7 +36,10 @@ const thisMachine: PacketFilter = {
 const acceptsBetween = /^(-i podman\+ )?(-o podman\+ )?-j ACCEPT$/m;
 const acceptsOut = /^(-i podman\+ )?-j ACCEPT$/m;
 
-/** The rules of a chain and of those that it always jumps to, such as DOCKER-USER, without the names of their chains and without comments. */
+/**
+ * The rules of a chain and of those that it always jumps to, such as DOCKER-USER, without the names of their chains and
+ * without comments.
+ */
 function rulesOf(all: string, chain: string): string {
   const start = `-A ${chain} `;
   const own = all.split('\n').filter((line) => line.startsWith(start));
@@ -44,11 +50,12 @@ function rulesOf(all: string, chain: string): string {
 }
 
 /**
- * Docker sets the policy of FORWARD to DROP. That hits rootful Podman in two ways; rootless Podman has its bridges in a network namespace.
- * - With iptables, netavark adds rules that accept traffic of its networks, but not of internal ones: the underlay of OVN labs, and the only
- *   network of LXD labs. If iptables also filters bridged packets, these networks do not work.
- * - With nftables (Debian 13, Fedora 41), netavark has a table of its own. What that accepts is still dropped by FORWARD, so nodes also have no way out
- *   (github.com/containers/netavark issue 977).
+ * Docker sets the policy of FORWARD to DROP. That hits rootful Podman in two ways; rootless Podman has its bridges in a
+ * network namespace.
+ * - With iptables, netavark adds rules that accept traffic of its networks, but not of internal ones: the underlay of
+ *   OVN labs, and the only network of LXD labs. If iptables also filters bridged packets, these networks do not work.
+ * - With nftables (Debian 13, Fedora 41), netavark has a table of its own. What that accepts is still dropped by
+ *   FORWARD, so nodes also have no way out (github.com/containers/netavark issue 977).
  * @returns at most one; without abilities and a fix if the filter could not be read
  */
 export async function forwardingLacks(filter: PacketFilter = thisMachine): Promise<readonly Lack[]> {

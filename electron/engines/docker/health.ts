@@ -86,7 +86,8 @@ export async function readEngine(
   const affectsNodes = isLocal && process.platform === 'linux';
   const title = podman ? 'Podman' : 'Docker';
   const tun = affectsNodes && rootless ? await tunProblem() : null;
-  // A socket here can also lead into a virtual machine or a container, which has a packet filter and a policy of its own.
+  // A socket here can also lead into a virtual machine or a container, which has a packet filter and a policy of its
+  // own.
   const sharesRules = affectsNodes && info.Name === hostname();
   const lacks = [
     ...(sharesRules && podman && !rootless ? await forwardingLacks() : []),
@@ -136,8 +137,10 @@ function chooseVersion({ ApiVersion: newest, MinAPIVersion: oldest }: VersionAns
 }
 
 /**
- * With SELinux, containers cannot open devices, even if the engine gives them one. Nodes with Open vSwitch need `/dev/net/tun`.
- * @param read a file of `/sys/fs/selinux`; null if it is missing. `enforce` is `0` if denials are only logged, and a boolean is `CURRENT PENDING`
+ * With SELinux, containers cannot open devices, even if the engine gives them one. Nodes with Open vSwitch need
+ * `/dev/net/tun`.
+ * @param read a file of `/sys/fs/selinux`; null if it is missing. `enforce` is `0` if denials are only logged, and a
+ *   boolean is `CURRENT PENDING`
  */
 export async function selinuxLacks(
   read: (file: string) => Promise<string | null> = (file) =>

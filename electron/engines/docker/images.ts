@@ -128,7 +128,9 @@ export async function allImages(
   }
 }
 
-/** All images named `quorate/…`, with the containers and snapshots based on them. Podman adds a registry to image names. */
+/**
+ * All images named `quorate/…`, with the containers and snapshots based on them. Podman adds a registry to image names.
+ */
 export async function listImages(api: DockerApi): Promise<readonly FoundImage[]> {
   const [images, containers] = await Promise.all([
     allImages(api),

@@ -82,7 +82,10 @@ function withoutCgroups({ title, rootless, hasCgroups, limitsMemory, limitsProce
   ];
 }
 
-/** Podman can only protect the host's settings by hiding them (`docker/needs.ts`), and runc 1.3 and later read /proc/sys/kernel/cap_last_cap after that. */
+/**
+ * Podman can only protect the host's settings by hiding them (`docker/needs.ts`), and runc 1.3 and later read
+ * /proc/sys/kernel/cap_last_cap after that.
+ */
 function withNewRunc({ runtime }: EngineSetUp): readonly Lack[] {
   const [, major = '0', minor = '0'] = /^runc version (\d+)\.(\d+)/.exec(runtime) ?? [];
   if (Number(major) < 1 || (Number(major) === 1 && Number(minor) < 3)) return [];

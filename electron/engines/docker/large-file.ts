@@ -6,7 +6,10 @@ import type { DockerApi } from './api.ts';
 /** A tar archive consists of blocks of this size, and ends with two empty ones. */
 const block = 512;
 
-/** See `NodeAccess.copyLargeInto`. The input of a command passes through containerd's shim, which doubles the processor time. */
+/**
+ * See `NodeAccess.copyLargeInto`. The input of a command passes through containerd's shim, which doubles the processor
+ * time.
+ */
 export async function copyLargeInto(api: DockerApi, id: string, file: LargeFile, signal: AbortSignal): Promise<true> {
   const { Header } = await import('tar/header');
   const { path, content, ...facts } = file;
@@ -29,7 +32,10 @@ export async function copyLargeInto(api: DockerApi, id: string, file: LargeFile,
   return true;
 }
 
-/** Takes a chunk only when the one before is written, so that they can share a buffer. Collecting new ones would cost more than all the rest. */
+/**
+ * Takes a chunk only when the one before is written, so that they can share a buffer. Collecting new ones would cost
+ * more than all the rest.
+ */
 class Unbuffered extends Readable {
   constructor(private readonly chunks: Iterable<Uint8Array>) {
     super();

@@ -73,13 +73,16 @@ export async function inspectNode(api: DockerApi, id: string): Promise<FoundNode
   }
 }
 
-/** Null for a container without the label `lab`, and for one with an empty label: somebody started it from a saved disk. */
+/**
+ * Null for a container without the label `lab`, and for one with an empty label: somebody started it from a saved disk.
+ */
 function readNode(answer: ContainerAnswer): FoundNode | null {
   const labels = answer.Config.Labels ?? {};
   const lab = labels[label.lab];
   if (lab === undefined || lab === '') return null;
   const now = nodeState(answer.State.Status);
-  // This node was stopped when its snapshot was taken, and so is restored as stopped, though the new container never ran.
+  // This node was stopped when its snapshot was taken, and so is restored as stopped, though the new container never
+  // ran.
   const state = now === 'created' && labels[label.idle] !== undefined ? 'stopped' : now;
   const name = answer.Name.replace(/^\//, '');
   const addresses = addressesIn(labels);
@@ -103,7 +106,8 @@ function readNode(answer: ContainerAnswer): FoundNode | null {
       .filter(([network]) => network !== 'none')
       .map(([network, endpoint]) => ({
         network,
-        // A stopped node has no current address. Docker still reports the static one. Podman does not, so it is read from the label.
+        // A stopped node has no current address. Docker still reports the static one. Podman does not, so it is read
+        // from the label.
         address: endpoint?.IPAMConfig?.IPv4Address || endpoint?.IPAddress || addresses[network] || '',
       }))
       .sort((a, b) => compareNames(a.network, b.network)),

@@ -10,8 +10,9 @@ interface Grant {
   /** Which part of `/proc` is writable: the settings of the node's own network, or all of it. */
   readonly proc?: 'network' | 'all';
   /**
-   * Runs without AppArmor profile. The engines' default profile has `deny @{PROC}/sys/[^k]** w`, which contradicts `proc`, and `deny mount`
-   * (github.com/moby/profiles apparmor/template.go; Podman's is the same). Has no effect if the kernel does not use AppArmor.
+   * Runs without AppArmor profile. The engines' default profile has `deny @{PROC}/sys/[^k]** w`, which contradicts
+   * `proc`, and `deny mount` (github.com/moby/profiles apparmor/template.go; Podman's is the same). Has no effect if
+   * the kernel does not use AppArmor.
    */
   readonly withoutProfile?: true;
   /** Runs without seccomp filter. */
@@ -50,16 +51,17 @@ const grants: Readonly<Record<Need, Grant>> = {
 const protectedPaths = ['/proc/bus', '/proc/fs', '/proc/irq', '/proc/sysrq-trigger'];
 
 /**
- * All folders of /proc/sys except `net`. They belong to the host, and with write access root in a node could become root on the host
- * without any capability (/proc/sys/kernel/core_pattern names a program that the host runs). So they stay read-only when `net` is writable.
+ * All folders of /proc/sys except `net`. They belong to the host, and with write access root in a node could become
+ * root on the host without any capability (/proc/sys/kernel/core_pattern names a program that the host runs). So they
+ * stay read-only when `net` is writable.
  */
 const hostFolders = ['abi', 'crypto', 'debug', 'dev', 'fs', 'kernel', 'sunrpc', 'user', 'vm', 'xen'].map(
   (folder) => `/proc/sys/${folder}`,
 );
 
 /**
- * The part of `HostConfig` that results from the needs. Podman 4.3 ignores `ReadonlyPaths` and has its own options. It cannot make
- * /proc/sys writable and a part of it read-only, so there the folders of the host are hidden.
+ * The part of `HostConfig` that results from the needs. Podman 4.3 ignores `ReadonlyPaths` and has its own options. It
+ * cannot make /proc/sys writable and a part of it read-only, so there the folders of the host are hidden.
  */
 export function needsConfig(needs: readonly Need[], kind: 'docker' | 'podman'): HostConfig {
   const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemory } = combine(needs);
@@ -79,8 +81,8 @@ export function needsConfig(needs: readonly Need[], kind: 'docker' | 'podman'): 
 }
 
 /**
- * The same as arguments of `docker create` or `podman create`. Docker's command line has no option for single paths, so it makes all of
- * /proc writable where Quorate only does so for the network settings.
+ * The same as arguments of `docker create` or `podman create`. Docker's command line has no option for single paths, so
+ * it makes all of /proc writable where Quorate only does so for the network settings.
  */
 export function needsWords(needs: readonly Need[], cli: string): readonly string[] {
   const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemory } = combine(needs);
@@ -100,20 +102,23 @@ export function needsWords(needs: readonly Need[], cli: string): readonly string
 }
 
 /**
- * Whether a node has to be created with the user `root`, though that is the default. Podman only gives commands the groups of their user if
- * the container names one. Through these, root uses the files of the users that it becomes.
+ * Whether a node has to be created with the user `root`, though that is the default. Podman only gives commands the
+ * groups of their user if the container names one. Through these, root uses the files of the users that it becomes.
  */
 export const namesRoot = (needs: readonly Need[], cli: string): boolean =>
   cli === 'podman' && combine(needs).capabilities.includes('SETGID');
 
 /**
- * Corosync locks all that it maps, including its shared memory, if the engine passes on an unlimited `memlock`. 64 KiB is the kernel's oldest
- * default, so setting it always works.
+ * Corosync locks all that it maps, including its shared memory, if the engine passes on an unlimited `memlock`. 64 KiB
+ * is the kernel's oldest default, so setting it always works.
  */
 export const lockLimits = (needs: readonly Need[]) =>
   needs.includes('shared-memory') ? [{ Name: 'memlock', Soft: 65_536, Hard: 65_536 }] : [];
 
-/** The kernel's settings for the network of a node. Docker turns IPv6 off in a container whose networks have none; Podman leaves it on. */
+/**
+ * The kernel's settings for the network of a node. Docker turns IPv6 off in a container whose networks have none;
+ * Podman leaves it on.
+ */
 export const networkSettings = ({ ipv6 }: Pick<NodeSpec, 'ipv6'>, cli: string): Record<string, string> =>
   ipv6 === true && cli !== 'podman'
     ? { 'net.ipv6.conf.default.disable_ipv6': '0', 'net.ipv6.conf.lo.disable_ipv6': '0' }
@@ -142,8 +147,9 @@ function combine(needs: readonly Need[]) {
 }
 
 /**
- * 4096 is the kernel's default hard limit for open files. It is lower than that of any engine, so setting it always works. Podman needs an
- * explicit limit for processes: its default is higher than a service without CAP_SYS_RESOURCE can set.
+ * 4096 is the kernel's default hard limit for open files. It is lower than that of any engine, so setting it always
+ * works. Podman needs an explicit limit for processes: its default is higher than a service without CAP_SYS_RESOURCE
+ * can set.
  */
 export function limit(name: 'nofile' | 'nproc'): object {
   return { Name: name, Soft: 4096, Hard: 4096 };

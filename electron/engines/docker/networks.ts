@@ -16,7 +16,9 @@ type NetworkAnswer = NetworkInspectInfo & { readonly Links?: readonly LinkState[
 const duplicateTimeout = 3_000;
 /** Milliseconds to retry a call that is refused because two networks have the same name. */
 const ambiguityTimeout = 6_000;
-/** Milliseconds to wait until programs in a node have removed the address of a network that it was just detached from. */
+/**
+ * Milliseconds to wait until programs in a node have removed the address of a network that it was just detached from.
+ */
 const routeTimeout = 10_000;
 /** Milliseconds between two attempts. */
 const pause = 50;
@@ -47,8 +49,9 @@ export async function createNetwork(
 }
 
 /**
- * Two simultaneous calls make Docker 20.10 create two networks with the same name, despite CheckDuplicate. Each caller then lists them, and
- * the one with the higher id removes its own. The one with the lower id waits for that, and if the other stays, removes its own instead.
+ * Two simultaneous calls make Docker 20.10 create two networks with the same name, despite CheckDuplicate. Each caller
+ * then lists them, and the one with the higher id removes its own. The one with the lower id waits for that, and if the
+ * other stays, removes its own instead.
  * @throws LabError 'engine/conflict'
  */
 async function removeIfDuplicate(api: DockerApi, { id, lab, name }: FoundNetwork): Promise<void> {
@@ -140,8 +143,8 @@ export async function listNetworks(api: DockerApi, lab?: string): Promise<readon
 }
 
 /**
- * Attaches a node to a network with a static address. Succeeds if it is already attached. Retries while the node still has a route to this
- * network from before it was detached.
+ * Attaches a node to a network with a static address. Succeeds if it is already attached. Retries while the node still
+ * has a route to this network from before it was detached.
  */
 export async function connect(api: DockerApi, id: string, network: string, address: string): Promise<void> {
   try {

@@ -10,9 +10,9 @@ import { savedImage } from '../snapshot-names.ts';
 import { LabError } from '../../../shared/errors.ts';
 
 /**
- * The body of `POST /containers/create` for a node: only the capabilities it needs, no new privileges, an init process that reaps zombies,
- * and limits on memory (without swap), processes, open files and log size. Start scripts trust stale pid files, so `/run` is empty at each start.
- * A limit of 0 is none.
+ * The body of `POST /containers/create` for a node: only the capabilities it needs, no new privileges, an init process
+ * that reaps zombies, and limits on memory (without swap), processes, open files and log size. Start scripts trust
+ * stale pid files, so `/run` is empty at each start. A limit of 0 is none.
  */
 export function nodeBody(spec: NodeSpec, kind: 'docker' | 'podman'): ContainerCreateOptions {
   const first = spec.networks[0];
@@ -56,9 +56,9 @@ export function nodeBody(spec: NodeSpec, kind: 'docker' | 'podman'): ContainerCr
 }
 
 /**
- * Creates a node with all its networks, without starting it. Podman names the interfaces in the given order. Docker ignores that order and
- * names them at each start: external networks before internal ones, then by name (libnetwork sandbox.go `epHeap.Less`). So programs in a
- * node find their interfaces by subnet.
+ * Creates a node with all its networks, without starting it. Podman names the interfaces in the given order. Docker
+ * ignores that order and names them at each start: external networks before internal ones, then by name (libnetwork
+ * sandbox.go `epHeap.Less`). So programs in a node find their interfaces by subnet.
  * @throws LabError 'engine/conflict' | 'image/unavailable'
  */
 export async function createNode(
@@ -117,8 +117,9 @@ export async function kill(api: DockerApi, id: string): Promise<void> {
 const cannotFreeze = /unable to freeze|waiting for the cgroup to freeze/i;
 
 /**
- * Succeeds if the node is already paused. If a node starts processes faster than runc can freeze them, runc gives up and expects its caller
- * to retry (opencontainers/runc#4388), so this tries ten times. A busy machine can need more than three.
+ * Succeeds if the node is already paused. If a node starts processes faster than runc can freeze them, runc gives up
+ * and expects its caller to retry (opencontainers/runc#4388), so this tries ten times. A busy machine can need more
+ * than three.
  * @throws LabError 'node/not-running'
  */
 export async function pause(api: DockerApi, id: string): Promise<void> {

@@ -2,15 +2,19 @@ import { setTimeout } from 'node:timers/promises';
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 
-/** Milliseconds. `unstarted`: after this long, a command that was created but not started counts as left behind by its client. */
+/**
+ * Milliseconds. `unstarted`: after this long, a command that was created but not started counts as left behind by its
+ * client.
+ */
 const usualLimits = { all: 30_000, unstarted: 500, poll: 10 };
 
 /** A node or a command that is gone has no fields. */
 const reading = { what: 'pause the node', accept: [404] };
 
 /**
- * Keeps pauses apart from the starts of commands. If a node is paused during a start, `runc init` is frozen while `runc exec` waits for it.
- * Docker then never responds about this container again, not even to resume it (seen with Docker 20.10 and runc 1.1).
+ * Keeps pauses apart from the starts of commands. If a node is paused during a start, `runc init` is frozen while
+ * `runc exec` waits for it. Docker then never responds about this container again, not even to resume it (seen with
+ * Docker 20.10 and runc 1.1).
  */
 export class Pauses {
   readonly #starts = new Set<{ readonly id: string; readonly done: Promise<unknown> }>();

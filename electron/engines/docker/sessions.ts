@@ -13,8 +13,8 @@ export const dockerSessions = (api: DockerApi, pauses: Pauses): NodeSessions => 
 });
 
 /**
- * The engines end a session at a sequence of keys that cannot be turned off, and hold back its beginning until the next key. By default that
- * is Ctrl+P. Ctrl+^ is the least used one, and no text has this sequence.
+ * The engines end a session at a sequence of keys that cannot be turned off, and hold back its beginning until the next
+ * key. By default that is Ctrl+P. Ctrl+^ is the least used one, and no text has this sequence.
  */
 const detachKeys = 'ctrl-^,ctrl-],ctrl-_,ctrl-@,ctrl-^,ctrl-_,ctrl-],ctrl-@';
 
@@ -65,7 +65,10 @@ export async function startSession(
 /** Milliseconds between two questions whether a command still runs. */
 const pipePoll = { first: 20, most: 500 };
 
-/** Closes a stream when its command has ended and all output was read. For connections on which the engine's own end is not seen. */
+/**
+ * Closes a stream when its command has ended and all output was read. For connections on which the engine's own end is
+ * not seen.
+ */
 export async function endWithCommand(stream: Socket, ask: Session['exitCode']): Promise<void> {
   let readBefore = -1;
   for (let wait = pipePoll.first; !stream.destroyed; wait = Math.min(wait * 2, pipePoll.most)) {

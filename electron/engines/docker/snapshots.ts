@@ -11,8 +11,8 @@ import { label } from '../labels.ts';
 import { recordVolume, savedImage, savedVolume, snapshotNote } from '../snapshot-names.ts';
 
 /**
- * A snapshot consists of an empty volume whose label is the record, an image committed from the container of each node, and a copy of each
- * of its volumes. The image is created last, so a node is completely saved if its image exists.
+ * A snapshot consists of an empty volume whose label is the record, an image committed from the container of each node,
+ * and a copy of each of its volumes. The image is created last, so a node is completely saved if its image exists.
  */
 
 /** Milliseconds to save the disk of a node. Most nodes have changed about 0.3 MB. */
@@ -55,7 +55,8 @@ async function imageOf(
 /** Saves the disk of a node as an image. For virtual machines, this includes their volumes and their memory. */
 export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void> {
   const { node, image } = await imageOf(api, id, signal);
-  // The image inherits the labels of the container. Without a lab, a container started from it by hand is not a node of that lab.
+  // The image inherits the labels of the container. Without a lab, a container started from it by hand is not a node of
+  // that lab.
   const labels = { ...labelsOf(snapshot), [label.image]: image, [label.lab]: '' };
   const tag = savedImage(snapshot, node);
   const at = tag.lastIndexOf(':');
@@ -112,8 +113,8 @@ export async function listSnapshots(
 }
 
 /**
- * Removes the record last, so that an interrupted removal can be repeated. An image that a node still uses only loses its name. It is
- * removed with the last such node (`removeUnusedDisk`).
+ * Removes the record last, so that an interrupted removal can be repeated. An image that a node still uses only loses
+ * its name. It is removed with the last such node (`removeUnusedDisk`).
  */
 export async function removeSnapshot(api: DockerApi, kind: 'docker' | 'podman', snapshot: SnapshotId): Promise<void> {
   const { volumes: ownVolumes, images } = await partsOf(api, snapshot.lab);
@@ -128,7 +129,10 @@ export async function removeSnapshot(api: DockerApi, kind: 'docker' | 'podman', 
   for (const name of [...names.filter((one) => one !== record), record]) await removeVolume(api, name);
 }
 
-/** Volumes and named images that belong to snapshots, of one lab or of all. Filters by one label, since Podman finds nothing by two. */
+/**
+ * Volumes and named images that belong to snapshots, of one lab or of all. Filters by one label, since Podman finds
+ * nothing by two.
+ */
 async function partsOf(
   api: DockerApi,
   lab?: string,
@@ -159,7 +163,10 @@ export async function noteSnapshot(api: DockerApi, snapshot: SnapshotId, work: S
   await createVolume(api, note, { ...labelsOf(snapshot), [label.lab]: snapshot.lab, [label.underWay]: work });
 }
 
-/** Copies the saved data into the new volumes of a node. @throws LabError 'engine/not-found' if the snapshot does not have this node */
+/**
+ * Copies the saved data into the new volumes of a node.
+ * @throws LabError 'engine/not-found' if the snapshot does not have this node
+ */
 export async function fillVolumes(
   api: DockerApi,
   { lab, node, volumes: own = [], snapshot: name = '' }: NodeSpec,
@@ -192,8 +199,8 @@ export async function removeUnusedDisk(api: DockerApi, imageId: string): Promise
 }
 
 /**
- * Removes the name of an image, even while a node uses it. With force, Podman would also remove the node. Docker 20.10 would remove the image
- * of a stopped node, which then cannot be saved any more.
+ * Removes the name of an image, even while a node uses it. With force, Podman would also remove the node. Docker 20.10
+ * would remove the image of a stopped node, which then cannot be saved any more.
  */
 async function removeName(api: DockerApi, kind: 'docker' | 'podman', tag: string, id: string): Promise<void> {
   const what = `remove ${tag}`;
@@ -216,7 +223,10 @@ async function removeName(api: DockerApi, kind: 'docker' | 'podman', tag: string
   }
 }
 
-/** The node whose disk is saved in an image; null if the image has no name any more. Podman adds a registry to image names. */
+/**
+ * The node whose disk is saved in an image; null if the image has no name any more. Podman adds a registry to image
+ * names.
+ */
 function nodeOf({ RepoTags: tags }: ImageInfo): string | null {
   const named = (tags ?? []).map((tag) => /(?:^|\/)quorate-snapshot\/[^/]+\/([^/:]+):/.exec(tag)?.[1]);
   return named.find((node) => node !== undefined) ?? null;

@@ -1,4 +1,7 @@
-/** @returns a function that begins each piece of work `gap` milliseconds after the one before, or as soon as that has ended */
+/**
+ * @returns a function that begins each piece of work `gap` milliseconds after the one before, or as soon as that has
+ *   ended
+ */
 export function staggered(gap: number): (work: () => Promise<void>) => Promise<void> {
   let turn = Promise.resolve();
   return (work) => {

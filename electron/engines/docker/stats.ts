@@ -1,7 +1,10 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 
-/** The part of dockerode's `ContainerStats` that is read, as engines really send it. Times in nanoseconds, memory in bytes. */
+/**
+ * The part of dockerode's `ContainerStats` that is read, as engines really send it. Times in nanoseconds, memory in
+ * bytes.
+ */
 interface StatsAnswer {
   /** If the node is not running, this is in the year 1 (Docker), or all figures are missing (Podman). */
   readonly read?: string;
@@ -14,7 +17,10 @@ interface Sample {
   readonly nanos: number;
 }
 
-/** Reads CPU and memory usage. CPU usage is measured since the last call for the same node, or the first time over one second. */
+/**
+ * Reads CPU and memory usage. CPU usage is measured since the last call for the same node, or the first time over one
+ * second.
+ */
 export class Stats {
   private readonly last = new Map<string, Sample>();
 

@@ -2,7 +2,10 @@ import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 import { retryWhile } from './networks.ts';
 
-/** Milliseconds. The engine reads all volumes of the user, and before API 1.42 also all containers, which can take minutes. */
+/**
+ * Milliseconds. The engine reads all volumes of the user, and before API 1.42 also all containers, which can take
+ * minutes.
+ */
 const timeout = 10_000;
 
 interface UsageAnswer {

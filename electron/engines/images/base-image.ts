@@ -21,8 +21,8 @@ export async function findBaseImage(engine: Engine, suite: Suite): Promise<strin
 }
 
 /**
- * Returns the tag of a base image: an existing one, else a pulled one, else a bootstrapped one. Another suite is never a substitute, because
- * the suite decides which version of a product a lab runs.
+ * Returns the tag of a base image: an existing one, else a pulled one, else a bootstrapped one. Another suite is never
+ * a substitute, because the suite decides which version of a product a lab runs.
  * @throws LabError 'image/unavailable' with what was tried
  */
 export async function ensureBaseImage(

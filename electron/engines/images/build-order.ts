@@ -1,8 +1,8 @@
 import { EventEmitter, once } from 'node:events';
 
 /**
- * Gives the whole machine to the images that a user waits for. An interrupted build loses only its current step, since engines keep the
- * layers of the earlier ones.
+ * Gives the whole machine to the images that a user waits for. An interrupted build loses only its current step, since
+ * engines keep the layers of the earlier ones.
  */
 export class BuildOrder {
   private readonly awaited = new Set<readonly string[]>();
@@ -22,7 +22,10 @@ export class BuildOrder {
     }
   }
 
-  /** Runs a background build when no user waits. If one begins to wait for other images, it is aborted, and started again afterwards. */
+  /**
+   * Runs a background build when no user waits. If one begins to wait for other images, it is aborted, and started
+   * again afterwards.
+   */
   async later(name: string, build: (signal: AbortSignal) => Promise<unknown>, signal: AbortSignal): Promise<void> {
     for (;;) {
       while (this.awaited.size > 0) await once(this.events, 'ended', { signal });

@@ -27,7 +27,8 @@ const excluded = [
 ];
 
 /**
- * Bootstraps a small Debian as root, and passes its tar to `use`. The tree is removed afterwards, or by the next call if this process is killed.
+ * Bootstraps a small Debian as root, and passes its tar to `use`. The tree is removed afterwards, or by the next call
+ * if this process is killed.
  * @param suite `trixie`, `bookworm`
  * @throws LabError 'image/unavailable' with the last lines of debootstrap's output; 'cancelled'
  */

@@ -84,7 +84,8 @@ export class Images {
   }
 
   /**
-   * Why this process could not build the image, or one that it is based on. Null if there was no such attempt, or the image exists by now.
+   * Why this process could not build the image, or one that it is based on. Null if there was no such attempt, or the
+   * image exists by now.
    * @throws LabError 'input/unknown'
    */
   async failure(name: string): Promise<WireError | null> {
@@ -104,8 +105,8 @@ export class Images {
   }
 
   /**
-   * Builds the image if it does not exist, and returns its tag. Simultaneous calls share one build, which is
-   * cancelled when all are aborted. Builds of {@link prebuild} that this one does not need are interrupted until it has ended.
+   * Builds the image if it does not exist, and returns its tag. Simultaneous calls share one build, which is cancelled
+   * when all are aborted. Builds of {@link prebuild} that this one does not need are interrupted until it has ended.
    * @param engine by default the one whose images `state` shows
    * @throws LabError 'image/unavailable' | 'image/build-failed' | 'cancelled' | 'engine/*'
    */
@@ -130,7 +131,10 @@ export class Images {
     }
   }
 
-  /** Calls the listener now and with each line while `ensure` builds this image, and with null while it does not. Returns a function that ends this. */
+  /**
+   * Calls the listener now and with each line while `ensure` builds this image, and with null while it does not.
+   * Returns a function that ends this.
+   */
   watchLine(name: string, onLine: (line: string | null) => void): () => void {
     let last = this.lines.get(name) ?? null;
     const listener = () => {
@@ -144,7 +148,8 @@ export class Images {
   }
 
   /**
-   * Builds the image while no caller of {@link ensure} waits for another one. A parent that has failed is not tried again.
+   * Builds the image while no caller of {@link ensure} waits for another one. A parent that has failed is not tried
+   * again.
    * @throws as `ensure`
    */
   async prebuild(name: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {

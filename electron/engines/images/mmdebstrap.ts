@@ -6,7 +6,9 @@ import { extract, pack } from 'tar-stream';
 import { LabError } from '../../../shared/errors.ts';
 import { parentFolder, slimFiles, waitFor } from './bootstrap-parts.ts';
 
-/** Ubuntu's apt does not trust Debian's keys by itself. With this file, mmdebstrap need not search for them with gpg. */
+/**
+ * Ubuntu's apt does not trust Debian's keys by itself. With this file, mmdebstrap need not search for them with gpg.
+ */
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
 /** Devices, which only root can unpack; copies of this machine's files; documentation and translations. */
@@ -21,8 +23,8 @@ export const mmdebstrapArguments = (suite: string): readonly string[] => [
 ];
 
 /**
- * Bootstraps a small Debian with mmdebstrap (0.8 or later), and passes its tar to `use`. Without root, it works in a user namespace. It removes
- * its tree itself, also if this process is killed.
+ * Bootstraps a small Debian with mmdebstrap (0.8 or later), and passes its tar to `use`. Without root, it works in a
+ * user namespace. It removes its tree itself, also if this process is killed.
  * @param suite `trixie`, `bookworm`
  * @throws LabError 'image/unavailable' with the last lines of its output; 'cancelled'
  */

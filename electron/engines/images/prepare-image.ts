@@ -1,7 +1,10 @@
 import type { Engine } from '../engine.ts';
 import type { Images } from './images.ts';
 
-/** Gives an engine what its nodes start from: a node image, or with `vm` a disk that is made of it. @param image folder in `resources/images/` */
+/**
+ * Gives an engine what its nodes start from: a node image, or with `vm` a disk that is made of it.
+ * @param image folder in `resources/images/`
+ */
 export async function prepareImage(
   { engine, images }: { readonly engine: Engine; readonly images: Pick<Images, 'ensure'> },
   { image, vm }: { readonly image: string; readonly vm?: true | undefined },

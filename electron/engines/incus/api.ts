@@ -48,8 +48,9 @@ const defaultTimeout = 30_000;
 const pingTimeout = 2000;
 
 /**
- * The REST API of an Incus cluster, limited to one project. Any member can answer, and forwards requests to the member that they are about. If one
- * does not respond, the next one is asked. Every request has a deadline and takes a signal, and every failure is a LabError.
+ * The REST API of an Incus cluster, limited to one project. Any member can answer, and forwards requests to the member
+ * that they are about. If one does not respond, the next one is asked. Every request has a deadline and takes a signal,
+ * and every failure is a LabError.
  */
 export class IncusApi {
   readonly project: string;
@@ -176,7 +177,10 @@ export class IncusApi {
     }
   }
 
-  /** Tries one address after the other. Repeats a request only if it has not reached a server, or if that server is gone and the request changes nothing. */
+  /**
+   * Tries one address after the other. Repeats a request only if it has not reached a server, or if that server is gone
+   * and the request changes nothing.
+   */
   async #anywhere<T>(
     method: IncusCall['method'],
     signal: AbortSignal | undefined,

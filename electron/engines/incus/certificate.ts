@@ -11,8 +11,8 @@ const day = 24 * 60 * 60 * 1000;
 const years = 10;
 
 /**
- * Makes a key and a self-signed certificate that identify a client of Incus, which knows its clients by the hash of their certificate.
- * Its fields are those of RFC 5280, 4.1.
+ * Makes a key and a self-signed certificate that identify a client of Incus, which knows its clients by the hash of
+ * their certificate. Its fields are those of RFC 5280, 4.1.
  * @param name common name of its subject, e.g. `quorate`
  */
 export function makeCertificate(name: string, now = new Date()): ClientCertificate {

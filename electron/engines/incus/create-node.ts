@@ -35,7 +35,10 @@ export class NodeMaker {
     private readonly volumes: ClusterVolumes,
   ) {}
 
-  /** Returns the id of the new node, which does not run. @throws LabError 'engine/conflict' | 'image/unavailable' | 'engine/not-found' */
+  /**
+   * Returns the id of the new node, which does not run.
+   * @throws LabError 'engine/conflict' | 'image/unavailable' | 'engine/not-found'
+   */
   async create(spec: NodeSpec, signal: AbortSignal): Promise<string> {
     const { api, volumes } = this;
     const [image, hosts, records, pool] = await Promise.all([

@@ -21,7 +21,9 @@ interface LifecycleEvent {
   };
 }
 
-/** Actions of Incus, as those of a container engine. A killed node also causes `die`, and one that was shut down `stop`. */
+/**
+ * Actions of Incus, as those of a container engine. A killed node also causes `die`, and one that was shut down `stop`.
+ */
 const actions: Readonly<Record<string, readonly string[]>> = {
   'instance-created': ['create'],
   'instance-started': ['start'],
@@ -41,7 +43,10 @@ export interface EventSources {
   readonly look: (id: string) => Promise<FoundNode | null>;
 }
 
-/** Follows the events of all hosts through one of them, until the signal fires or the connection ends. Resolves when the cluster has accepted the request. */
+/**
+ * Follows the events of all hosts through one of them, until the signal fires or the connection ends. Resolves when the
+ * cluster has accepted the request.
+ */
 export async function followEvents(
   { api, hosts, look }: EventSources,
   onEvent: (event: EngineEvent) => void,

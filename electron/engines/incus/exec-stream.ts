@@ -1,7 +1,10 @@
 import { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
 
-/** The websockets of a command, as Incus names them. With a terminal, `0` carries input and output, and `1` and `2` are missing. */
+/**
+ * The websockets of a command, as Incus names them. With a terminal, `0` carries input and output, and `1` and `2` are
+ * missing.
+ */
 export interface ExecSockets {
   readonly '0': WebSocket;
   readonly '1'?: WebSocket;
@@ -11,8 +14,9 @@ export interface ExecSockets {
 }
 
 /**
- * Input and output of a command in an instance. Without a terminal, the output has the same frames as that of a container engine, see `commands/demux.ts`.
- * Emits `over` when the command has ended, and `close` when its output has been read, too.
+ * Input and output of a command in an instance. Without a terminal, the output has the same frames as that of a
+ * container engine, see `commands/demux.ts`. Emits `over` when the command has ended, and `close` when its output has
+ * been read, too.
  */
 export class ExecStream extends Duplex {
   readonly #outputs: readonly WebSocket[];

@@ -22,14 +22,20 @@ const noAgent = () =>
     fix: 'Start or resume the node.',
   });
 
-/** Writes and reads files of nodes, which may be stopped. Of a virtual machine that does not run, only the volumes can be read. */
+/**
+ * Writes and reads files of nodes, which may be stopped. Of a virtual machine that does not run, only the volumes can
+ * be read.
+ */
 export class NodeFiles {
   constructor(
     private readonly api: IncusApi,
     private readonly images: ClusterImages,
   ) {}
 
-  /** Writes files owned by root, and creates missing folders. @throws LabError 'input/invalid' for paths below `/run` */
+  /**
+   * Writes files owned by root, and creates missing folders.
+   * @throws LabError 'input/invalid' for paths below `/run`
+   */
   async write(id: string, files: readonly NewFile[]): Promise<void> {
     for (const { path } of files)
       if (!path.startsWith('/') || /^\/(var\/)?run\//.test(path))
@@ -162,7 +168,10 @@ export class NodeFiles {
     }
   }
 
-  /** Incus only reads the root disk of a stopped instance. So this starts another one with the same volumes, which does nothing, and removes it. */
+  /**
+   * Incus only reads the root disk of a stopped instance. So this starts another one with the same volumes, which does
+   * nothing, and removes it.
+   */
   async #readInVolume<T>(
     instance: InstanceAnswer,
     isVirtual: boolean,

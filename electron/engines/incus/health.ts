@@ -23,7 +23,10 @@ export interface ClusterFacts {
   readonly lacks: readonly Lack[];
 }
 
-/** Whether labs can run in the project, and what an administrator has to change for that. @throws LabError 'engine/*' */
+/**
+ * Whether labs can run in the project, and what an administrator has to change for that.
+ * @throws LabError 'engine/*'
+ */
 export async function readHealth(api: IncusApi): Promise<ClusterFacts> {
   const what = 'read the version of Incus';
   const server = await api.json<ServerAnswer>({ method: 'GET', path: '', timeout, what });

@@ -15,7 +15,10 @@ export interface Held {
 
 type Holder = Pick<FoundNode, 'id' | 'name' | 'lab' | 'state' | 'since'>;
 
-/** It is apart from the record of the node, because Incus passes a change of that one to the node's host, which can be away. */
+/**
+ * It is apart from the record of the node, because Incus passes a change of that one to the node's host, which can be
+ * away.
+ */
 const recordName = ({ name }: Pick<Holder, 'name'>): string => `${name}-links`;
 
 /** The program ends with its node. So if that was restarted by hand, the faults in its record are over. */
@@ -27,7 +30,9 @@ export function heldBy(node: Holder, records: readonly ObjectRecord[]): Held | n
   return isOver ? null : { links, image: facts['image'] ?? '' };
 }
 
-/** Writes the record of a node. It stays while the node is paused without faults, since its program still has to end. */
+/**
+ * Writes the record of a node. It stays while the node is paused without faults, since its program still has to end.
+ */
 export async function keepHeld(api: IncusApi, node: Holder, { links, image }: Held): Promise<void> {
   const name = recordName(node);
   if (links.length === 0 && node.state !== 'paused') return removeRecord(api, name);

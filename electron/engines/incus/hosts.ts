@@ -21,7 +21,10 @@ interface MemberAnswer {
   readonly message: string;
 }
 
-/** The members of the cluster, sorted by name. A member that is lost is offline after `cluster.offline_threshold`, 20 s by default. */
+/**
+ * The members of the cluster, sorted by name. A member that is lost is offline after `cluster.offline_threshold`, 20 s
+ * by default.
+ */
 export async function listHosts(api: IncusApi): Promise<readonly ClusterHost[]> {
   const call = { method: 'GET', path: '/cluster/members', query: { recursion: 1 }, timeout: 10_000 } as const;
   const members = await api.json<readonly MemberAnswer[]>({ ...call, what: 'list the hosts' });

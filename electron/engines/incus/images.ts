@@ -35,7 +35,10 @@ export const aliasOf = (tag: string, isMachine = false): string =>
 /** No node starts from a base image or from that of sidecars, so they stay in the container engine. */
 const staysHere = (tag: string) => /^(quorate\/(base|net)|debian):/.test(tag);
 
-/** The node images of a project. They are built by the container engine of this computer, and copied to the cluster once. */
+/**
+ * The node images of a project. They are built by the container engine of this computer, and copied to the cluster
+ * once.
+ */
 export class ClusterImages {
   /** By alias. */
   readonly #known = new Map<string, ClusterImage>();

@@ -24,7 +24,8 @@ export function nic({ bridge, address }: Pick<Attachment, 'bridge' | 'address'>,
 }
 
 /**
- * The instance of a node (`InstancesPost`, shared/api/instance.go), without its source. Its labels are in its record, which is its only profile.
+ * The instance of a node (`InstancesPost`, shared/api/instance.go), without its source. Its labels are in its record,
+ * which is its only profile.
  * @param variables of its image
  */
 export function instanceBody(spec: NodeSpec, networks: readonly Attachment[], pool: string, variables: Values): object {

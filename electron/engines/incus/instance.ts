@@ -23,7 +23,10 @@ export interface InstanceAnswer {
 /** Milliseconds. A host that was just lost still counts as online, and requests to it hang. */
 const lookTimeout = 4000;
 
-/** Ids of nodes are `<name of the instance>.<random part>`, so that a new node with the name of an old one has another id. Those of virtual machines end with `.vm`. */
+/**
+ * Ids of nodes are `<name of the instance>.<random part>`, so that a new node with the name of an old one has another
+ * id. Those of virtual machines end with `.vm`.
+ */
 export const newId = ({ name, vm }: NodeSpec): string => `${name}.${randomBytes(4).toString('hex')}${vm ? '.vm' : ''}`;
 
 export const isMachine = (id: string): boolean => id.endsWith('.vm');
@@ -52,7 +55,8 @@ export function foundNode(record: ObjectRecord, instance: InstanceAnswer | null,
     name,
     lab: labels[label.lab] ?? '',
     node: labels[label.node] ?? name,
-    // This node was stopped when its snapshot was taken, and so is restored as stopped, though the new instance never ran.
+    // This node was stopped when its snapshot was taken, and so is restored as stopped, though the new instance never
+    // ran.
     state: now === 'created' && labels[label.idle] !== undefined ? 'stopped' : now,
     since: now === 'running' ? startedAt : now === 'created' ? Number(facts['createdAt']) : null,
     ...(now === 'stopped' && { lastStartedAt: startedAt }),

@@ -44,7 +44,10 @@ interface Change {
 
 const never = new AbortController().signal;
 
-/** Faults of links between the nodes of an Incus cluster. A node with faults runs the program of a sidecar, and has a record of them. */
+/**
+ * Faults of links between the nodes of an Incus cluster. A node with faults runs the program of a sidecar, and has a
+ * record of them.
+ */
 export class ClusterLinks implements EngineLinks {
   constructor(private readonly parts: LinkParts) {}
 
@@ -113,7 +116,10 @@ export class ClusterLinks implements EngineLinks {
     return { found, wanted, changes, image: all.find(({ before }) => before !== null)?.before?.image ?? '' };
   }
 
-  /** A fault is in the record before it acts, and until it has ended. So `heal` finds it, also if Quorate is killed in between. */
+  /**
+   * A fault is in the record before it acts, and until it has ended. So `heal` finds it, also if Quorate is killed in
+   * between.
+   */
   async #set(found: Found, node: FoundNode, held: Held, { onCommand }: Pick<LinkWork, 'onCommand'>): Promise<void> {
     const { api } = this.parts;
     if (node.state !== 'running') return keepHeld(api, node, held);

@@ -19,7 +19,8 @@ export async function diskVersion(): Promise<string> {
 }
 
 /**
- * Makes a disk that boots of a container image, and passes it to `upload`. The container engine builds it, so this computer needs neither QEMU nor Linux.
+ * Makes a disk that boots of a container image, and passes it to `upload`. The container engine builds it, so this
+ * computer needs neither QEMU nor Linux.
  * @throws LabError 'image/unavailable' | 'image/build-failed'
  */
 export async function withMachineImage<T>(

@@ -15,7 +15,10 @@ const boot = { timeout: 120_000, pause: 250 };
 /** Debian's kernel for virtual machines cannot mount the folder with the agent (9p), so it gets a drive. */
 export const agentDrive = { agent: { type: 'disk', source: 'agent:config' } } as const;
 
-/** The device of a volume. The machine finds it by this name in its serial number, which is too short for the volume's own. */
+/**
+ * The device of a volume. The machine finds it by this name in its serial number, which is too short for the volume's
+ * own.
+ */
 export const volumeDevice = (index: number): string => `volume${index}`;
 
 /**
@@ -44,7 +47,10 @@ export function machineConfig(
 export const volumePaths = ({ expanded_config: config }: InstanceAnswer): readonly string[] =>
   JSON.parse(config?.['user.volumes'] ?? '[]') as readonly string[];
 
-/** The hosts that respond and can run virtual machines. @throws LabError 'input/invalid' with the field `vm` if there is none */
+/**
+ * The hosts that respond and can run virtual machines.
+ * @throws LabError 'input/invalid' with the field `vm` if there is none
+ */
 export async function hostsForMachines(api: IncusApi, hosts: readonly ClusterHost[]): Promise<readonly string[]> {
   const online = hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name);
   const servers = await Promise.all(
@@ -66,7 +72,10 @@ export async function hostsForMachines(api: IncusApi, hosts: readonly ClusterHos
   });
 }
 
-/** Repeats a request while its machine boots. Incus counts a machine as running before its agent does. @throws LabError 'engine/refused' */
+/**
+ * Repeats a request while its machine boots. Incus counts a machine as running before its agent does.
+ * @throws LabError 'engine/refused'
+ */
 export async function whenBooted<T>(
   { timeoutFactor }: Pick<IncusApi, 'timeoutFactor'>,
   ask: () => Promise<T>,

@@ -24,8 +24,8 @@ async function labBridges(api: IncusApi): Promise<readonly string[]> {
 }
 
 /**
- * Takes a free bridge of the project for a network of a lab. Incus refuses a second profile with the same name, so two processes never take the same
- * bridge, or make two networks with the same name.
+ * Takes a free bridge of the project for a network of a lab. Incus refuses a second profile with the same name, so two
+ * processes never take the same bridge, or make two networks with the same name.
  * @throws LabError 'engine/subnet-taken' | 'engine/conflict' | 'engine/refused' if no bridge is free
  */
 export async function createNetwork(api: IncusApi, spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork> {

@@ -25,13 +25,18 @@ exit $code
 /** The mounts are only seen by this command, and end with it. */
 const inFolder = 'mount --rbind /dev "$0/dev" && mount --rbind /proc "$0/proc" && exec chroot "$0" "$@"';
 
-/** A command with the programs of the image `net`. They need their own libraries, since a node can be of another Debian. */
+/**
+ * A command with the programs of the image `net`. They need their own libraries, since a node can be of another Debian.
+ */
 export const withTools = (image: string, command: readonly string[]): readonly string[] => [
   ...['unshare', '--mount', 'sh', '-c', inFolder, folderOf(image)],
   ...command,
 ];
 
-/** Incus cannot put a container into the network of another. So the programs of sidecars run in the node, which gets them at their first use. */
+/**
+ * Incus cannot put a container into the network of another. So the programs of sidecars run in the node, which gets
+ * them at their first use.
+ */
 export class NodeTools implements EngineSidecars {
   readonly #copies = new SharedWork<void>();
 

@@ -99,7 +99,10 @@ export class ClusterNodes {
       throw new LabError('engine/refused', 'The node was resumed, but its clock could not be set.', { detail: stderr });
   }
 
-  /** Removes the node, running or not, and by default its volumes. @throws LabError 'engine/unreachable' if its host does not respond */
+  /**
+   * Removes the node, running or not, and by default its volumes.
+   * @throws LabError 'engine/unreachable' if its host does not respond
+   */
   async remove(id: string, { keepVolumes = false }: { readonly keepVolumes?: boolean } = {}): Promise<void> {
     const record = await findRecord(this.api, nameOf(id));
     if (record === null || record.facts['id'] !== id) return;

@@ -7,8 +7,8 @@ import { LabError } from '../../../shared/errors.ts';
 const connectTimeout = 5000;
 
 /**
- * Connects only to servers with a certain certificate. Its fingerprint replaces all other checks: the certificate of an Incus cluster is self-signed.
- * Nothing is sent before the check.
+ * Connects only to servers with a certain certificate. Its fingerprint replaces all other checks: the certificate of an
+ * Incus cluster is self-signed. Nothing is sent before the check.
  */
 export class PinnedAgent extends Agent {
   readonly #fingerprint: string;

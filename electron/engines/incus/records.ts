@@ -1,8 +1,9 @@
 import type { IncusApi } from './api.ts';
 
 /**
- * What Quorate knows about a node, a network or a snapshot. Incus forgets the configuration of instances while their host is away, and users of a
- * restricted project cannot label networks. But profiles belong to the whole cluster, so each object has one, which no other instance uses.
+ * What Quorate knows about a node, a network or a snapshot. Incus forgets the configuration of instances while their
+ * host is away, and users of a restricted project cannot label networks. But profiles belong to the whole cluster, so
+ * each object has one, which no other instance uses.
  */
 export interface ObjectRecord {
   /** Name of the profile, and of the object. */

@@ -9,8 +9,9 @@ import { instancePath, isMachine } from './instance.ts';
 import { whenBooted } from './machines.ts';
 
 /**
- * Starts a command in a session of its own, and returns its exit code. Incus kills the process that it started when the client is gone. So this is a
- * shell that only waits, and the command can finish its work, as it does with a container engine. Its own mark would also be found in the shell.
+ * Starts a command in a session of its own, and returns its exit code. Incus kills the process that it started when the
+ * client is gone. So this is a shell that only waits, and the command can finish its work, as it does with a container
+ * engine. Its own mark would also be found in the shell.
  */
 const ownSession = `exec 3<&0; setsid env "$@" <&3 3<&- & exec 3<&- </dev/null; wait $!`;
 
@@ -42,7 +43,10 @@ export class IncusSessions implements NodeSessions {
     if (host !== undefined) this.#hosts.set(id, host);
   }
 
-  /** Waits for the agent of a virtual machine that boots. A command would only fail after it was accepted, so this reads a file. */
+  /**
+   * Waits for the agent of a virtual machine that boots. A command would only fail after it was accepted, so this reads
+   * a file.
+   */
   async booted(id: string, signal?: AbortSignal): Promise<void> {
     const node = isMachine(id) ? await this.look(id) : null;
     if (node?.state !== 'running' || this.#booted.get(id) === node.since) return;

@@ -18,8 +18,9 @@ const copyTimeout = 600_000;
 const labelsOf = ({ lab, name }: SnapshotId) => ({ [label.snapshotOf]: lab, [label.snapshot]: name });
 
 /**
- * A snapshot consists of a record with its text, and for each node of an instance that never runs, a copy of each of its volumes, and a record. Both stay
- * on the host of the node. Snapshots of Incus itself would be removed with the node.
+ * A snapshot consists of a record with its text, and for each node of an instance that never runs, a copy of each of
+ * its volumes, and a record. Both stay on the host of the node. Snapshots of Incus itself would be removed with the
+ * node.
  */
 export class ClusterSnapshots {
   constructor(
@@ -125,7 +126,10 @@ export class ClusterSnapshots {
     await removeRecord(this.api, name);
   }
 
-  /** Disk space in bytes. Some storage pools do not measure it: they have a complete copy, which is at least as large as the image. */
+  /**
+   * Disk space in bytes. Some storage pools do not measure it: they have a complete copy, which is at least as large as
+   * the image.
+   */
   async #size({ name, facts }: ObjectRecord): Promise<number> {
     const path = `/instances/${savedInstance(name)}/state`;
     const what = 'measure a saved disk';

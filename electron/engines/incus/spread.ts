@@ -7,8 +7,9 @@ export interface Placed {
 }
 
 /**
- * Chooses the host for a new node: the one with the fewest nodes of this role in its lab, then the one with the fewest nodes in all. So no host has more
- * of a lab's voters than necessary, and with three hosts or more, none has the majority.
+ * Chooses the host for a new node: the one with the fewest nodes of this role in its lab, then the one with the fewest
+ * nodes in all. So no host has more of a lab's voters than necessary, and with three hosts or more, none has the
+ * majority.
  * @param hosts the available ones, in the order in which they are preferred
  */
 export function chooseHost(

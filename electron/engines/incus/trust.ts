@@ -19,8 +19,8 @@ const newToken =
   'Ask an administrator of the cluster for a new one: `incus config trust add NAME --restricted --projects PROJECT`';
 
 /**
- * Makes a key for this computer, adds its certificate to a cluster with the token, and stores both. Refuses a certificate that is not restricted to
- * projects: it would have control over all machines of the cluster.
+ * Makes a key for this computer, adds its certificate to a cluster with the token, and stores both. Refuses a
+ * certificate that is not restricted to projects: it would have control over all machines of the cluster.
  * @param asked `project`: which one to use, if the certificate is valid for several
  * @throws LabError 'input/*' | 'engine/*'
  */

@@ -11,7 +11,10 @@ interface StateAnswer {
   readonly memory: { readonly usage: number };
 }
 
-/** Reads CPU and memory usage. CPU usage is measured since the last call for the same node, or the first time over one second. */
+/**
+ * Reads CPU and memory usage. CPU usage is measured since the last call for the same node, or the first time over one
+ * second.
+ */
 export class ClusterUsage {
   readonly #last = new Map<string, { readonly at: number; readonly nanos: number }>();
 

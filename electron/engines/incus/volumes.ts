@@ -23,7 +23,9 @@ export class ClusterVolumes {
 
   constructor(private readonly api: IncusApi) {}
 
-  /** The pool for disks and volumes: that of the project's default profile. Users of a project cannot list the pools. */
+  /**
+   * The pool for disks and volumes: that of the project's default profile. Users of a project cannot list the pools.
+   */
   pool(): Promise<string> {
     this.#pool ??= this.#findPool().catch((error: unknown) => {
       this.#pool = null;

@@ -4,7 +4,10 @@ import { addressesIn } from '../labels.ts';
 /** Parsed once, since observers need the addresses at every response of a node. */
 const byLabels = new WeakMap<FoundNode['labels'], ReadonlyMap<string, string>>();
 
-/** Addresses of a node by network name, including networks from which it is disconnected now. Empty if the label is missing or unreadable. */
+/**
+ * Addresses of a node by network name, including networks from which it is disconnected now. Empty if the label is
+ * missing or unreadable.
+ */
 export function labelledAddresses({ labels }: FoundNode): ReadonlyMap<string, string> {
   const known =
     byLabels.get(labels) ??
@@ -26,8 +29,8 @@ export function detachedAddresses(node: FoundNode): readonly string[] {
 }
 
 /**
- * The host in a Raft address, e.g. `172.28.31.12` for `ssl:172.28.31.12:6643`, and for `172.28.31.12:8443` of dqlite. Returns an address without port
- * unchanged.
+ * The host in a Raft address, e.g. `172.28.31.12` for `ssl:172.28.31.12:6643`, and for `172.28.31.12:8443` of dqlite.
+ * Returns an address without port unchanged.
  */
 export function hostOf(address: string): string {
   const match = /^(?:(?:tcp|ssl):\[?([^\]]+?)\]?|([0-9.]+)):\d+$/.exec(address);

@@ -20,7 +20,8 @@ export interface SocketQuestion {
 /**
  * Writes one line to a unix socket in a node.
  * @returns everything that arrives until the other side closes the socket
- * @throws LabError 'source/silent' if nothing arrives, or not everything in time; 'source/unreadable' as soon as more than 4 MiB arrive
+ * @throws LabError 'source/silent' if nothing arrives, or not everything in time; 'source/unreadable' as soon as more
+ *   than 4 MiB arrive
  */
 export function askSocket(sockets: NodeSockets, question: SocketQuestion): Promise<string> {
   const { node, socket, line, onAbsent = () => {} } = question;

@@ -40,7 +40,8 @@ export const withoutPath = (error: LabError): LabError =>
 /**
  * A socket in a node as a Node.js stream.
  * @param open connects to it
- * @returns a stream that fails with LabError 'source/silent' if nobody listens (reason `no-listener`) or the connection breaks
+ * @returns a stream that fails with LabError 'source/silent' if nobody listens (reason `no-listener`) or the connection
+ *   breaks
  */
 export function byteStream(path: string, open: (listener: SocketListener) => SocketInput): Duplex {
   const stream: Duplex = new Duplex({

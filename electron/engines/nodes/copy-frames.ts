@@ -1,8 +1,9 @@
 import { frameOf } from '../commands/frames.ts';
 
 /**
- * The frames of a copy, in both directions. A tar would need the size of a file before it is read, and cannot say that it is complete.
- * A path is relative to what is copied, which comes first and has the empty path. A folder comes before its contents.
+ * The frames of a copy, in both directions. A tar would need the size of a file before it is read, and cannot say that
+ * it is complete. A path is relative to what is copied, which comes first and has the empty path. A folder comes before
+ * its contents.
  *
  * | type | number | content | |
  * |---|---|---|---|

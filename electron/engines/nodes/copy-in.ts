@@ -13,8 +13,9 @@ export interface CopyTarget {
 }
 
 /**
- * Docker answers nothing about a node while it writes a file into it, so a large file goes in parts of `least` to `most` bytes, each meant
- * to take `time` milliseconds. Only the first one need not be copied again in the node, so it is larger where the engine is on this kernel.
+ * Docker answers nothing about a node while it writes a file into it, so a large file goes in parts of `least` to
+ * `most` bytes, each meant to take `time` milliseconds. Only the first one need not be copied again in the node, so it
+ * is larger where the engine is on this kernel.
  */
 const parts = {
   time: 1000,
@@ -51,7 +52,10 @@ export class CopyIn {
     return copy;
   }
 
-  /** Sends frames (`copy-frames.ts`), and resolves when the node has room for more. One call at a time. @throws LabError */
+  /**
+   * Sends frames (`copy-frames.ts`), and resolves when the node has room for more. One call at a time.
+   * @throws LabError
+   */
   async send(frames: Uint8Array): Promise<void> {
     await this.#needReader();
     await this.#write(frames);

@@ -26,7 +26,11 @@ export interface CopyProgram {
 /** Milliseconds for a program to end by itself after its input has. */
 const stopTimeout = 2000;
 
-/** Starts the program past the agent, which is slower. @param listen adds the listener of the output @throws LabError 'node/not-running' | 'engine/*' */
+/**
+ * Starts the program past the agent, which is slower.
+ * @param listen adds the listener of the output
+ * @throws LabError 'node/not-running' | 'engine/*'
+ */
 export async function startCopyProgram(
   { engine, node, user }: CopyPlace,
   name: 'receive-files' | 'send-files',

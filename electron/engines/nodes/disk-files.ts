@@ -1,6 +1,9 @@
 import type { DiskFaults } from '../../../shared/model/disk.ts';
 
-/** The files by which `with-faults` in a node is told what to do (`resources/images/ovn/shell/usr/local/bin/with-faults`). */
+/**
+ * The files by which `with-faults` in a node is told what to do
+ * (`resources/images/ovn/shell/usr/local/bin/with-faults`).
+ */
 export const diskFiles = { faults: '/var/lib/disk-faults/faults', power: '/var/lib/disk-faults/power' } as const;
 
 /** Words for `with-faults --add`, which are also the lines of the file. */

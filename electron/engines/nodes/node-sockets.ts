@@ -33,8 +33,8 @@ const newline = 10;
 const helloTimeout = 15_000;
 
 /**
- * All sockets of one node. They share one program in it, `resources/node-programs/relay.pl`, which describes the possible paths. It starts with the
- * first socket, and ends with `close`.
+ * All sockets of one node. They share one program in it, `resources/node-programs/relay.pl`, which describes the
+ * possible paths. It starts with the first socket, and ends with `close`.
  */
 export class NodeSockets {
   readonly #open = new Map<number, SocketListener>();
@@ -45,8 +45,8 @@ export class NodeSockets {
   #lastRequest = '';
   #stopWaitingForHello: () => void = () => {};
   /**
-   * Milliseconds to add to the node's uptime to get the time of this process. Every message is delayed on its way, which makes this value larger, so
-   * the smallest one is the best.
+   * Milliseconds to add to the node's uptime to get the time of this process. Every message is delayed on its way,
+   * which makes this value larger, so the smallest one is the best.
    */
   #offset = Number.POSITIVE_INFINITY;
 
@@ -114,7 +114,10 @@ export class NodeSockets {
     this.#send('W', 0, new TextEncoder().encode(this.#lastRequest));
   }
 
-  /** Receives everything from a path, with the time at which it arrived in the node. @returns a function that ends this */
+  /**
+   * Receives everything from a path, with the time at which it arrived in the node.
+   * @returns a function that ends this
+   */
   listen(path: string, onBytes: (bytes: Uint8Array, at: Millis | null) => void): () => void {
     const input = this.#connect(path, { data: onBytes, absent: () => undefined, close: () => undefined });
     return () => input.close();
@@ -220,7 +223,10 @@ export class NodeSockets {
     open.data(bytes.subarray(end + 1), uptime + this.#offset);
   }
 
-  /** No frame has arrived. An engine that cannot start the program prints the reason in its place, e.g. `OCI runtime exec failed`. */
+  /**
+   * No frame has arrived. An engine that cannot start the program prints the reason in its place, e.g.
+   * `OCI runtime exec failed`.
+   */
   #notStarted(reason: string): void {
     const attached = this.#attached;
     if (attached === null) return;

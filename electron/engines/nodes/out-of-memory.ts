@@ -6,7 +6,9 @@ import { killedCode } from '../node-access.ts';
 export const moreMemory = (memoryMiB = 0): string =>
   `Deploy a lab with more memory per node, on Home or with \`--memory${memoryMiB === 0 ? '' : ` ${Math.min(4 * memoryMiB, memoryLimits.max)}`}\`.`;
 
-/** The error for a command that has ended with `ExecResult.outOfMemory`. The kernel may have killed its server instead. */
+/**
+ * The error for a command that has ended with `ExecResult.outOfMemory`. The kernel may have killed its server instead.
+ */
 export function outOfMemoryError(
   command: string,
   { node, memoryMiB }: { readonly node: string; readonly memoryMiB?: number },

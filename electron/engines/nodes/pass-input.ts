@@ -1,6 +1,9 @@
 import type { Attached } from '../node-access.ts';
 
-/** Copies a stream to a command's input, as fast as the command reads it. @param onError called instead of ending the input */
+/**
+ * Copies a stream to a command's input, as fast as the command reads it.
+ * @param onError called instead of ending the input
+ */
 export function passInput(
   from: NodeJS.ReadableStream,
   attached: Attached,

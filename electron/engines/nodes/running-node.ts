@@ -5,7 +5,8 @@ import type { FoundNode } from '../found.ts';
 import { unknownLab, unknownNode } from '../../lib/unknown.ts';
 
 /**
- * The error for a command that has ended without an exit code. Its node may still run: Quorate's agent in it, or the connection, can end alone.
+ * The error for a command that has ended without an exit code. Its node may still run: Quorate's agent in it, or the
+ * connection, can end alone.
  * @param during e.g. `during the copy`
  */
 export async function lostCommand(engine: LabListing, { lab, node, id }: FoundNode, during: string): Promise<LabError> {

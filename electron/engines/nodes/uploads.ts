@@ -7,7 +7,10 @@ import { CopyIn } from './copy-in.ts';
 import { runningNodeOf } from './running-node.ts';
 import { Upload } from './upload.ts';
 
-/** Milliseconds. `part`: for a page to send the next part, and for the node to read it. `end`: to move the files to their place. */
+/**
+ * Milliseconds. `part`: for a page to send the next part, and for the node to read it. `end`: to move the files to
+ * their place.
+ */
 const limits = { look: 15_000, part: 60_000, end: 600_000 } as const;
 
 /** Arguments: the folder, and the names. It prints the numbers of those that exist. */
@@ -19,7 +22,9 @@ for name; do
   at=$((at + 1))
 done`;
 
-/** The files that pages are copying into nodes. An upload whose page has gone ends at a time limit, and changes nothing. */
+/**
+ * The files that pages are copying into nodes. An upload whose page has gone ends at a time limit, and changes nothing.
+ */
 export class Uploads {
   readonly #open = new Map<string, { readonly upload: Upload; readonly node: string; timer?: NodeJS.Timeout }>();
 

@@ -16,12 +16,15 @@ import { ConnectedEngine } from './connected-engine.ts';
 import type { Detected, EngineTarget, TargetSource } from '../target.ts';
 import { allTargets } from '../discovery/targets.ts';
 
-/** Milliseconds that a search waits for engines which had labs before. Later their labs are shown as unreachable until they respond. */
+/**
+ * Milliseconds that a search waits for engines which had labs before. Later their labs are shown as unreachable until
+ * they respond.
+ */
 const keptTimeout = 10_000;
 
 /**
- * The engines in use: the main one, which is the first that a search found, and those that responded to the same search, have labs, or were
- * chosen since. Usually there is one.
+ * The engines in use: the main one, which is the first that a search found, and those that responded to the same
+ * search, have labs, or were chosen since. Usually there is one.
  */
 export class EngineTargets {
   readonly #main: ConnectedEngine;
@@ -37,7 +40,8 @@ export class EngineTargets {
   readonly #connecting = new Map<string, Promise<ConnectedEngine>>();
 
   /**
-   * @param options `main`: how the main engine is found. `kept`: the labs of earlier processes, whose engines are asked, too
+   * @param options `main`: how the main engine is found. `kept`: the labs of earlier processes, whose engines are
+   *   asked, too
    */
   constructor(
     options: {
@@ -71,7 +75,10 @@ export class EngineTargets {
     return [this.#main, ...this.#others];
   }
 
-  /** The engine for new labs if nothing else is chosen: the main one, or while it does not respond, the first other container engine. */
+  /**
+   * The engine for new labs if nothing else is chosen: the main one, or while it does not respond, the first other
+   * container engine.
+   */
   get preferred(): ConnectedEngine {
     return this.#containerEngines[0] ?? this.#main;
   }
@@ -130,7 +137,10 @@ export class EngineTargets {
     await this.#opening;
   }
 
-  /** Calls the listener at each change of the health of an engine, with that of the preferred one. Returns a function that removes it. */
+  /**
+   * Calls the listener at each change of the health of an engine, with that of the preferred one. Returns a function
+   * that removes it.
+   */
   onChange(listener: (health: EngineHealth) => void): () => void {
     this.#healthListeners.add(listener);
     return () => this.#healthListeners.delete(listener);
@@ -162,7 +172,10 @@ export class EngineTargets {
     });
   }
 
-  /** The engine at a target. Connects to it if it is not in use yet. @throws LabError 'input/unknown' | 'engine/*' with the field `on` */
+  /**
+   * The engine at a target. Connects to it if it is not in use yet.
+   * @throws LabError 'input/unknown' | 'engine/*' with the field `on`
+   */
   async at(name: string): Promise<ConnectedEngine> {
     await this.#mainFound();
     const known = this.inUse.find(({ target }) => target?.name === name);
@@ -195,7 +208,10 @@ export class EngineTargets {
     );
   }
 
-  /** Forgets the engines that were removed from this machine, e.g. their Docker context. Returns the names of the labs that they had. */
+  /**
+   * Forgets the engines that were removed from this machine, e.g. their Docker context. Returns the names of the labs
+   * that they had.
+   */
   async forgetRemoved(): Promise<readonly string[]> {
     const targets = await this.#allTargets();
     const isThere = await Promise.all(

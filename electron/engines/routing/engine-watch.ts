@@ -5,12 +5,16 @@ import type { Engine } from '../engine.ts';
 import { looking } from '../discovery/explain-failure.ts';
 import type { Detected } from '../target.ts';
 
-/** Milliseconds between searches after the connection to an engine was lost. After the last one, the user has to start a search. */
+/**
+ * Milliseconds between searches after the connection to an engine was lost. After the last one, the user has to start a
+ * search.
+ */
 const retries = [500, 1000, 2000, 4000, 8000, 15_000, 30_000, 60_000, 60_000, 60_000];
 
 /**
- * Keeps track of one engine. The search starts with the first `look`, and until it has finished the health is `looking`, so nothing has to
- * wait for it at startup. When the engine's event stream ends, the same engine is searched for again for some minutes.
+ * Keeps track of one engine. The search starts with the first `look`, and until it has finished the health is
+ * `looking`, so nothing has to wait for it at startup. When the engine's event stream ends, the same engine is searched
+ * for again for some minutes.
  */
 export class EngineWatch {
   private health: EngineHealth = looking;

@@ -9,9 +9,9 @@ import type { ConnectedEngine } from './connected-engine.ts';
 const retryAfter = 1000;
 
 /**
- * Reads the engines in use as one. Without an engine, calls throw `engine/unreachable` or
- * `engine/denied`, `list` says so in `missing`, and `events` waits for one. `events` also end when there is another engine, so a caller whose
- * events ended (`onEnd`) calls `events` again and then lists everything.
+ * Reads the engines in use as one. Without an engine, calls throw `engine/unreachable` or `engine/denied`, `list` says
+ * so in `missing`, and `events` waits for one. `events` also end when there is another engine, so a caller whose events
+ * ended (`onEnd`) calls `events` again and then lists everything.
  */
 export function joinEngines(targets: EngineTargets): Engines {
   const known = new LabTargets(() => targets.inUse.length > 1);

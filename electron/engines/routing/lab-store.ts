@@ -21,8 +21,8 @@ const fileSchema = v.object({
 });
 
 /**
- * The labs that each engine had when it last responded: a file for each place in a folder of the user. A new process then knows which engines
- * to ask, and shows the labs of those that do not respond as unreachable.
+ * The labs that each engine had when it last responded: a file for each place in a folder of the user. A new process
+ * then knows which engines to ask, and shows the labs of those that do not respond as unreachable.
  */
 export class LabStore {
   /** What this process wrote last, by place: the ids, and the time in the file system. */

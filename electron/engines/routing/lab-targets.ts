@@ -2,8 +2,8 @@ import type { EngineEvent, Found, FoundNode, TargetInUse } from '../found.ts';
 import type { ConnectedEngine } from './connected-engine.ts';
 
 /**
- * Remembers which engine has which lab and node. The names of labs are unique over all engines: if two have a lab of the same name, only that of
- * the first one counts.
+ * Remembers which engine has which lab and node. The names of labs are unique over all engines: if two have a lab of
+ * the same name, only that of the first one counts.
  */
 export class LabTargets {
   readonly #labs = new Map<string, ConnectedEngine>();

@@ -29,8 +29,8 @@ const kvm: Accelerator = {
 };
 
 /**
- * QEMU's own emulation. `tb-size` limits the cache for translated code, in MiB: without it, each machine can use up to 1 GB. A deploy of ovn-raft
- * took 3 to 4 times as long as in containers, on a busy computer 10 times.
+ * QEMU's own emulation. `tb-size` limits the cache for translated code, in MiB: without it, each machine can use up to
+ * 1 GB. A deploy of ovn-raft took 3 to 4 times as long as in containers, on a busy computer 10 times.
  */
 const emulated = {
   kind: 'emulated',
@@ -44,8 +44,9 @@ const emulated = {
 } as const;
 
 /**
- * Lets the time of an emulated machine pass with its work, a nanosecond for each instruction, so that the time limits of its programs also hold on
- * a busy computer. Its kernel must not measure its clocks then: those loops would take two thirds of its start.
+ * Lets the time of an emulated machine pass with its work, a nanosecond for each instruction, so that the time limits
+ * of its programs also hold on a busy computer. Its kernel must not measure its clocks then: those loops would take two
+ * thirds of its start.
  */
 export function withWaitingClock(accelerator: Accelerator): Accelerator {
   if (accelerator.kind !== 'emulated') return accelerator;
@@ -60,8 +61,8 @@ export function withWaitingClock(accelerator: Accelerator): Accelerator {
 const probeTimeout = 5000;
 
 /**
- * Whether KVM works is tried: inside other virtual machines, the device can exist although guests crash. The answer is kept until the computer
- * starts again.
+ * Whether KVM works is tried: inside other virtual machines, the device can exist although guests crash. The answer is
+ * kept until the computer starts again.
  * @param kit folder with the kernel to try
  */
 export async function findAccelerator(kit: string, device = '/dev/kvm'): Promise<Accelerator> {

@@ -14,8 +14,8 @@ import { runKernel } from './run-kernel.ts';
 const unpackTimeout = 300_000;
 
 /**
- * Makes a disk of a container image, once per image. A machine unpacks the files, since only a kernel can write a file system with all owners, links
- * and modes without root.
+ * Makes a disk of a container image, once per image. A machine unpacks the files, since only a kernel can write a file
+ * system with all owners, links and modes without root.
  * @param containers the engine that has the image
  * @throws LabError 'image/unavailable'
  */

@@ -11,7 +11,8 @@ import { exists } from './owner/json-file.ts';
 const timeout = 600_000;
 
 /**
- * What every machine boots with: a kernel, its modules and the agent. It is made once from packages of this Debian or Ubuntu.
+ * What every machine boots with: a kernel, its modules and the agent. It is made once from packages of this Debian or
+ * Ubuntu.
  * @returns its folder
  * @throws LabError 'engine/refused' with the output of the script
  */

@@ -18,8 +18,8 @@ const lockSeconds = startTimeout / 1000;
 const program = join(packageRoot, 'dist', 'vm-owner.js');
 
 /**
- * Starts the owner process of all virtual machines if it does not run, or runs an older program. It outlives this process. `flock` lets only one run,
- * and the kernel frees that lock even if the owner is killed.
+ * Starts the owner process of all virtual machines if it does not run, or runs an older program. It outlives this
+ * process. `flock` lets only one run, and the kernel frees that lock even if the owner is killed.
  * @returns the path of its socket
  * @throws LabError 'engine/unreachable' with its output
  */
@@ -58,7 +58,10 @@ export async function ensureOwner(folders: VmFolders): Promise<string> {
   return socketPath;
 }
 
-/** After an update, the owner of an earlier version still runs. The machines keep running while it is replaced. @returns whether it has ended */
+/**
+ * After an update, the owner of an earlier version still runs. The machines keep running while it is replaced.
+ * @returns whether it has ended
+ */
 async function endOlder(socketPath: string, own: OwnerVersion): Promise<boolean> {
   const api = new DockerApi({ socketPath });
   try {

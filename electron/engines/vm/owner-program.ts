@@ -6,7 +6,10 @@ import { basename } from 'node:path';
 export interface OwnerVersion {
   /** The same for all copies of one build. Empty for an owner of Quorate 0.1.0. */
   readonly build: string;
-  /** When its file was installed, in milliseconds. In the archive of the desktop app, this is when the process that asks has started. */
+  /**
+   * When its file was installed, in milliseconds. In the archive of the desktop app, this is when the process that asks
+   * has started.
+   */
   readonly builtAt: number;
 }
 

@@ -25,7 +25,10 @@ export interface KernelRun {
   readonly signal?: AbortSignal;
 }
 
-/** Starts a machine that does one task without a node. @returns what it printed on its serial port, and what QEMU printed */
+/**
+ * Starts a machine that does one task without a node.
+ * @returns what it printed on its serial port, and what QEMU printed
+ */
 export async function runKernel(run: KernelRun): Promise<string> {
   const { kit, accelerator, task, words, timeout, signal } = run;
   const child = spawn(

@@ -3,7 +3,10 @@ import type { EngineTarget } from '../target.ts';
 import { lookForQemu } from './health.ts';
 import { openVmEngine } from './vm.ts';
 
-/** The target for labs whose nodes are virtual machines on this computer. It is always offered, since its health says what is missing. */
+/**
+ * The target for labs whose nodes are virtual machines on this computer. It is always offered, since its health says
+ * what is missing.
+ */
 export function vmTarget(host: Host): EngineTarget {
   const target = { name: 'vm', title: 'Virtual machines' };
   return {

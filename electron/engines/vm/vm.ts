@@ -30,8 +30,9 @@ export interface VmEngineOptions {
 }
 
 /**
- * The engine whose nodes are virtual machines. A process of its own holds them (`owner/main.ts`) and serves the Docker API, so everything about nodes,
- * networks and volumes is the same as with Docker. Images stay in the container engine. The disks of nodes are made from them.
+ * The engine whose nodes are virtual machines. A process of its own holds them (`owner/main.ts`) and serves the Docker
+ * API, so everything about nodes, networks and volumes is the same as with Docker. Images stay in the container engine.
+ * The disks of nodes are made from them.
  */
 export async function openVmEngine({ host, containers, ...found }: VmEngineOptions): Promise<Engine> {
   let { accelerator } = found;
@@ -48,7 +49,10 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
   const cli = await writeCommand(folders);
   const lines = dockerLines(cli);
   const disks = new SharedWork<void>();
-  /** Makes the kit if necessary, since KVM is tried with its kernel. The result decides the time limits, and what users are told. */
+  /**
+   * Makes the kit if necessary, since KVM is tried with its kernel. The result decides the time limits, and what users
+   * are told.
+   */
   const tryKvm = async (signal: AbortSignal) => {
     if (accelerator.isUntried) accelerator = await findAccelerator(await ensureKit(folders, signal));
   };
@@ -134,8 +138,8 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
 }
 
 /**
- * The command for people: that of Docker, connected to the virtual machines. A file of its own, so that lines which begin with it can be typed
- * anywhere.
+ * The command for people: that of Docker, connected to the virtual machines. A file of its own, so that lines which
+ * begin with it can be typed anywhere.
  * @returns its absolute path
  */
 async function writeCommand({ state }: VmFolders): Promise<string> {

@@ -19,7 +19,8 @@ const longestFilter = 4000;
 export const hasNetwork = ({ state }: FoundNode): boolean => state === 'running' || state === 'paused';
 
 /**
- * The interfaces that a capture listens on. They are all in the lab's own networks, whatever else its nodes were connected to.
+ * The interfaces that a capture listens on. They are all in the lab's own networks, whatever else its nodes were
+ * connected to.
  * @returns also a sentence for each node that is left out
  * @throws LabError 'input/*' | 'node/not-running'
  */

@@ -110,7 +110,10 @@ export class Captures {
     this.#tell(lab);
   }
 
-  /** Closes it for the user. @throws LabError if it was not stored. It then stays until it is closed again, so that it can be saved */
+  /**
+   * Closes it for the user.
+   * @throws LabError if it was not stored. It then stays until it is closed again, so that it can be saved
+   */
   async dismiss(lab: string): Promise<void> {
     const store = this.#kept.get(lab);
     const why = await this.#end(store);

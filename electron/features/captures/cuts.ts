@@ -25,7 +25,10 @@ const mostPeriods = 10_000;
 /** Milliseconds by which a cut can act before the engine lists it, and afterwards. */
 const slack = 2000;
 
-/** The cuts that a lab had during a capture. They are only known from looks, so each begins and ends between two of them. */
+/**
+ * The cuts that a lab had during a capture. They are only known from looks, so each begins and ends between two of
+ * them.
+ */
 export class Cuts {
   readonly #periods: Period[] = [];
   #open = new Map<string, Period>();

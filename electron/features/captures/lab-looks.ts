@@ -20,14 +20,14 @@ interface Listeners {
 }
 
 /**
- * Looks until the end of a tap is explained: a destroy removes sidecars before their nodes. And looks after the last tap was lost: a node stops
- * before it is removed, and is removed before its lab.
+ * Looks until the end of a tap is explained: a destroy removes sidecars before their nodes. And looks after the last
+ * tap was lost: a node stops before it is removed, and is removed before its lab.
  */
 const extraLooks = { unexplained: 8, last: 2 };
 
 /**
- * Asks the engine about a lab during a capture, for its cuts and for nodes that are gone. It does not start the observers, whose own connections
- * would be captured.
+ * Asks the engine about a lab during a capture, for its cuts and for nodes that are gone. It does not start the
+ * observers, whose own connections would be captured.
  */
 export class LabLooks {
   readonly cuts = new Cuts();

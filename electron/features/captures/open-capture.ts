@@ -39,7 +39,10 @@ export type OpenCapture = (lab: string, request: CaptureRequest, work: CaptureWo
 /** Seconds until tcpdump must listen. It also runs this much longer than asked, unless it is stopped. */
 const startSeconds = 120;
 
-/** See {@link OpenCapture}. @throws LabError 'input/*' | 'node/not-running' | 'command/*' | 'image/*' | 'engine/*' | 'cancelled' */
+/**
+ * See {@link OpenCapture}.
+ * @throws LabError 'input/*' | 'node/not-running' | 'command/*' | 'image/*' | 'engine/*' | 'cancelled'
+ */
 export async function openCapture(
   deps: CaptureDeps,
   ...[lab, request, work]: Parameters<OpenCapture>
@@ -115,7 +118,10 @@ async function allListening(taps: readonly Tap[], signal: AbortSignal): Promise<
   await withTimeout(Promise.all(taps.map(listen)), startSeconds * 1000, late, { signal });
 }
 
-/** tcpdump opens the interface first, and names it in errors about that. All its later errors before it listens are about the filter. */
+/**
+ * tcpdump opens the interface first, and names it in errors about that. All its later errors before it listens are
+ * about the filter.
+ */
 function refusalOf({ complaint, point }: Tap): LabError {
   const isFilter = complaint.startsWith('tcpdump: ') && !/^tcpdump: (\S+: |Couldn't )/.test(complaint);
   if (!isFilter) return new LabError('command/failed', `Cannot capture on ${point.node}.`, { detail: complaint });

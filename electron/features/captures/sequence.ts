@@ -7,8 +7,8 @@ import type { SeenMessage } from './decode/tcp-flow.ts';
 const stuckMicros = 500_000;
 
 /**
- * A capture sees a packet before a cut drops it, so TCP has to confirm what the links say. A message that was acknowledged without being sent
- * again has arrived, whatever they say.
+ * A capture sees a packet before a cut drops it, so TCP has to confirm what the links say. A message that was
+ * acknowledged without being sent again has arrived, whatever they say.
  */
 function fateOf({ origin, resentMicros, ackedMicros }: SeenMessage, cuts: Pick<Cuts, 'covers'>): MessageRow['fate'] {
   if (resentMicros === null && ackedMicros !== null) return null;
@@ -21,8 +21,8 @@ function fateOf({ origin, resentMicros, ackedMicros }: SeenMessage, cuts: Pick<C
 /**
  * Rows of a sequence diagram.
  * @param messages of one service, oldest first
- * @param shown `folds`: routine messages share a row, unless they were lost or tell of a new role. `from`: the index of the first row, by default that
- * of the last `count` rows
+ * @param shown `folds`: routine messages share a row, unless they were lost or tell of a new role. `from`: the index of
+ *   the first row, by default that of the last `count` rows
  */
 export function sequenceOf(
   messages: readonly SeenMessage[],

@@ -40,7 +40,10 @@ export interface ChallengeParts extends Pick<Backend, 'client' | 'openTrials'> {
 
 type Started = { readonly lab: string; readonly runId: string };
 
-/** Labs with a trouble that the learner has to find. Their state is in a file, so any process can go on with one. Its `client` sees labs as they are. */
+/**
+ * Labs with a trouble that the learner has to find. Their state is in a file, so any process can go on with one. Its
+ * `client` sees labs as they are.
+ */
 export class Challenges {
   readonly #closing = new AbortController();
   readonly #starting = new Set<Promise<void>>();
@@ -76,7 +79,10 @@ export class Challenges {
     return this.#store.onChange(listener);
   }
 
-  /** Begins the deploy, and stages the trouble after it. @throws LabError 'input/*' | 'engine/*' before anything is created */
+  /**
+   * Begins the deploy, and stages the trouble after it.
+   * @throws LabError 'input/*' | 'engine/*' before anything is created
+   */
   async start({ level: askedLevel, seed: askedSeed, ...asked }: ChallengeInput): Promise<Started> {
     const { client, recipes, records, results } = this.parts;
     const { recipe, recipeVersion } = readRequest(asked, { recipes, taken: [] });
@@ -148,7 +154,8 @@ export class Challenges {
   }
 
   /**
-   * Waits until Quorate has seen the trouble, if it has not yet. A check must not pass only because nothing was noticed so far.
+   * Waits until Quorate has seen the trouble, if it has not yet. A check must not pass only because nothing was noticed
+   * so far.
    * @throws LabError as {@link check}
    */
   async notice(lab: string, signal: AbortSignal): Promise<void> {
@@ -211,7 +218,10 @@ export class Challenges {
     return this.leave(lab).catch((error: unknown) => this.parts.results.notStored(error));
   }
 
-  /** Stores what was typed and done so far, since the history of a shell goes with its node. A failure is reported, and stops nothing. */
+  /**
+   * Stores what was typed and done so far, since the history of a shell goes with its node. A failure is reported, and
+   * stops nothing.
+   */
   keepTyped(lab: string): Promise<void> {
     return this.#keepTyped(lab).catch((error: unknown) => this.parts.results.notStored(error));
   }

@@ -12,7 +12,10 @@ import type { SetUp, Standing } from './record.ts';
 import { whyWeaker } from './standing.ts';
 import type { Subject } from './subject.ts';
 
-/** Milliseconds for a repair that was just made to take effect. It is longer than the time for which a verdict has to be steady. */
+/**
+ * Milliseconds for a repair that was just made to take effect. It is longer than the time for which a verdict has to be
+ * steady.
+ */
 const repairGraceMs = 5000;
 
 type Finding = Pick<Goal, 'isMet' | 'seen'>;
@@ -64,12 +67,16 @@ async function tryGoals(subject: Subject, client: CanaryClient, setUp: SetUp) {
   return { goals, clientsWork: isDone };
 }
 
-/** Some troubles take away a spare that no count shows, e.g. a second northd, and a node that was added can hide a broken one in the counts. */
+/**
+ * Some troubles take away a spare that no count shows, e.g. a second northd, and a node that was added can hide a
+ * broken one in the counts.
+ */
 function whyStillWrong({ troubles }: Subject, { view }: TestedLab, setUp: SetUp): string | null {
   const isLeft = setUp.troubles.some(({ cause, about }) =>
     troubles.some((trouble) => trouble.name === cause.name && warningsAbout(view, trouble, about).length > 0),
   );
-  // A warning can lack its quote for a moment, and is then not recognized. The lab was healthy in this sense before its trouble.
+  // A warning can lack its quote for a moment, and is then not recognized. The lab was healthy in this sense before its
+  // trouble.
   const isSound = whyUnhealthy({ ...view, warnings: [] }) === null;
   return isLeft || !isSound ? 'Something is still wrong.' : null;
 }

@@ -17,7 +17,10 @@ export const taskKey = (troubles: readonly { readonly name: string }[]): string 
     .toSorted()
     .join('+');
 
-/** The challenges that the troubles of a recipe make. A seed counts in these lists, so they keep the order of the troubles. */
+/**
+ * The challenges that the troubles of a recipe make. A seed counts in these lists, so they keep the order of the
+ * troubles.
+ */
 export function tasksOf(troubles: readonly Trouble[]): Readonly<Record<Level, readonly Task[]>> {
   const offered = troubles.filter(({ challenge, says }) => challenge !== undefined && says !== null);
   const at = (level: Level) => offered.filter(({ challenge }) => challenge?.level === level);
@@ -47,7 +50,10 @@ export interface Chosen {
   readonly tasks: readonly [Task, ...Task[]];
 }
 
-/** @param solved the {@link taskKey} of those that a random seed avoids @throws LabError 'input/invalid' if the recipe has none of that level */
+/**
+ * @param solved the {@link taskKey} of those that a random seed avoids
+ * @throws LabError 'input/invalid' if the recipe has none of that level
+ */
 export function choose(
   recipe: string,
   troubles: readonly Trouble[],

@@ -7,7 +7,10 @@ import { concealedSummary, concealedView } from './concealed-lab.ts';
 import { isNumbered } from '../../../shared/model/role-words.ts';
 import { resolveNode } from '../../../shared/verdict/roles.ts';
 
-/** The handlers for the app and the command line. They give away no trouble of a challenge, and keep its record in step with its lab. */
+/**
+ * The handlers for the app and the command line. They give away no trouble of a challenge, and keep its record in step
+ * with its lab.
+ */
 export function concealing(open: Handlers, challenges: Challenges): Handlers {
   return {
     ...open,

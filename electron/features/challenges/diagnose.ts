@@ -15,7 +15,10 @@ import { whyWeaker } from './standing.ts';
 
 type Actions = RecipeInfo['actions'];
 
-/** The warnings of a lab that are about a trouble. A learner's own changes, such as a fourth voter, cause some that name its nodes too. */
+/**
+ * The warnings of a lab that are about a trouble. A learner's own changes, such as a fourth voter, cause some that name
+ * its nodes too.
+ */
 export const warningsAbout = (view: LabView, { says }: Trouble, about: readonly string[]): readonly Warning[] =>
   says === null
     ? []

@@ -78,7 +78,10 @@ export function withTyped(known: ChallengeRecord, more: readonly TypedCommand[])
   return { ...known, typed: [...distinct.values()].toSorted((a, b) => a.at - b.at).slice(-mostTyped) };
 }
 
-/** Notes a command that no shell has in its history. Does nothing unless a challenge runs in the lab. @throws Error of the file system */
+/**
+ * Notes a command that no shell has in its history. Does nothing unless a challenge runs in the lab.
+ * @throws Error of the file system
+ */
 export async function noteCommand(state: string, lab: string, command: TypedCommand): Promise<void> {
   const records = recordsIn(state);
   if (records.list().some((one) => one.lab === lab && one.state === 'running'))

@@ -22,8 +22,8 @@ const limits = {
 } as const;
 
 /**
- * Writes data to a new lab, and stages the first task that does harm. A warning can take half a minute, so it is only awaited if the report
- * or the next trouble depends on it. Otherwise the result has `noticeBy`.
+ * Writes data to a new lab, and stages the first task that does harm. A warning can take half a minute, so it is only
+ * awaited if the report or the next trouble depends on it. Otherwise the result has `noticeBy`.
  * @throws LabError 'step/timeout' | 'command/*' | 'cancelled'
  */
 export async function stage(tested: Tested, lab: TestedLab, tasks: readonly Task[]): Promise<SetUp> {

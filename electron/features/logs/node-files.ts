@@ -20,7 +20,10 @@ type Reader = Pick<Engine, 'exec' | 'copyEndFrom'>;
 /** Milliseconds for a command that only reads a file. */
 const timeout = 10_000;
 
-/** Lists the logs that a running node has, with one process. @throws LabError 'node/not-running' | 'command/failed' | 'engine/*' */
+/**
+ * Lists the logs that a running node has, with one process.
+ * @throws LabError 'node/not-running' | 'command/failed' | 'engine/*'
+ */
 export async function filesOfRunning(
   engine: Reader,
   { id, timeoutFactor = 1 }: FoundNode,
@@ -55,7 +58,10 @@ export async function filesOfRunning(
   });
 }
 
-/** Copies the last `most` bytes of each log out of a node that is stopped or paused. @throws LabError 'engine/*' if its engine cannot */
+/**
+ * Copies the last `most` bytes of each log out of a node that is stopped or paused.
+ * @throws LabError 'engine/*' if its engine cannot
+ */
 export async function filesOfStopped(
   engine: Reader,
   { id, since }: FoundNode,

@@ -18,7 +18,10 @@ interface Position {
   readonly last: LogMark | null;
 }
 
-/** Reads the logs of one node again and again, and returns each line once, also if the node is stopped, replaced or restored in between. */
+/**
+ * Reads the logs of one node again and again, and returns each line once, also if the node is stopped, replaced or
+ * restored in between.
+ */
 export class NodeLogs {
   readonly #positions = new Map<string, Position>();
   /** The files of a node that does not run do not change, so they are read once. */

@@ -17,7 +17,9 @@ export interface LogDeps {
   readonly recipes: Catalogue;
 }
 
-/** Milliseconds between two looks. After a look that took longer, e.g. at a large lab, the pause is as long as the look. */
+/**
+ * Milliseconds between two looks. After a look that took longer, e.g. at a large lab, the pause is as long as the look.
+ */
 const pause = 1000;
 /** Nodes that are read at the same time. */
 const together = 4;
@@ -25,8 +27,8 @@ const together = 4;
 const budget = { all: 8 * 2 ** 20, file: 256 * 2 ** 10 };
 
 /**
- * Sends the end of all logs of a lab, then what is added. It asks again and again instead of keeping `tail -F` in each node: that would end up in
- * snapshots, and could not tell where to continue after a restart.
+ * Sends the end of all logs of a lab, then what is added. It asks again and again instead of keeping `tail -F` in each
+ * node: that would end up in snapshots, and could not tell where to continue after a restart.
  * @param end gets null when the lab is destroyed, or an error if it or the node does not exist
  * @returns a function that stops this
  */

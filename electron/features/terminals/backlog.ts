@@ -51,8 +51,9 @@ export class Backlog {
   }
 
   /**
-   * Drops the oldest plain text if at least `lines` line feeds follow it, but keeps its colours. It would scroll out of the scrollback
-   * anyway. Short lines are the slowest for a screen, and of a flood of them this drops nearly everything.
+   * Drops the oldest plain text if at least `lines` line feeds follow it, but keeps its colours. It would scroll out of
+   * the scrollback anyway. Short lines are the slowest for a screen, and of a flood of them this drops nearly
+   * everything.
    */
   dropOld(lines: number): void {
     let colours: readonly Uint8Array[] = [];
@@ -90,7 +91,10 @@ export class Backlog {
   }
 }
 
-/** Plain text can include the control characters BEL to CR, and SGR (ECMA-48). 0xC2 is treated as a control: in UTF-8 it begins C1. */
+/**
+ * Plain text can include the control characters BEL to CR, and SGR (ECMA-48). 0xC2 is treated as a control: in UTF-8 it
+ * begins C1.
+ */
 function analyse(bytes: Uint8Array): Piece {
   let lines = 0;
   let isPlain = true;

@@ -4,8 +4,8 @@ import type { Engine } from '../../engines/engine.ts';
 export const terminalVariable = 'QUORATE_TERMINAL';
 
 /**
- * Prints the command line of the foreground process group, unless that is the shell itself. Finds the shell by its environment variable.
- * Fields of /proc/PID/stat after the name, see proc(5): state ppid pgrp session tty_nr tpgid.
+ * Prints the command line of the foreground process group, unless that is the shell itself. Finds the shell by its
+ * environment variable. Fields of /proc/PID/stat after the name, see proc(5): state ppid pgrp session tty_nr tpgid.
  */
 const script = `
 for environ in /proc/[0-9]*/environ; do

@@ -15,7 +15,9 @@ export class Feed {
     this.#sink = sink;
   }
 
-  /** Whether bytes wait for credit, so that the program should be paused. False while the feed waits for its snapshot. */
+  /**
+   * Whether bytes wait for credit, so that the program should be paused. False while the feed waits for its snapshot.
+   */
   get lags(): boolean {
     return !this.#isWaiting && this.#queuedBytes > 0;
   }

@@ -2,12 +2,13 @@ const escape = 0x1b;
 const bell = 0x07;
 
 /**
- * Index of an incomplete escape sequence or UTF-8 character at the end of `bytes`; `bytes.length` if there is none. The parser of a
- * terminal still holds these bytes, so a snapshot of its screen lacks them.
- * Escape sequences: ECMA-48 section 5.4 (CSI) and 5.6 (strings: OSC, DCS, APC, PM and SOS, which end with ST or BEL).
+ * Index of an incomplete escape sequence or UTF-8 character at the end of `bytes`; `bytes.length` if there is none. The
+ * parser of a terminal still holds these bytes, so a snapshot of its screen lacks them. Escape sequences: ECMA-48
+ * section 5.4 (CSI) and 5.6 (strings: OSC, DCS, APC, PM and SOS, which end with ST or BEL).
  */
 export function incompleteTail(bytes: Uint8Array): number {
-  // A string can contain any byte, and an ESC in it begins its terminator. So the last ESC may belong to an earlier string.
+  // A string can contain any byte, and an ESC in it begins its terminator. So the last ESC may belong to an earlier
+  // string.
   const last = bytes.lastIndexOf(escape);
   if (last === -1) return incompleteCharacter(bytes);
   const start = openString(bytes, last);
@@ -15,7 +16,9 @@ export function incompleteTail(bytes: Uint8Array): number {
   return isComplete(bytes, last) ? Math.max(incompleteCharacter(bytes), last) : last;
 }
 
-/** Index of a string (`ESC ]` etc.) that is not terminated. The last ESC either begins it or may begin its terminator. */
+/**
+ * Index of a string (`ESC ]` etc.) that is not terminated. The last ESC either begins it or may begin its terminator.
+ */
 function openString(bytes: Uint8Array, last: number): number | null {
   if (isStringStart(bytes[last + 1])) return bytes.includes(bell, last) ? null : last;
   if (last + 1 < bytes.length) return null;

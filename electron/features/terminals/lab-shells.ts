@@ -55,7 +55,10 @@ export class LabShells {
     await Promise.all(open.flatMap((terminal) => this.#written.get(terminal) ?? []));
   }
 
-  /** Waits for a terminal on a node whose shell is at its prompt. Null if there is none within 8 s, or if the wait is cancelled. */
+  /**
+   * Waits for a terminal on a node whose shell is at its prompt. Null if there is none within 8 s, or if the wait is
+   * cancelled.
+   */
   async idleOn(lab: string, node: string, signal: AbortSignal): Promise<IdleShell | null> {
     const found = await new Promise<Terminal | null>((resolve) => {
       const finish = (terminal: Terminal | null) => {
@@ -78,7 +81,10 @@ export class LabShells {
     return found;
   }
 
-  /** The keys of a node's terminals in which the user has opened a program. After a command of a walkthrough, the next one can be typed ahead. */
+  /**
+   * The keys of a node's terminals in which the user has opened a program. After a command of a walkthrough, the next
+   * one can be typed ahead.
+   */
   busyOn(lab: string, node: string): readonly string[] {
     const busy = this.terminalsOf(lab).filter((one) => one.node === node && one.typist.commands.isOccupied);
     return busy.map(({ key }) => key);

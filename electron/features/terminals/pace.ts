@@ -1,12 +1,15 @@
-/** Bytes that are shown without delay, however fast they come, and how many more per millisecond: about two screens for each frame. */
+/**
+ * Bytes that are shown without delay, however fast they come, and how many more per millisecond: about two screens for
+ * each frame.
+ */
 const allowed = { atOnce: 256 * 1024, perMs: 1024 } as const;
 
 /** Milliseconds, one frame of a screen. A flood is over after this time without output. */
 const frame = 16;
 
 /**
- * Tells when output comes faster than anybody can read it. It can then wait until most of it has scrolled out of the history: drawing it would take
- * more processor time than the program and the engine need together.
+ * Tells when output comes faster than anybody can read it. It can then wait until most of it has scrolled out of the
+ * history: drawing it would take more processor time than the program and the engine need together.
  */
 export class Pace {
   #left: number = allowed.atOnce;

@@ -3,7 +3,10 @@ import { stripVTControlCharacters } from 'node:util';
 /** Erases the screen or the scrollback (ED), or resets the terminal (RIS), as `clear` and `reset` do. */
 const erase = /\x1b\[[23]?J|\x1bc/;
 
-/** The text that a command printed on a terminal, after it last erased the screen. It has no control characters but tabs and line feeds. */
+/**
+ * The text that a command printed on a terminal, after it last erased the screen. It has no control characters but tabs
+ * and line feeds.
+ */
 export function printedText(output: string, typedMeanwhile: string): string {
   const text = plain(output.split(erase).at(-1) ?? '')
     .split('\n')

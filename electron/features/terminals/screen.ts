@@ -6,12 +6,15 @@ import { incompleteTail } from './incomplete-tail.ts';
 /** Lines of scrollback that survive a reload of the page. */
 const scrollback = 10_000;
 
-/** Bytes kept in case an escape sequence is incomplete. Longer ones, e.g. images, are lost if a page attaches in the middle. */
+/**
+ * Bytes kept in case an escape sequence is incomplete. Longer ones, e.g. images, are lost if a page attaches in the
+ * middle.
+ */
 const tailBytes = 4096;
 
 /**
- * Private modes that SerializeAddon 0.14 does not save (see its `_serializeModes`), with their defaults: cursor visibility, and the
- * encodings of mouse reports (UTF-8, SGR, urxvt, SGR pixels).
+ * Private modes that SerializeAddon 0.14 does not save (see its `_serializeModes`), with their defaults: cursor
+ * visibility, and the encodings of mouse reports (UTF-8, SGR, urxvt, SGR pixels).
  */
 const extraModes: ReadonlyMap<number, boolean> = new Map([
   [25, true],
@@ -62,8 +65,9 @@ export class Screen {
   }
 
   /**
-   * Number of line feeds after which earlier plain text is gone, even from the scrollback. Infinity while that is uncertain: bytes are
-   * pending, an escape sequence is incomplete, a full-screen program runs, or only a part of the screen scrolls (scroll region, DECSTBM).
+   * Number of line feeds after which earlier plain text is gone, even from the scrollback. Infinity while that is
+   * uncertain: bytes are pending, an escape sequence is incomplete, a full-screen program runs, or only a part of the
+   * screen scrolls (scroll region, DECSTBM).
    */
   get keptLines(): number {
     const isIncomplete = incompleteTail(this.#tail) < this.#tail.length;
@@ -101,8 +105,8 @@ export class Screen {
   }
 
   /**
-   * Once everything written so far has been processed, calls back with bytes that redraw it: scrollback, screen, modes, and the beginning
-   * of an incomplete escape sequence. Later output is not included, and has to be sent after them.
+   * Once everything written so far has been processed, calls back with bytes that redraw it: scrollback, screen, modes,
+   * and the beginning of an incomplete escape sequence. Later output is not included, and has to be sent after them.
    */
   snapshot(onSnapshot: (bytes: Uint8Array) => void): void {
     this.#terminal.write('', () => {

@@ -15,7 +15,10 @@ const historyFile = '/root/.bash_history';
 /** Empty lines, and commands that are only about the shell itself. */
 const ownCommands = /^(?:exit|logout|clear|history)?$/;
 
-/** Commands in a history file of bash, e.g. `#1766277600`, then `microovn status`. Lines without a time before them are older. */
+/**
+ * Commands in a history file of bash, e.g. `#1766277600`, then `microovn status`. Lines without a time before them are
+ * older.
+ */
 export function readHistory(text: string, node: string): readonly Deed[] {
   const deeds: { at: number; node: string; text: string }[] = [];
   for (const line of text.split('\n')) {

@@ -1,12 +1,15 @@
 import { shellLine } from '../../../shared/text/shell-line.ts';
 
 /**
- * Variables that let a shell write each command to its history at once, with its time. Without them, bash writes it when it ends, and a killed
- * node loses it. See bash(1), HISTTIMEFORMAT and PROMPT_COMMAND.
+ * Variables that let a shell write each command to its history at once, with its time. Without them, bash writes it
+ * when it ends, and a killed node loses it. See bash(1), HISTTIMEFORMAT and PROMPT_COMMAND.
  */
 export const historyEnvironment = { PROMPT_COMMAND: 'history -a', HISTTIMEFORMAT: '%T ' } as const;
 
-/** Marks are `ESC ] 7770 ; KIND ; STATUS ; PIPESTATUS ; TEXT BEL`. Terminals ignore an OSC with a number that they do not know. */
+/**
+ * Marks are `ESC ] 7770 ; KIND ; STATUS ; PIPESTATUS ; TEXT BEL`. Terminals ignore an OSC with a number that they do
+ * not know.
+ */
 export const markStart = '\x1b]7770;';
 export const markEnd = '\x07';
 
@@ -26,10 +29,11 @@ const setUp = [
 ].join('; ');
 
 /**
- * Variables with which bash reports its commands, and takes the values of a walkthrough. They need nothing in the node, so they work in labs
- * with any image. See bash(1) of version 5.2: `PS0` is printed before each command, `PROMPT_COMMAND` runs before each prompt, and the `ERR`
- * trap runs where `set -e` would end a script. The `DEBUG` trap reads the values after Enter, since they can arrive while the prompt waits.
- * Both traps end with `"$_"`, which keeps that variable as it was.
+ * Variables with which bash reports its commands, and takes the values of a walkthrough. They need nothing in the node,
+ * so they work in labs with any image. See bash(1) of version 5.2: `PS0` is printed before each command,
+ * `PROMPT_COMMAND` runs before each prompt, and the `ERR` trap runs where `set -e` would end a script. The `DEBUG` trap
+ * reads the values after Enter, since they can arrive while the prompt waits. Both traps end with `"$_"`, which keeps
+ * that variable as it was.
  */
 export const hookEnvironment = {
   ...historyEnvironment,
@@ -51,7 +55,10 @@ export const writeValues = [
   valuesFile,
 ] as const;
 
-/** Assignments of values to shell variables, on one or more lines. A value is only ever quoted text in them. Null unsets a variable. */
+/**
+ * Assignments of values to shell variables, on one or more lines. A value is only ever quoted text in them. Null unsets
+ * a variable.
+ */
 export function assignments(values: ReadonlyMap<string, string | null>): string {
   return [...values]
     .map(([name, value]) => (value === null ? `unset ${name}\n` : `${name}=${shellLine([value])}\n`))

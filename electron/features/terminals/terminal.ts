@@ -10,19 +10,23 @@ import type { OnCommand } from './shell-commands.ts';
 import { Typist } from './typist.ts';
 
 /**
- * The program is paused while more than `high` bytes wait for the screen, and resumed below `low`. The effect of Ctrl-C is only visible
- * after these bytes, plus those buffered in the engine if the program is paused (measured: 1.4 MB with Docker 20.10). The worst case are
- * lines of one letter, which xterm processes at 6 MB/s (Node 20). `high` is more of them than the scrollback holds, so most are dropped.
- * Plain text that scrolls can wait up to `plain`, which is a whole scrollback of wide lines: only then can any of it be dropped.
+ * The program is paused while more than `high` bytes wait for the screen, and resumed below `low`. The effect of Ctrl-C
+ * is only visible after these bytes, plus those buffered in the engine if the program is paused (measured: 1.4 MB with
+ * Docker 20.10). The worst case are lines of one letter, which xterm processes at 6 MB/s (Node 20). `high` is more of
+ * them than the scrollback holds, so most are dropped. Plain text that scrolls can wait up to `plain`, which is a whole
+ * scrollback of wide lines: only then can any of it be dropped.
  */
 const backlogLimits = { high: 1024 * 1024, plain: 2560 * 1024, low: 64 * 1024 } as const;
 
 /**
- * Bytes written to the screen at once. The rest waits until these are processed, since only then is it known how much of it can be dropped.
+ * Bytes written to the screen at once. The rest waits until these are processed, since only then is it known how much
+ * of it can be dropped.
  */
 const atOnceBytes = 32 * 1024;
 
-/** Resets what a program may have left on when it was killed: colours, mouse reports, bracketed paste, a hidden cursor. */
+/**
+ * Resets what a program may have left on when it was killed: colours, mouse reports, bracketed paste, a hidden cursor.
+ */
 const resetModes = '\x1b[0m\x1b[?1000;1002;1003;1005;1006;1015;2004l\x1b[?25h';
 const leaveAlternate = '\x1b[?1049l';
 
@@ -39,8 +43,8 @@ export interface TerminalOptions {
 }
 
 /**
- * A terminal: one screen, shown on any number of pages. It stays when pages are closed or its node is restarted. Its owner then starts a
- * new shell in it (`run`).
+ * A terminal: one screen, shown on any number of pages. It stays when pages are closed or its node is restarted. Its
+ * owner then starts a new shell in it (`run`).
  */
 export class Terminal {
   readonly terminalId: string;
@@ -100,7 +104,9 @@ export class Terminal {
     return () => this.#watchers.delete(onInfo);
   }
 
-  /** Connects a shell to the screen. `onEnd` is called when the shell ends by itself, with null if the connection broke. */
+  /**
+   * Connects a shell to the screen. `onEnd` is called when the shell ends by itself, with null if the connection broke.
+   */
   run(shell: Attached, onEnd: (exitCode: number | null) => void): void {
     this.#shell = shell;
     this.#isPaused = false;
@@ -118,7 +124,10 @@ export class Terminal {
     this.#notify();
   }
 
-  /** Prints a grey line below the previous output, e.g. why there is no shell. Terminals adjust this colour, unlike dim text, until it can be read. */
+  /**
+   * Prints a grey line below the previous output, e.g. why there is no shell. Terminals adjust this colour, unlike dim
+   * text, until it can be read.
+   */
   printNotice(line: string): void {
     const leave = this.#screen.isAlternate ? leaveAlternate : '';
     this.#print(Buffer.from(`${leave}${resetModes}\r\n\x1b[90m${line}\x1b[0m\r\n`));

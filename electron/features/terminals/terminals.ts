@@ -15,7 +15,10 @@ import { Terminal } from './terminal.ts';
 /** A login shell, so that it reads the profile of the node. */
 const shell = ['bash', '-l'];
 
-/** Exit codes of a shell whose node has ended (128 + SIGHUP, SIGKILL, SIGTERM). The engine may still report the node as running. */
+/**
+ * Exit codes of a shell whose node has ended (128 + SIGHUP, SIGKILL, SIGTERM). The engine may still report the node as
+ * running.
+ */
 const codesOfDeadNodes: readonly (number | null)[] = [null, 129, 137, 143];
 
 const environment = { TERM: 'xterm-256color', COLORTERM: 'truecolor', LANG: 'C.UTF-8', ...hookEnvironment };
@@ -33,8 +36,8 @@ type OnEntered = (lab: string, node: string, text: string) => void;
 type TerminalEngine = Pick<Engine, 'list' | 'attach' | 'exec' | 'events'>;
 
 /**
- * The terminals of all labs. They stay when pages are closed or their nodes are restarted, until they are closed, their shell exits, or
- * their node is removed.
+ * The terminals of all labs. They stay when pages are closed or their nodes are restarted, until they are closed, their
+ * shell exits, or their node is removed.
  */
 export class Terminals {
   readonly shells: LabShells;
@@ -99,14 +102,19 @@ export class Terminals {
     await this.#byId.get(terminalId)?.close(null);
   }
 
-  /** Closes all terminals of a lab or of one node, without waiting until they have ended. Returns how many there were. */
+  /**
+   * Closes all terminals of a lab or of one node, without waiting until they have ended. Returns how many there were.
+   */
   closeAll(lab: string, node?: string): number {
     const terminals = this.#of(lab).filter((terminal) => node === undefined || terminal.node === node);
     for (const terminal of terminals) void terminal.close(null).catch(() => undefined);
     return terminals.length;
   }
 
-  /** Keeps the terminals of a lab open while its nodes are replaced by new ones with the same names. Returns a function that ends this. */
+  /**
+   * Keeps the terminals of a lab open while its nodes are replaced by new ones with the same names. Returns a function
+   * that ends this.
+   */
   hold(lab: string): () => void {
     this.#beingReplaced.add(lab);
     return () => {
@@ -210,7 +218,8 @@ export class Terminals {
       await this.#start(terminal);
     } catch (thrown) {
       const error = toWireError(thrown);
-      // Keep waiting if there is no engine (`engineReady` tries again) or if the node is being replaced (the new node's start does).
+      // Keep waiting if there is no engine (`engineReady` tries again) or if the node is being replaced (the new node's
+      // start does).
       if (error.code !== 'engine/unreachable' && !this.#beingReplaced.has(terminal.lab)) await terminal.close(error);
       return;
     }

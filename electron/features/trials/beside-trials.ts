@@ -22,7 +22,8 @@ export const trialRules = (open: OpenTrials, writing: Turns): TrialRules => ({
   planEnd: (deps, plans, lab) => planEnd(deps, plans, open, lab),
   refuseWhileRunning: async ({ labs }, lab) => {
     const trial = await open.of(lab, () => labs.find(lab));
-    // A recipe test changes its labs by runs. A drill has only the lock of its lab, since a second fault beside it is a fair thing to try.
+    // A recipe test changes its labs by runs. A drill has only the lock of its lab, since a second fault beside it is a
+    // fair thing to try.
     if (trial?.runs === true && trial.record.kind === 'experiment') throw busyError(lab, trial);
   },
   changed: async ({ labs }, lab) => {

@@ -37,7 +37,10 @@ export class CaptureResults {
     await removeOthers(this.#folder, () => newest().map((one) => fileName(idOf(one))), '.pcap');
   }
 
-  /** @param from in bytes @throws LabError 'input/unknown' if its packets are no longer kept, Error of the file system */
+  /**
+   * @param from in bytes
+   * @throws LabError 'input/unknown' if its packets are no longer kept, Error of the file system
+   */
   async file(id: string, from: number): Promise<FilePart> {
     const file = await open(this.#pathOf(id)).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') throw error;

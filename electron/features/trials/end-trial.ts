@@ -17,7 +17,8 @@ import { planReplace } from '../../core/runs/replace-member.ts';
 import { Disks } from './faults/disks.ts';
 
 /**
- * What `finish` does after an interrupted trial: it is a trial without a schedule, which never erases the user's data. Null if there was none.
+ * What `finish` does after an interrupted trial: it is a trial without a schedule, which never erases the user's data.
+ * Null if there was none.
  * @throws LabError 'lab/busy' if the trial still runs
  */
 export async function planEnd(deps: RunsDeps, plans: Plans, open: OpenTrials, name: string): Promise<RunPlan | null> {

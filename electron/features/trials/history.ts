@@ -10,7 +10,10 @@ export interface Write {
   readonly sentAt: Millis;
   /** Null while there is no result. */
   readonly endedAt: Millis | null;
-  /** `refused`: no server has taken it. `unknown`: there was no response in time, so a server can still commit it. Null until then. */
+  /**
+   * `refused`: no server has taken it. `unknown`: there was no response in time, so a server can still commit it. Null
+   * until then.
+   */
   readonly result: WriteResult | null;
   /** Why it was not acknowledged. */
   readonly why: string | null;

@@ -30,7 +30,10 @@ const record = v.object({
   id: v.string(),
   /** The process that runs it, and since when. Null if that has given up. */
   process: v.nullable(v.object({ host: v.string(), pid: v.number(), at: v.number() })),
-  /** The ids of the lab's containers, since a lab that was deployed again or restored has others. Null if no other lab ever has its name. */
+  /**
+   * The ids of the lab's containers, since a lab that was deployed again or restored has others. Null if no other lab
+   * ever has its name.
+   */
   containers: v.nullable(names),
   /** The nodes with a client. */
   clients: names,
@@ -46,7 +49,9 @@ const record = v.object({
   wiped: v.exactOptional(names),
   /** The leader at its beginning, if there is one, then each node that it may have promoted. */
   leaders: names,
-  /** A digest of the data that all nodes had at the beginning, apart from the clients' rows. Null if that is not known. */
+  /**
+   * A digest of the data that all nodes had at the beginning, apart from the clients' rows. Null if that is not known.
+   */
   digest: v.nullable(v.string()),
 });
 
@@ -60,7 +65,10 @@ export interface OpenTrial {
   readonly runs: boolean;
 }
 
-/** The record of a trial that this process is about to begin. @param found null for a lab of its own, which does not exist yet */
+/**
+ * The record of a trial that this process is about to begin.
+ * @param found null for a lab of its own, which does not exist yet
+ */
 export const newRecord = (
   kind: TrialRecord['kind'],
   found: Pick<Found, 'nodes'> | null,
@@ -81,7 +89,10 @@ export const newRecord = (
 /** Where the records are: one for each lab. */
 export type RecordFiles = LabRecords<TrialRecord>;
 
-/** The records of trials that have not put their labs back. The lock of a lab keeps two processes from writing one at the same time. */
+/**
+ * The records of trials that have not put their labs back. The lock of a lab keeps two processes from writing one at
+ * the same time.
+ */
 export class OpenTrials {
   constructor(private readonly files: RecordFiles) {}
 
@@ -108,7 +119,10 @@ export class OpenTrials {
     if (other !== null && other.record.id !== id && (other.runs || !givesWay(other))) throw busyError(lab, other);
   }
 
-  /** Stores the record of a trial that begins, or that this process takes over. @throws LabError 'lab/busy'; Error of the file system */
+  /**
+   * Stores the record of a trial that begins, or that this process takes over.
+   * @throws LabError 'lab/busy'; Error of the file system
+   */
   async begin(lab: string, found: Pick<Found, 'nodes'>, open: TrialRecord): Promise<void> {
     await this.refuseOthers(lab, found, open.id);
     await this.write(lab, open);
@@ -128,8 +142,8 @@ export class OpenTrials {
 }
 
 /**
- * Drills and proofs break one node, which users also bring back by hand. So an interrupted one does not stand in the way of the next change. The
- * snapshot of a proof does, until it is removed. Keep writing breaks nothing.
+ * Drills and proofs break one node, which users also bring back by hand. So an interrupted one does not stand in the
+ * way of the next change. The snapshot of a proof does, until it is removed. Keep writing breaks nothing.
  */
 export const givesWay = ({ record: { kind }, runs }: OpenTrial): boolean =>
   (kind === 'drill' || kind === 'proof' || kind === 'writing') && !runs;

@@ -52,8 +52,9 @@ const kinds = resultKind.options;
 const aliveInterval = 2000;
 
 /**
- * This user's results: a line for each in one file, and its report in a file of its own. They are not stored in the engine, because they
- * outlive their labs. The lines of recipe tests are read by `recipe-folders/storage/test-results.ts`, since the card of a recipe shows them.
+ * This user's results: a line for each in one file, and its report in a file of its own. They are not stored in the
+ * engine, because they outlive their labs. The lines of recipe tests are read by
+ * `recipe-folders/storage/test-results.ts`, since the card of a recipe shows them.
  */
 export class Results {
   readonly lines: { readonly [K in ResultKind]: ResultLines<Figures<K>> };
@@ -117,7 +118,10 @@ export class Results {
     };
   }
 
-  /** For work that must not fail because its result cannot be written. It tells the pages, or without one the error output. */
+  /**
+   * For work that must not fail because its result cannot be written. It tells the pages, or without one the error
+   * output.
+   */
   notStored(error: unknown): void {
     const cause = toWireError(error).message;
     if (this.#failureListeners.size === 0) process.stderr.write(`A result was not stored: ${cause}\n`);
@@ -178,7 +182,10 @@ export class Results {
     if (this.list().some((result) => result.lab === lab)) await this.#deploys.add({ deployed: lab, at });
   }
 
-  /** Null if there is none: an earlier version has only kept the figures, or the file is damaged. @throws Error of the file system */
+  /**
+   * Null if there is none: an earlier version has only kept the figures, or the file is damaged.
+   * @throws Error of the file system
+   */
   async report(kind: ResultKind, id: string): Promise<ResultReport | null> {
     const read = v.safeParse(resultReport, await this.#reportOf(kind, id).readJson());
     return read.success ? read.output : null;
@@ -230,7 +237,10 @@ const isWriting = ({ process }: StoredWriting): boolean => process !== undefined
 const stopOfWriting = (counts: StoredWriting): Stop | null =>
   counts.hasEnded || isWriting(counts) ? null : { how: 'interrupted', title: 'Keep writing', cause: null };
 
-/** @param kept the names without their extension. Asked after the folder was read, since a line is written before its file */
+/**
+ * @param kept the names without their extension. Asked after the folder was read, since a line is written before its
+ *   file
+ */
 export async function removeOthers(folder: string, kept: () => readonly string[], extension = '.json'): Promise<void> {
   const files = (await readdir(folder)).filter((file) => file.endsWith(extension));
   const names = new Set(kept());

@@ -5,7 +5,9 @@ import { thisProcess } from '../../lib/is-alive.ts';
 import type { LiveRun } from '../../core/runs/live-run.ts';
 import type { Results, UnfinishedRun } from './results.ts';
 
-/** Keeps how the runs of trials have ended, and their steps. A trial stores its figures itself, as soon as it has them. */
+/**
+ * Keeps how the runs of trials have ended, and their steps. A trial stores its figures itself, as soon as it has them.
+ */
 export class RunResults {
   #writing: Promise<void> = Promise.resolve();
   /** Their last view can still be on its way when the process is about to end. */

@@ -6,7 +6,10 @@ import { Stage } from './stage.ts';
 import type { Left } from './trial.ts';
 import type { Waiting } from './changes.ts';
 
-/** Runs a part of putting a lab back. Its failure is added to `Trial.left`, and does not stop the later parts. @returns whether it succeeded */
+/**
+ * Runs a part of putting a lab back. Its failure is added to `Trial.left`, and does not stop the later parts.
+ * @returns whether it succeeded
+ */
 export type Attempt = (what: string, part: () => Promise<unknown>) => Promise<boolean>;
 
 /** The lab and the clients of a trial: a `Trial` in a user's lab, or those of `scripted/run-scripted.ts`. */
@@ -33,11 +36,18 @@ export interface TrialSteps extends Pick<Stage, 'toItsEnd'> {
 export interface TrialPlan {
   /** Starts the clients, and makes the faults. @throws LabError */
   schedule(): Promise<void>;
-  /** Ends the faults, when the clients have stopped. @param isComplete whether the schedule has run to its end @returns false if `finish` has to */
+  /**
+   * Ends the faults, when the clients have stopped.
+   * @param isComplete whether the schedule has run to its end
+   * @returns false if `finish` has to
+   */
   undo(attempt: Attempt, isComplete: boolean): Promise<boolean>;
   /** Compares the rows with the history, before they are removed. */
   check?(): Promise<void>;
-  /** True if rows that are left are no work for `finish`: the lab stays broken on purpose, and the next trial removes them. */
+  /**
+   * True if rows that are left are no work for `finish`: the lab stays broken on purpose, and the next trial removes
+   * them.
+   */
   mayLeaveRows?(): boolean;
   /** False if there are no rows to remove, e.g. because the data of the lab is about to be replaced. */
   hasRows?(): boolean;
@@ -46,8 +56,8 @@ export interface TrialPlan {
 }
 
 /**
- * Runs a trial, and puts its lab back: also after a failure or a cancel, and by `finish` after this process was killed. `trial.left` says what
- * could not be put back.
+ * Runs a trial, and puts its lab back: also after a failure or a cancel, and by `finish` after this process was killed.
+ * `trial.left` says what could not be put back.
  * @throws LabError 'lab/busy' before anything is changed; the error of the schedule
  */
 export async function runTrial(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan): Promise<void> {

@@ -49,8 +49,8 @@ export function servingIn(lab: Pick<TrialLab, 'canary' | 'view'>): readonly stri
 }
 
 /**
- * The database of a lab in which a failover can be tried. In a split, none could be told from what was before, and making a node follow would
- * erase the writes of one side.
+ * The database of a lab in which a failover can be tried. In a split, none could be told from what was before, and
+ * making a node follow would erase the writes of one side.
  * @throws LabError 'input/invalid'
  */
 export function wholeDatabase(lab: Pick<TrialLab, 'canary' | 'view'>): DatabaseView {

@@ -21,7 +21,10 @@ export interface Left {
   readonly isRows?: true;
 }
 
-/** What a trial works with: its lab, its clients, its faults, and the record from which the lab can be put back. Creating it changes nothing. */
+/**
+ * What a trial works with: its lab, its clients, its faults, and the record from which the lab can be put back.
+ * Creating it changes nothing.
+ */
 export class Trial {
   readonly name: string;
   readonly sockets: TrialSockets;
@@ -88,7 +91,10 @@ export class Trial {
     if (added.length > 0) await this.note({ containers: [...known, ...added.map(({ id }) => id)] });
   }
 
-  /** Whether the client of a node only uses the server there. In a split, one that finds its server itself can reach either side. */
+  /**
+   * Whether the client of a node only uses the server there. In a split, one that finds its server itself can reach
+   * either side.
+   */
   isTied(node: string): boolean {
     return this.record.clients.includes(node) && this.clients.parts.on(node).local?.node !== null;
   }

@@ -35,20 +35,29 @@ interface Started {
   readonly runId: string;
 }
 
-/** The trials that users can ask for in their labs. Each is a run. A recipe test makes labs of its own, so the command line starts it. */
+/**
+ * The trials that users can ask for in their labs. Each is a run. A recipe test makes labs of its own, so the command
+ * line starts it.
+ */
 export class Trials {
   constructor(
     private readonly runs: Runs,
     private readonly stores: TrialStores,
   ) {}
 
-  /** Breaks a node, and measures how long writes stop. @throws LabError 'input/*' | 'lab/busy' before anything is broken */
+  /**
+   * Breaks a node, and measures how long writes stop.
+   * @throws LabError 'input/*' | 'lab/busy' before anything is broken
+   */
   async drill(lab: string, asked: DrillAsked): Promise<Started> {
     const run = { kind: 'drill', lab, title: `Drill on ${lab}` } as const;
     return { runId: await this.runs.change(run, (_plans, deps) => planDrill(deps, lab, asked, this.stores)) };
   }
 
-  /** Repairs the node that a drill left broken. The new run shows the same drill. @throws LabError 'input/invalid' if no node is broken */
+  /**
+   * Repairs the node that a drill left broken. The new run shows the same drill.
+   * @throws LabError 'input/invalid' if no node is broken
+   */
   async repair(runId: string): Promise<Started> {
     const run = this.runs.runOf(runId);
     this.runs.refuseBusy(run.lab);
@@ -69,12 +78,18 @@ export class Trials {
     return previewExperiment(await this.runs.depsOf(lab), lab, source);
   }
 
-  /** Runs a schedule of faults while a client on every node writes. @throws LabError 'input/*' | 'lab/busy' before anything is changed */
+  /**
+   * Runs a schedule of faults while a client on every node writes.
+   * @throws LabError 'input/*' | 'lab/busy' before anything is changed
+   */
   experiment(lab: string, { source, force }: ExperimentAsked): Promise<Started> {
     return this.#experiment(lab, force, () => readSource(source));
   }
 
-  /** Upgrades all nodes while clients write. Null if another action is meant, or one node. @throws LabError as {@link experiment} */
+  /**
+   * Upgrades all nodes while clients write. Null if another action is meant, or one node.
+   * @throws LabError as {@link experiment}
+   */
   async upgradeAll(lab: string, { action, node, settings = {} }: ActionInput): Promise<Started | null> {
     if (action !== upgradeId || node !== undefined) return null;
     const deps = await this.runs.depsOf(lab);
@@ -107,7 +122,10 @@ export class Trials {
     return previewProof(await this.runs.depsOf(lab), lab, asked, this.stores.open);
   }
 
-  /** Tests the headline with real kills and writes. @throws LabError 'input/*' | 'engine/refused' | 'lab/busy' before anything is changed */
+  /**
+   * Tests the headline with real kills and writes.
+   * @throws LabError 'input/*' | 'engine/refused' | 'lab/busy' before anything is changed
+   */
   async prove(lab: string, asked: ProofAsked): Promise<Started> {
     const run = { kind: 'prove', lab, title: proofTitle(lab) } as const;
     return { runId: await this.runs.change(run, (_plans, deps) => planProof(deps, run, asked, this.stores)) };

@@ -36,8 +36,9 @@ export interface RunOptions {
 }
 
 /**
- * Plays a whole walkthrough on a lab of its own: every command, solution and check. Each check must be open before the commands of its task,
- * and done after them. Stops after the first step with a fault, because the next ones depend on it. Removes the lab at the end.
+ * Plays a whole walkthrough on a lab of its own: every command, solution and check. Each check must be open before the
+ * commands of its task, and done after them. Stops after the first step with a fault, because the next ones depend on
+ * it. Removes the lab at the end.
  * @throws LabError if the lab cannot be deployed, 'cancelled'
  */
 export async function runWalkthrough(walkthrough: Walkthrough, options: RunOptions): Promise<readonly StepReport[]> {

@@ -48,7 +48,8 @@ export async function startWalkthrough(
   const place = deploy?.lab ?? used ?? '';
   const progress = deploy === null && before?.lab === place ? before : null;
   const open = sessions.of(place);
-  // A new session would lose the saved values, and what the open one is doing. A file of the user can have new commands to confirm.
+  // A new session would lose the saved values, and what the open one is doing. A file of the user can have new commands
+  // to confirm.
   if (progress !== null && open?.name === name && (file.shipped || open.isWorking)) return { lab: place, runId: null };
   const session = sessions.open(name, place, file, progress, [
     ...conditionsOf(walkthrough),

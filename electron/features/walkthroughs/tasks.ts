@@ -8,8 +8,8 @@ import type {
 } from '../../../shared/walkthrough/walkthrough.ts';
 
 /**
- * A part of a step that is done as a whole: commands, and the checks that they fulfil. Commands come before the checks, or follow them in a
- * hint or solution.
+ * A part of a step that is done as a whole: commands, and the checks that they fulfil. Commands come before the checks,
+ * or follow them in a hint or solution.
  */
 export interface Task {
   readonly commands: readonly CommandBlock[];

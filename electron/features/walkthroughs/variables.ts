@@ -10,8 +10,8 @@ export function variablesIn(text: string): ReadonlySet<string> {
 }
 
 /**
- * Fills in the values that are plain words. Every other value stays a variable for the shell, which never reads it as a command. Unknown
- * variables are left to the shell, too.
+ * Fills in the values that are plain words. Every other value stays a variable for the shell, which never reads it as a
+ * command. Unknown variables are left to the shell, too.
  */
 export function fillIn(text: string, values: ReadonlyMap<string, string>): string {
   return replace(text, (name, whole, before) => {
@@ -41,7 +41,9 @@ function replace(text: string, by: (name: string, whole: string, before: string)
 /** `document`: a here-document whose delimiter is quoted. */
 type Quoting = { readonly kind: 'expanded' | 'single-quotes' } | { readonly kind: 'document'; readonly end: string };
 
-/** Escaped characters, quoted texts, comments, `<<<`, the start of a here-document, and line ends. See bash(1), QUOTING. */
+/**
+ * Escaped characters, quoted texts, comments, `<<<`, the start of a here-document, and line ends. See bash(1), QUOTING.
+ */
 const part = /\\[^]|'[^']*'?|"(?:\\[^]|[^"\\])*"?|(?<!\S)#.*|<<<|<<-?[ \t]*(['"\\]?)([\w-]+)['"]?|\n/g;
 
 /** Where the shell is at the end of this beginning of a command. */

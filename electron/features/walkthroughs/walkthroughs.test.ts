@@ -183,7 +183,9 @@ describe('a walkthrough', () => {
     expect(await toy.client.call('walkthrough.start', { name: 'toys' })).toEqual({ lab, runId: null });
   });
 
-  /** Starts the walkthrough, restarts Quorate, and destroys the lab. Returns the request for a new lab with its name. */
+  /**
+   * Starts the walkthrough, restarts Quorate, and destroys the lab. Returns the request for a new lab with its name.
+   */
   async function destroyAfterRestart() {
     await start();
     await cards(([card]) => card?.progress?.at === 0);

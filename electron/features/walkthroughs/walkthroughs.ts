@@ -56,7 +56,9 @@ export class Walkthroughs {
     return { node: command.node, text: session.shell.fill(command), ...(busy.length === 0 ? {} : { busy }) };
   }
 
-  /** The view says how it went. Does nothing while it runs or once it is done: a second drill would break a second node. */
+  /**
+   * The view says how it went. Does nothing while it runs or once it is done: a second drill would break a second node.
+   */
   async run({ lab, command: id }: CallInput<'walkthrough.run'>): Promise<void> {
     const { signal } = this.#closing;
     const session = await this.#sessions.find(lab);
@@ -81,7 +83,8 @@ export class Walkthroughs {
   }
 
   /**
-   * A new lab has this name, so the progress in an earlier one does not apply to it. An open walkthrough has replaced its lab itself.
+   * A new lab has this name, so the progress in an earlier one does not apply to it. An open walkthrough has replaced
+   * its lab itself.
    * @returns a warning if that could not be stored, otherwise null
    */
   async deployed(lab: string): Promise<string | null> {
@@ -118,7 +121,10 @@ export class Walkthroughs {
     return this.deps.files.watch(name, onFile);
   }
 
-  /** All shipped walkthroughs, then again after each change of their progress or of the labs. Returns a function that stops this. */
+  /**
+   * All shipped walkthroughs, then again after each change of their progress or of the labs. Returns a function that
+   * stops this.
+   */
   watchCards(onCards: (cards: readonly WalkthroughCard[]) => void): () => void {
     return watchCards(this.deps, onCards);
   }

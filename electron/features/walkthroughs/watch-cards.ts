@@ -9,7 +9,10 @@ import { neededRecipe } from './needed-recipe.ts';
 
 type CardDeps = Pick<WalkthroughsDeps, 'client' | 'files' | 'progress' | 'recipes'>;
 
-/** Sends the cards of all shipped walkthroughs and of the user's own that were started, then again after each change of their progress or of the labs. */
+/**
+ * Sends the cards of all shipped walkthroughs and of the user's own that were started, then again after each change of
+ * their progress or of the labs.
+ */
 export function watchCards(
   { client, files, progress, recipes }: CardDeps,
   onCards: (cards: readonly WalkthroughCard[]) => void,

@@ -6,8 +6,8 @@ export interface PlainText {
 }
 
 /**
- * Decodes a file as editors on Linux, macOS and Windows save it: UTF-8 and UTF-16, with or without byte order mark, and Windows-1252, which
- * includes Latin-1. Line ends can be those of Windows or of old Macs.
+ * Decodes a file as editors on Linux, macOS and Windows save it: UTF-8 and UTF-16, with or without byte order mark, and
+ * Windows-1252, which includes Latin-1. Line ends can be those of Windows or of old Macs.
  * @throws Error with the reason if it is not text, or in another encoding
  */
 export function decodeText(bytes: Uint8Array): PlainText {
@@ -29,7 +29,10 @@ export function plainLines(text: string): string {
 
 const foreign = /[\u0080-\uffff]/;
 
-/** UTF-16 without a byte order mark has a zero in almost every other byte, because the keywords of all our files are ASCII. */
+/**
+ * UTF-16 without a byte order mark has a zero in almost every other byte, because the keywords of all our files are
+ * ASCII.
+ */
 function unicodeOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return 'utf-16le';
@@ -49,12 +52,15 @@ function decodeUnicode(bytes: Uint8Array, encoding: string): string | null {
   }
 }
 
-/** Bytes 0x80 to 0x9f of Windows-1252. The other bytes are those of Latin-1. Some versions of Node decode these as Latin-1, too. */
+/**
+ * Bytes 0x80 to 0x9f of Windows-1252. The other bytes are those of Latin-1. Some versions of Node decode these as
+ * Latin-1, too.
+ */
 const special = '€\u0081‚ƒ„…†‡ˆ‰Š‹Œ\u008dŽ\u008f\u0090‘’“”•–—˜™š›œ\u009džŸ';
 
 /**
- * In languages that use Windows-1252, there are hardly ever three different characters in a row that are not ASCII. In Cyrillic, Greek or Asian text
- * almost every word has them. Five bytes have no meaning.
+ * In languages that use Windows-1252, there are hardly ever three different characters in a row that are not ASCII. In
+ * Cyrillic, Greek or Asian text almost every word has them. Five bytes have no meaning.
  */
 const otherEncoding = /(?!(.)\1\1)[^\u0000-\u007f]{3}|[\u0080-\u009f]/;
 

@@ -18,7 +18,10 @@ beforeEach(({ skip }) => {
   return () => fs.rmSync(folder, { recursive: true });
 });
 
-/** Runs lines in another process, which has `fs`, `Drafts`, `replaceFile` and the path `file`. @param limit a line of shell before it */
+/**
+ * Runs lines in another process, which has `fs`, `Drafts`, `replaceFile` and the path `file`.
+ * @param limit a line of shell before it
+ */
 async function inProcess(lines: string, limit = ':'): Promise<unknown[]> {
   const contents = `import { Drafts, replaceFile } from './drafts.ts'; const fs = require('fs'), file = ${JSON.stringify(at('file'))}; ${lines}`;
   const built = await build({

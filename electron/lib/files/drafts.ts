@@ -14,9 +14,9 @@ interface Draft {
 }
 
 /**
- * Writes files of the user so that each is whole or untouched, also after a full disk or `kill -9`: first as drafts in a hidden folder beside
- * them. A file that exists keeps its mode, its owner and its other names. All methods throw the errors of `node:fs`.
- * `resources/node-programs/receive-files.pl` does the same in a node.
+ * Writes files of the user so that each is whole or untouched, also after a full disk or `kill -9`: first as drafts in
+ * a hidden folder beside them. A file that exists keeps its mode, its owner and its other names. All methods throw the
+ * errors of `node:fs`. `resources/node-programs/receive-files.pl` does the same in a node.
  */
 export class Drafts {
   readonly #drafts: Draft[] = [];
@@ -97,7 +97,8 @@ export class Drafts {
     withFile(draft, fs.constants.O_RDONLY, (from) =>
       withFile(path, fs.constants.O_WRONLY, (to) => {
         const [{ size }, old] = [fs.fstatSync(from), fs.fstatSync(to)];
-        // Node cannot reserve room. The holes of a sparse file need some, and so does the new end, which is therefore written first.
+        // Node cannot reserve room. The holes of a sparse file need some, and so does the new end, which is therefore
+        // written first.
         const { bavail, bsize } = fs.statfsSync(path);
         if (old.blocks * 512 < old.size && bavail * bsize < size - old.blocks * 512)
           throw refusal(path, 'No space left on device', 'ENOSPC');
@@ -154,7 +155,9 @@ export function writeAt(fd: number, bytes: Uint8Array, position: number): void {
   for (let at = 0; at < bytes.length;) at += fs.writeSync(fd, bytes, at, bytes.length - at, position + at);
 }
 
-/** False if the file has to stay the same file: for its other names, its owner, its folder, or because it is mounted. */
+/**
+ * False if the file has to stay the same file: for its other names, its owner, its folder, or because it is mounted.
+ */
 function renameOver(draft: Buffer, path: Buffer, old: fs.Stats): boolean {
   if (old.nlink > 1) return false;
   try {

@@ -46,7 +46,10 @@ const indentOf = (line: string) => /^ *(?:- +)*/.exec(line)?.[0].length ?? 0;
 const isFilled = (line: string) => !/^\s*(?:#|$)/.test(line);
 const keyed = /^\s*(?:- +)*("[^"]*"|'[^']*'|(?!- )[^\s:#"'[{?][^:#]*):(?:\s+(.*))?$/;
 
-/** Says in plain words what is wrong, and under which key. @param at the line where the parser stopped, counted from 0 */
+/**
+ * Says in plain words what is wrong, and under which key.
+ * @param at the line where the parser stopped, counted from 0
+ */
 export function explainYaml({ code, message }: YAMLError, lines: readonly string[], at: number): Explained {
   const [line, [what, fix]] = causeOf(code, message, lines, Math.min(at, lines.length - 1));
   const key = code === 'MULTIPLE_DOCS' ? '' : keysAround(lines, line).join('.');

@@ -35,7 +35,8 @@ export function firstProblems(all: readonly Problem[], kind: 'mistake' | 'warnin
 }
 
 /**
- * One error with all these mistakes. Their messages begin with `FILE:LINE:COLUMN`, and their fields with `line 4: ` if they are in the lab file.
+ * One error with all these mistakes. Their messages begin with `FILE:LINE:COLUMN`, and their fields with `line 4: ` if
+ * they are in the lab file.
  * @param path the lab file, if there is one
  */
 export function errorOf(mistakes: readonly Mistake[], path: string | null): LabError {

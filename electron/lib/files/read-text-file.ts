@@ -10,7 +10,8 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 /**
- * Reads a text file of the user, in any common encoding. All files that users pass to Quorate are read here or with {@link readText}.
+ * Reads a text file of the user, in any common encoding. All files that users pass to Quorate are read here or with
+ * {@link readText}.
  * @param what for the message, e.g. `the lab file`
  * @throws LabError 'input/invalid' if it cannot be read, is too large, or is empty
  */

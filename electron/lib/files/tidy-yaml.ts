@@ -1,9 +1,10 @@
 import { CST, Lexer } from 'yaml';
 
 /**
- * Replaces what people paste or type into YAML but no parser accepts in its structure: the spaces of web pages and of Asian keyboards,
- * curly quotes around a value, and tabs between a value and a comment or on an empty line, which LXD's parser refuses. Values and comments stay
- * as they are, and so does the length of the text. Tabs as indentation stay, too, because their width is not known.
+ * Replaces what people paste or type into YAML but no parser accepts in its structure: the spaces of web pages and of
+ * Asian keyboards, curly quotes around a value, and tabs between a value and a comment or on an empty line, which LXD's
+ * parser refuses. Values and comments stay as they are, and so does the length of the text. Tabs as indentation stay,
+ * too, because their width is not known.
  */
 export function tidyYaml(given: string): string {
   // The marks of a code block in Markdown, if they were copied, too.
@@ -37,7 +38,9 @@ function withoutEmptyEnd(text: string): string {
   return lines.map((line, index) => (index === last ? line.replace('---', '...') : line)).join('\n');
 }
 
-/** How deep lists and maps are nested, before they are parsed: the parser would need very long, or overflow the stack. */
+/**
+ * How deep lists and maps are nested, before they are parsed: the parser would need very long, or overflow the stack.
+ */
 export function nesting(text: string): number {
   /** Columns of the open lists and maps. */
   const open: number[] = [];

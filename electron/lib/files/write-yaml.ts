@@ -2,7 +2,10 @@ import { stringify } from 'yaml';
 import { plainLines } from './decode-text.ts';
 import { YamlText } from './yaml-text.ts';
 
-/** YAML that Quorate reads back as the same values. Long lines are not folded, so that a preseed stays as it was written. */
+/**
+ * YAML that Quorate reads back as the same values. Long lines are not folded, so that a preseed stays as it was
+ * written.
+ */
 export function writeYaml(values: object): string {
   const text = stringify(values, { lineWidth: 0, aliasDuplicateObjects: false });
   if (JSON.stringify(new YamlText(plainLines(text)).map) === JSON.stringify(values)) return text;

@@ -39,7 +39,10 @@ export interface YamlOptions {
   readonly firstLine?: number;
 }
 
-/** YAML that a user has written, with the place of each part. The limits keep the time that it takes in proportion to its length. */
+/**
+ * YAML that a user has written, with the place of each part. The limits keep the time that it takes in proportion to
+ * its length.
+ */
 export class YamlText {
   /** At most one for each line. Empty if the text can be read. */
   readonly faults: readonly YamlFault[];
@@ -74,7 +77,9 @@ export class YamlText {
     return map.items.map(({ key, value }) => ({ key: isScalar(key) ? String(key.value) : '', keyNode: key, value }));
   }
 
-  /** The part at this path, also if it is an alias or in a map that is merged (`<<: *a`); undefined if there is none. */
+  /**
+   * The part at this path, also if it is an alias or in a map that is merged (`<<: *a`); undefined if there is none.
+   */
   find(path: readonly (string | number)[]): unknown {
     const resolve = (part: unknown) => (isAlias(part) && this.#document ? part.resolve(this.#document) : part);
     return path.reduce<unknown>((part, key) => {

@@ -1,7 +1,10 @@
 /** Minimum milliseconds between two values of a topic. A screen does not need more than 50 a second. */
 const spacing = 20;
 
-/** While the transport buffers more bytes than this, a topic sends nothing. So a slow page gets fewer values, not old ones. */
+/**
+ * While the transport buffers more bytes than this, a topic sends nothing. So a slow page gets fewer values, not old
+ * ones.
+ */
 const laggingBytes = 256 * 1024;
 
 export interface CoalesceOptions<V> {
@@ -12,7 +15,10 @@ export interface CoalesceOptions<V> {
   readonly buffered: () => number;
 }
 
-/** Sends the first value at once and merges those that follow closely. `flush` sends a waiting value at once, `close` drops it. */
+/**
+ * Sends the first value at once and merges those that follow closely. `flush` sends a waiting value at once, `close`
+ * drops it.
+ */
 export function coalesce<V>(options: CoalesceOptions<V>): { push(value: V): void; flush(): void; close(): void } {
   let waiting: { value: V } | null = null;
   let timer: NodeJS.Timeout | null = null;

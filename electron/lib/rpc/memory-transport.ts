@@ -1,8 +1,8 @@
 import type { Frame, Transport } from '../../../shared/rpc/transport.ts';
 
 /**
- * Both ends of a transport within this process, so that the command line uses the backend in the same way as a page. Frames
- * arrive asynchronously.
+ * Both ends of a transport within this process, so that the command line uses the backend in the same way as a page.
+ * Frames arrive asynchronously.
  */
 export function memoryTransports(): readonly [Transport, Transport] {
   const ends = [new End(), new End()] as const;

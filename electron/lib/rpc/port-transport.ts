@@ -1,8 +1,8 @@
 import type { Frame, Transport } from '../../../shared/rpc/transport.ts';
 
 /**
- * The common part of `MessagePort` of worker_threads and Electron's `MessagePortMain`. Listeners of the former get the data itself, those
- * of the latter an event with `data`.
+ * The common part of `MessagePort` of worker_threads and Electron's `MessagePortMain`. Listeners of the former get the
+ * data itself, those of the latter an event with `data`.
  */
 export interface PortLike {
   postMessage(message: unknown): void;

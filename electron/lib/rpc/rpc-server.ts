@@ -36,9 +36,9 @@ const clientFrame = v.variant('t', [
 ]);
 
 /**
- * Serves one client until its transport closes. Its running calls are then cancelled, its topics closed, and its terminals detached. The
- * shells keep running, since the page may come back. Frames that break the protocol close the transport. Invalid inputs are answered with
- * `input/invalid`.
+ * Serves one client until its transport closes. Its running calls are then cancelled, its topics closed, and its
+ * terminals detached. The shells keep running, since the page may come back. Frames that break the protocol close the
+ * transport. Invalid inputs are answered with `input/invalid`.
  */
 export function serveClient(transport: Transport, handlers: Handlers, options: ServeOptions = {}): void {
   const open = new Map<number, Open>();
@@ -180,7 +180,8 @@ function joinValues(
 
 /**
  * Parses and validates a text frame of a client.
- * @throws LabError 'input/invalid' with the reason. Quorate's own client never sends such frames, so the connection should be closed
+ * @throws LabError 'input/invalid' with the reason. Quorate's own client never sends such frames, so the connection
+ *   should be closed
  */
 function readFrame(text: string): ClientFrame {
   if (text.length > maxFrameBytes)

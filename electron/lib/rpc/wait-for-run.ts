@@ -3,8 +3,8 @@ import type { Client } from '../../../shared/rpc/client.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 
 /**
- * Waits until a run has ended. If it fails, what it made is kept, because the lab belongs to the walkthrough. If the signal fires, the run is
- * cancelled.
+ * Waits until a run has ended. If it fails, what it made is kept, because the lab belongs to the walkthrough. If the
+ * signal fires, the run is cancelled.
  * @throws LabError of the run, 'cancelled'
  */
 export async function waitForRun(

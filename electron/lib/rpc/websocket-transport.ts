@@ -2,7 +2,8 @@ import { WebSocket } from 'ws';
 import type { Transport } from '../../../shared/rpc/transport.ts';
 
 /**
- * A transport over an open WebSocket of `ws`. An error of the socket is the reason of its close, e.g. `Max payload size exceeded`.
+ * A transport over an open WebSocket of `ws`. An error of the socket is the reason of its close, e.g.
+ * `Max payload size exceeded`.
  */
 export function websocketTransport(socket: WebSocket): Transport {
   let reason = '';

@@ -1,6 +1,7 @@
 /**
- * Passwords by what is before them, e.g. `--password x`, `core.trust_password x`, `secret: 'x y'`. Options such as `--no-password` have no value,
- * and neither the next option nor an operator of the shell is one. A token that is a number is a timeout of Corosync.
+ * Passwords by what is before them, e.g. `--password x`, `core.trust_password x`, `secret: 'x y'`. Options such as
+ * `--no-password` have no value, and neither the next option nor an operator of the shell is one. A token that is a
+ * number is a timeout of Corosync.
  */
 const password =
   /((?:(?<![\w-])--?(?!-|(?:no|ask|prompt|with|without|show|reset)-)[\w-]*(?:password|passphrase|secret|token)|[\w.]*_password)[ \t]+(?![-<>])|[\w.-]*(?:password|passwd|passphrase|secret|token)[ \t]*[=:][ \t]*)(?!["']?\$|(?<=token[ \t=:]+)\d+\b)("[^"]*"|'[^']*'|[^\s"';&|)]+)/gi;

@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /**
- * Node 20 pads the name of an abstract socket to the 108 bytes of `sun_path` (unix(7)), and Node 22 and later do not. Only a name of the
- * full length is the same address in both.
+ * Node 20 pads the name of an abstract socket to the 108 bytes of `sun_path` (unix(7)), and Node 22 and later do not.
+ * Only a name of the full length is the same address in both.
  * @param {string} address
  */
 const padded = (address) => address.padEnd(108, '\0');
@@ -30,8 +30,8 @@ async function detectPadding() {
 }
 
 /**
- * Addresses of the sockets that together serve as a lock. The system releases them when the process that listens there ends, even if it was
- * killed.
+ * Addresses of the sockets that together serve as a lock. The system releases them when the process that listens there
+ * ends, even if it was killed.
  * @param {string} name
  */
 async function lockAddresses(name) {

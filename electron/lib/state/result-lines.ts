@@ -57,12 +57,18 @@ export class ResultLines<T extends { readonly at: number }> {
     };
   }
 
-  /** Adds or replaces a result, and drops the oldest ones. Lines of other kinds and of later versions stay. @throws Error of the file system */
+  /**
+   * Adds or replaces a result, and drops the oldest ones. Lines of other kinds and of later versions stay.
+   * @throws Error of the file system
+   */
   add(result: T): Promise<void> {
     return this.#replace(this.kind.keyOf(result), () => result);
   }
 
-  /** Changes a result while no other process does. Does nothing if there is none with this key. @throws Error of the file system */
+  /**
+   * Changes a result while no other process does. Does nothing if there is none with this key.
+   * @throws Error of the file system
+   */
   update(key: string, change: (result: T) => T): Promise<void> {
     return this.#replace(key, (old) => old && change(old));
   }

@@ -26,7 +26,10 @@ export class StateFile {
     this.path = resolve(path);
   }
 
-  /** Its text, without a byte order mark. Null if it does not exist. @throws Error of the file system: a file that cannot be read is not empty */
+  /**
+   * Its text, without a byte order mark. Null if it does not exist.
+   * @throws Error of the file system: a file that cannot be read is not empty
+   */
   async read(): Promise<string | null> {
     try {
       return (await readFile(this.path, 'utf8')).replace(/^\uFEFF/, '');
@@ -36,7 +39,10 @@ export class StateFile {
     }
   }
 
-  /** The value of a JSON file. Undefined if there is none. A file that is not JSON is moved aside, and the user is told. @throws Error of the file system */
+  /**
+   * The value of a JSON file. Undefined if there is none. A file that is not JSON is moved aside, and the user is told.
+   * @throws Error of the file system
+   */
   async readJson(): Promise<unknown> {
     const text = await this.read();
     if (text === null) return undefined;
@@ -75,7 +81,8 @@ export class StateFile {
 
   /**
    * Reads and replaces the file while no other process does.
-   * @param change gets the text, and returns the new one. With `isDamaged`, the old file is kept beside it, and the user is told
+   * @param change gets the text, and returns the new one. With `isDamaged`, the old file is kept beside it, and the
+   *   user is told
    * @throws Error of the file system, or of `change`. The file is then unchanged
    */
   change(change: (text: string | null) => { readonly text: string; readonly isDamaged?: boolean }): Promise<void> {
@@ -86,7 +93,10 @@ export class StateFile {
     });
   }
 
-  /** Calls back after each change by any process. If the folder cannot be watched, it never does. @returns a function that stops this */
+  /**
+   * Calls back after each change by any process. If the folder cannot be watched, it never does.
+   * @returns a function that stops this
+   */
   watch(onChange: () => void): () => void {
     let watcher: FSWatcher | null = null;
     let isOpen = true;

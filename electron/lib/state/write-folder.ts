@@ -3,7 +3,8 @@ import { dirname, join } from 'node:path';
 import type { TarFile } from '../tar.ts';
 
 /**
- * Replaces a folder by these files, which only the user can read. After a kill it is whole or missing. The caller holds a lock.
+ * Replaces a folder by these files, which only the user can read. After a kill it is whole or missing. The caller holds
+ * a lock.
  * @param draft always the same path, so that the next writer removes what a killed one has left
  */
 export async function writeFolder(folder: string, draft: string, files: readonly TarFile[]): Promise<void> {

@@ -6,15 +6,18 @@ import type { Dialect } from './dialect.ts';
 import { PreseedText, type PreseedKey } from './preseed-text.ts';
 import { uses } from './preseed.ts';
 
-/** The keys of `cluster` that both products know (`InitClusterPreseed` in their API). LXD also has `cluster_password`. */
+/**
+ * The keys of `cluster` that both products know (`InitClusterPreseed` in their API). LXD also has `cluster_password`.
+ */
 const clusterKeys = [
   ...['server_name', 'enabled', 'member_config', 'cluster_address', 'cluster_certificate', 'server_address'],
   ...['cluster_token', 'cluster_certificate_path'],
 ];
 
 /**
- * Everything in a preseed that cannot work in a lab, so that it is found before anything is created. LXD would report it only after the nodes have
- * started, one mistake at a time. What is refused here was tried with LXD 5.0.2, which reads preseeds strictly (`yaml.UnmarshalStrict`).
+ * Everything in a preseed that cannot work in a lab, so that it is found before anything is created. LXD would report
+ * it only after the nodes have started, one mistake at a time. What is refused here was tried with LXD 5.0.2, which
+ * reads preseeds strictly (`yaml.UnmarshalStrict`).
  */
 export function checkPreseed(key: PreseedKey, text: string, setting: PreseedSettings): readonly WireError[] {
   const preseed = new PreseedText(text, key);
@@ -96,13 +99,19 @@ function checkEnabled(preseed: PreseedText): void {
     preseed.refuse(['cluster', 'enabled'], '`cluster` is not enabled.', 'Write `enabled: true` below `cluster`.');
 }
 
-/** Whether a node can have this address. Its name is one, too, and literal ones are possible in the range of Quorate's networks. */
+/**
+ * Whether a node can have this address. Its name is one, too, and literal ones are possible in the range of Quorate's
+ * networks.
+ */
 const isOwn = (address: string) => /\$(?:API_)?ADDRESS\b|^(?:\$NODE|node-1)\b|^172\.(?:2[89]|3[01])\./.test(address);
 /** The first node listens on all its addresses, or only on this machine. */
 const isLocal = (address: string) =>
   /^(?:\[::\]|0\.0\.0\.0|\*|127\.\d+\.\d+\.\d+|\[::1\]|localhost)?(?::\d+)?$/.test(address);
 
-/** The other members need an address of the first node: `cluster.https_address`, or `core.https_address` if that is missing. */
+/**
+ * The other members need an address of the first node: `cluster.https_address`, or `core.https_address` if that is
+ * missing.
+ */
 function checkAddresses(preseed: PreseedText, { title }: Dialect): void {
   const [core, cluster] = ['core.https_address', 'cluster.https_address'].map((key) => preseed.value('config', key));
   const write = (key: string) => `Write \`${key}: $ADDRESS:8443\` below \`config\`.`;

@@ -29,8 +29,9 @@ export const sql = (dialect: Dialect, node: string, database: 'global' | 'local'
   admin(dialect, node, 'sql', database, statement);
 
 /**
- * Resets a node to a fresh server: kills the daemon, ends its processes, unmounts and deletes its files, and starts it again. The daemon has to be
- * killed, because runit sends `CONT` together with `TERM`: a daemon that hangs in the middle of a join would continue with the join.
+ * Resets a node to a fresh server: kills the daemon, ends its processes, unmounts and deletes its files, and starts it
+ * again. The daemon has to be killed, because runit sends `CONT` together with `TERM`: a daemon that hangs in the
+ * middle of a join would continue with the join.
  * @param beforeErasing runs while the daemon is down and still has its files
  */
 export const resetNode = (
@@ -76,13 +77,16 @@ export const removeMember = (dialect: Dialect, peer: string, node: string, force
 export const locked = (output: string): boolean => output.includes('database is locked');
 
 /**
- * Deletes the row of a join that never finished (`nodes.state` 1, pending; lxd/db/cluster/nodes.go). No list of members shows it, and
- * `cluster remove` says `Cluster member not found`. A new join with the same name replaces it.
+ * Deletes the row of a join that never finished (`nodes.state` 1, pending; lxd/db/cluster/nodes.go). No list of members
+ * shows it, and `cluster remove` says `Cluster member not found`. A new join with the same name replaces it.
  */
 export const removePendingRow = (dialect: Dialect, peer: string, node: string): NodeCommand =>
   sql(dialect, peer, 'global', `DELETE FROM nodes WHERE name = '${node}' AND state = 1`);
 
-/** Resets a node whose join has failed. It may have a vote, so its files stay until the others have committed a write without it. */
+/**
+ * Resets a node whose join has failed. It may have a vote, so its files stay until the others have committed a write
+ * without it.
+ */
 export const resetJoining = (dialect: Dialect, peer: string, place: LxdNode): readonly NodeCommand[] => [
   ...resetNode(dialect, place.node, [testWrite(dialect, peer)]),
   ...cleanUpJoin(dialect, peer, place),
@@ -112,7 +116,10 @@ const cleanUpJoin = (dialect: Dialect, peer: string, place: LxdNode): readonly N
   removeServer(dialect, peer, `${clusterAddress(place)}:${apiPort}`),
 ];
 
-/** Removes a server of the database that is not a member. Only the leader can do it; a refusal of another member is ignored. */
+/**
+ * Removes a server of the database that is not a member. Only the leader can do it; a refusal of another member is
+ * ignored.
+ */
 export const removeServer = (dialect: Dialect, node: string, address: string): NodeCommand =>
   on(node, 'sh', '-c', `${removeServerCommand(dialect, address)} || true`);
 

@@ -21,9 +21,9 @@ import { bestLinked } from '../../core/recipes/across-cuts.ts';
 import { parentsLine, readParents } from './member-config.ts';
 
 /**
- * Forms the cluster in the order of LXD's documentation: a preseed bootstraps the first node, then each other node joins with its own preseed. They
- * join one after the other, because one of three parallel joins hung forever. Existing members are not changed. A node that has run but is not a
- * member may have a half-finished join, so it is reset first.
+ * Forms the cluster in the order of LXD's documentation: a preseed bootstraps the first node, then each other node
+ * joins with its own preseed. They join one after the other, because one of three parallel joins hung forever. Existing
+ * members are not changed. A node that has run but is not a member may have a half-finished join, so it is reset first.
  */
 export function deploySteps(dialect: Dialect, lab: Lab): readonly Step[] {
   const { request, subnets, image } = lab;
@@ -99,7 +99,9 @@ function bootstrapStep(dialect: Dialect, first: LxdNode, places: readonly LxdNod
   };
 }
 
-/** What joins need besides tokens. The cluster stores only a hash of the password, so finishing a lab sets a new one. */
+/**
+ * What joins need besides tokens. The cluster stores only a hash of the password, so finishing a lab sets a new one.
+ */
 function secretSteps(
   dialect: Dialect,
   first: LxdNode,
@@ -120,7 +122,11 @@ function secretSteps(
   ];
 }
 
-/** Creates a token if the preseed uses one, then joins the node. LXD has no time limit for joins; here one that hangs is repeated once. @param undo only for a node that is added to a running lab */
+/**
+ * Creates a token if the preseed uses one, then joins the node. LXD has no time limit for joins; here one that hangs is
+ * repeated once.
+ * @param undo only for a node that is added to a running lab
+ */
 export function joinSteps(
   dialect: Dialect,
   first: LxdNode,
@@ -157,8 +163,8 @@ export function joinSteps(
 }
 
 /**
- * Resets nodes that are not members. A join that hung or was interrupted has left rows, certificates and pools there. Their containers are kept, so
- * that no node is lost if this is interrupted.
+ * Resets nodes that are not members. A join that hung or was interrupted has left rows, certificates and pools there.
+ * Their containers are kept, so that no node is lost if this is interrupted.
  * @param peer a member, if there is a cluster
  */
 export function resetStep(dialect: Dialect, places: readonly LxdNode[], peer: string | null): Step {
@@ -175,7 +181,8 @@ export function resetStep(dialect: Dialect, places: readonly LxdNode[], peer: st
 }
 
 /**
- * Nodes that are members, according to the list of any member. Without a list, each node that has run must confirm that it has no database.
+ * Nodes that are members, according to the list of any member. Without a list, each node that has run must confirm that
+ * it has no database.
  * @throws LabError 'source/silent' if one does not respond, because an existing cluster must not be formed again
  */
 export function membersOf({ found, view }: LabNow): ReadonlySet<string> {
@@ -222,8 +229,9 @@ const makePassword = (node: string): NodeCommand => ({
 });
 
 /**
- * Doubles every line break, as LXD's documentation does, so that the certificate fits between YAML's double quotes. The documentation uses
- * `server.crt`, but in 5.0 that is another certificate: `x509: certificate is valid for 127.0.0.1, ::1, not …`.
+ * Doubles every line break, as LXD's documentation does, so that the certificate fits between YAML's double quotes. The
+ * documentation uses `server.crt`, but in 5.0 that is another certificate:
+ * `x509: certificate is valid for 127.0.0.1, ::1, not …`.
  */
 const readCertificate = ({ folder }: Dialect, node: string): NodeCommand => ({
   ...on(node, 'sed', String.raw`:a;N;$!ba;s/\n/\n\n/g`, `${folder}/cluster.crt`),

@@ -18,15 +18,18 @@ export interface Dialect {
   /** SQLite file with what a member knows without the others, e.g. its list of Raft servers. */
   readonly localDatabase: string;
   /**
-   * A patch that only the next version records in the table `patches` of `localDatabase`. If it is there, the next version has used the data. Found
-   * by comparing the data before and after upgrades of Debian's LXD 5.0.2-5 to 5.0.2+git20231211, and of Incus 6.0 to the version in the image
-   * `incus-next`.
+   * A patch that only the next version records in the table `patches` of `localDatabase`. If it is there, the next
+   * version has used the data. Found by comparing the data before and after upgrades of Debian's LXD 5.0.2-5 to
+   * 5.0.2+git20231211, and of Incus 6.0 to the version in the image `incus-next`.
    */
   readonly nextPatch: string;
   readonly log: string;
   /** The bridge that `init` proposes. */
   readonly bridge: string;
-  /** Whether nodes can join with a trust password. Incus 6.0 only has tokens (`cannot set 'core.trust_password'…: unknown key`). */
+  /**
+   * Whether nodes can join with a trust password. Incus 6.0 only has tokens
+   * (`cannot set 'core.trust_password'…: unknown key`).
+   */
   readonly hasPassword: boolean;
   /** The keys of a preseed (`InitPreseed` in the API). The product refuses all others. */
   readonly preseedKeys: readonly string[];

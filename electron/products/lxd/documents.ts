@@ -18,8 +18,8 @@ const explanations: Partial<Record<Placeholder, (node: string) => string>> = {
 };
 
 /**
- * The preseeds of a lab: a pair of templates that deploys the same lab again, and the preseed of each node. They come from the functions that the
- * plans use. Empty if the nodes do not form a cluster, because then there were no preseeds.
+ * The preseeds of a lab: a pair of templates that deploys the same lab again, and the preseed of each node. They come
+ * from the functions that the plans use. Empty if the nodes do not form a cluster, because then there were no preseeds.
  */
 export function documentsOf(
   dialect: Dialect,

@@ -7,8 +7,8 @@ type Known = readonly [RegExp, (node: string, dialect: Dialect) => Explanation];
 export const wouldErase = 'A reset would erase these.';
 
 /**
- * Explanations for errors of LXD that are hard to understand. The error itself is shown as it was printed. The patterns match LXD 5.0.2 and Incus
- * 6.0.4, as recorded in `test/fixtures/lxd/`.
+ * Explanations for errors of LXD that are hard to understand. The error itself is shown as it was printed. The patterns
+ * match LXD 5.0.2 and Incus 6.0.4, as recorded in `test/fixtures/lxd/`.
  */
 const errors: readonly Known[] = [
   [

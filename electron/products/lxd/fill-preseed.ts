@@ -14,7 +14,10 @@ export function fillBootstrap({ bootstrap }: Pick<LxdSettings, 'bootstrap'>, fir
   return fill(bootstrap, { ...known(first), PASSWORD: password });
 }
 
-/** The preseed of another node. @param peer the member that it contacts; null if unknown, which keeps the placeholder */
+/**
+ * The preseed of another node.
+ * @param peer the member that it contacts; null if unknown, which keeps the placeholder
+ */
 export function fillJoin(join: string, place: LxdNode, peer: LxdNode | null): readonly Word[] {
   return fill(join, {
     ...known(place),
@@ -25,7 +28,10 @@ export function fillJoin(join: string, place: LxdNode, peer: LxdNode | null): re
   });
 }
 
-/** The template for a node that is added later. It always uses a token, because only a hash of the trust password is stored. */
+/**
+ * The template for a node that is added later. It always uses a token, because only a hash of the trust password is
+ * stored.
+ */
 export const templateForAdded = ({ join }: Pick<LxdSettings, 'join'>): string =>
   uses(join, 'TOKEN') ? join : joinTemplate('token');
 

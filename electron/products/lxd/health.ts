@@ -6,12 +6,15 @@ import { client } from './commands.ts';
 import type { Dialect } from './dialect.ts';
 import { byNode } from './members.ts';
 
-/** Defaults of LXD: three voters, then two stand-bys (lxd/cluster/config, `cluster.max_voters`, `cluster.max_standby`). */
+/**
+ * Defaults of LXD: three voters, then two stand-bys (lxd/cluster/config, `cluster.max_voters`, `cluster.max_standby`).
+ */
 const defaults = { voters: 3, standbys: 2 } as const;
 
 /**
  * Waits until exactly these nodes are members, LXD calls them Online, one leads, and all roles are final.
- * @param isNew the cluster has just been formed. Later, users may have changed the number of voters, and a cluster that shrank to two has a spare
+ * @param isNew the cluster has just been formed. Later, users may have changed the number of voters, and a cluster that
+ *   shrank to two has a spare
  */
 export function healthStep(dialect: Dialect, nodes: readonly string[], isNew: boolean): StepOf<'wait'> {
   return {
@@ -25,8 +28,8 @@ export function healthStep(dialect: Dialect, nodes: readonly string[], isNew: bo
 }
 
 /**
- * Waits until a new member is Online. If all other members are Online, too, it also waits until all roles are final. Another member that is offline
- * or evacuated does not make the join fail.
+ * Waits until a new member is Online. If all other members are Online, too, it also waits until all roles are final.
+ * Another member that is offline or evacuated does not make the join fail.
  */
 export function joinedStep(dialect: Dialect, nodes: readonly string[], node: string): Step {
   return {
@@ -41,9 +44,10 @@ export function joinedStep(dialect: Dialect, nodes: readonly string[], node: str
 }
 
 /**
- * Waits until LXD calls a member Online, because otherwise it creates no tokens (`There are no online cluster members`). Right after all daemons have
- * started, there may be none: the first round of heartbeats takes half the offline threshold less 3 s, and is written at its end
- * (lxd/cluster/heartbeat.go of LXD 5.0).
+ * Waits until LXD calls a member Online, because otherwise it creates no tokens
+ * (`There are no online cluster members`). Right after all daemons have started, there may be none: the first round of
+ * heartbeats takes half the offline threshold less 3 s, and is written at its end (lxd/cluster/heartbeat.go of LXD
+ * 5.0).
  */
 export function onlineStep(dialect: Dialect, node: string): Step {
   return {

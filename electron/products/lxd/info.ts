@@ -147,7 +147,10 @@ function privilegesOf({ title }: Dialect): readonly Privilege[] {
   ];
 }
 
-/** The client on the user's computer, with the lab as a remote. LXD 5.0 takes the token of a client in place of the trust password. */
+/**
+ * The client on the user's computer, with the lab as a remote. LXD 5.0 takes the token of a client in place of the
+ * trust password.
+ */
 function connectionOf({ title, client, hasPassword }: Dialect): Connection {
   const token = `quorate exec -n $lab $node -- ${client} config trust add --quiet ${hasPassword ? '--name ' : ''}$lab`;
   return {

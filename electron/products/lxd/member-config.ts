@@ -17,8 +17,9 @@ const configured = v.object({ config: v.record(v.string(), v.unknown()) });
 const wildcard = /^(0\.0\.0\.0|\[::\]|)(:\d+)?$/;
 
 /**
- * Gives a new member the member-specific settings of its peer, which a join leaves empty: those of networks, e.g. `parent`, and listeners such as
- * `core.metrics_address`. One that the member refuses, e.g. for an interface that only the peer has, is named in the result.
+ * Gives a new member the member-specific settings of its peer, which a join leaves empty: those of networks, e.g.
+ * `parent`, and listeners such as `core.metrics_address`. One that the member refuses, e.g. for an interface that only
+ * the peer has, is named in the result.
  */
 export function memberConfigStep(dialect: Dialect, peer: string, node: string): StepOf<'procedure'> {
   async function query<T>(
@@ -58,7 +59,10 @@ export function memberConfigStep(dialect: Dialect, peer: string, node: string): 
 /** The name of the line that {@link readParents} captures. */
 export const parentsLine = { captured: 'member-config' } as const;
 
-/** Prints the `member_config` of a preseed with the `parent` of each network of this member, or nothing. Incus refuses a join without them. */
+/**
+ * Prints the `member_config` of a preseed with the `parent` of each network of this member, or nothing. Incus refuses a
+ * join without them.
+ */
 export function readParents({ client: program }: Dialect, peer: string): NodeCommand {
   const script = `cluster=$(${program} query /1.0/cluster)
 jq -r '.member_config[]? | select(.entity == "network" and .key == "parent").name' <<<"$cluster" |

@@ -2,7 +2,10 @@ import { withoutImpairments, type DatabaseView } from '../../../shared/model/dat
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
 
-/** If a cluster was formed by hand, its members can have any names. Plans use the names of nodes, and commands those of members. */
+/**
+ * If a cluster was formed by hand, its members can have any names. Plans use the names of nodes, and commands those of
+ * members.
+ */
 const nodeOf = ({ node, name }: MemberView): string => node ?? name;
 
 /** The view with the names of nodes instead of those of their members. */
@@ -21,6 +24,7 @@ export function serving(view: LabView | null): readonly string[] {
 }
 
 /**
- * The database with the votes of members that wait for an upgrade. Clients cannot use them, but they count when a server is removed.
+ * The database with the votes of members that wait for an upgrade. Clients cannot use them, but they count when a
+ * server is removed.
  */
 export const withBlocked = (database: DatabaseView): DatabaseView => withoutImpairments(database, ['blocked']);

@@ -2,8 +2,9 @@ import type { Word } from '../../core/steps/step.ts';
 import type { Dialect } from './dialect.ts';
 
 /**
- * Placeholders in preseeds: the node's name (NODE), its addresses for cluster traffic (ADDRESS) and for clients if they are separate (API_ADDRESS),
- * the address of the member that it contacts (BOOTSTRAP_ADDRESS), TOKEN, CERTIFICATE (of the cluster, for use in double quotes) and PASSWORD.
+ * Placeholders in preseeds: the node's name (NODE), its addresses for cluster traffic (ADDRESS) and for clients if they
+ * are separate (API_ADDRESS), the address of the member that it contacts (BOOTSTRAP_ADDRESS), TOKEN, CERTIFICATE (of
+ * the cluster, for use in double quotes) and PASSWORD.
  */
 export const placeholders = [
   'NODE',
@@ -75,7 +76,10 @@ export function bootstrapTemplate({ bridge, hasPassword }: Dialect, join: Join, 
 
 export type Join = 'token' | 'password';
 
-/** The preseed for other nodes. With a password instead of a token, it also needs the address and certificate of the cluster. */
+/**
+ * The preseed for other nodes. With a password instead of a token, it also needs the address and certificate of the
+ * cluster.
+ */
 export function joinTemplate(join: Join): string {
   const common = ['cluster:', '  enabled: true', '  server_name: $NODE', '  server_address: $ADDRESS:8443'];
   const byPassword = [

@@ -19,8 +19,9 @@ export function waitingMembers(view: LabView, besides: string): readonly string[
 }
 
 /**
- * Removes the last member with the older version while all others wait for its upgrade and no member can run `cluster remove`. A daemon runs the
- * queries in `patch.global.sql` when it opens the database, before it compares versions (lxd/db/cluster/open.go).
+ * Removes the last member with the older version while all others wait for its upgrade and no member can run
+ * `cluster remove`. A daemon runs the queries in `patch.global.sql` when it opens the database, before it compares
+ * versions (lxd/db/cluster/open.go).
  * @throws LabError 'input/invalid' if the node is running, unless `force` is set
  */
 export function removeLastOutdated(

@@ -37,7 +37,8 @@ export function addSteps(dialect: Dialect, lab: Lab & { readonly node: string })
   const join = templateForAdded(settings);
   // The row of a join that hung is not in the list of members, so `cluster remove` does not find it.
   const undo = [removeMember(dialect, peer, node, true), removePendingRow(dialect, peer, node)];
-  // A listed member that does not respond hung during its join. It has no data yet, and its configuration may be incomplete.
+  // A listed member that does not respond hung during its join. It has no data yet, and its configuration may be
+  // incomplete.
   const isMember = members.has(node) && serving(lab.view).includes(node);
   return [
     nodes,
@@ -51,8 +52,8 @@ export function addSteps(dialect: Dialect, lab: Lab & { readonly node: string })
 }
 
 /**
- * Removes the member with `cluster remove`, by force if the node is not running, and then the container. For a node that is not a member, only the row
- * of an unfinished join is removed.
+ * Removes the member with `cluster remove`, by force if the node is not running, and then the container. For a node
+ * that is not a member, only the row of an unfinished join is removed.
  * @throws LabError 'input/invalid' if the database would lose its quorum
  */
 export function removeSteps(dialect: Dialect, lab: Lab & Leaving): readonly Step[] {

@@ -11,19 +11,22 @@ import { serving } from './members.ts';
 type Retry = NonNullable<StepOf<'commands'>['again']>;
 
 /**
- * Time limit in milliseconds for a bootstrap or a join. LXD has none. They take 1 to 3 s, or 10 s on a busy machine, but some hang forever in LXD
- * 5.0.2: a connection to the database holds `Gateway.lock` until there is a response, without a deadline (`DialFunc` in lxd/cluster/gateway.go).
+ * Time limit in milliseconds for a bootstrap or a join. LXD has none. They take 1 to 3 s, or 10 s on a busy machine,
+ * but some hang forever in LXD 5.0.2: a connection to the database holds `Gateway.lock` until there is a response,
+ * without a deadline (`DialFunc` in lxd/cluster/gateway.go).
  */
 export const joinTimeout = 45_000;
 
 /**
- * LXD's error if its connection to the database broke, or if there is no leader, e.g. `call exec-sql (budget 10s): receive: header: EOF` or `failed to
- * create dqlite connection: no available dqlite leader server found`. After the loss of a leader, the first query of each member fails with it. Nothing
- * was changed then.
+ * LXD's error if its connection to the database broke, or if there is no leader, e.g.
+ * `call exec-sql (budget 10s): receive: header: EOF` or `failed to create dqlite connection: no available dqlite leader
+ * server found`. After the loss of a leader, the first query of each member fails with it. Nothing was changed then.
  */
 const interrupted = 'Failed to begin transaction: ';
 
-/** The member that created the token has lost it, although it was created for this join. Then the join gets a new one. */
+/**
+ * The member that created the token has lost it, although it was created for this join. Then the join gets a new one.
+ */
 const lostToken = 'No matching cluster join operation found';
 
 /** After a bootstrap that hung, resets the node, which has no data yet. */
@@ -33,8 +36,8 @@ export const retryBootstrap =
     timedOut && isPreseed(command) ? resetNode(dialect, node) : null;
 
 /**
- * After a join that hung, or that failed because the database did not respond: resets the node, removes its traces from the cluster, and creates a new
- * token, because each works only once.
+ * After a join that hung, or that failed because the database did not respond: resets the node, removes its traces from
+ * the cluster, and creates a new token, because each works only once.
  */
 export const retryJoin =
   (dialect: Dialect, peer: LxdNode, place: LxdNode, join: string): Retry =>
@@ -50,7 +53,10 @@ export const retryJoin =
     ];
   };
 
-/** The daemon goes on with a join after its client has timed out, so a slow join can have given the node its vote, or be complete. */
+/**
+ * The daemon goes on with a join after its client has timed out, so a slow join can have given the node its vote, or be
+ * complete.
+ */
 export const joinGuard = (dialect: Dialect, node: string): RetryGuard => ({
   hasSucceeded: (view) => serving(view).includes(node) && missingOnlineStatus(view, node) === null,
   unmet: (view) => whyStillNeeded(view, node),
@@ -58,8 +64,9 @@ export const joinGuard = (dialect: Dialect, node: string): RetryGuard => ({
 });
 
 /**
- * After a token was refused because `There are no online cluster members`: waits for one. After a start, members are Online because of old heartbeats,
- * then Offline when these are too old, and Online again after the first round of new ones.
+ * After a token was refused because `There are no online cluster members`: waits for one. After a start, members are
+ * Online because of old heartbeats, then Offline when these are too old, and Online again after the first round of new
+ * ones.
  */
 export const retryToken =
   (dialect: Dialect, peer: string): Retry =>

@@ -46,7 +46,10 @@ function ownPreseed({ settings }: LabRequest, key: PreseedKey): string | null {
   return text.trim() === '' ? null : tidyYaml(text);
 }
 
-/** @throws LabError 'input/invalid' with all mistakes in the user's preseeds. Those within a preseed have their place in it */
+/**
+ * @throws LabError 'input/invalid' with all mistakes in the user's preseeds. Those within a preseed have their place in
+ *   it
+ */
 export function checkSettings(dialect: Dialect, request: LabRequest): void {
   const { separate, instances, bootstrap, join } = readSettings(dialect, request);
   const errors = new AllErrors();

@@ -17,12 +17,16 @@ export const storedKinds = ['instance', 'custom volume'] as const;
 const listStored = ({ folder }: Dialect) =>
   `ls -d ${folder}/containers/* ${folder}/virtual-machines/* ${folder}/storage-pools/*/custom/* 2>/dev/null`;
 
-/** Fails for a node that must not be reset. A join creates no instances or volumes: a node that has some was a member before, or was used on its own. */
+/**
+ * Fails for a node that must not be reset. A join creates no instances or volumes: a node that has some was a member
+ * before, or was used on its own.
+ */
 export const refuseWithStored = (dialect: Dialect, node: string): NodeCommand =>
   on(node, 'sh', '-c', `if ${listStored(dialect)} | grep .; then echo '${wouldErase}'; exit 1; fi`);
 
 /**
- * Before a node is removed. A member that is not running is removed with the product's own `--force`, which drops its instances without a word.
+ * Before a node is removed. A member that is not running is removed with the product's own `--force`, which drops its
+ * instances without a word.
  * @param inventory whether the cluster's database says what the node has
  * @throws LabError 'input/invalid' if something would be lost, or may be, without `force`
  */

@@ -71,7 +71,10 @@ const info: Omit<RecipeInfo, 'actions'> = {
 /** What the agent and the tools for LVM and DRBD print. Their lines have no times. */
 const agentLog: LogFile = { name: 'openattic', path: '/var/log/openattic.log', format: {} };
 
-/** Several hosts that are managed as one, because they use the same database. A command goes to the host that owns the object. */
+/**
+ * Several hosts that are managed as one, because they use the same database. A command goes to the host that owns the
+ * object.
+ */
 export const openattic = defineRecipe({
   info,
   image: 'openattic',

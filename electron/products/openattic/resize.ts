@@ -23,7 +23,8 @@ export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] 
 
 /**
  * Removes a host with its storage, also from the shared list.
- * @throws LabError 'input/invalid' with field `node` for the host with the database, and for one with volumes without `force`
+ * @throws LabError 'input/invalid' with field `node` for the host with the database, and for one with volumes without
+ *   `force`
  */
 export function removeSteps(lab: Lab & Leaving): readonly Step[] {
   const { node, view } = lab;

@@ -14,7 +14,8 @@ const table = v.object({
 });
 
 /**
- * Gives a new chassis the options on which the running ones agree, e.g. `ovn-remote-probe-interval`. They are in each node's own database.
+ * Gives a new chassis the options on which the running ones agree, e.g. `ovn-remote-probe-interval`. They are in each
+ * node's own database.
  * @param prefix of OVN's programs, e.g. `microovn.`
  */
 export function chassisOptionsStep({ found }: Pick<LabNow, 'found'>, node: string, prefix = ''): StepOf<'procedure'> {

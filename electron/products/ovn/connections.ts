@@ -3,7 +3,10 @@ import type { Tls } from './client/test-client.ts';
 
 const titles = { nb: 'OVN Northbound', sb: 'OVN Southbound' } as const;
 
-/** `ovn-nbctl` or `ovn-sbctl` on the user's computer. @param tls the files of a client on `$node`; null for plain TCP */
+/**
+ * `ovn-nbctl` or `ovn-sbctl` on the user's computer.
+ * @param tls the files of a client on `$node`; null for plain TCP
+ */
 export function ovnConnection(database: 'nb' | 'sb', port: Connection['port'], tls: Tls | null): Connection {
   const client = `ovn-${database}ctl --db`;
   const commands =

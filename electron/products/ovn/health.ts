@@ -2,7 +2,10 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { missingLeader, missingVoteRemoval } from '../../core/recipes/database-health.ts';
 import { portOf } from './workloads/demo-ports.ts';
 
-/** Null if all these nodes have a connected server of the database, and one leads. Otherwise what is missing, e.g. `OVN NB on node-2: joining cluster`. */
+/**
+ * Null if all these nodes have a connected server of the database, and one leads. Otherwise what is missing, e.g.
+ * `OVN NB on node-2: joining cluster`.
+ */
 export function missingReplicas(view: LabView, id: string, nodes: readonly string[]): string | null {
   const database = view.databases.find((one) => one.id === id);
   if (database === undefined) return `${id}: no status yet`;
@@ -29,7 +32,10 @@ export function missingPorts(view: LabView, nodes: readonly string[]): string | 
   return missing.length === 0 ? null : `workload ports not bound yet: ${missing.map(({ port }) => port).join(', ')}`;
 }
 
-/** Null if the node was removed everywhere: from the members, from all databases, and from the list of chassis. Every database needs a leader, too. */
+/**
+ * Null if the node was removed everywhere: from the members, from all databases, and from the list of chassis. Every
+ * database needs a leader, too.
+ */
 export function missingRemoval(view: LabView, node: string): string | null {
   if (view.members.some(({ name }) => name === node)) return `${node} is still a member`;
   const counted = missingVoteRemoval(view, node);
@@ -41,7 +47,7 @@ export function missingRemoval(view: LabView, node: string): string | null {
 }
 
 /**
- * Whether `ovn-nbctl` or `ovn-sbctl` failed because its database has no leader. They do not wait for one, and an election can take 16 s after the
- * leader was killed. The command works if it is repeated then.
+ * Whether `ovn-nbctl` or `ovn-sbctl` failed because its database has no leader. They do not wait for one, and an
+ * election can take 16 s after the leader was killed. The command works if it is repeated then.
  */
 export const hasNoLeader = (output: string): boolean => output.includes('database connection failed');

@@ -1,7 +1,10 @@
 import { basename } from 'node:path/posix';
 import type { LogFile, LogFormat } from '../../core/recipes/log-file.ts';
 
-/** `2026-12-26T03:10:36.614Z|00012|raft|INFO|term 2: elected leader`: the default pattern of Open vSwitch 3 (lib/vlog.h). */
+/**
+ * `2026-12-26T03:10:36.614Z|00012|raft|INFO|term 2: elected leader`: the default pattern of Open vSwitch 3
+ * (lib/vlog.h).
+ */
 export const ovsFormat: LogFormat = {
   time: /^([\dT:.-]+Z)\|/,
   level: /^\d+\|[^|]*\|(\w+)\|/,

@@ -34,7 +34,10 @@ export const ovsdbCopies: Copies = {
 /** Milliseconds for which rows can be on their way to a backup. `held`: after its source has closed all connections. */
 export const catchUp = { limit: 5000, held: 500 } as const;
 
-/** Prints all rows in the format of a database file. `ovsdb-server` can start from it, and `ovsdb-client restore` reads it. */
+/**
+ * Prints all rows in the format of a database file. `ovsdb-server` can start from it, and `ovsdb-client restore` reads
+ * it.
+ */
 export const backupWords = ({ id }: Database, socket = `/var/run/ovn/ovn${id}_db.sock`): readonly string[] => [
   'ovsdb-client',
   '--timeout=20',
@@ -46,8 +49,8 @@ const transaction = v.record(v.string(), v.unknown());
 const table = v.record(v.string(), v.record(v.string(), v.unknown()));
 
 /**
- * Reads the output of `ovsdb-client backup`: a header and a line of JSON for the schema, then the same for all rows, without ephemeral columns
- * (ovsdb(5), OVS 3.1 and 3.5).
+ * Reads the output of `ovsdb-client backup`: a header and a line of JSON for the schema, then the same for all rows,
+ * without ephemeral columns (ovsdb(5), OVS 3.1 and 3.5).
  * @throws LabError 'source/unreadable'
  */
 export function readBackup(text: string): Rows {
@@ -75,8 +78,8 @@ export async function rowsOn(operator: Operator, node: string, database: Databas
 }
 
 /**
- * The writes of an active server that a backup lacks, as a sentence without its full stop. Null if there are none. Rows that clients change meanwhile
- * do not count, because they are on their way.
+ * The writes of an active server that a backup lacks, as a sentence without its full stop. Null if there are none. Rows
+ * that clients change meanwhile do not count, because they are on their way.
  * @param timeout milliseconds in which the backup can still get the others
  * @param socket of the active server, if that is not the usual one
  * @throws LabError 'command/*' | 'source/unreadable'
@@ -110,8 +113,8 @@ export async function notCopied(
 }
 
 /**
- * What one copy has and another lacks, if neither follows the other. OVSDB has no positions in a log. So rows with different contents, and deleted ones,
- * only count if the copy's file was written later, or if that is not known.
+ * What one copy has and another lacks, if neither follows the other. OVSDB has no positions in a log. So rows with
+ * different contents, and deleted ones, only count if the copy's file was written later, or if that is not known.
  * @throws LabError 'command/*' | 'source/unreadable'
  */
 export async function onlyOn(
@@ -142,12 +145,16 @@ export const withoutTestRows = (rows: Rows): Rows =>
     ),
   );
 
-/** Lines of a database file that change more than rows of test clients: another table, or a row of `DNS` that is not deleted and not theirs. */
+/**
+ * Lines of a database file that change more than rows of test clients: another table, or a row of `DNS` that is not
+ * deleted and not theirs.
+ */
 const ownRecord = String.raw`"(?!DNS")[A-Z]\w*":\{|^(?!.*"quorate-canary").*-[0-9a-f]{12}":\{`;
 
 /**
- * When the last transaction was written, in ms. Those of test clients do not count: a copy on which one keeps writing would always seem the newer.
- * Null if a compaction has rewritten the file since (ovsdb(5): its record has such a comment).
+ * When the last transaction was written, in ms. Those of test clients do not count: a copy on which one keeps writing
+ * would always seem the newer. Null if a compaction has rewritten the file since (ovsdb(5): its record has such a
+ * comment).
  */
 async function writtenAt(operator: Operator, { id }: Database, node: string): Promise<number | null> {
   const script = `grep -P "$1" "$0" | tail -n 1 | grep -v '"_comment":"compact' | grep -oP '"_date":\\K\\d+' || true`;

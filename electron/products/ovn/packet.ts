@@ -8,13 +8,17 @@ import type { OvnLab, OvnPlace } from './info.ts';
 /** Seconds for a packet to arrive. It takes milliseconds, but a busy machine installs its flows late. */
 const limit = 30;
 
-/** Data of a ping that makes a packet of 1500 bytes. A workload splits it at its MTU, so the ping fails if a full packet does not fit the tunnel. */
+/**
+ * Data of a ping that makes a packet of 1500 bytes. A workload splits it at its MTU, so the ping fails if a full packet
+ * does not fit the tunnel.
+ */
 const fullSize = ['-s', '1472'] as const;
 
 /**
  * The last step of a deploy: a packet through a tunnel of each node. Empty for one node, which has no tunnel.
  * @param demo whether the nodes have workload ports
- * @param health the step that waited for the lab. If what it waited for is lost again, that explains a missing packet best.
+ * @param health the step that waited for the lab. If what it waited for is lost again, that explains a missing packet
+ *   best.
  */
 export function packetSteps(
   lab: OvnLab,
@@ -33,7 +37,10 @@ export function packetSteps(
 /** What `ping` and `ovs-vsctl` print at their time limits. */
 const timedOut = /100% packet loss|Alarm clock/;
 
-/** The step `health`, and {@link packetSteps} beside it. On a slow machine the lab can form later than the ping waits, so the ping gets a second try. */
+/**
+ * The step `health`, and {@link packetSteps} beside it. On a slow machine the lab can form later than the ping waits,
+ * so the ping gets a second try.
+ */
 export function healthAndPacketSteps(
   lab: OvnLab,
   places: readonly OvnPlace[],
@@ -87,8 +94,8 @@ function pingStep(lab: string, from: OvnPlace, others: readonly OvnPlace[]): Ste
 }
 
 /**
- * Waits until the observer's own packets cross a tunnel of each node. A ping would not do in a lab that has been in use: its user may have added
- * ACLs or moved the workload ports, and a failure undoes the run.
+ * Waits until the observer's own packets cross a tunnel of each node. A ping would not do in a lab that has been in
+ * use: its user may have added ACLs or moved the workload ports, and a failure undoes the run.
  */
 function probeStep(title: string, places: readonly OvnPlace[], script: readonly NodeCommand[]): StepOf<'wait'> {
   return {

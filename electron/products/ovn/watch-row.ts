@@ -7,7 +7,8 @@ const selected = v.pipe(v.string(), v.parseJson(), v.tuple([v.object({ rows: v.a
 
 /**
  * Notes the version that a row has on a server now, or that it is missing.
- * @returns a function that waits up to so many milliseconds until that has changed. The server does the waiting (RFC 7047, 5.2.6)
+ * @returns a function that waits up to so many milliseconds until that has changed. The server does the waiting (RFC
+ *   7047, 5.2.6)
  * @throws LabError 'command/*' | 'source/unreadable'
  */
 export async function watchRow(

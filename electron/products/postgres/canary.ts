@@ -73,7 +73,10 @@ export const canaryOf = (
   },
 });
 
-/** New sessions can only read, and libpq passes such a server over. A rewind replaces the setting with that of the new primary. */
+/**
+ * New sessions can only read, and libpq passes such a server over. A rewind replaces the setting with that of the new
+ * primary.
+ */
 const holdWrites = (node: string) => ({
   hold: [
     sql(node, 'ALTER SYSTEM SET default_transaction_read_only = on', 'SELECT pg_reload_conf()'),
@@ -96,7 +99,10 @@ const isSynchronous = ({ commitsNeed }: { readonly commitsNeed?: readonly string
 /** Standbys that replicate, other than the lost node. */
 const standbysOf = (drill: DrillRequest) => followers(databaseOf(drill)).filter((node) => node !== drill.target);
 
-/** The standby that has most of the primary's changes. Null if the lost node was not the primary, or if no standby replicates. */
+/**
+ * The standby that has most of the primary's changes. Null if the lost node was not the primary, or if no standby
+ * replicates.
+ */
 function heirOf(drill: DrillRequest): string | null {
   const database = databaseOf(drill);
   if (quorumOf(database).leader !== drill.target) return null;

@@ -19,18 +19,27 @@ export const pidFile = '/var/run/postgresql/17-main.pid';
 const passwordFile = '/var/lib/postgresql/.pgpass';
 export const clientPasswordFile = '/root/.pgpass';
 
-/** A command as the user who owns the data. Without CAP_DAC_OVERRIDE and CAP_KILL, root can neither read it nor stop the server. */
+/**
+ * A command as the user who owns the data. Without CAP_DAC_OVERRIDE and CAP_KILL, root can neither read it nor stop the
+ * server.
+ */
 export const asPostgres = (node: string, ...words: readonly Word[]): NodeCommand =>
   on(node, 'runuser', '-u', 'postgres', '--', ...words);
 
-/** `pg_ctl` finds the data through Debian's settings. `pg_ctlcluster` does the same, but its start takes two seconds longer. */
+/**
+ * `pg_ctl` finds the data through Debian's settings. `pg_ctlcluster` does the same, but its start takes two seconds
+ * longer.
+ */
 const pgCtl = (node: string, verb: string, ...rest: readonly string[]) =>
   asPostgres(node, `${programs}/pg_ctl`, verb, `--pgdata=${settingsFolder}`, ...rest);
 
 export const startServer = (node: string) => pgCtl(node, 'start', `--log=${logFile}`);
 /** A primary that is stopped like this first sends everything to its standbys. */
 export const stopServer = (node: string) => pgCtl(node, 'stop', '--mode=fast');
-/** Brings a server back in any state: stopped, still stopping, or hanging. It recovers all commits from its write-ahead log. */
+/**
+ * Brings a server back in any state: stopped, still stopping, or hanging. It recovers all commits from its write-ahead
+ * log.
+ */
 export const restartServer = (node: string) => pgCtl(node, 'restart', '--mode=immediate', `--log=${logFile}`);
 /** Ends a server that does not react to `pg_ctl`, with all its sessions, and returns when they are gone. */
 export const killServer = (node: string) =>
@@ -39,8 +48,8 @@ export const reloadServer = (node: string) => pgCtl(node, 'reload');
 export const promoteServer = (node: string) => pgCtl(node, 'promote');
 
 /**
- * Creates an empty database cluster. `pg_rewind` needs the checksums, and root reads the files through its group. Only a crash of the whole
- * machine could lose what is not synced yet, and on a busy disk syncing takes most of the time.
+ * Creates an empty database cluster. `pg_rewind` needs the checksums, and root reads the files through its group. Only
+ * a crash of the whole machine could lose what is not synced yet, and on a busy disk syncing takes most of the time.
  */
 export const initialise = (node: string) =>
   asPostgres(
@@ -72,7 +81,10 @@ export const copyFrom = (node: string, host: string, folder = dataFolder) =>
     ...['--write-recovery-conf', '--checkpoint=fast', '--no-sync'],
   );
 
-/** Removes what only this node has since its history separated from the primary's, and makes it a standby. The server must be stopped. */
+/**
+ * Removes what only this node has since its history separated from the primary's, and makes it a standby. The server
+ * must be stopped.
+ */
 export const rewindTo = (node: string, host: string, ...options: readonly string[]) =>
   asPostgres(
     node,
@@ -90,7 +102,10 @@ export const awaitServer = (node: string) => on(node, 'await-server');
 /** The value for `synchronous_standby_names` with which a commit waits until any standby has it. */
 export const anyStandby = 'ANY 1 (*)';
 
-/** `pg_rewind` needs the old primary's write-ahead log since the other one was promoted, but by default a restart removes it. */
+/**
+ * `pg_rewind` needs the old primary's write-ahead log since the other one was promoted, but by default a restart
+ * removes it.
+ */
 const walKept = '256MB';
 
 /** Keeps the write-ahead log that `pg_rewind` needs. New standbys copy this setting. */
@@ -151,7 +166,9 @@ export const writePasswords = (node: string, client: string): readonly NodeComma
   },
 ];
 
-/** Gives a node the passwords that it does not have yet. Those that it has stay, because clients and standbys use them. */
+/**
+ * Gives a node the passwords that it does not have yet. Those that it has stay, because clients and standbys use them.
+ */
 export const completePasswords = (node: string, client: string): readonly NodeCommand[] => {
   const unlessThere = (file: string, role: string) =>
     `umask 077; test -s ${file} || echo "*:*:*:${role}:$(openssl rand -hex 16)" >${file}`;
@@ -170,8 +187,8 @@ const rewindFunctions = [
 ];
 
 /**
- * Creates the role for standbys and the role of clients in one transaction, each unless it exists. With synchronous replication it would wait for a
- * standby, which needs these roles first.
+ * Creates the role for standbys and the role of clients in one transaction, each unless it exists. With synchronous
+ * replication it would wait for a standby, which needs these roles first.
  */
 export function createRoles(node: string, client: string | null): NodeCommand {
   const unlessThere = (role: string, options: string, password: string, more = ''): readonly Word[] => [

@@ -81,7 +81,10 @@ export const steps = (...all: readonly Step[]): readonly Step[] =>
 export const passwordStep = (primary: string): Step =>
   commandsStep('passwords', `Read the passwords on ${primary}`, [knownPasswords(primary)]);
 
-/** Copies the data of the primary to new standbys, and starts them. The passwords must be known, and with `adoptsSettings` the settings. */
+/**
+ * Copies the data of the primary to new standbys, and starts them. The passwords must be known, and with
+ * `adoptsSettings` the settings.
+ */
 export function copyStep(
   lab: Lab,
   primary: string,
@@ -119,8 +122,8 @@ const primaryChain = (lab: Lab, node: string): readonly NodeCommand[] => [
 ];
 
 /**
- * What a primary with data can lack if a deploy was interrupted. A stopped server lists neither roles nor databases, so these commands keep whatever
- * exists.
+ * What a primary with data can lack if a deploy was interrupted. A stopped server lists neither roles nor databases, so
+ * these commands keep whatever exists.
  */
 function missingOn({ view }: Lab, node: string): readonly NodeCommand[] {
   const roles = [...completePasswords(node, client), ...knownPasswords(node), createRoles(node, client)];
@@ -138,7 +141,10 @@ interface State {
   readonly stopped: readonly string[];
 }
 
-/** @throws LabError 'source/silent' if a server may be running but does not respond; 'input/invalid' if somebody must first choose the primary */
+/**
+ * @throws LabError 'source/silent' if a server may be running but does not respond; 'input/invalid' if somebody must
+ *   first choose the primary
+ */
 function stateOf(lab: Lab, nodes: readonly string[]): State {
   const [first = ''] = nodes;
   const hasRun = (node: string) => lab.found.nodes.some((one) => one.node === node && one.state !== 'created');

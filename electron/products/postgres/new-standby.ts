@@ -27,7 +27,10 @@ export function adoptSettings(lab: Lab, primary: string, node: string): readonly
   ];
 }
 
-/** A new standby starts from the files, not from the running values, and refuses to start with lower limits than its primary. */
+/**
+ * A new standby starts from the files, not from the running values, and refuses to start with lower limits than its
+ * primary.
+ */
 const checkSettingsFiles = `for name in max_connections max_prepared_transactions max_locks_per_transaction max_wal_senders max_worker_processes; do
   stored=$(/usr/lib/postgresql/17/bin/postgres -D ${settingsFolder} -C $name)
   running=$(psql -XAtc "SHOW $name")

@@ -10,8 +10,9 @@ import { positionText } from './observe/wal-position.ts';
 import { canaryTable } from './test-client.ts';
 
 /**
- * Dumps the roles, the list of databases and their contents. The names of databases stay out of the command line, where `pg_dump` would take
- * one with `=` for a connection string. Since PostgreSQL 17.6, each dump has a random key in its lines `\restrict` and `\unrestrict`.
+ * Dumps the roles, the list of databases and their contents. The names of databases stay out of the command line, where
+ * `pg_dump` would take one with `=` for a connection string. Since PostgreSQL 17.6, each dump has a random key in its
+ * lines `\restrict` and `\unrestrict`.
  */
 const script = [
   'set -o pipefail',
@@ -20,7 +21,10 @@ const script = [
   String.raw`grep -av '^\\\(un\)\?restrict ' | sha256sum`,
 ].join('\n');
 
-/** A digest of everything in the server of a node, apart from the table of the test client. @throws LabError 'command/*' */
+/**
+ * A digest of everything in the server of a node, apart from the table of the test client.
+ * @throws LabError 'command/*'
+ */
 export const digestOf = (operator: Operator, node: string): Promise<string> =>
   operator.run(asPostgres(node, 'bash', '-c', script));
 
@@ -32,8 +36,8 @@ const changedTables = String.raw`${programs}/pg_waldump --path=${walFolder} --rm
 sed -nE 's,.*desc: [A-Z_]*(INSERT|UPDATE|DELETE).* rel [0-9]+/([0-9/]+).*,\2,p' | sort -u`;
 
 /**
- * Whether a running server may have changed a table of the user since it left the other one. Digests do not tell: if both have added 10 to the
- * same balance, they are equal.
+ * Whether a running server may have changed a table of the user since it left the other one. Digests do not tell: if
+ * both have added 10 to the same balance, they are equal.
  */
 export async function mayHaveWritten(operator: Operator, copy: Copy | null, other: ServedCopy): Promise<boolean> {
   const fork = copy === null ? null : await findFork(operator, copy, other);

@@ -10,8 +10,8 @@ const field = String.raw`((?:\\.|[^:\\])*)`;
 const entry = new RegExp(`^${Array.from({ length: 5 }, () => field).join(':')}`);
 
 /**
- * The password of the first line that matches, for the port 5432. Lines are `HOST:PORT:DATABASE:USER:PASSWORD`, with `*` for anything and a
- * backslash before `:` and itself (PostgreSQL 17 documentation, 32.16). Null if there is none.
+ * The password of the first line that matches, for the port 5432. Lines are `HOST:PORT:DATABASE:USER:PASSWORD`, with
+ * `*` for anything and a backslash before `:` and itself (PostgreSQL 17 documentation, 32.16). Null if there is none.
  */
 export function passwordIn(text: string, { hosts, database, user }: Lookup): string | null {
   const wanted = [hosts, ['5432'], [database], [user]];

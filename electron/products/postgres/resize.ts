@@ -41,7 +41,8 @@ type Removal = Lab & Leaving;
 
 /**
  * Nothing has to be changed on the others, because no server has a list of standbys.
- * @throws LabError 'input/invalid' with field `node` for the last node, the only primary, and a standby that commits wait for
+ * @throws LabError 'input/invalid' with field `node` for the last node, the only primary, and a standby that commits
+ *   wait for
  */
 export function removeSteps(lab: Removal): readonly Step[] {
   const { node, request, found } = lab;

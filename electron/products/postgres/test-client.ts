@@ -19,7 +19,10 @@ export const canaryTable = 'quorate_canary';
 /** SQLSTATE of a table that does not exist (PostgreSQL 17 documentation, appendix A). */
 const noTable = '42P01';
 
-/** SQLSTATEs of a session that is ended from outside, e.g. by a shutdown while its commit waits for a standby. The commit can still count. */
+/**
+ * SQLSTATEs of a session that is ended from outside, e.g. by a shutdown while its commit waits for a standby. The
+ * commit can still count.
+ */
 const endsSession = /^(?:57P|08)/;
 
 /**

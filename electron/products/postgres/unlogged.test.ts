@@ -8,7 +8,10 @@ import { unloggedLoss } from './unlogged.ts';
 const catalog = 'base/5/1 app.full\nbase/5/2 app.empty\n';
 const tables = { 'base/5/1': 'rows', 'base/5/2': '' };
 
-/** @param files in the data of the old primary. Null if they cannot be read @param stdout the unlogged tables, as the standby lists them */
+/**
+ * @param files in the data of the old primary. Null if they cannot be read
+ * @param stdout the unlogged tables, as the standby lists them
+ */
 async function lossOf(condition: SyncCondition, files: Readonly<Record<string, string>> | null, stdout = catalog) {
   const file: Operator['file'] = async (_, path) => {
     if (files === null) throw new LabError('engine/refused', 'The machine is off.');

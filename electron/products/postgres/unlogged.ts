@@ -17,8 +17,8 @@ const withFiles = `SELECT pg_relation_filepath(oid) || ' ' || ${tableName} ${unl
 const linesOf = ({ stdout }: Printed) => stdout.split('\n').filter((line) => line !== '');
 
 /**
- * What a primary loses with its role, apart from commits. Unlogged tables are not replicated, and PostgreSQL empties them after a crash, and when it
- * starts as a standby. Null if it is certain that there are none.
+ * What a primary loses with its role, apart from commits. Unlogged tables are not replicated, and PostgreSQL empties
+ * them after a crash, and when it starts as a standby. Null if it is certain that there are none.
  */
 export async function unloggedLoss(operator: Operator, database: DatabaseView, node: string): Promise<Loss | null> {
   const own = replicaOn(database, node);
@@ -72,7 +72,8 @@ async function unlisted(operator: Operator, node: string): Promise<string | null
   const isEmpty = async (path: string) => (await fileIfReadable(operator, node, `${dataFolder}/${path}`)) === '';
   for (const database of (await names('base')).filter((name) => /^\d+$/.test(name)))
     for (const name of await names(`base/${database}`)) {
-      // Each unlogged relation has an initialization fork. That of a table is empty, unlike those of indexes and sequences.
+      // Each unlogged relation has an initialization fork. That of a table is empty, unlike those of indexes and
+      // sequences.
       const file = `base/${database}/${name.replace(/_init$/, '')}`;
       if (name.endsWith('_init') && (await isEmpty(`${file}_init`)) && !(await isEmpty(file)))
         return `${node} has the only copy of an unlogged table (${file})`;

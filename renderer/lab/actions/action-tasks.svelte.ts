@@ -12,7 +12,10 @@ import { PossibleActions } from './possible-actions.svelte.ts';
 
 const words = labWords.actions;
 
-/** An action whose dialog is open. `node` is preselected in it; null for an action of the whole lab, or if the user has to choose. */
+/**
+ * An action whose dialog is open. `node` is preselected in it; null for an action of the whole lab, or if the user has
+ * to choose.
+ */
 export interface RequestedAction {
   readonly action: ActionInfo;
   readonly node: string | null;
@@ -66,7 +69,10 @@ export class ActionTasks {
     this.#asked = null;
   }
 
-  /** Starts an action. Its steps are shown next to the canvas. @throws LabError as `lab.action` does, shown by the dialog at the field */
+  /**
+   * Starts an action. Its steps are shown next to the canvas.
+   * @throws LabError as `lab.action` does, shown by the dialog at the field
+   */
   async start(action: ActionInfo, node: string | null, settings: Readonly<Record<string, Setting>>): Promise<void> {
     const { name, client } = this.lab;
     const { runId } = await client.call('lab.action', {

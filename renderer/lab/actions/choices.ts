@@ -32,8 +32,8 @@ export interface ActionGroup {
 const mostLines = 8;
 
 /**
- * Actions by group, in the order in which the recipe first names each group. If there are more than {@link mostLines}, the largest groups are
- * folded, of equal ones the last.
+ * Actions by group, in the order in which the recipe first names each group. If there are more than {@link mostLines},
+ * the largest groups are folded, of equal ones the last.
  */
 export function groupsOf(actions: readonly ActionInfo[]): readonly ActionGroup[] {
   const titles = [...new Set(actions.map(({ group }) => group))];

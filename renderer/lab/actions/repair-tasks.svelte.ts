@@ -46,7 +46,10 @@ export class RepairTasks {
     return [...repairs, ...promotions.map((remedy) => this.of(remedy)).filter(isFurther)];
   }
 
-  /** What brings back an old primary that is away. Null for any other node, and while the lab is being changed. Reactive. */
+  /**
+   * What brings back an old primary that is away. Null for any other node, and while the lab is being changed.
+   * Reactive.
+   */
   bringBack(node: string): Repair | null {
     return this.all.find(({ remedy }) => remedy.do === 'action' && remedy.node === node && 'backAs' in remedy) ?? null;
   }

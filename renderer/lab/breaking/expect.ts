@@ -62,8 +62,9 @@ export function leaderNote(view: LabView, name: string): string | null {
 }
 
 /**
- * What happens if these nodes stop responding, according to `canWrite`: sentences without a full stop, each for all databases it applies to,
- * e.g. `OVN NB and OVN SB keep quorum (2 of 3)`, and then the reasons that these do not give. Empty if nothing changes.
+ * What happens if these nodes stop responding, according to `canWrite`: sentences without a full stop, each for all
+ * databases it applies to, e.g. `OVN NB and OVN SB keep quorum (2 of 3)`, and then the reasons that these do not give.
+ * Empty if nothing changes.
  * @param isDrill a drill promotes a copy where otherwise the user has to
  */
 export function forecast(view: LabView, nodes: readonly string[], isDrill = false): readonly string[] {
@@ -182,8 +183,8 @@ export function addition(view: LabView): string {
 }
 
 /**
- * What removing a member does to the votes, e.g. `OVN NB and OVN SB shrink from 3 voters to 2 and can then lose 0.` Voters that do not respond
- * count as lost.
+ * What removing a member does to the votes, e.g. `OVN NB and OVN SB shrink from 3 voters to 2 and can then lose 0.`
+ * Voters that do not respond count as lost.
  */
 export function removal(view: LabView, node: string): string {
   const touched = view.databases.flatMap((database) => {

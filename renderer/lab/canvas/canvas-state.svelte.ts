@@ -152,7 +152,10 @@ export class CanvasState {
     return { ...board, left: this.center - width / 2, width, bottom };
   }
 
-  /** The zoom at which the nodes in their default positions fit. @param depth further height below them, in world units */
+  /**
+   * The zoom at which the nodes in their default positions fit.
+   * @param depth further height below them, in world units
+   */
   #zoomWith(depth: number): number {
     const { width, height } = this.layout.bounds;
     return Math.min(1, this.#usable.width / width, this.#usable.height / (height + depth));

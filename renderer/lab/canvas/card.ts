@@ -14,8 +14,8 @@ import { kindWords, roleOf, weakestOf, type CardRole, type Tone } from './role.t
 import { diskLabel } from '../../../shared/model/disk.ts';
 
 /**
- * `waiting`: running, but not a member. `silent`: running, but does not respond. `dead`: killed or ended by itself. `stopped`: stopped by a
- * user, or never started.
+ * `waiting`: running, but not a member. `silent`: running, but does not respond. `dead`: killed or ended by itself.
+ * `stopped`: stopped by a user, or never started.
  */
 export type CardState = 'running' | 'dead' | 'stopped' | 'paused' | 'cut' | 'silent' | 'waiting' | 'unknown';
 
@@ -90,7 +90,10 @@ export interface Card {
 /** Before the first view. */
 export const noCards: ReadonlyMap<string, Card> = new Map();
 
-/** The cards of a lab, by node. Unchanged cards are the same objects as in `before`, so that only changed nodes are drawn again. */
+/**
+ * The cards of a lab, by node. Unchanged cards are the same objects as in `before`, so that only changed nodes are
+ * drawn again.
+ */
 export function cardsOf(view: LabView, before: ReadonlyMap<string, Card> = noCards): ReadonlyMap<string, Card> {
   const odd = new Set<string>();
   const replicas = new Map<string, Replica>();

@@ -24,19 +24,24 @@ export interface Board {
   readonly shared: readonly Chip[];
 }
 
-/** In CSS pixels: the distance between rows, the least widths of chips, the gap between them, the edges of their tray, and the line below them. */
+/**
+ * In CSS pixels: the distance between rows, the least widths of chips, the gap between them, the edges of their tray,
+ * and the line below them.
+ */
 export const chipSize = { pitch: 28, own: 148, shared: 300, gap: 4, tray: 10, caption: 18 };
 
 /**
- * Height that a layout reserves below cards and below tiles, in world units. It has few steps, so that a new object seldom moves a node. Many
- * nodes with many objects become tiles.
+ * Height that a layout reserves below cards and below tiles, in world units. It has few steps, so that a new object
+ * seldom moves a node. Many nodes with many objects become tiles.
  */
 export function boardRoom(objects: number, nodes: number): { readonly below: number; readonly belowTiles: number } {
   if (objects === 0) return { below: 56, belowTiles: 56 };
   return { below: nodes > 4 && objects > 16 ? 220 : 132, belowTiles: 104 };
 }
 
-/** The objects by a key that stays the same while they exist. Two nodes can have different objects with the same name. */
+/**
+ * The objects by a key that stays the same while they exist. Two nodes can have different objects with the same name.
+ */
 export function entitiesByKey(entities: readonly EntityView[]): ReadonlyMap<string, EntityView> {
   const idOf = ({ kind, name }: EntityView) => JSON.stringify([kind, name]);
   const seen = new Map<string, number>();
@@ -50,7 +55,8 @@ export function entitiesByKey(entities: readonly EntityView[]): ReadonlyMap<stri
 }
 
 /**
- * Failed objects come first, then pending ones, because the user has to act. Then those of several nodes, which are fewer.
+ * Failed objects come first, then pending ones, because the user has to act. Then those of several nodes, which are
+ * fewer.
  * @param isAligned whether the nodes are side by side in this order, so that each can have its own objects under it
  */
 export function boardOf(entities: readonly EntityView[], nodes: readonly string[], isAligned: boolean): Board {

@@ -15,8 +15,8 @@ export interface Shown {
 }
 
 /**
- * One object per node, in the order of the cards. Unchanged nodes are the same objects as in `before`, because xyflow draws every new object.
- * Nodes with problems are above the others, and selected ones above all.
+ * One object per node, in the order of the cards. Unchanged nodes are the same objects as in `before`, because xyflow
+ * draws every new object. Nodes with problems are above the others, and selected ones above all.
  */
 export function flowNodes({ cards, places, selected, box }: Shown, before: readonly CardNode[]): CardNode[] {
   const old = new Map(before.map((node) => [node.id, node]));

@@ -14,7 +14,10 @@ export const formBox: Readonly<Record<Form, Size>> = {
   cell: { width: 14, height: 14 },
 };
 
-/** Distance between the centres of neighbours in a layout for this form, in world units (1 unit is 1 px at a zoom of 100 %). */
+/**
+ * Distance between the centres of neighbours in a layout for this form, in world units (1 unit is 1 px at a zoom of 100
+ * %).
+ */
 export const formPitch: Readonly<Record<Form, Size>> = {
   card: { width: 372, height: 208 },
   small: { width: 232, height: 148 },
@@ -25,7 +28,10 @@ export const formPitch: Readonly<Record<Form, Size>> = {
 /** Margin of a layout at the left and right, in world units. */
 export const sideMargin = 16;
 
-/** Minimum size of each form. If there is less room, the next form is used. The widths are 75, 45 and 25 % of a card's pitch, minus a gap. */
+/**
+ * Minimum size of each form. If there is less room, the next form is used. The widths are 75, 45 and 25 % of a card's
+ * pitch, minus a gap.
+ */
 const least: Readonly<Record<Form, Size>> = {
   card: { width: 263, height: 130 },
   small: { width: 152, height: 92 },
@@ -52,8 +58,8 @@ export function formsForCount(count: number): readonly Form[] {
 }
 
 /**
- * The form with the most detail that fits between its neighbours at this zoom. Text does not shrink with the zoom, so that it stays readable;
- * the form changes instead.
+ * The form with the most detail that fits between its neighbours at this zoom. Text does not shrink with the zoom, so
+ * that it stays readable; the form changes instead.
  * @param pitch of the layout in world units
  * @param zoom 1 is 100 %
  */
@@ -67,7 +73,8 @@ export function formAt(pitch: Size, zoom: number): Form {
 }
 
 /**
- * Size of a node on the screen in CSS pixels. It may be narrower than the form, to leave a gap to its neighbours and to the edge of the layout.
+ * Size of a node on the screen in CSS pixels. It may be narrower than the form, to leave a gap to its neighbours and to
+ * the edge of the layout.
  * @param layout its form and spacing
  */
 export function boxAt(form: Form, layout: { readonly base: Form; readonly pitch: Size }, zoom: number): Size {

@@ -22,7 +22,8 @@ export interface HostFrame extends Point, Size {
 const gap = { side: 7, top: 18 };
 
 /**
- * The frames of all hosts. Nodes of a host that are not next to each other, because the row ended or a user moved them, have several.
+ * The frames of all hosts. Nodes of a host that are not next to each other, because the row ended or a user moved them,
+ * have several.
  * @param box size of a node in world units
  * @param pitch distance between the centres of neighbours
  */

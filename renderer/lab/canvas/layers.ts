@@ -12,7 +12,10 @@ type Recipe = Pick<RecipeInfo, 'objects'> | undefined;
 
 const words = labWords.layers;
 
-/** Whether the layer below the nodes shows the objects of the product. The contents of a replicated database are only in the side panel. */
+/**
+ * Whether the layer below the nodes shows the objects of the product. The contents of a replicated database are only in
+ * the side panel.
+ */
 export const drawsEntities = (view: LabView, recipe: Recipe): boolean =>
   recipe?.objects !== false && !hasLogical(view) && view.entities?.replicated !== true;
 
@@ -31,7 +34,9 @@ export function layersOf(view: LabView | null, recipe?: Recipe): readonly (reado
   ];
 }
 
-/** What is shown until the user chooses. A lab that only replicates is drawn as a tree, which has no room for a network. */
+/**
+ * What is shown until the user chooses. A lab that only replicates is drawn as a tree, which has no room for a network.
+ */
 export function defaultLayers(view: LabView | null): Readonly<Record<Layer, boolean>> {
   return { replication: true, management: view?.entities?.replicated !== true, tunnels: true, logical: true };
 }

@@ -67,7 +67,10 @@ export interface Layout {
   readonly bounds: { readonly x: number; readonly y: number; readonly width: number; readonly height: number };
 }
 
-/** Margins in world units: above the nodes for the bus and its label, for each further bus, below the nodes, and below the logical layer. */
+/**
+ * Margins in world units: above the nodes for the bus and its label, for each further bus, below the nodes, and below
+ * the logical layer.
+ */
 export const margin = { above: 68, bus: 28, below: 24, belowLogical: 8 };
 
 /** Room at both sides for the trunk that connects the buses of several rows, in world units. */
@@ -79,9 +82,10 @@ export function busRise(base: Form, bus = 0, row = 0): number {
 }
 
 /**
- * Arranges the nodes in rows, in the given order, with as much detail as the screen allows: it takes the first form, and the best number of
- * columns, for which everything fits without changing to a smaller form. Up to three nodes stay in one row, where tunnels can
- * connect neighbours. More take a second row if they can then remain cards, which name their roles.
+ * Arranges the nodes in rows, in the given order, with as much detail as the screen allows: it takes the first form,
+ * and the best number of columns, for which everything fits without changing to a smaller form. Up to three nodes stay
+ * in one row, where tunnels can connect neighbours. More take a second row if they can then remain cards, which name
+ * their roles.
  * @param below height of the logical layer in world units, without the arcs
  */
 export function layoutNodes(names: readonly string[], screen: Size, below = 0, around: Around = oneBus): Layout {
@@ -176,7 +180,10 @@ export function withChosen(layout: Layout, chosen: Readonly<Record<string, Point
   return new Map([...layout.places].map(([name, at]) => [name, chosen[name] ?? at]));
 }
 
-/** Distance from the row to an arc over `span` columns, in world units. Longer arcs are lower, so that they do not touch. */
+/**
+ * Distance from the row to an arc over `span` columns, in world units. Longer arcs are lower, so that they do not
+ * touch.
+ */
 export function arcDepth(base: Form, span: number): number {
   return (base === 'card' ? 36 : 26) + Math.min(4, Math.max(0, span - 2)) * 12;
 }

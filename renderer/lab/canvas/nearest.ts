@@ -3,8 +3,8 @@ import type { Point } from './layout.ts';
 export type Direction = 'left' | 'right' | 'up' | 'down';
 
 /**
- * The node that an arrow key leads to: the nearest one within 45 degrees of this direction, or else the nearest one on this side. Null if there is
- * none. Sideways distance counts double, so that the keys stay in a row or column.
+ * The node that an arrow key leads to: the nearest one within 45 degrees of this direction, or else the nearest one on
+ * this side. Null if there is none. Sideways distance counts double, so that the keys stay in a row or column.
  */
 export function nearestNode(places: ReadonlyMap<string, Point>, from: string, direction: Direction): string | null {
   const origin = places.get(from);

@@ -37,8 +37,8 @@ export const kindWords: Readonly<Record<ReplicaKind, string>> = {
 };
 
 /**
- * The word next to a replica's glyph: the software's own word if the replica responds, otherwise ours. A backup is only in sync if its source
- * is known to be fine, whatever the backup says itself.
+ * The word next to a replica's glyph: the software's own word if the replica responds, otherwise ours. A backup is only
+ * in sync if its source is known to be fine, whatever the backup says itself.
  */
 export function roleWord(replica: Replica, database: DatabaseView): string {
   if (replica.asking === true) return 'asking';

@@ -6,7 +6,10 @@ export function tabStop(keys: readonly string[], selected: string | null): strin
   return keys.find((key) => key === selected) ?? keys[0];
 }
 
-/** Handles the keys of a button in a group: the arrows, Home and End select another one. In their order, so that none is out of reach. */
+/**
+ * Handles the keys of a button in a group: the arrows, Home and End select another one. In their order, so that none is
+ * out of reach.
+ */
 export function rove(event: KeyboardEvent & { readonly currentTarget: HTMLButtonElement }): void {
   const key = keyOf('node', event);
   if (key !== 'neighbour' && key !== 'ends') return;

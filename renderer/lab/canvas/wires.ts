@@ -25,7 +25,10 @@ export interface Bus {
 /** Distance between the lines of two networks to the same node. */
 export const dropGap = 20;
 
-/** The networks that are drawn as lines, beginning with the lowest, the management network. The network of the tunnels is not one of them. */
+/**
+ * The networks that are drawn as lines, beginning with the lowest, the management network. The network of the tunnels
+ * is not one of them.
+ */
 export function busNetworks(networks: readonly NetworkView[]): readonly NetworkView[] {
   const rank = ({ role }: NetworkView): number => (role === 'mgmt' ? 0 : 1);
   return networks
@@ -83,12 +86,15 @@ export interface TunnelWire {
 export const tunnelKey = ({ from, to }: { readonly from: string; readonly to: string }): string =>
   from < to ? `${from} — ${to}` : `${to} — ${from}`;
 
-/** With more tunnels, or with several rows, a badge shows their number, and only the tunnels of the selected or hovered node are drawn. */
+/**
+ * With more tunnels, or with several rows, a badge shows their number, and only the tunnels of the selected or hovered
+ * node are drawn.
+ */
 export const maxTunnels = 6;
 
 /**
- * The lines of tunnels: straight between neighbours and from row to row, and an arc below the row if other nodes are in between. Tunnels that
- * are down come last, so that they are drawn on top.
+ * The lines of tunnels: straight between neighbours and from row to row, and an arc below the row if other nodes are in
+ * between. Tunnels that are down come last, so that they are drawn on top.
  */
 export function tunnelWires(
   layout: Layout,

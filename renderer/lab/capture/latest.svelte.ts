@@ -1,6 +1,9 @@
 import { toWireError } from '../../../shared/errors.ts';
 
-/** The response to a question that changes faster than it may be answered. One is asked at a time, and of those that wait only the last. */
+/**
+ * The response to a question that changes faster than it may be answered. One is asked at a time, and of those that
+ * wait only the last.
+ */
 export class Latest<T> {
   #value = $state.raw<T | null>(null);
   #error = $state.raw<string | null>(null);

@@ -107,7 +107,10 @@ export class DockState {
     for (const session of all) session.write(data);
   }
 
-  /** Shows the first shell on a node, or a new one if there is none, and gives it the focus. @param except keys of shells */
+  /**
+   * Shows the first shell on a node, or a new one if there is none, and gives it the focus.
+   * @param except keys of shells
+   */
   openShell(node: string, except: readonly string[] = []): Session {
     const there = this.#tabs.shells.find((shell) => shell.node === node && !except.includes(shell.key));
     if (there === undefined) return this.newShell(node);

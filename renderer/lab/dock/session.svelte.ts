@@ -11,7 +11,10 @@ import type { TerminalChoices } from './terminal-options.svelte.ts';
 import { hasGpu } from './gpu.ts';
 import { isTyped } from './typed.ts';
 
-/** `opening`: requested. `away`: no connection to the backend; it reconnects by itself. The others are reported by the backend. */
+/**
+ * `opening`: requested. `away`: no connection to the backend; it reconnects by itself. The others are reported by the
+ * backend.
+ */
 export type SessionState = 'opening' | TerminalInfo['state'] | 'away' | 'failed';
 
 export interface SessionDoors {
@@ -31,8 +34,8 @@ const reopening = 10_000;
 export const highlightLimit = 1000;
 
 /**
- * A shell of the dock: its terminal and its stream. It exists as long as its tab, shown or not. After a reload of the page, a session with the
- * same key is connected to the same shell.
+ * A shell of the dock: its terminal and its stream. It exists as long as its tab, shown or not. After a reload of the
+ * page, a session with the same key is connected to the same shell.
  */
 export class Session {
   readonly terminal: Terminal;

@@ -25,7 +25,9 @@
   }
   let { dock, isShown, onShow, children }: Props = $props();
 
-  /** CSS pixels that each part needs. `named` and `icons` are for each of the fixed tabs, with and without its title. */
+  /**
+   * CSS pixels that each part needs. `named` and `icons` are for each of the fixed tabs, with and without its title.
+   */
   const needs = { shell: 112, named: 112, icons: 40, button: 92, more: 48 } as const;
   const icons: Readonly<Record<string, typeof List>> = {
     recorder: ChartNoAxesGantt,

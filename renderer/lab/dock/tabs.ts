@@ -81,7 +81,10 @@ export function closeShell(tabs: Tabs, key: string): Tabs {
   return { shells, left, right };
 }
 
-/** Splits the dock and shows the next shell at the right, or unsplits it. The right half only gets another kind of tab if there is no shell for it. */
+/**
+ * Splits the dock and shows the next shell at the right, or unsplits it. The right half only gets another kind of tab
+ * if there is no shell for it.
+ */
 export function toggleSplit(tabs: Tabs): Tabs {
   if (tabs.right !== null) return { ...tabs, right: null };
   const keys = tabs.shells.map(({ key }) => key);
@@ -95,7 +98,10 @@ export function sortShells(tabs: Tabs): Tabs {
   return { ...tabs, shells: tabs.shells.toSorted((a, b) => compareNames(a.node, b.node)) };
 }
 
-/** The keys of the shells that get a tab if there is room for `room` of them: those that are shown, and the first others. In their order. */
+/**
+ * The keys of the shells that get a tab if there is room for `room` of them: those that are shown, and the first
+ * others. In their order.
+ */
 export function fittingShells(tabs: Tabs, room: number): readonly string[] {
   const keys = tabs.shells.map(({ key }) => key);
   const wanted = [...new Set([tabs.left, tabs.right, ...keys])].filter((id) => id !== null && keys.includes(id));

@@ -3,7 +3,10 @@ import * as v from 'valibot';
 const storageKey = 'quorate.terminal';
 
 const optionsSchema = v.object({
-  /** On a Mac, Option sends Escape before a key, as Alt does elsewhere. Without it, Option types characters, e.g. `@` and `|` on many keyboards. */
+  /**
+   * On a Mac, Option sends Escape before a key, as Alt does elsewhere. Without it, Option types characters, e.g. `@`
+   * and `|` on many keyboards.
+   */
   macOptionIsMeta: v.optional(v.boolean(), false),
   /** Screen readers can read the terminal. This needs more time for each line. */
   screenReaderMode: v.optional(v.boolean(), false),

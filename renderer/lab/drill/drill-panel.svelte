@@ -31,7 +31,10 @@
   // Only reads the clock while it is running.
   const watch = $derived(stopwatch(drill, isMeasuring(drill) ? lab.nowFine : 0, !drills.isUnderWay));
   const result = $derived(resultFacts(drill));
-  /** After a promotion, the incident has a better one, which keeps clients away from the old primary and compares the copies. */
+  /**
+   * After a promotion, the incident has a better one, which keeps clients away from the old primary and compares the
+   * copies.
+   */
   const remedy = $derived(tasks.bringBack(drill.target.node) === null ? drills.remedy : null);
   const back = $derived(
     drill.restoredAt === undefined || drill.at === null

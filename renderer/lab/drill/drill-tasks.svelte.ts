@@ -84,7 +84,9 @@ export class DrillTasks {
     if (id !== undefined) await this.shell.attempt(this.lab.client.call('run.cancel', { runId: id }));
   }
 
-  /** What repairs the broken node: the title of the button, and its commands. Null if the node is not broken. Reactive. */
+  /**
+   * What repairs the broken node: the title of the button, and its commands. Null if the node is not broken. Reactive.
+   */
   get remedy(): { readonly title: string; readonly action: NodeAction; readonly lines: DrillView['remedy'] } | null {
     const { drill } = this;
     if (drill === null || drill.at === null || drill.remedy.length === 0 || drill.restored || this.isUnderWay)

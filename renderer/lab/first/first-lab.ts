@@ -1,6 +1,9 @@
 const key = 'quorate.firstLab';
 
-/** Remembers a finished deploy. If it is the first one, its lab suggests first steps. @param isOnly there is no other lab */
+/**
+ * Remembers a finished deploy. If it is the first one, its lab suggests first steps.
+ * @param isOnly there is no other lab
+ */
 export function rememberDeploy(storage: Storage, lab: string, isOnly: boolean): void {
   if (read(storage) === null) write(storage, isOnly ? lab : '');
 }
@@ -15,7 +18,10 @@ export function dismissFirstLab(storage: Storage): void {
   write(storage, '');
 }
 
-/** Name of the first lab; empty once dismissed, null before the first deploy. Without storage, nothing is ever suggested. */
+/**
+ * Name of the first lab; empty once dismissed, null before the first deploy. Without storage, nothing is ever
+ * suggested.
+ */
 function read(storage: Storage): string | null {
   try {
     return storage.getItem(key);

@@ -3,15 +3,18 @@ import type { LabEvent } from '../../../shared/model/event.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 
-/** The node whose shell is opened: not the first one, because commands work on every node. Null for a lab without members. */
+/**
+ * The node whose shell is opened: not the first one, because commands work on every node. Null for a lab without
+ * members.
+ */
 export function shellNodeOf({ nodes }: LabView): string | null {
   const members = nodes.filter(({ auxiliary }) => auxiliary === undefined);
   return (members[1] ?? members[0])?.name ?? null;
 }
 
 /**
- * The node to break first: a leader, because then there is an election to watch. Where nobody is promoted automatically, it is a backup. The
- * node with the shell is spared if there is another one.
+ * The node to break first: a leader, because then there is an election to watch. Where nobody is promoted
+ * automatically, it is a backup. The node with the shell is spared if there is another one.
  */
 export function nodeToBreak(view: LabView): string | null {
   const shell = shellNodeOf(view);

@@ -16,14 +16,19 @@ const canBeTyped = (name: string) => !/\p{C}/u.test(name);
 
 const isUsable = (name: string) => name !== '' && !name.startsWith('-') && canBeTyped(name);
 
-/** The name by which `ovn-nbctl` finds an object, or its UUID if the name is ambiguous or would be read as an option. */
+/**
+ * The name by which `ovn-nbctl` finds an object, or its UUID if the name is ambiguous or would be read as an option.
+ */
 export function referenceOf(network: Indexed, object: NetworkObject): string {
   const { id, name } = rowOf(object);
   const isShared = [...network.objects].some(([other, one]) => other !== id && rowOf(one).name === name);
   return isUsable(name) && !isShared ? name : id;
 }
 
-/** The commands that show what the side panel shows about an object, quoted for a shell (ovn-nbctl(8), ovn-sbctl(8), OVN 25.03). */
+/**
+ * The commands that show what the side panel shows about an object, quoted for a shell (ovn-nbctl(8), ovn-sbctl(8), OVN
+ * 25.03).
+ */
 export function commandsOf(network: Indexed, object: NetworkObject, recipe: Recipe): readonly string[] {
   const it = referenceOf(network, object);
   const nb = (...words: string[]) => shellLine([`${prefixOf(recipe)}ovn-nbctl`, ...words]);

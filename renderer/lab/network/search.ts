@@ -2,8 +2,9 @@ import { withoutLength } from '../../../shared/network/network.ts';
 import { withIds, type Indexed, type NetworkObject } from './objects.ts';
 
 /**
- * The ids of the objects with this text in a name or an address, or at the start of their UUID. Exact matches come first, so that `10.0.0.1` finds
- * that port before `10.0.0.10`. ACLs, port groups, routes, NAT rules and load balancers are found as the switch or router that has them.
+ * The ids of the objects with this text in a name or an address, or at the start of their UUID. Exact matches come
+ * first, so that `10.0.0.1` finds that port before `10.0.0.10`. ACLs, port groups, routes, NAT rules and load balancers
+ * are found as the switch or router that has them.
  */
 export function search(network: Indexed, query: string): readonly string[] {
   const wanted = query.trim().toLowerCase();

@@ -12,7 +12,10 @@ export interface Status {
 /** The name of its node, or of the chassis if that is no node of the lab. */
 export const placeName = ({ node, chassis }: ChassisPlace): string => node ?? chassis;
 
-/** Where a port is, or what is wrong with it. For a connected port, the switch or router at the other end is left to the caller. */
+/**
+ * Where a port is, or what is wrong with it. For a connected port, the switch or router at the other end is left to the
+ * caller.
+ */
 export function portStatus(network: Indexed, { kind, port }: OwnedPort): Status {
   const isLoose = !network.peers.has(port.id);
   if (kind === 'switch') return switchPortStatus(port, isLoose);

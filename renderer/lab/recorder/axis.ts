@@ -42,12 +42,18 @@ export function axisWords(times: readonly number[], clock: (at: number) => strin
 export const halfOf = (mark: Pick<Mark, 'words' | 'number'>): number =>
   mark.words.length * 3.3 + (mark.number === undefined ? 6 : 16);
 
-/** The middle of a label on an axis of this width, in CSS pixels. It is at the event, unless the label would leave the axis. */
+/**
+ * The middle of a label on an axis of this width, in CSS pixels. It is at the event, unless the label would leave the
+ * axis.
+ */
 export function middleOf(mark: Mark, position: (at: number) => number, width: number): number {
   return Math.min(width - halfOf(mark), Math.max(halfOf(mark), position(mark.at) * width));
 }
 
-/** The labels that fit on the axis without overlapping. Bad news comes first, then later events. `position` returns a fraction from 0 to 1. */
+/**
+ * The labels that fit on the axis without overlapping. Bad news comes first, then later events. `position` returns a
+ * fraction from 0 to 1.
+ */
 export function fittingMarks<T extends Mark>(
   marks: readonly T[],
   position: (at: number) => number,

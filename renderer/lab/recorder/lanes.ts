@@ -9,7 +9,10 @@ const words = labWords.recorder;
 /** Milliseconds after a snapshot in which its servers respond again. The headline waits just as long. */
 const resuming = 15_000;
 
-/** A time during which a database had the same leader, or an address the same node. `gap`: it had none, or several. `held`: only because of a snapshot. `fault`: the same links were bad. */
+/**
+ * A time during which a database had the same leader, or an address the same node. `gap`: it had none, or several.
+ * `held`: only because of a snapshot. `fault`: the same links were bad.
+ */
 export interface Bar {
   readonly kind: 'lead' | 'gap' | 'held' | 'fault';
   /** Milliseconds since 1970 by the backend's clock. */
@@ -71,7 +74,8 @@ function gatewaysOf(
 }
 
 /**
- * A lane is empty until the first event of its subject. Every bar ends when the recorder stops or starts, because nothing is observed in between.
+ * A lane is empty until the first event of its subject. Every bar ends when the recorder stops or starts, because
+ * nothing is observed in between.
  * @param isSaving the servers have not responded again since a snapshot paused them
  */
 export function lanesOf(events: readonly LabEvent[], subjects: readonly Subject[], isSaving = false): readonly Lane[] {

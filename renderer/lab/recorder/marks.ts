@@ -58,9 +58,10 @@ export function eventSentence(event: LabEvent, databases: readonly Pick<Database
 }
 
 /**
- * The labels on the axis. The engine reports the end of a node as several events (`kill`, `die`, sometimes `stop`). Of those within a second
- * only the first gets a label, or the cause if the node stopped responding before. A normal stop also begins with `kill`, followed by `stop`.
- * What a snapshot or a restore does to the nodes gets no label, only the run itself, at its end.
+ * The labels on the axis. The engine reports the end of a node as several events (`kill`, `die`, sometimes `stop`). Of
+ * those within a second only the first gets a label, or the cause if the node stopped responding before. A normal stop
+ * also begins with `kill`, followed by `stop`. What a snapshot or a restore does to the nodes gets no label, only the
+ * run itself, at its end.
  */
 export function marksOf(events: readonly LabEvent[]): readonly Mark[] {
   const marks: Mark[] = [];
@@ -136,8 +137,8 @@ function isStop(events: readonly LabEvent[], index: number): boolean {
 }
 
 /**
- * Milliseconds within which events count as one step, e.g. `kill`, `die` and `silent` of one node. Within this time after an event of the
- * engine there is also a view that shows it.
+ * Milliseconds within which events count as one step, e.g. `kill`, `die` and `silent` of one node. Within this time
+ * after an event of the engine there is also a view that shows it.
  */
 export const together = 400;
 

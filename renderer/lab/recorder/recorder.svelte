@@ -36,7 +36,10 @@
   const range = $derived(
     drill === null || drill.at === null ? { since: first, least: 60_000 } : { since: drill.at - 1000, least: 10_000 },
   );
-  /** The clock is read once for all parts. Otherwise a bar that is drawn between two ticks would not line up with the marks. */
+  /**
+   * The clock is read once for all parts. Otherwise a bar that is drawn between two ticks would not line up with the
+   * marks.
+   */
   const shown = $derived({ present: lab.present, cursor: lab.past.cursor, marks, ...range });
   const view = new RecordWindow(() => shown);
   const writes = $derived.by(() => {

@@ -31,8 +31,8 @@ export function snapshotRuns(events: readonly LabEvent[]): readonly { start: Lab
 }
 
 /**
- * The events that get no label because they belong to taking or restoring a snapshot: what happened to the nodes meanwhile, and the start of a
- * finished run.
+ * The events that get no label because they belong to taking or restoring a snapshot: what happened to the nodes
+ * meanwhile, and the start of a finished run.
  * @param lag milliseconds by which events of the engine may be late
  */
 export function partsOfSnapshotRuns(events: readonly LabEvent[], lag: number): ReadonlySet<LabEvent> {

@@ -13,11 +13,16 @@ export interface Shown {
   readonly marks: readonly Mark[];
 }
 
-/** The part of the recorded time that is on the screen, the position of a time in it, and the labels that fit on the axis. */
+/**
+ * The part of the recorded time that is on the screen, the position of a time in it, and the labels that fit on the
+ * axis.
+ */
 export class RecordWindow {
   /** Width of the tracks in CSS pixels. */
   width = $state(800);
-  /** Milliseconds shown, chosen by the user. Null: everything up to five minutes, and more if the last event is older. */
+  /**
+   * Milliseconds shown, chosen by the user. Null: everything up to five minutes, and more if the last event is older.
+   */
   #chosen = $state<number | null>(null);
 
   constructor(private readonly shown: () => Shown) {}

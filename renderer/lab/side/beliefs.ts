@@ -9,11 +9,14 @@ const words = labWords.beliefs;
 export interface Belief {
   readonly node: string;
   /**
-   * `answers`: it responds. `asking`: it has not responded yet. `silent`: it did not respond in time. `gone`: its node or server has ended.
-   * `none`: it has no replica.
+   * `answers`: it responds. `asking`: it has not responded yet. `silent`: it did not respond in time. `gone`: its node
+   * or server has ended. `none`: it has no replica.
    */
   readonly state: 'answers' | 'asking' | 'silent' | 'gone' | 'none';
-  /** `itself`, `nobody`, or a node; in a database without a leader, whether it is in the group. Null if it does not respond, or is a replica without a vote that does not know the leader. */
+  /**
+   * `itself`, `nobody`, or a node; in a database without a leader, whether it is in the group. Null if it does not
+   * respond, or is a replica without a vote that does not know the leader.
+   */
   readonly names: string | null;
   /** The node that leads according to it, also if that is its own. Null if it names none. */
   readonly leader: string | null;

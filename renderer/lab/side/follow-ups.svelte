@@ -9,7 +9,10 @@
 
   interface Props {
     made: Made;
-    /** Continues with an action, counted from 1. One more than their number skips all that are not done. Null while a run changes the lab. */
+    /**
+     * Continues with an action, counted from 1. One more than their number skips all that are not done. Null while a
+     * run changes the lab.
+     */
     onContinue: ((from: number) => void) | null;
   }
   let { made, onContinue }: Props = $props();

@@ -16,7 +16,10 @@
 
   const lab = getLab();
   const words = labWords.lab.columns;
-  /** Some products have more facts about members. They get a second line, and common facts are shown once below the table. */
+  /**
+   * Some products have more facts about members. They get a second line, and common facts are shown once below the
+   * table.
+   */
   const hasFacts = $derived(members.some(({ message, facts }) => message !== undefined || facts !== undefined));
   const ofAll = $derived(commonFacts(members));
   const nodeOf = (member: MemberView): NodeView | undefined => nodes.find(({ name }) => name === member.name);

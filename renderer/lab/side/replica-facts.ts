@@ -9,8 +9,8 @@ const words = labWords.replica;
 const yesNo = (value: boolean | null): string | null => (value === null ? null : value ? words.yes : words.no);
 
 /**
- * All known fields of a replica, with the names that the product uses. Unknown fields are left out, so that the known ones are easy to find.
- * `more`: fields that are also in the table of replicas, or that few users need.
+ * All known fields of a replica, with the names that the product uses. Unknown fields are left out, so that the known
+ * ones are easy to find. `more`: fields that are also in the table of replicas, or that few users need.
  */
 export function replicaFacts(
   replica: Replica,

@@ -8,7 +8,8 @@ import type { Fact } from './facts.svelte';
 const words = labWords.replication;
 
 /**
- * What is known about the replication of one database over a link. Nothing that was measured is shown unless the link is up.
+ * What is known about the replication of one database over a link. Nothing that was measured is shown unless the link
+ * is up.
  * @param isPast the recorder does not keep a lag
  */
 export function streamFacts(stream: Stream, isPast: boolean): readonly Fact[] {

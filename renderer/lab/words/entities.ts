@@ -1,6 +1,9 @@
 import { clockTime } from '../../lib/format.ts';
 
-/** Objects of the product on its members, e.g. instances and storage pools: their layer on the canvas and sections of the side panel. */
+/**
+ * Objects of the product on its members, e.g. instances and storage pools: their layer on the canvas and sections of
+ * the side panel.
+ */
 export const entityWords = {
   layers: {
     title: 'Layers and legend',

@@ -1,4 +1,7 @@
-/** Experiments. The sentences of a report, which the command line also prints, are in `shared/experiment/report-words.ts`. */
+/**
+ * Experiments. The sentences of a report, which the command line also prints, are in
+ * `shared/experiment/report-words.ts`.
+ */
 export const experimentWords = {
   experiment: {
     panel: {

@@ -1,7 +1,10 @@
 import type { Partition } from '../../../shared/model/link.ts';
 import { count } from '../../lib/format.ts';
 
-/** A time that is left, e.g. `27 s`, `4 min 5 s`. It counts down, so it is rounded up. A line does not break before a unit. */
+/**
+ * A time that is left, e.g. `27 s`, `4 min 5 s`. It counts down, so it is rounded up. A line does not break before a
+ * unit.
+ */
 function left(ms: number): string {
   const seconds = Math.ceil(ms / 1000);
   if (seconds < 60) return `${seconds}\u00a0s`;

@@ -1,6 +1,6 @@
 /**
- * Pages of the released manual that are now a part of another: their file, their title, and the heading that has their text. Released
- * versions and their users name them so, and the palette still finds them by both.
+ * Pages of the released manual that are now a part of another: their file, their title, and the heading that has their
+ * text. Released versions and their users name them so, and the palette still finds them by both.
  */
 export const formerPages: readonly (readonly [file: string, title: string, now: string])[] = [
   ['app.md', 'A tour of the screen', 'app.md#the-app'],

@@ -29,7 +29,10 @@ export function pageAt(path: string): ManualPage | undefined {
 
 const pagesAt = (paths: readonly string[]) => paths.flatMap((path) => pageAt(path) ?? []);
 
-/** The groups of the README's table, with their pages. The first also has the README. Links also lead to the pages of the node images and recipe folders. */
+/**
+ * The groups of the README's table, with their pages. The first also has the README. Links also lead to the pages of
+ * the node images and recipe folders.
+ */
 export const manualGroups = (all.get('README.md')?.listed ?? []).map(({ title, urls }, index) => ({
   title,
   pages: pagesAt(index === 0 ? ['README.md', ...urls] : urls),

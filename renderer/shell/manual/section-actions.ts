@@ -3,7 +3,10 @@ import { words } from '../../lib/words.ts';
 import { formerNamesOf } from './former-pages.ts';
 import type { BuiltPage } from './tree.ts';
 
-/** An entry of the palette for each heading of the manual. The first of a page is left out unless it has keys or former names, since the page has its own entry. */
+/**
+ * An entry of the palette for each heading of the manual. The first of a page is left out unless it has keys or former
+ * names, since the page has its own entry.
+ */
 export function sectionActions(
   pages: readonly (BuiltPage & { readonly path: string })[],
   open: (path: string, anchor: string) => void,

@@ -26,7 +26,10 @@ const labPartition = v.strictObject({
 export const faultCalls = {
   /** `links.set` for one direction. */
   'link.set': v.strictObject({ lab: v.string(), ...linkInput.entries }),
-  /** Sets or repairs many links at once, and returns when all act. The first fault can build an image: see the topic `netImage`. */
+  /**
+   * Sets or repairs many links at once, and returns when all act. The first fault can build an image: see the topic
+   * `netImage`.
+   */
   'links.set': labLinks,
   /** Splits a lab in one network (`NetworkView.role`) or in all. Replaces the earlier cuts. */
   'links.partition': labPartition,
@@ -34,7 +37,10 @@ export const faultCalls = {
   'links.heal': v.strictObject(forcedLab),
   /** What `links.set`, `links.partition` or `links.heal` would do with this input, or its refusal. Changes nothing. */
   'links.preview': v.union([labLinks, labPartition, labName]),
-  /** Tries what faults of links and captures need of the kernel of an engine. Null if their image is missing, unless `build` is set. */
+  /**
+   * Tries what faults of links and captures need of the kernel of an engine. Null if their image is missing, unless
+   * `build` is set.
+   */
   'links.check': v.strictObject({ on: v.optional(v.string()), build: v.optional(v.boolean()) }),
   /** Breaks the disk of a node, or cuts its power. `links.heal` ends the faults that last. */
   'disk.break': diskBreak,

@@ -21,7 +21,10 @@ export const labCalls = {
   /** Checks the input and fills in the defaults. Creates nothing. */
   'lab.check': requestInput,
   'lab.deploy': requestInput,
-  /** Checks a file of the user without creating anything. `content` is in Base64, because the backend finds out the encoding of the text. */
+  /**
+   * Checks a file of the user without creating anything. `content` is in Base64, because the backend finds out the
+   * encoding of the text.
+   */
   'file.check': v.strictObject({
     content: v.pipe(v.string(), v.maxLength(1_048_576)),
     fileName: v.string(),
@@ -59,7 +62,10 @@ export const labCalls = {
   'lab.destroy': v.strictObject({ lab: v.string(), keepSnapshots: v.optional(v.boolean()) }),
   'lab.act': v.strictObject({ ...forcedLab, action: v.picklist(['stop', 'start', 'restart']) }),
   'node.act': v.strictObject({ ...forcedLab, node: v.string(), action: v.picklist(nodeActions) }),
-  /** The nodes that names and roles such as `leader` mean now. With `port`, roles are those of the database that serves it. */
+  /**
+   * The nodes that names and roles such as `leader` mean now. With `port`, roles are those of the database that serves
+   * it.
+   */
   'node.resolve': v.strictObject({ lab: v.string(), words: v.array(v.string()), port: v.optional(v.number()) }),
   'member.add': labName,
   'member.remove': leavingMember,
@@ -68,7 +74,10 @@ export const labCalls = {
   'lab.action': askedAction,
   /** What the user has to know before an action with `warns` runs now. Refused as the action would be. */
   'action.caution': askedAction,
-  /** Which actions can be started now on a node, or without a node for the whole lab, e.g. none that restores a node that is not evacuated. */
+  /**
+   * Which actions can be started now on a node, or without a node for the whole lab, e.g. none that restores a node
+   * that is not evacuated.
+   */
   'lab.possibleActions': v.strictObject({ lab: v.string(), node: v.optional(v.string()) }),
   'run.cancel': runId,
   'run.retry': runId,

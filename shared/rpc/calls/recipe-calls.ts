@@ -15,7 +15,10 @@ export const recipeCalls = {
   'recipe.list': v.strictObject({}),
   /** Reads a recipe that is a folder, and runs nothing of it. From then on, this backend knows its hash. */
   'recipe.look': recipeSource,
-  /** Lets a version of `recipe.look` run, and keeps a copy of it. Until then, calls that need it fail with `input/unapproved`. */
+  /**
+   * Lets a version of `recipe.look` run, and keeps a copy of it. Until then, calls that need it fail with
+   * `input/unapproved`.
+   */
   'recipe.approve': recipeApproval,
   /** Takes an added recipe off the list, and ends its approvals. Its labs keep working. */
   'recipe.remove': v.strictObject({ name: v.string() }),

@@ -27,8 +27,8 @@ export const trialCalls = {
   /** What an experiment would do in a lab, or its mistakes. Changes nothing. */
   'experiment.preview': v.strictObject({ lab: v.string(), source: experimentSource }),
   /**
-   * Runs a schedule of faults while a client on every node writes. The run's `experiment` has the result. `force`: its actions may also erase
-   * data that is not the clients'.
+   * Runs a schedule of faults while a client on every node writes. The run's `experiment` has the result. `force`: its
+   * actions may also erase data that is not the clients'.
    */
   'lab.experiment': v.strictObject({
     lab: v.string(),

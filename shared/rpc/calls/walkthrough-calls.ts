@@ -9,8 +9,9 @@ const walkthroughCommand = v.strictObject({ lab: v.string(), command: v.string()
 /** The calls for walkthroughs. */
 export const walkthroughCalls = {
   /**
-   * Starts a walkthrough, or continues it. Uses the given lab if it is suitable; without `lab` it returns to its own lab if there still is
-   * one, and deploys one otherwise. `confirmed`: the user has seen the commands of a walkthrough that is not part of Quorate.
+   * Starts a walkthrough, or continues it. Uses the given lab if it is suitable; without `lab` it returns to its own
+   * lab if there still is one, and deploys one otherwise. `confirmed`: the user has seen the commands of a walkthrough
+   * that is not part of Quorate.
    */
   'walkthrough.start': v.strictObject({
     ...walkthroughName,
@@ -21,9 +22,15 @@ export const walkthroughCalls = {
   }),
   /** Shows another step. Changes nothing in the lab. */
   'walkthrough.show': walkthroughStep,
-  /** Puts the lab into the state in which a step begins, and shows that step. Later changes are lost. Returns when it is done, and goes on without its caller. */
+  /**
+   * Puts the lab into the state in which a step begins, and shows that step. Later changes are lost. Returns when it is
+   * done, and goes on without its caller.
+   */
   'walkthrough.jump': walkthroughStep,
-  /** Runs the commands of the current step that are still to do, in terminals of their nodes if a page opens them. Returns when it is done. */
+  /**
+   * Runs the commands of the current step that are still to do, in terminals of their nodes if a page opens them.
+   * Returns when it is done.
+   */
   'walkthrough.solve': labName,
   /** Stops `walkthrough.solve`, which also goes on without its caller. */
   'walkthrough.stop': labName,
@@ -41,8 +48,8 @@ export const walkthroughCalls = {
   /** Ends the walkthrough of a lab. The lab and the progress are kept. */
   'walkthrough.leave': labName,
   /**
-   * Keeps a copy of a walkthrough whose path is not known, because a browser does not tell it. The copy replaces an earlier one of a file
-   * with the same name. Returns the name for other calls.
+   * Keeps a copy of a walkthrough whose path is not known, because a browser does not tell it. The copy replaces an
+   * earlier one of a file with the same name. Returns the name for other calls.
    */
   'walkthrough.keepFile': v.strictObject({
     fileName: v.pipe(v.string(), v.minLength(1), v.maxLength(200)),
@@ -62,7 +69,10 @@ export interface WalkthroughOutputs {
   'walkthrough.jump': void;
   'walkthrough.solve': void;
   'walkthrough.stop': void;
-  /** `busy`: the keys of terminals in which another program would get the text, e.g. an editor. Missing if there are none. */
+  /**
+   * `busy`: the keys of terminals in which another program would get the text, e.g. an editor. Missing if there are
+   * none.
+   */
   'walkthrough.fill': { readonly node: string; readonly text: string; readonly busy?: readonly string[] };
   'walkthrough.run': void;
   'walkthrough.answer': void;

@@ -26,7 +26,10 @@ export class Door {
   readonly complaints: string[] = [];
   /** The past view at a moment, in milliseconds since 1970. There is none unless a test defines it. */
   past: (at: number) => PastView = () => ({ view: null, from: null, until: Date.now() });
-  /** Responses defined by a test, by the name of the call. They can be promises. An error they throw is returned to the page. */
+  /**
+   * Responses defined by a test, by the name of the call. They can be promises. An error they throw is returned to the
+   * page.
+   */
   readonly answers: Record<string, (input: unknown) => unknown> = {};
   /** What a page gets when it opens the command history. */
   history: LabHistory = { entries: [] };

@@ -13,7 +13,10 @@ function ticks(failFrom: number, failTo: number, end: number): readonly Tick[] {
   });
 }
 
-/** A drill on the leader of NB, `ms` after it was killed. There is a new leader after 1.31 s, and the first good write after 1.34 s. */
+/**
+ * A drill on the leader of NB, `ms` after it was killed. There is a new leader after 1.31 s, and the first good write
+ * after 1.34 s.
+ */
 export function drillRun(ms: number, ended: boolean, facts: Partial<DrillView> = {}): RunView {
   const laps: readonly Lap[] = [
     { id: 'last-write', title: 'Last good write', ms: -20 },

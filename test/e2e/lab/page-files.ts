@@ -6,8 +6,8 @@ import { readStatic } from '../../../electron/web/static-files.ts';
 const origins = new Map<string, Promise<string>>();
 
 /**
- * Serves a built page until this process ends. A tab only keeps the compiled script while its address stays the same. Routes of Playwright would
- * take longer for that script than most tests do.
+ * Serves a built page until this process ends. A tab only keeps the compiled script while its address stays the same.
+ * Routes of Playwright would take longer for that script than most tests do.
  * @returns the origin
  */
 export function servePage(folder: string): Promise<string> {

@@ -11,7 +11,10 @@ import { record } from './record.ts';
 import { labView, type Shape } from './views.ts';
 import { LabPage } from '../lab-page.ts';
 
-/** Takes screenshots of the lab's screen: `node test/e2e/lab/shots.ts PAGE-FOLDER OUT-FOLDER [state…]`, with Node 22.18 or later. */
+/**
+ * Takes screenshots of the lab's screen: `node test/e2e/lab/shots.ts PAGE-FOLDER OUT-FOLDER [state…]`, with Node 22.18
+ * or later.
+ */
 const [, , folder = '', out = '', ...only] = process.argv;
 
 const healthy: Shape = { nodes: 3, leaders: { cluster: 2, nb: 1, sb: 3 }, terms: { cluster: 2, nb: 3, sb: 2 } };

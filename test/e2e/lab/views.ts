@@ -72,7 +72,8 @@ export function labView(shape: Shape): LabView {
     const peers = numbers.filter((other) => other <= voters && other !== index);
     const term = (shape.terms?.[database.id] ?? 3) - (leader === null && !candidate ? 1 : 0);
     return {
-      // Node 20 takes many times as long for an object that begins with a spread, and simulated labs make thousands of these.
+      // Node 20 takes many times as long for an object that begins with a spread, and simulated labs make thousands of
+      // these.
       node: nameOf(index),
       ...seen(dark(index) ? 4200 : 300 + index * 40, !dark(index)),
       kind,

@@ -11,7 +11,10 @@ import { FakeEngine } from '../engines/fake-engine.ts';
 import type { FakeProgram } from '../engines/fake-process.ts';
 import { packetOf } from './frames.ts';
 
-/** The lab `a` with three nodes in one network, whose tcpdumps print what a test tells them. They refuse the filter `bad`. */
+/**
+ * The lab `a` with three nodes in one network, whose tcpdumps print what a test tells them. They refuse the filter
+ * `bad`.
+ */
 export async function capturedLab() {
   const engine = new FakeEngine();
   const { signal } = new AbortController();

@@ -19,7 +19,10 @@ export type FakeCall =
   | 'saveNode'
   | 'listSnapshots';
 
-/** Handles the calls to a FakeEngine: records them, lets them fail if a test asks for it, and refuses them while the engine is away. */
+/**
+ * Handles the calls to a FakeEngine: records them, lets them fail if a test asks for it, and refuses them while the
+ * engine is away.
+ */
 export class FakeCalls {
   /** All calls in order, e.g. `createNode a-node-1`, `exec a-node-1 microovn status`. */
   readonly lines: string[] = [];

@@ -4,8 +4,8 @@ import type { NodeSocket, NodeSockets } from '../../../electron/engines/nodes/no
 const heartbeat = 333;
 
 /**
- * The three ovsdb-servers of one Raft database, on node-1 (the leader) to node-3, as Quorate sees them over their sockets. Uses the timers and the
- * clock of the test, so that these can be fake.
+ * The three ovsdb-servers of one Raft database, on node-1 (the leader) to node-3, as Quorate sees them over their
+ * sockets. Uses the timers and the clock of the test, so that these can be fake.
  */
 export class FakeRaft {
   readonly #hangsSince = new Map<number, number>();

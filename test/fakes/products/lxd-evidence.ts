@@ -4,7 +4,10 @@ import type { LogLine } from '../../../shared/model/logs.ts';
 const now = Date.parse('2026-12-26T10:00:00Z');
 const all = ['f1', 'f2', 'f3'];
 
-/** Three healthy members, whose certificates have the fingerprints `f1` to `f3`. @param members what differs, by number */
+/**
+ * Three healthy members, whose certificates have the fingerprints `f1` to `f3`.
+ * @param members what differs, by number
+ */
 export function evidenceOf(
   members: Readonly<Record<number, Partial<MemberEvidence>>> = {},
   more: Partial<Evidence> = {},

@@ -6,8 +6,9 @@ import type { Answers } from '../../../electron/products/ovn/pacemaker/failover/
 import { readCrmMon, type CrmMon } from '../../../electron/products/ovn/pacemaker/observe/crm-mon.ts';
 
 /**
- * Unchanged output of Pacemaker 2.1.5 for a lab of three nodes after one change each: that of `crm_mon`, and the answers as a watched lab
- * keeps them in `/run/quorate-simulations.json`. It is compressed because the simulations repeat each other: `brotli -dc` prints it.
+ * Unchanged output of Pacemaker 2.1.5 for a lab of three nodes after one change each: that of `crm_mon`, and the
+ * answers as a watched lab keeps them in `/run/quorate-simulations.json`. It is compressed because the simulations
+ * repeat each other: `brotli -dc` prints it.
  */
 const cases = JSON.parse(
   brotliDecompressSync(readFileSync(new URL('../../fixtures/ha/simulations.json.br', import.meta.url))).toString(),

@@ -31,7 +31,10 @@ const box = fc.record({
 });
 const link = fc.record({ a: fc.nat(), b: fc.nat(), name, isGateway: fc.boolean() });
 
-/** Any boxes with any connections: cycles, several between the same two, routers with each other or with themselves, and none. */
+/**
+ * Any boxes with any connections: cycles, several between the same two, routers with each other or with themselves, and
+ * none.
+ */
 export const anyNetwork: fc.Arbitrary<LogicalNetwork> = fc
   .record({
     boxes: fc.array(box, { minLength: 1, maxLength: 16, size: 'max' }),

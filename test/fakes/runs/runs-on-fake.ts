@@ -15,8 +15,8 @@ import { replicationOf } from '../shared/traits.ts';
 export const secret = `eyJzZWNyZXQiOi${'J0b2tlbiI6IjEyMzQ1Njc4OTAi'.repeat(4)}`;
 
 /**
- * The runs of a backend with a fake engine. The recipes of OVN are the real ones, every command on a node succeeds, and labs are healthy
- * immediately.
+ * The runs of a backend with a fake engine. The recipes of OVN are the real ones, every command on a node succeeds, and
+ * labs are healthy immediately.
  */
 export class RunsOnFake {
   readonly engine = new FakeEngine();

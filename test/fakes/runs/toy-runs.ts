@@ -64,8 +64,8 @@ export class ToyRuns {
   }
 
   /**
-   * Deploys the lab, and kills the backend while it runs this command. The command never ends, and the next backend knows only what the
-   * engine has.
+   * Deploys the lab, and kills the backend while it runs this command. The command never ends, and the next backend
+   * knows only what the engine has.
    */
   async killDuring(words: string, then: RequestInput['then']): Promise<void> {
     const reached = deferred();

@@ -82,7 +82,9 @@ const recipe = defineRecipe({
   },
 });
 
-/** A lab `a` of two nodes that can be upgraded, each with a file in its data. The action `note` ran after its deploy. */
+/**
+ * A lab `a` of two nodes that can be upgraded, each with a file in its data. The action `note` ran after its deploy.
+ */
 export class UpgradeLab {
   readonly engine = new FakeEngine();
   /** The members that the product lists. If there are none, no node responds. */

@@ -1,6 +1,7 @@
 import { raftWords, type Replication } from '../../../shared/model/database.ts';
 
-// Copies of the products' traits: tests of shared/ and renderer/ cannot import electron/. products/traits.test.ts compares them.
+// Copies of the products' traits: tests of shared/ and renderer/ cannot import electron/. products/traits.test.ts
+// compares them.
 
 export const ovsdbRaft: Replication = {
   protocol: 'ovsdb-raft',

@@ -39,7 +39,10 @@ function leaderless(areUp: readonly boolean[]) {
   return { ...group, traits: { ...group.traits, leaderless: true as const } };
 }
 
-/** The lab `a` on a fake engine: a primary and two standbys that copy it at once, as far as they reach it. Uses fake timers. */
+/**
+ * The lab `a` on a fake engine: a primary and two standbys that copy it at once, as far as they reach it. Uses fake
+ * timers.
+ */
 export class ExperimentLab {
   readonly servers = new Map<string, Server>(
     names.map((node, index) => [node, { rows: new Set(['mine']), source: index === 0 ? null : 'node-1' }]),

@@ -13,7 +13,10 @@ import { polledLabs } from '../runs/polled-labs.ts';
 import type { Trials } from '../../../electron/features/trials/trials.ts';
 import { runsWithTrials, StoresInMemory } from './backend.ts';
 
-/** The lab `a` with three voters on a fake engine, whose views follow its nodes. The test decides what its clients get. Needs fake timers. */
+/**
+ * The lab `a` with three voters on a fake engine, whose views follow its nodes. The test decides what its clients get.
+ * Needs fake timers.
+ */
 export class ProvedLab {
   /** The numbers of the writes, by series. */
   readonly rows = new Map<string, Set<number>>();

@@ -102,7 +102,10 @@ class TestServer {
       client.send({ method: 'update2', params: [['quorate', '_Server'], updates], id: null });
   }
 
-  /** Gives up its connections without a word, like a server behind a partition. A client only finds out when it sends something. */
+  /**
+   * Gives up its connections without a word, like a server behind a partition. A client only finds out when it sends
+   * something.
+   */
   forgetClients(): void {
     this.#clients.clear();
   }

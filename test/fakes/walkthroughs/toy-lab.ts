@@ -29,8 +29,8 @@ const memberFile = '/member';
 const silent = { source: '', observedAt: null, answers: false };
 
 /**
- * A whole backend with a fake engine and a toy product: `join` makes a node a member, `leave` ends that, `token` prints a secret, and `no`
- * fails. Membership is a file in the node, so that snapshots save it.
+ * A whole backend with a fake engine and a toy product: `join` makes a node a member, `leave` ends that, `token` prints
+ * a secret, and `no` fails. Membership is a file in the node, so that snapshots save it.
  */
 export class ToyLab {
   readonly engine = new FakeEngine();

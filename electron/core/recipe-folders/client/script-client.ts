@@ -16,15 +16,18 @@ import { addressOf, scriptWords, valuesOfNodes } from '../run-script.ts';
 import { causeLine } from '../../../../shared/text/cause-line.ts';
 
 /**
- * Numbers from this one on stand for the mark of a series. A mark is written more than once, and each time with another number, so that a table
- * can have a unique key. They all fit into 31 bits.
+ * Numbers from this one on stand for the mark of a series. A mark is written more than once, and each time with another
+ * number, so that a table can have a unique key. They all fit into 31 bits.
  */
 const firstMark = 1_000_000_000;
 
 /** How many times as long as usual the other scripts may take, and a write of a slow client. */
 const slower = 4;
 
-/** The time limits of one client, in ms. A client that starts slowly, or a busy machine, must not look like a cluster that does not respond. */
+/**
+ * The time limits of one client, in ms. A client that starts slowly, or a busy machine, must not look like a cluster
+ * that does not respond.
+ */
 class Limits {
   readonly #took: number[] = [];
 
@@ -50,8 +53,8 @@ class Limits {
 }
 
 /**
- * A test client that runs the scripts of a recipe's canary. It keeps no connection: each write is a process on the client's node, which finds the
- * server itself. The servers of all nodes are only read, each on its own node.
+ * A test client that runs the scripts of a recipe's canary. It keeps no connection: each write is a process on the
+ * client's node, which finds the server itself. The servers of all nodes are only read, each on its own node.
  */
 export function scriptClient(canary: FileCanary, from: ClientNode): TestClient {
   const entry: Remote = { address: `the recipe's client on ${from.node}`, node: null };
@@ -119,8 +122,10 @@ function failureOf({ exitCode, stdout, stderr }: ExecResult, refusals: readonly 
 }
 
 /**
- * Parses what the canary's `list` has printed, e.g. `3fa2b1c09d4e.1/17`. Other lines are the user's own rows with the same prefix.
- * @throws LabError 'source/unreadable' if one of them has the name of a series: a write that is overlooked would count as lost
+ * Parses what the canary's `list` has printed, e.g. `3fa2b1c09d4e.1/17`. Other lines are the user's own rows with the
+ * same prefix.
+ * @throws LabError 'source/unreadable' if one of them has the name of a series: a write that is overlooked would count
+ *   as lost
  */
 export function readList(output: string): ReadonlyMap<string, ReadonlySet<number>> {
   const found = new Map<string, Set<number>>();

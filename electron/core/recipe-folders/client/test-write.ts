@@ -19,7 +19,10 @@ const awaitChangedFile = `end=$((\${EPOCHREALTIME/[.,]/} + ${writeLimit}))
 until file=$(${changedFiles}); [ -n "$file" ] || [ \${EPOCHREALTIME/[.,]/} -gt $end ]; do sleep 0.05; done
 echo "$file"`;
 
-/** Finds out what becomes of a write, by making one with the recipe's canary and removing it. Each method returns null if no write works. */
+/**
+ * Finds out what becomes of a write, by making one with the recipe's canary and removing it. Each method returns null
+ * if no write works.
+ */
 export class TestWrite {
   readonly #series = newSeries();
   #count = 0;

@@ -10,7 +10,8 @@ import { codeOf, firstHidden } from '../../../lib/files/shape/values.ts';
 import { connectVariables, variablesOf } from './variables.ts';
 
 /**
- * {@link readRecipeFile} for a file that an author has just written: it also parses the scripts, and warns. It runs nothing.
+ * {@link readRecipeFile} for a file that an author has just written: it also parses the scripts, and warns. It runs
+ * nothing.
  */
 export function checkRecipeFile(text: string, options: Pick<ReadOptions, 'reserved'> = {}): ReadRecipe {
   return readRecipeFile(text, { ...options, check });

@@ -8,7 +8,10 @@ import { variableName } from './settings.ts';
 /** Follows "Use". */
 export const nameRule = 'at most 24 lower-case letters, digits and `-`, with a letter first and no `-` last';
 
-/** Of a recipe, a database, a service, a log or an action. The names of labs begin with that of their recipe, and have 32 characters. */
+/**
+ * Of a recipe, a database, a service, a log or an action. The names of labs begin with that of their recipe, and have
+ * 32 characters.
+ */
 export const namePattern = /^[a-z](?:[a-z0-9-]{0,22}[a-z0-9])?$/;
 
 export const name = word('name', namePattern, nameRule);

@@ -22,7 +22,8 @@ export interface NewRecipe {
 }
 
 /**
- * Writes a small recipe that works into a folder, whose last part is its name. The folder can exist, but without the files of a recipe.
+ * Writes a small recipe that works into a folder, whose last part is its name. The folder can exist, but without the
+ * files of a recipe.
  * @param reserved the names of Quorate's own recipes
  * @throws LabError 'input/invalid'
  */

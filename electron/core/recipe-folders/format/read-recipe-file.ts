@@ -27,7 +27,10 @@ export interface ReadRecipe {
 export interface ReadOptions {
   /** Names that the recipe must not have, e.g. those of built-in recipes. */
   readonly reserved?: readonly string[];
-  /** Further checks. They also run if there are mistakes, on a recipe with stand-ins for the values that could not be read. */
+  /**
+   * Further checks. They also run if there are mistakes, on a recipe with stand-ins for the values that could not be
+   * read.
+   */
   readonly check?: (recipe: RecipeFile, found: Findings) => void;
 }
 
@@ -35,7 +38,8 @@ const start = { line: 1, column: 1 };
 
 /**
  * Reads the text of a `recipe.yaml`, and checks its keys and what they refer to. It runs nothing, and does not throw.
- * Labs carry such texts, so whatever this accepts has to stay accepted. Stricter checks belong in `check-recipe-file.ts`.
+ * Labs carry such texts, so whatever this accepts has to stay accepted. Stricter checks belong in
+ * `check-recipe-file.ts`.
  */
 export function readRecipeFile(given: string, { reserved = [], check }: ReadOptions = {}): ReadRecipe {
   const text = plainLines(given);

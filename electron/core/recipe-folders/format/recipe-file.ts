@@ -15,8 +15,9 @@ export const largestRecipeFile = 48 * 1024;
 export type Script = string;
 
 /**
- * A checked `recipe.yaml` with all defaults. Its maps are lists here, in the order of the file. Every name that refers to another part exists.
- * Apart from scripts, its texts have one line, a limited length and no control characters. `keys.ts` describes each key for authors.
+ * A checked `recipe.yaml` with all defaults. Its maps are lists here, in the order of the file. Every name that refers
+ * to another part exists. Apart from scripts, its texts have one line, a limited length and no control characters.
+ * `keys.ts` describes each key for authors.
  */
 export interface RecipeFile {
   readonly format: 1;
@@ -116,8 +117,8 @@ export interface FileDatabase {
   /** Only for `majority`. */
   readonly withoutQuorum: 'freezes' | null;
   /**
-   * Only for `primary`. Null if a person promotes. `needs`: id of a `majority` database. `choosesNewest`: it never promotes a copy while it could
-   * promote a newer one.
+   * Only for `primary`. Null if a person promotes. `needs`: id of a `majority` database. `choosesNewest`: it never
+   * promotes a copy while it could promote a newer one.
    */
   readonly promotedBy: {
     readonly title: string;
@@ -129,7 +130,10 @@ export interface FileDatabase {
   readonly releaseWrites: Script | null;
   /** Only for `primary`: prints a line for each part of the data on a node that no other copy gets. */
   readonly unreplicated: Script | null;
-  /** Only for `primary`: paths, each with the first words of a line that the file has if the server starts with its writes. */
+  /**
+   * Only for `primary`: paths, each with the first words of a line that the file has if the server starts with its
+   * writes.
+   */
   readonly onDisk: readonly (readonly [string, string])[] | null;
   /** Only for `primary`: succeeds if the server on a node holds no data. */
   readonly empty: Script | null;
@@ -163,15 +167,19 @@ export interface FileStep {
   readonly run: Script;
   /**
    * - `node`: the node in question. In an action of the whole lab, that is one working member.
-   * - `peer`: one working member, not the node in question if there is another. In `bootstrap`: once, on the first founder.
+   * - `peer`: one working member, not the node in question if there is another. In `bootstrap`: once, on the first
+   *   founder.
    * - `leader`: of {@link mainDatabase}.
-   * - `others`, `all`: the running members without or with the node in question, one after the other. Not in `prepare` and `bootstrap`.
+   * - `others`, `all`: the running members without or with the node in question, one after the other. Not in `prepare`
+   *   and `bootstrap`.
    */
   readonly on: 'node' | 'peer' | 'leader' | 'others' | 'all';
   readonly user: string | null;
   /** Name of the variable that has its output in the later steps of the run. Never with `others` or `all`. */
   readonly save: string | null;
-  /** Whether it is repeated after a failure, until `timeout`. A list: only if its output contains one of these texts. */
+  /**
+   * Whether it is repeated after a failure, until `timeout`. A list: only if its output contains one of these texts.
+   */
   readonly retry: boolean | readonly string[];
   /** In seconds. */
   readonly timeout: number;

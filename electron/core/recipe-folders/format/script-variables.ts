@@ -6,7 +6,10 @@ import { operationSteps, phases, type RecipeScript } from './scripts-of.ts';
 import { shown } from '../../../../shared/text/printable.ts';
 import { variablesOf } from './variables.ts';
 
-/** The lists of steps that always run before another one, in the same run. `bootstrap` is not before `join` when a node is added. */
+/**
+ * The lists of steps that always run before another one, in the same run. `bootstrap` is not before `join` when a node
+ * is added.
+ */
 const runsAfter: Readonly<Record<string, 'prepare' | 'leave'>> = {
   bootstrap: 'prepare',
   join: 'prepare',

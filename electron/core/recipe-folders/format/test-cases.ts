@@ -53,7 +53,10 @@ export function checkSize(
     found.refuse(at('expect'), [`A lab of ${size} cannot lose ${test.expect} nodes.`, 'Expect fewer, or set `nodes`.']);
 }
 
-/** Gives texts the types of their settings. @param of id of the action that has the settings; null for those of the recipe */
+/**
+ * Gives texts the types of their settings.
+ * @param of id of the action that has the settings; null for those of the recipe
+ */
 export function typedSettings(
   recipe: RecipeFile,
   of: string | null,

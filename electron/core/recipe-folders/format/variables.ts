@@ -2,8 +2,8 @@ const ofNode = ['lab', 'node', 'address'] as const;
 const ofClient = [...ofNode, 'addresses', 'members'] as const;
 
 /**
- * The variables that Quorate sets for each kind of script. All scripts also get the recipe's settings. Steps also get the values that earlier
- * steps have saved, and the settings of their action.
+ * The variables that Quorate sets for each kind of script. All scripts also get the recipe's settings. Steps also get
+ * the values that earlier steps have saved, and the settings of their action.
  */
 export const variablesOf = {
   /** Services, the scripts of a database and the canary's `digest`: the environment of the node. */

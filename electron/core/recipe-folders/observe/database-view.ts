@@ -71,15 +71,18 @@ export function databaseView(
 }
 
 /**
- * Where the servers differ, the strictest one counts: it may be the next to decide. One that needs more votes than there are never decides, but
- * still votes, so one of the others has to be left. 0 if no server names a number.
+ * Where the servers differ, the strictest one counts: it may be the next to decide. One that needs more votes than
+ * there are never decides, but still votes, so one of the others has to be left. 0 if no server names a number.
  */
 function votesNeeded(named: readonly number[], view: DatabaseView): number {
   const possible = named.filter((votes) => votes <= tallyOf(view).voters);
   return possible.length === 0 ? Math.max(0, ...named) : Math.max(...possible, named.length - possible.length + 1);
 }
 
-/** A follower that asks for more followers than its primary does, and than it would have, could take no writes after a promotion. */
+/**
+ * A follower that asks for more followers than its primary does, and than it would have, could take no writes after a
+ * promotion.
+ */
 function withStricterFollowers(view: DatabaseView, reports: readonly NodeReport[]): DatabaseView {
   const left = inSync(view).length - 1;
   const replicas = view.replicas.map((replica) => {
@@ -91,7 +94,10 @@ function withStricterFollowers(view: DatabaseView, reports: readonly NodeReport[
   return { ...view, replicas };
 }
 
-/** Members that wait to join while no group exists have lost their quorum. They have no vote only while there is a group to join. */
+/**
+ * Members that wait to join while no group exists have lost their quorum. They have no vote only while there is a group
+ * to join.
+ */
 function withoutGroup(reports: readonly NodeReport[]): readonly NodeReport[] {
   if (
     reports.some(
@@ -245,8 +251,8 @@ function leaderOf({ leader, members = [] }: Status, all: readonly NodeReport[]):
 }
 
 /**
- * The node in an address such as `172.28.31.12`, `http://172.28.31.12:2380` or `node-2:7000`. It need not have a container any more, since the
- * last byte of an address is 10 + the number of its node.
+ * The node in an address such as `172.28.31.12`, `http://172.28.31.12:2380` or `node-2:7000`. It need not have a
+ * container any more, since the last byte of an address is 10 + the number of its node.
  */
 function nodeAt(address: string, all: readonly NodeReport[]): string | null {
   const [, subnet, last, name] = /(?<![\w.])(?:(\d+\.\d+\.\d+)\.(\d+)(?![\d.])|(node-\d+)\b)/.exec(address) ?? [];

@@ -37,7 +37,10 @@ export class Diagnosis {
     private readonly file: RecipeFile,
   ) {}
 
-  /** The advice of the cause that the error matches, or else the newest report in a log that matches one. Null if none does. */
+  /**
+   * The advice of the cause that the error matches, or else the newest report in a log that matches one. Null if none
+   * does.
+   */
   known(symptom: Symptom): Advice | null {
     const { node, error = null } = symptom;
     const ofError = error === null ? null : this.#firstCause([error], node);

@@ -13,8 +13,8 @@ interface Goal {
 }
 
 /**
- * Finds the followers of one database that do not keep up. The nodes are asked at different times, so under load every follower seems to be
- * behind. It only is if it does not reach what its primary had a while ago.
+ * Finds the followers of one database that do not keep up. The nodes are asked at different times, so under load every
+ * follower seems to be behind. It only is if it does not reach what its primary had a while ago.
  */
 export class Lag {
   #leader: string | null = null;

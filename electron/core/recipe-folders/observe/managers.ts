@@ -23,8 +23,8 @@ export function withManagers(one: Reported, all: readonly Reported[]): DatabaseV
 }
 
 /**
- * The view of a database, given that a primary may report `failsafe`. The lost quorum of its `promotedBy.needs` then only stops promotions, and
- * the primary needs every node instead.
+ * The view of a database, given that a primary may report `failsafe`. The lost quorum of its `promotedBy.needs` then
+ * only stops promotions, and the primary needs every node instead.
  */
 function withFailsafe({ view }: Reported, all: readonly Reported[]): DatabaseView {
   const isLost = (id: string) => all.some((one) => one.view.id === id && tallyOf(one.view).state === 'lost');

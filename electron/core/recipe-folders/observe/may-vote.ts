@@ -3,7 +3,10 @@ import type { Lasts } from '../../observers/lasting.ts';
 import type { NodeReport } from './database-view.ts';
 import { delays } from './server-warnings.ts';
 
-/** Marks the voters whose status script keeps failing, unless another server has lost them too. The fault can be in the script alone. */
+/**
+ * Marks the voters whose status script keeps failing, unless another server has lost them too. The fault can be in the
+ * script alone.
+ */
 export function markMayVote(database: DatabaseView, reports: readonly NodeReport[], lasts: Lasts): DatabaseView {
   const unreached = database.replicas.flatMap(({ servers, peers }) =>
     servers.filter(({ id }) => peers?.includes(id) === false).map(({ node }) => node),

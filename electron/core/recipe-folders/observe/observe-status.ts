@@ -26,7 +26,10 @@ import { databaseWarnings, nodeWarnings } from './warnings.ts';
 import { probeWith } from './probe.ts';
 import { StatusShell } from './status-shell.ts';
 
-/** Milliseconds that a change of roles waits for the answers of the other nodes. With their old ones, a handover would look like a split. */
+/**
+ * Milliseconds that a change of roles waits for the answers of the other nodes. With their old ones, a handover would
+ * look like a split.
+ */
 const roundLimit = 300;
 
 /** Observes a lab by running the status scripts of its recipe in each node. */
@@ -202,7 +205,8 @@ class StatusWatch implements Watch {
 
 /** The nodes that may be members although the list of voters does not name them. */
 function unlistedMembers({ replicas, traits }: DatabaseView): readonly string[] {
-  // A group without a leader may only list those that are in it now, and a silent node may be a server that is only known by its id.
+  // A group without a leader may only list those that are in it now, and a silent node may be a server that is only
+  // known by its id.
   const hasNameless = replicas.some(({ servers }) => servers.some(({ node }) => node === null));
   return replicas
     .filter(

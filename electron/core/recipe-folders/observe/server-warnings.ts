@@ -13,7 +13,10 @@ import type { StatusFailure } from './ask-status.ts';
 import type { NodeReport } from './database-view.ts';
 import { bestLine, type Diagnosis, type Symptom } from './diagnose.ts';
 
-/** Milliseconds that a problem must last. Nodes are asked at different times, a supervisor restarts a server, and a follower connects again. */
+/**
+ * Milliseconds that a problem must last. Nodes are asked at different times, a supervisor restarts a server, and a
+ * follower connects again.
+ */
 export const delays = { role: 1200, server: 2000, connection: 6000 } as const;
 
 /** What the warnings about one database come from. */

@@ -61,11 +61,14 @@ const schema = v.strictObject({
   ),
 });
 
-/** What the status script of a database has printed. Its texts are safe to show, and its sentences have no full stop. */
+/**
+ * What the status script of a database has printed. Its texts are safe to show, and its sentences have no full stop.
+ */
 export type Status = v.InferOutput<typeof schema>;
 
 /**
- * Parses the output of a status script: one JSON object, after any other lines. Null and an empty string count as missing.
+ * Parses the output of a status script: one JSON object, after any other lines. Null and an empty string count as
+ * missing.
  * @returns `problem` continues "The status script…", and has no full stop. `isInvalid`: the JSON object is no status
  */
 export function readStatusLine(

@@ -83,7 +83,10 @@ it('works with the as-user of older nodes, which replaces the input', async () =
   expect(await run()).toMatchObject({ end: 0, stdout: 'db\n' });
 });
 
-/** A program that uses `serve_status`, and reports its process, its number of runs, and the result of the Perl code in the file `state`. */
+/**
+ * A program that uses `serve_status`, and reports its process, its number of runs, and the result of the Perl code in
+ * the file `state`.
+ */
 async function served(script = 'exec PROGRAM') {
   const node = await shellFor((at) => script.replace('PROGRAM', `${at}/program`));
   const { folder, run } = node;

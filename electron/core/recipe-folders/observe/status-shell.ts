@@ -28,10 +28,12 @@ const onlyProgram = (script: string): string | undefined =>
   /^exec +([\w./-]+)(?: +[\w./=:-]+)*$/.exec(script.trim())?.[1];
 
 /**
- * Runs the script for each line of input, which has its time limit. It is one line, so that errors have the script's own line numbers.
+ * Runs the script for each line of input, which has its time limit. It is one line, so that errors have the script's
+ * own line numbers.
  *
- * The process whose id and name are in `QUORATE_MAY_STAY` can write `stays` to descriptor 5 instead of ending with 0. For the next run, it gets a line on
- * descriptor 6, and either writes `runs` or ends. `serve_status` in `resources/images/node/root/usr/local/lib/status.pl` does that.
+ * The process whose id and name are in `QUORATE_MAY_STAY` can write `stays` to descriptor 5 instead of ending with 0.
+ * For the next run, it gets a line on descriptor 6, and either writes `runs` or ends. `serve_status` in
+ * `resources/images/node/root/usr/local/lib/status.pl` does that.
  */
 const loop = (mayStay: boolean): string =>
   [
@@ -67,7 +69,10 @@ export interface StatusRun {
   readonly isMarked: boolean | null;
 }
 
-/** A shell that stays in a node, and runs one status script again and again. Starting a new one would cost as much as most scripts do. */
+/**
+ * A shell that stays in a node, and runs one status script again and again. Starting a new one would cost as much as
+ * most scripts do.
+ */
 export class StatusShell {
   #shell: Attached | null = null;
   #output = { stdout: '', stderr: '' };

@@ -7,7 +7,9 @@ import type { Status } from './status-line.ts';
 /** Milliseconds between two questions. */
 const paces = { quick: 200, usual: 1000, calm: 2000 } as const;
 
-/** Milliseconds after a change. `open`: the pace stays quick for so long if the server neither leads nor follows yet. */
+/**
+ * Milliseconds after a change. `open`: the pace stays quick for so long if the server neither leads nor follows yet.
+ */
 const afterChange = { quick: 3000, open: 20_000, calm: 15_000 } as const;
 
 export interface StatusOptions {
@@ -18,7 +20,8 @@ export interface StatusOptions {
   /** From 0 to below 1: when in each round of a calm lab this node is asked. */
   readonly turn: () => number;
   /**
-   * Called after each question. `roles`: what the others report has probably changed, too. `details`: only the rest is new.
+   * Called after each question. `roles`: what the others report has probably changed, too. `details`: only the rest is
+   * new.
    */
   readonly onAnswer: (news: 'roles' | 'details' | null) => void;
 }
@@ -64,7 +67,9 @@ export class StatusSource extends PolledSource {
     void this.poll();
   }
 
-  /** A single look at a lab may need a second answer, and should not wait for the next round. Only the first call asks. */
+  /**
+   * A single look at a lab may need a second answer, and should not wait for the next round. Only the first call asks.
+   */
   askOnceMore(): void {
     if (this.#wasAskedAgain) return;
     this.#wasAskedAgain = true;

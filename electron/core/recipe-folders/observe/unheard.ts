@@ -3,7 +3,10 @@ import { tallyOf } from '../../../../shared/verdict/quorum.ts';
 import type { Lasts } from '../../observers/lasting.ts';
 import { delays } from './server-warnings.ts';
 
-/** Marks the voters that their leader calls unreachable. Such a voter may still get every write, so its own status shows nothing. */
+/**
+ * Marks the voters that their leader calls unreachable. Such a voter may still get every write, so its own status shows
+ * nothing.
+ */
 export function markUnheard(database: DatabaseView, lasts: Lasts): DatabaseView {
   const { leader } = tallyOf(database);
   const { peers, servers = [] } = database.replicas.find(({ node }) => node === leader) ?? {};

@@ -95,7 +95,10 @@ function voteWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   return warnings;
 }
 
-/** The recipe's repair of a lost quorum is for the newest copy. @param returns how the missing voters come back; can be empty */
+/**
+ * The recipe's repair of a lost quorum is for the newest copy.
+ * @param returns how the missing voters come back; can be empty
+ */
 function quorumAdvice({ lab, file, view }: WarningFacts, returns: string): Advice {
   const action = file.actions.find(({ repairs }) => repairs === 'quorum');
   const copies = view.replicas.filter(({ kind }) => kind !== 'none');

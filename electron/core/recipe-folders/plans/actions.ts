@@ -96,7 +96,11 @@ function promotionSteps(
   return [...leaveSteps(node, far, active), ...actionSteps(file, action, asked, { without: far })];
 }
 
-/** @param leader instead of the one that is observed @param without nodes that `others`, `all` and `peer` leave out @throws LabError 'input/invalid' if a node that it needs does not run */
+/**
+ * @param leader instead of the one that is observed
+ * @param without nodes that `others`, `all` and `peer` leave out
+ * @throws LabError 'input/invalid' if a node that it needs does not run
+ */
 export function actionSteps(
   file: RecipeFile,
   action: FileAction,

@@ -13,8 +13,8 @@ import { mainIn } from './members.ts';
 import { whileHeld } from './hold-writes.ts';
 
 /**
- * The steps of an action that `repairs: old primary`. Where a person promotes, a node that is away is woken for them, and stays disconnected until
- * it reports that it no longer leads.
+ * The steps of an action that `repairs: old primary`. Where a person promotes, a node that is away is woken for them,
+ * and stays disconnected until it reports that it no longer leads.
  * @param planFor the action itself, and the guard in front of it
  */
 export function withComeback(
@@ -41,7 +41,8 @@ export function withComeback(
     },
     script: [],
   });
-  // The role of a node that was never seen running only shows once it is awake. A follower of the primary has nothing of its own.
+  // The role of a node that was never seen running only shows once it is awake. A follower of the primary has nothing
+  // of its own.
   let isFollower = false;
   const tells = (seen: LabView) => {
     const main = mainIn(file, seen);
@@ -77,7 +78,10 @@ export function withComeback(
   ];
 }
 
-/** The lab as it is once the node runs, for the plan of the steps after that. Its servers count as primaries, since they may be. */
+/**
+ * The lab as it is once the node runs, for the plan of the steps after that. Its servers count as primaries, since they
+ * may be.
+ */
 function awake(view: LabView, node: string): LabView {
   const leading = { kind: 'active', answers: true, leads: true, cut: true } as const;
   return {

@@ -34,7 +34,10 @@ export function digestOf({ canary }: RecipeFile): Digest | undefined {
   };
 }
 
-/** Compares the copies of a recipe folder by what its scripts say: their `index`, their digest, or a write of the canary. */
+/**
+ * Compares the copies of a recipe folder by what its scripts say: their `index`, their digest, or a write of the
+ * canary.
+ */
 export class FolderCopies implements Copies {
   readonly startsEmpty?: NonNullable<Copies['startsEmpty']>;
   readonly givenUp?: NonNullable<Copies['givenUp']>;

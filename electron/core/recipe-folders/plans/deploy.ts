@@ -15,8 +15,9 @@ import { discardSteps, leaveSettings } from './remove.ts';
 import { joinedStep } from './waits.ts';
 
 /**
- * Deploys a lab, or finishes one. Without a marked node, the founders go on where they were: they remember the steps that have succeeded, and
- * nothing is erased. Otherwise the cluster exists, and each node without the mark leaves it, is created anew, and joins.
+ * Deploys a lab, or finishes one. Without a marked node, the founders go on where they were: they remember the steps
+ * that have succeeded, and nothing is erased. Otherwise the cluster exists, and each node without the mark leaves it,
+ * is created anew, and joins.
  * @param image see `Recipe.image`
  * @throws LabError 'input/invalid' if that could lose data, or cannot make a node a member
  */
@@ -138,7 +139,10 @@ class Growth {
     ];
   }
 
-  /** One node after the other. @param leavesOnUndo the other members stay after a cancel, so these have to leave properly */
+  /**
+   * One node after the other.
+   * @param leavesOnUndo the other members stay after a cancel, so these have to leave properly
+   */
   join(nodes: readonly string[], before: Members, leavesOnUndo = false): readonly Step[] {
     return nodes.flatMap((node, index) => {
       const joined = nodes.slice(0, index + 1);

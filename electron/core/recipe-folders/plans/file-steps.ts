@@ -25,8 +25,8 @@ export interface Part {
   /** The steps on the nodes in question are left out. */
   readonly isAway?: boolean;
   /**
-   * `prepare`, `bootstrap`: the nodes remember each step that has succeeded, and do not run it again. A step of `bootstrap` on another node
-   * than the one in question runs once for all founders.
+   * `prepare`, `bootstrap`: the nodes remember each step that has succeeded, and do not run it again. A step of
+   * `bootstrap` on another node than the one in question runs once for all founders.
    */
   readonly once?: 'prepare' | 'bootstrap';
   /** They change the primary. A cancel waits for their end, since they may have stopped the writes. */

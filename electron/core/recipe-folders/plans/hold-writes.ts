@@ -15,7 +15,9 @@ export function holdOf(file: RecipeFile): ByHand['holdWrites'] {
   return (node) => ({ hold: [scriptOn(node, holdWrites, user)], release: [scriptOn(node, releaseWrites, user)] });
 }
 
-/** Whether a person promotes, and the recipe cannot stop the writes of the old primary. A manager demotes it by itself. */
+/**
+ * Whether a person promotes, and the recipe cannot stop the writes of the old primary. A manager demotes it by itself.
+ */
 export const lacksHold = (file: RecipeFile): boolean =>
   mainDatabase(file).promote !== null && holdOf(file) === undefined;
 
@@ -23,7 +25,10 @@ export const lacksHold = (file: RecipeFile): boolean =>
 export const stopClientsFirst = (node: string): string =>
   `Stop all clients first. The recipe has no \`holdWrites\`, so a write that reaches ${node} after the comparison is erased.`;
 
-/** Puts a hold around the steps that compare and erase the copy of an old primary, so that no write arrives between them. */
+/**
+ * Puts a hold around the steps that compare and erase the copy of an old primary, so that no write arrives between
+ * them.
+ */
 export function whileHeld(file: RecipeFile, asked: ActionRequest, steps: readonly Step[]): readonly Step[] {
   const node = asked.node ?? '';
   const own = replicaOn(mainIn(file, viewOf(asked)), node);

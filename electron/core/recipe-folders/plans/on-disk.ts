@@ -11,8 +11,9 @@ export const canStartLose = (file: RecipeFile): boolean =>
   canStartEmpty(file) || file.databases.some(({ givenUp }) => givenUp !== null);
 
 /**
- * Why the server of a node would start without its writes, by the recipe's `onDisk`. Null if it would not. Not every engine can read a stopped
- * node, so the first other copy that can be read stands in for it: a recipe sets them up alike.
+ * Why the server of a node would start without its writes, by the recipe's `onDisk`. Null if it would not. Not every
+ * engine can read a stopped node, so the first other copy that can be read stands in for it: a recipe sets them up
+ * alike.
  */
 export async function whyNotOnDisk(
   operator: Operator,

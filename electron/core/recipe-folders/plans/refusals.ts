@@ -82,7 +82,10 @@ function refuseEndOfWrites(file: RecipeFile, { node, request, isReplaced }: Remo
     );
 }
 
-/** The node that forms a cluster again decides what all others keep. @throws LabError 'input/invalid' unless it has the newest copy, or with `force` */
+/**
+ * The node that forms a cluster again decides what all others keep.
+ * @throws LabError 'input/invalid' unless it has the newest copy, or with `force`
+ */
 export function refuseOlderCopy({ id }: FileAction, asked: ActionRequest): void {
   const node = asked.node ?? '';
   const losses = viewOf(asked)

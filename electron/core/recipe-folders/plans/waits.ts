@@ -26,7 +26,8 @@ const crashTimeout = 10_000;
 const reconnectTimeout = 30_000;
 
 /**
- * What is missing until a database takes writes, each of these nodes leads or follows in it, and their lists of members agree. Null if nothing is.
+ * What is missing until a database takes writes, each of these nodes leads or follows in it, and their lists of members
+ * agree. Null if nothing is.
  * @param gone nodes that none of them may list
  */
 export function missingIn(
@@ -64,7 +65,10 @@ function whyNotWorking(database: DatabaseView, node: string): string | null {
   return following.state === 'follows' ? null : following.why;
 }
 
-/** Waits until a node has the role that an action was to give it. Otherwise the next change would be planned with the old one. */
+/**
+ * Waits until a node has the role that an action was to give it. Otherwise the next change would be planned with the
+ * old one.
+ */
 export function roleStep(database: FileDatabase, node: string, role: 'leader' | 'follower'): StepOf<'wait'> {
   return {
     kind: 'wait',
@@ -94,7 +98,8 @@ export function awaitedMembers(before: Pick<LabView, 'databases'> | null, databa
 
 /**
  * Ends a wait early if something lasts that waiting does not mend.
- * @returns a function for each view, with what is wrong in it or null. It throws LabError 'command/failed' once that has lasted `limit` milliseconds
+ * @returns a function for each view, with what is wrong in it or null. It throws LabError 'command/failed' once that
+ *   has lasted `limit` milliseconds
  */
 function failsAfter(
   limit: number,

@@ -49,7 +49,10 @@ const format = 1;
 /** Milliseconds to wait for another process, which can be writing the largest copy. */
 const lockLimit = 60_000;
 
-/** What the user has approved, in the state folder: `recipes.json`, and the files of each version in a folder named by its hash. */
+/**
+ * What the user has approved, in the state folder: `recipes.json`, and the files of each version in a folder named by
+ * its hash.
+ */
 export class ApprovalStore {
   readonly #file: StateFile;
   #last: { readonly text: string | null; readonly records: Records } | undefined;

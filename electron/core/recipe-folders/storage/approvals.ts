@@ -145,7 +145,10 @@ export class Approvals {
     if (isUnrecorded) await this.approve(version, {});
   }
 
-  /** The files of a shipped or approved version with this image. No others are ever built. @throws LabError 'image/unavailable' */
+  /**
+   * The files of a shipped or approved version with this image. No others are ever built.
+   * @throws LabError 'image/unavailable'
+   */
   filesToBuild(name: string, build: string): readonly TarFile[] {
     const { kept } = this.versions;
     const shipped = this.versions.shipped(name);

@@ -1,6 +1,8 @@
 /** Lines that are shown before and after a change. */
 const around = 2;
-/** Most pairs of lines that are compared. Above it, all lines between the first and the last change count as changed. */
+/**
+ * Most pairs of lines that are compared. Above it, all lines between the first and the last change count as changed.
+ */
 const mostPairs = 4_000_000;
 
 /** The changed lines of a text, in the form of `ReviewedFile.difference`. */

@@ -30,7 +30,10 @@ export const hasVersionLine = (text: string): boolean => text.search(versionLine
 export const inVersion = (text: string, isPrevious: boolean): string =>
   isPrevious ? text.replaceAll(versionLine, '$1previous') : text;
 
-/** Everything in a Dockerfile that Quorate does not build, or that would break its nodes. Earlier stages can begin with any image. */
+/**
+ * Everything in a Dockerfile that Quorate does not build, or that would break its nodes. Earlier stages can begin with
+ * any image.
+ */
 export function checkDockerfile(text: string): readonly FolderProblem[] {
   // All of it is shown before an approval.
   if (Buffer.byteLength(text) > largestRecipeFile)

@@ -23,7 +23,10 @@ export type Programs = ReadonlyMap<string, string>;
 /** Where today's images have their Perl libraries. */
 const libraries = '/usr/local/lib/';
 
-/** What today's image of a shipped recipe may add to an old one. @param resources the folder with the shipped recipes */
+/**
+ * What today's image of a shipped recipe may add to an old one.
+ * @param resources the folder with the shipped recipes
+ */
 export function programsOf(recipe: string, resources: string): Programs {
   const { files } = readFolder(recipeFolder(join(resources, recipe)));
   const own = files
@@ -72,7 +75,10 @@ function namedIn(script: Script, programs: Programs): Programs {
   return found;
 }
 
-/** The same script, which first unpacks those of the programs that it needs, unless an earlier run has. Scripts of several users can run at once. */
+/**
+ * The same script, which first unpacks those of the programs that it needs, unless an earlier run has. Scripts of
+ * several users can run at once.
+ */
 function withPrograms(script: Script, programs: Programs): Script {
   const writes = [...namedIn(script, programs)].map(
     ([name, text]) =>

@@ -10,7 +10,8 @@ const slots = 251;
 type Read = Omit<ReadRecipe, 'placeIn'>;
 
 /**
- * Like `readRecipeFile`, which takes a new process longer than its whole start. Every command needs the recipes of all labs.
+ * Like `readRecipeFile`, which takes a new process longer than its whole start. Every command needs the recipes of all
+ * labs.
  * @param build changes with Quorate's code. Null if that runs from its sources, and then nothing is kept
  */
 export function readRecipeCached(text: string, build = thisBuild()): Read {

@@ -26,7 +26,10 @@ export class TestResults {
     return [...this.#lines.list(), ...this.approvals.records().tests].find((one) => one.hash === hash)?.result;
   }
 
-  /** A failure always counts. A pass only replaces the result of a run that had no more cases. @throws Error of the file system */
+  /**
+   * A failure always counts. A pass only replaces the result of a run that had no more cases.
+   * @throws Error of the file system
+   */
   async keep(hash: string, result: RecipeTestResult): Promise<void> {
     const before = this.of(hash);
     if (before && result.passed && scopes.indexOf(result.scope) < scopes.indexOf(before.scope)) return;

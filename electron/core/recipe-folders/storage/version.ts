@@ -11,8 +11,8 @@ export const digests = v.object({ build: recipeHash, other: recipeHash });
 const carried = v.object({ ...digests.entries, text: v.string() });
 
 /**
- * What a lab carries of its recipe. The hash of the folder follows from it, so a label cannot pass for another version, and the tag of the
- * image is known without the files.
+ * What a lab carries of its recipe. The hash of the folder follows from it, so a label cannot pass for another version,
+ * and the tag of the image is known without the files.
  */
 export type Carried = v.InferOutput<typeof carried>;
 

@@ -18,7 +18,10 @@ import type { TestResults } from './test-results.ts';
 /** Uploads that wait in memory for their approval. */
 const mostUploads = 8;
 
-/** Finds the versions of recipes that are folders, wherever they are. Nothing is read before it is asked for, and nothing runs. */
+/**
+ * Finds the versions of recipes that are folders, wherever they are. Nothing is read before it is asked for, and
+ * nothing runs.
+ */
 export class Versions {
   /** One object for each hash, so that callers can compare recipes. */
   readonly #known = new Map<string, Version>();

@@ -3,8 +3,9 @@ import type { TarFile } from '../../../lib/tar.ts';
 import { textOf } from './folder-files.ts';
 
 /**
- * A file as it gets into the image, and is shown for approval. A script in UTF-16, or in Windows-1252 with CRLF, would not run, so it is converted
- * as recipe.yaml is. Reading the folder must not do this, because labs and approvals have stored the hash of the bytes as they are.
+ * A file as it gets into the image, and is shown for approval. A script in UTF-16, or in Windows-1252 with CRLF, would
+ * not run, so it is converted as recipe.yaml is. Reading the folder must not do this, because labs and approvals have
+ * stored the hash of the bytes as they are.
  */
 export function runnable(file: TarFile): TarFile {
   const { path, content } = file;

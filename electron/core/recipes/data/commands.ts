@@ -17,7 +17,10 @@ export const failureReason = ({ exitCode, stdout, stderr }: Printed): string =>
 const exitWords = (exitCode: number): string =>
   exitCode === 137 ? 'the program was killed, together with its node or for lack of memory' : `exit code ${exitCode}`;
 
-/** Reads what a command has found out about the user's files. @throws LabError 'input/invalid' if it has refused them */
+/**
+ * Reads what a command has found out about the user's files.
+ * @throws LabError 'input/invalid' if it has refused them
+ */
 export function descriptionOrRefusal(printed: Printed, name: string, node: string): DataDescription {
   const description = readDescription(printed.stdout);
   if (printed.exitCode === 0) return description;

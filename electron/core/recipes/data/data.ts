@@ -11,9 +11,15 @@ export interface RecipeData {
   readonly database: string;
   readonly accepts: readonly DataFeature[];
   readonly workspace?: WorkspaceSetup;
-  /** Reads the contents as they are at one moment, without the rows of test clients. @throws LabError 'command/*' | 'source/unreadable' */
+  /**
+   * Reads the contents as they are at one moment, without the rows of test clients.
+   * @throws LabError 'command/*' | 'source/unreadable'
+   */
   save(from: DataServer): Promise<DataContents & { readonly content: ByteChunks }>;
-  /** Reads the files in the workspace, and changes nothing that clients see. @throws LabError 'input/invalid' if this lab cannot load them */
+  /**
+   * Reads the files in the workspace, and changes nothing that clients see.
+   * @throws LabError 'input/invalid' if this lab cannot load them
+   */
   check(on: DataServer, input: DataInput): Promise<CheckedData>;
   /** Completes a load that was interrupted after {@link LoadContext.noteSwitch}. */
   readonly switchOver?: (lab: Lab) => readonly Step[];
@@ -39,7 +45,10 @@ export interface DataInput {
 /** Files that the product has read. */
 export interface CheckedData {
   readonly description: DataDescription;
-  /** Called after the user has agreed, which can be minutes later. @throws LabError 'input/invalid' if the lab cannot load them any more */
+  /**
+   * Called after the user has agreed, which can be minutes later.
+   * @throws LabError 'input/invalid' if the lab cannot load them any more
+   */
   plan(context: LoadContext): DataLoad;
 }
 
@@ -52,7 +61,10 @@ export interface LoadContext {
   readonly earlierData: { write(content: ByteChunks): Promise<void>; read(): ByteChunks };
   /** Opens another workspace, which is closed at the end of the load. */
   openWorkspace(node: string): Promise<DataWorkspace>;
-  /** Adds later findings to the result. @throws LabError 'input/invalid' if they lose data, unless the user ignores errors */
+  /**
+   * Adds later findings to the result.
+   * @throws LabError 'input/invalid' if they lose data, unless the user ignores errors
+   */
   report(found: DataDescription): void;
   /** Stores whether the data is being replaced, so that `finish` has to wait for that, or complete it. */
   noteSwitch(hasBegun: boolean): Promise<void>;
@@ -62,18 +74,27 @@ export interface LoadContext {
 export interface DataLoad {
   /** They change nothing that clients see, so a cancel interrupts them. */
   readonly prepare: readonly Step[];
-  /** Wherever they stop, even by `kill -9`, the database has its old contents or all new ones, at the latest after `finish`. A cancel waits for them. */
+  /**
+   * Wherever they stop, even by `kill -9`, the database has its old contents or all new ones, at the latest after
+   * `finish`. A cancel waits for them.
+   */
   readonly replace: readonly Step[];
   /** They fail if the product cannot work with the new contents. */
   readonly confirm: readonly Step[];
-  /** Restores the old contents. Empty if it is certain that they were not replaced. @param writer the node that takes the writes by then */
+  /**
+   * Restores the old contents. Empty if it is certain that they were not replaced.
+   * @param writer the node that takes the writes by then
+   */
   rollBack(writer: string): readonly Step[];
 }
 
 /** The time limit of one command that reads or writes all data. */
 export const dataTimeoutMs = 2 * 60 * 60_000;
 
-/** A command that loads data goes on if Quorate is killed. Made with this, it ends before the next such command in its node begins. */
+/**
+ * A command that loads data goes on if Quorate is killed. Made with this, it ends before the next such command in its
+ * node begins.
+ */
 export const oneLoadAtATime = (command: NodeCommand): NodeCommand => ({
   ...command,
   words: ['flock', '--close', '/var/tmp', ...command.words],

@@ -143,7 +143,10 @@ function refuseIncomplete(output: string, what: string): void {
   if (loss !== undefined) throw new LabError('command/failed', `${what} completely: ${loss.message}`);
 }
 
-/** The names of all members. @throws LabError 'input/invalid' if one is away: it would come back with the old data, as another cluster */
+/**
+ * The names of all members.
+ * @throws LabError 'input/invalid' if one is away: it would come back with the old data, as another cluster
+ */
 export function requireAllMembers(lab: Lab): readonly string[] {
   const members = viewOf(lab).nodes.filter(({ auxiliary, outside }) => auxiliary === undefined && outside !== true);
   const away = members.filter(({ state, cut }) => state !== 'running' || cut).map(({ name }) => name);

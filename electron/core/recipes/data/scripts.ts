@@ -8,8 +8,8 @@ import { oneLoadAtATime, type DataServer, type RecipeData } from './data.ts';
 import { progressReader, readDescription } from './description.ts';
 
 /**
- * Scripts for bash, which run on the server that takes the writes. They get the user's files as arguments, the first one also as `$file`, and share
- * the folder `$work`. They print the lines of {@link readDescription}.
+ * Scripts for bash, which run on the server that takes the writes. They get the user's files as arguments, the first
+ * one also as `$file`, and share the folder `$work`. They print the lines of {@link readDescription}.
  */
 export interface DataScripts extends Pick<RecipeData, 'database' | 'accepts' | 'switchOver'>, WorkspaceSetup {
   /** Writes `$file`. Unless it prints its `format`, `check` describes that file. */
@@ -18,7 +18,10 @@ export interface DataScripts extends Pick<RecipeData, 'database' | 'accepts' | '
   readonly check: string;
   /** Does the slow part of a load, which clients do not see yet. */
   readonly prepare: string | null;
-  /** Replaces all data at one moment. If it fails, nothing has changed. With `switchOver`, it runs on every member, and only prepares that. */
+  /**
+   * Replaces all data at one moment. If it fails, nothing has changed. With `switchOver`, it runs on every member, and
+   * only prepares that.
+   */
   readonly load: string;
   readonly variables?: (lab: Lab) => Readonly<Record<string, string>>;
 }
@@ -26,7 +29,9 @@ export interface DataScripts extends Pick<RecipeData, 'database' | 'accepts' | '
 /** One run of a script. */
 export interface ScriptCall {
   readonly script: 'save' | 'check' | 'prepare' | 'load';
-  /** A shell word for the file that it gets as `$file`, and as its only argument. By default, it gets the user's files. */
+  /**
+   * A shell word for the file that it gets as `$file`, and as its only argument. By default, it gets the user's files.
+   */
   readonly input?: string;
   readonly environment?: Readonly<Record<string, string>>;
 }
@@ -53,7 +58,11 @@ export function attemptScript(scripts: DataScripts, server: DataServer, call: Sc
   return operator.attempt(isLoad ? oneLoadAtATime(command) : command, progressReader(note));
 }
 
-/** @param what the beginning of the message, e.g. `shop.sql could not be loaded` @returns stdout @throws LabError 'command/failed' */
+/**
+ * @param what the beginning of the message, e.g. `shop.sql could not be loaded`
+ * @returns stdout
+ * @throws LabError 'command/failed'
+ */
 export function requireSuccess(printed: Printed, what: string, { workspace }: DataServer): string {
   if (printed.exitCode === 0) return printed.stdout;
   const { fix } = readDescription(printed.stdout);
@@ -63,7 +72,10 @@ export function requireSuccess(printed: Printed, what: string, { workspace }: Da
   });
 }
 
-/** Provides `$file` as a copy, which the script may change. A script that reads its arguments needs no copy of large files. */
+/**
+ * Provides `$file` as a copy, which the script may change. A script that reads its arguments needs no copy of large
+ * files.
+ */
 function preamble(scripts: DataScripts, server: DataServer, { script, input }: ScriptCall): readonly string[] {
   const choice = input === undefined ? [] : [`set -- ${input}`];
   const file = `export file=${scriptFile(server, script)}; mkdir "\${file%/*}"`;

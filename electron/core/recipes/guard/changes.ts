@@ -20,17 +20,32 @@ type DatabaseChange = { readonly database: DatabaseView } & (
     }
   /** The copy on this node is erased, or replaced by that of the primary. `isNew`: it has never been a full member. */
   | { readonly does: 'erase'; readonly node: string; readonly isNew?: boolean }
-  /** The server on this node is killed. `returnsAsItWas`: it starts again before another copy has taken over, or all copies start again. */
+  /**
+   * The server on this node is killed. `returnsAsItWas`: it starts again before another copy has taken over, or all
+   * copies start again.
+   */
   | { readonly does: 'crash'; readonly node: string; readonly returnsAsItWas: boolean }
-  /** The primary on this node loses its role, or has been replaced and is woken as a follower. Its commits are compared by another change. */
+  /**
+   * The primary on this node loses its role, or has been replaced and is woken as a follower. Its commits are compared
+   * by another change.
+   */
   | { readonly does: 'demote'; readonly node: string }
-  /** The server on this node starts or restarts. `keepsMemory`: it is only resumed or reconnected. `isImplied`: the user has asked for something else. */
+  /**
+   * The server on this node starts or restarts. `keepsMemory`: it is only resumed or reconnected. `isImplied`: the user
+   * has asked for something else.
+   */
   | { readonly does: 'start'; readonly node: string; readonly keepsMemory?: boolean; readonly isImplied?: boolean }
-  /** A manager gets this node back, whose links were cut. `after`: only when a fault ends by itself, during which one of these nodes takes over. */
+  /**
+   * A manager gets this node back, whose links were cut. `after`: only when a fault ends by itself, during which one of
+   * these nodes takes over.
+   */
   | { readonly does: 'reunite'; readonly node: string; readonly after?: readonly string[] }
   /** The servers on these nodes shut down together. */
   | { readonly does: 'stop'; readonly nodes: readonly string[] }
-  /** For a product that chooses the copies itself, because it stops the writes and compares again. They need not be connected then. */
+  /**
+   * For a product that chooses the copies itself, because it stops the writes and compares again. They need not be
+   * connected then.
+   */
   | ({ readonly does: 'replace' } & Pair)
 );
 

@@ -87,7 +87,9 @@ async function hasNothingOwn(
   return own.leads !== true && primary !== undefined && !mayHaveOwnWrites(database, own, primary);
 }
 
-/** After the promotion of a copy that was behind, the others cannot follow, and have the only copies of the last writes. */
+/**
+ * After the promotion of a copy that was behind, the others cannot follow, and have the only copies of the last writes.
+ */
 function mayHaveOwnWrites(database: DatabaseView, own: Replica, primary: Replica): boolean {
   if (!own.answers && own.leads === false) return false;
   if (database.promotedBy === undefined) return true;

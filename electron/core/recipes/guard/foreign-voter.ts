@@ -6,8 +6,8 @@ import { guardSteps } from './guard.ts';
 import type { Leaving } from '../lab.ts';
 
 /**
- * The guard in front of removing or resetting a node, for the databases with votes of any recipe. Only a server of another cluster has writes that a majority
- * lacks. Recipes guard their other databases, whose copies they can compare.
+ * The guard in front of removing or resetting a node, for the databases with votes of any recipe. Only a server of
+ * another cluster has writes that a majority lacks. Recipes guard their other databases, whose copies they can compare.
  */
 export function foreignVoterGuard(lab: Pick<Lab, 'request' | 'view'> & Leaving): readonly Step[] {
   const { view, node } = lab;

@@ -17,7 +17,10 @@ export interface Guarded {
   /** Without them, copies cannot be compared, so none counts as current. */
   readonly copies: Copies | undefined;
   readonly consent: Consent;
-  /** A sentence that says how to keep the writes, if the product knows a better way than the guard. A function gets the changes that lose any. */
+  /**
+   * A sentence that says how to keep the writes, if the product knows a better way than the guard. A function gets the
+   * changes that lose any.
+   */
   readonly instead?: string | ((losing: readonly Change[]) => string | null);
 }
 

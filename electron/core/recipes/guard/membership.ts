@@ -10,7 +10,10 @@ import { afterLeaving } from '../../../../shared/verdict/resizing.ts';
 const formedIn = ({ databases }: Pick<LabView, 'databases'>) =>
   databases.filter(({ replicas }) => replicas.some(({ kind }) => kind !== 'none'));
 
-/** The guard in front of a join, in every recipe. @throws LabError 'input/invalid' unless each database has a quorum or one primary */
+/**
+ * The guard in front of a join, in every recipe.
+ * @throws LabError 'input/invalid' unless each database has a quorum or one primary
+ */
 export function refuseJoin(view: Pick<LabView, 'databases'>): void {
   for (const database of formedIn(view)) {
     const [why, fix] = obstacleIn(database) ?? [];
@@ -47,7 +50,8 @@ function obstacleIn(database: DatabaseView): readonly [why: string, fix: string]
 }
 
 /**
- * The guard in front of a retry or an undo that erases a new node. Such a node can have its vote before its join has ended.
+ * The guard in front of a retry or an undo that erases a new node. Such a node can have its vote before its join has
+ * ended.
  * @returns why the cluster may not work without this node's disk, or null
  */
 export function whyStillNeeded(view: Pick<LabView, 'databases'>, node: string): string | null {
@@ -63,7 +67,10 @@ export function whyStillNeeded(view: Pick<LabView, 'databases'>, node: string): 
   return null;
 }
 
-/** The guard in front of an undo that lets a new node leave. @returns why the remaining voters would have no quorum, or null */
+/**
+ * The guard in front of an undo that lets a new node leave.
+ * @returns why the remaining voters would have no quorum, or null
+ */
 export function whyCannotLeave({ databases }: Pick<LabView, 'databases'>, node: string): string | null {
   const database = databases.filter(hasVotes).find((one) => {
     const tally = tallyOf(one);

@@ -13,8 +13,8 @@ export async function digestIfReadable(digest: Digest, operator: Operator, node:
 }
 
 /**
- * Whether a copy has nothing of its own but rows of test clients: the rest of its data is the same as on the keeper, or is what the primary had
- * passed on before the fault. Null if it cannot be read.
+ * Whether a copy has nothing of its own but rows of test clients: the rest of its data is the same as on the keeper, or
+ * is what the primary had passed on before the fault. Null if it cannot be read.
  * @param before the digest of that; null if it is not known
  */
 export async function hasOnlyTestRows(
@@ -29,8 +29,8 @@ export async function hasOnlyTestRows(
 }
 
 /**
- * For an old primary that cannot be made to refuse writes, and has only test rows so far. If the keeper's data has changed, other clients are
- * at work, and their next write can arrive after the comparison.
+ * For an old primary that cannot be made to refuse writes, and has only test rows so far. If the keeper's data has
+ * changed, other clients are at work, and their next write can arrive after the comparison.
  * @returns a sentence without its full stop; null if no other client has written
  */
 export async function whyStillAtRisk(
@@ -42,7 +42,10 @@ export async function whyStillAtRisk(
   return `Other clients may be writing, and the recipe cannot keep their next write from ${pair.source} (\`holdWrites\`), so they must be stopped first`;
 }
 
-/** Copies for which the rows of test clients are no loss; see {@link hasOnlyTestRows}. @param canHold see {@link whyStillAtRisk} */
+/**
+ * Copies for which the rows of test clients are no loss; see {@link hasOnlyTestRows}.
+ * @param canHold see {@link whyStillAtRisk}
+ */
 export const besidesTestRows = (copies: Copies, digest: Digest, before: string | null, canHold: boolean): Copies => ({
   lacks: async (operator, pair) => {
     if ((await hasOnlyTestRows(digest, operator, pair, before)) !== true) return copies.lacks(operator, pair);

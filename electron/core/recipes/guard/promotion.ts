@@ -85,7 +85,10 @@ function whyApart(replica: Replica, database: DatabaseView): string | null {
   return following.why || 'its source is unknown';
 }
 
-/** A manager replaces the copy of an old primary as soon as that is back. Where a person promotes, it stays until it is compared. */
+/**
+ * A manager replaces the copy of an old primary as soon as that is back. Where a person promotes, it stays until it is
+ * compared.
+ */
 function lostPrimary(database: DatabaseView, near: readonly Replica[], heirs: readonly Replica[]): readonly Loss[] {
   const { promotedBy, short } = database;
   const silent = near.filter(({ answers, kind, leads }) => !answers && kind !== 'none' && leads !== false);

@@ -10,7 +10,10 @@ import type { Copies, Loss } from './copies.ts';
 
 type Start = ChangeOf<'start'>;
 
-/** What is lost if a server comes back with less than the others have, and they copy it. A majority never follows such a server. */
+/**
+ * What is lost if a server comes back with less than the others have, and they copy it. A majority never follows such a
+ * server.
+ */
 export async function lossesOfStart(operator: Operator, change: Start, copies: Copies): Promise<readonly Loss[]> {
   const { database, node, keepsMemory } = change;
   if (hasVotes(database)) return [];

@@ -11,7 +11,10 @@ type Stop = ChangeOf<'stop'>;
 
 const hasEnded = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped';
 
-/** What is lost if servers shut down whose writes are only in their memory. Nothing is if a copy that stays has them all. */
+/**
+ * What is lost if servers shut down whose writes are only in their memory. Nothing is if a copy that stays has them
+ * all.
+ */
 export async function lossesOfStop(operator: Operator, change: Stop, copies: Copies): Promise<readonly Loss[]> {
   const { database } = change;
   if (hasVotes(database)) return [];

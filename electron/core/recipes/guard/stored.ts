@@ -6,8 +6,8 @@ import type { Consent } from '../losses.ts';
 import { acceptLosses } from './accept.ts';
 
 /**
- * The guard for what a node that is about to be removed stores, e.g. instances, if the view lists that. It needs no command, so it refuses before
- * a run begins.
+ * The guard for what a node that is about to be removed stores, e.g. instances, if the view lists that. It needs no
+ * command, so it refuses before a run begins.
  * @param kinds of the entities that exist only on their node
  * @returns a step that says what is lost, if anything is
  * @throws LabError 'input/invalid' if something is lost without consent

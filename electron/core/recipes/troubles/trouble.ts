@@ -10,8 +10,8 @@ type Script = string;
 type Settings = Readonly<Record<string, Setting>>;
 
 /**
- * Nodes by the roles that they had before the first move. `follower` and `other` are the first two followers, and `entry` is the node through
- * which all clients connect.
+ * Nodes by the roles that they had before the first move. `follower` and `other` are the first two followers, and
+ * `entry` is the node through which all clients connect.
  */
 export type Who = 'leader' | 'follower' | 'other' | 'followers' | 'all' | 'entry' | `node-${number}`;
 
@@ -25,7 +25,10 @@ export type Move = {
   readonly refused?: string;
 } & (
   | {
-      /** Runs on all of its nodes at once. It gets `$node`, `$leader`, `$follower` and `$other`, and their addresses, e.g. `$leaderAddress`. */
+      /**
+       * Runs on all of its nodes at once. It gets `$node`, `$leader`, `$follower` and `$other`, and their addresses,
+       * e.g. `$leaderAddress`.
+       */
       readonly run: Script;
       readonly user?: string | null;
       /** A variable that has its output in the later moves. */
@@ -90,7 +93,9 @@ export interface Says {
 /** A number: the lab can lose any so many nodes. `followers`: it can lose a follower, but not the leader. */
 export type Expected = number | 'followers' | 'no-writes' | 'split';
 
-/** How a trouble is set as a task. In its texts, `$leader`, `$follower` and `$other` become the names of these nodes. */
+/**
+ * How a trouble is set as a task. In its texts, `$leader`, `$follower` and `$other` become the names of these nodes.
+ */
 export interface AsChallenge {
   /** `medium` if it outlasts a restart of all nodes. */
   readonly level: 'easy' | 'medium';
@@ -102,7 +107,10 @@ export interface AsChallenge {
   readonly alone?: boolean;
 }
 
-/** An everyday fault, which `quorate recipe test` stages in order to judge what Quorate says and advises (docs/headline.md). */
+/**
+ * An everyday fault, which `quorate recipe test` stages in order to judge what Quorate says and advises
+ * (docs/headline.md).
+ */
 export interface Trouble {
   /** Its case is `troubles/NAME`. */
   readonly name: string;
@@ -127,7 +135,10 @@ export interface Trouble {
   readonly slowdown?: number;
   /** Takes the place of the repair. */
   readonly sequel?: readonly SequelStep[];
-  /** What a user does who reads the advice, where that is words instead of a button. The buttons are followed afterwards. */
+  /**
+   * What a user does who reads the advice, where that is words instead of a button. The buttons are followed
+   * afterwards.
+   */
   readonly mend?: readonly Move[];
   /** Its repair gives up writes, so the guard may refuse it without `force`. */
   readonly loses?: true;
@@ -138,8 +149,8 @@ export interface Trouble {
 }
 
 /**
- * A client that uses the product's own programs, as they are configured on the node that it runs on. It shares no code with what Quorate
- * observes, so it can contradict that. Exit code 0 means yes.
+ * A client that uses the product's own programs, as they are configured on the node that it runs on. It shares no code
+ * with what Quorate observes, so it can contradict that. Exit code 0 means yes.
  */
 export interface ClientScripts {
   /** Id of the database that it writes to. */

@@ -37,7 +37,9 @@ export const needs = (...remaining: readonly Who[]): Margin => ({
 /** Writes fail already. */
 export const outage: Margin = { expect: 'no-writes', sequel: [] };
 
-/** Where a person promotes: writes stop with the primary, and go on without a loss once this script has run on `other`. */
+/**
+ * Where a person promotes: writes stop with the primary, and go on without a loss once this script has run on `other`.
+ */
 export const afterPromotion = (promote: string, inSync: number, followerIs: 'running' | 'lost'): Margin => ({
   expect: 'followers',
   claims: [copiesInSync(inSync), canLose('other')],
@@ -75,7 +77,10 @@ interface ExactTrouble extends Staging, Margin, Pick<Trouble, 'slowdown'> {
   readonly symptoms?: readonly WarningCode[];
 }
 
-/** A trouble whose headline and warnings are known exactly, and must not flicker, as they easily do under faults of links. */
+/**
+ * A trouble whose headline and warnings are known exactly, and must not flicker, as they easily do under faults of
+ * links.
+ */
 export function exactTrouble({
   headline,
   warnings = ['link/cut'],

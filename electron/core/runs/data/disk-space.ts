@@ -13,7 +13,9 @@ export interface SharedDisk {
   readonly freeBytes: number;
 }
 
-/** Containers with the same kernel and the same size of file system share one disk. Each virtual machine has its own. */
+/**
+ * Containers with the same kernel and the same size of file system share one disk. Each virtual machine has its own.
+ */
 export async function readDisks(
   operator: Pick<Operator, 'run'>,
   nodes: readonly string[],

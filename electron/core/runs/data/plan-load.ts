@@ -54,7 +54,8 @@ export async function planLoad(
       isLoaded = true;
     } finally {
       if (conducted.isBack()) await deps.openChanges?.forget(run.lab);
-      // The clean-up must end while this run has the lab's lock. `data.close` reports its failure, which does not undo the load.
+      // The clean-up must end while this run has the lab's lock. `data.close` reports its failure, which does not undo
+      // the load.
       await transfer.close().catch(() => undefined);
     }
   };

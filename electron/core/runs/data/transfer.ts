@@ -22,7 +22,10 @@ import { readDisks, refuseFullDisk } from './disk-space.ts';
 import { findDatabase, type LabDatabase } from './find-database.ts';
 import { refuseTooLarge, refuseUnsupported, refuseUnwritable } from './refusals.ts';
 
-/** One save or load, from the first byte to the removal of its workspaces. No file is ever whole in the backend's memory. */
+/**
+ * One save or load, from the first byte to the removal of its workspaces. No file is ever whole in the backend's
+ * memory.
+ */
 export class DataTransfer {
   /** The names of the user's files, for messages. */
   readonly name: string;
@@ -148,7 +151,10 @@ export class DataTransfer {
   }
 }
 
-/** The result of an earlier call of a transfer. @throws LabError 'input/invalid' if the client has not made that call */
+/**
+ * The result of an earlier call of a transfer.
+ * @throws LabError 'input/invalid' if the client has not made that call
+ */
 export function required<T>(value: T | null): T {
   if (value === null) throw new LabError('input/invalid', 'The calls of this transfer are out of order.');
   return value;

@@ -54,7 +54,11 @@ export class DataTransfers {
     return this.#find(id).transfer.watch(listener);
   }
 
-  /** Starts the run that loads the checked files. @returns its id @throws LabError 'input/*' before anything is changed */
+  /**
+   * Starts the run that loads the checked files.
+   * @returns its id
+   * @throws LabError 'input/*' before anything is changed
+   */
   async load(id: string, ignoreErrors: boolean): Promise<string> {
     const open = this.#find(id);
     const { transfer } = open;

@@ -78,7 +78,10 @@ export async function breakSteps(
   return [commandsStep('disk', diskTitle(fault, listed(nodes)), chains)];
 }
 
-/** The node undoes its writes when its servers start again. One that had ended before has had the time to write everything. */
+/**
+ * The node undoes its writes when its servers start again. One that had ended before has had the time to write
+ * everything.
+ */
 function powerStep({ engine }: RunsDeps, targets: readonly FoundNode[], isReal: boolean): Step {
   const up = targets.filter(({ state }) => state === 'running' || state === 'paused');
   return {

@@ -28,7 +28,10 @@ interface LinkChecks {
   guardEnd(lab: string): Promise<void>;
 }
 
-/** The changes of a lab that need no plan, each with its entry in the history. One that is refused or changes nothing has none. */
+/**
+ * The changes of a lab that need no plan, each with its entry in the history. One that is refused or changes nothing
+ * has none.
+ */
 export class DirectChanges {
   constructor(
     private readonly deps: { readonly engine: Engines } & Omit<LinkDeps, 'engine'>,

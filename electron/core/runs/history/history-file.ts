@@ -17,8 +17,8 @@ export function entriesOf(text: string | null): readonly HistoryEntry[] {
 }
 
 /**
- * The text of a file with an entry of this process added or replaced. A deploy drops what is older, which belongs to an earlier lab of this
- * name. Lines of later versions stay.
+ * The text of a file with an entry of this process added or replaced. A deploy drops what is older, which belongs to an
+ * earlier lab of this name. Lines of later versions stay.
  */
 export function withEntry(text: string | null, entry: HistoryEntry): { text: string; isDamaged: boolean } {
   const lines = linesOf(text).map((line) => ({ line, value: parsed(line) }));

@@ -4,7 +4,10 @@ import type { HistoryEntry, LabHistory } from '../../../../shared/model/history.
 import { StateFile } from '../../../lib/state/state-file.ts';
 import { entriesOf, withEntry } from './history-file.ts';
 
-/** Milliseconds for which the progress of a running change is collected before it is written. Its end is written at once. */
+/**
+ * Milliseconds for which the progress of a running change is collected before it is written. Its end is written at
+ * once.
+ */
 const progressDelay = 500;
 
 /** Milliseconds between two looks at whether the process of a running change still exists. */
@@ -22,7 +25,10 @@ export class History {
   /** @param folder absolute */
   constructor(private readonly folder: string) {}
 
-  /** Adds an entry, or replaces the one with its id. Never throws: a change does not fail because its history cannot be written. */
+  /**
+   * Adds an entry, or replaces the one with its id. Never throws: a change does not fail because its history cannot be
+   * written.
+   */
   keep(lab: string, entry: HistoryEntry): void {
     this.#waiting.set(entry.id, { lab, entry });
     if (entry.state !== 'running') void this.written();

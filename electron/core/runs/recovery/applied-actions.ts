@@ -3,7 +3,10 @@ import { settingsInput, type NextAction } from '../../../../shared/model/request
 import type { Engine } from '../../../engines/engine.ts';
 import { readNewest, writeEverywhere } from './node-records.ts';
 
-/** The actions that `quorate apply` has added to those in the labels of a lab. A snapshot includes the file, so it is right after a restore. */
+/**
+ * The actions that `quorate apply` has added to those in the labels of a lab. A snapshot includes the file, so it is
+ * right after a restore.
+ */
 const path = '/var/lib/quorate/applied.json';
 
 const schema = v.object({
@@ -29,7 +32,8 @@ export const writeApplied = (engine: Pick<Engine, 'list' | 'copyInto'>, lab: str
   writeEverywhere(engine, lab, path, applied);
 
 /**
- * Reads the record before a run creates containers, which start without it. The others may be replaced or removed later.
+ * Reads the record before a run creates containers, which start without it. The others may be replaced or removed
+ * later.
  * @returns a function that writes it to all nodes
  */
 export async function preserveApplied(

@@ -18,16 +18,20 @@ import { refuseSecondActive } from './second-active.ts';
 import { recipeOf } from '../../recipes/catalogue.ts';
 
 /**
- * Plans how to complete a lab whose deploy, or another change, was interrupted. This is what happens after a `kill -9` of the backend:
+ * Plans how to complete a lab whose deploy, or another change, was interrupted. This is what happens after a `kill -9`
+ * of the backend:
  *
- * 1. Nothing, until the user asks for it. The labels in the engine say what exists, so the next backend shows the lab as incomplete.
- *    `quorate finish` and the Finish button start a run.
+ * 1. Nothing, until the user asks for it. The labels in the engine say what exists, so the next backend shows the lab
+ *    as incomplete. `quorate finish` and the Finish button start a run.
  * 2. The run waits until the commands of the killed backend have ended (`running-commands.ts`).
- * 3. After a trial, the run puts the lab back (`trials/end-trial.ts`), and after a restore it restores again (`way-back.ts`). That is all then.
- * 4. It starts stopped nodes unless that would split or empty a database (`second-active.ts`, `guard-nodes.ts`), and recreates missing ones whose data still exists (`recreate-nodes.ts`).
+ * 3. After a trial, the run puts the lab back (`trials/end-trial.ts`), and after a restore it restores again
+ *    (`way-back.ts`). That is all then.
+ * 4. It starts stopped nodes unless that would split or empty a database (`second-active.ts`, `guard-nodes.ts`), and
+ *    recreates missing ones whose data still exists (`recreate-nodes.ts`).
  * 5. It waits for the nodes to respond, because only they know who is a member of the cluster.
  * 6. It plans the deploy again. The recipe leaves out what already exists, so the plan contains the rest.
- * 7. Finally it runs the actions that a lab file lists for after the deploy, starting with the first one that has not run (`follow-up-states.ts`).
+ * 7. Finally it runs the actions that a lab file lists for after the deploy, starting with the first one that has not
+ *    run (`follow-up-states.ts`).
  *
  * Steps 4 to 6 are here. They are also used if a user retries a failed deploy.
  * @param reused see {@link reuseVolumes}
@@ -101,13 +105,16 @@ export async function recreateMissing(deps: RunsDeps, lab: string): Promise<void
 
 const isRunning = ({ nodes }: Found): boolean => nodes.some(({ state }) => state === 'running');
 
-/** Milliseconds for a node to respond if its daemons listen, or from the start of the node until they do. Needed on a busy machine. */
+/**
+ * Milliseconds for a node to respond if its daemons listen, or from the start of the node until they do. Needed on a
+ * busy machine.
+ */
 const responseTimeout = 10_000;
 
 /**
- * Returns a view of the lab when all its running nodes have responded, or the time for that is over. A node that has been running for a while
- * and does not listen belongs to no cluster yet, and is not waited for, unless nodes of this recipe always listen. The recipe decides what it
- * means if a node does not respond.
+ * Returns a view of the lab when all its running nodes have responded, or the time for that is over. A node that has
+ * been running for a while and does not listen belongs to no cluster yet, and is not waited for, unless nodes of this
+ * recipe always listen. The recipe decides what it means if a node does not respond.
  * @throws LabError 'input/unknown' | 'engine/unreachable'
  */
 export async function whenNodesRespond(

@@ -18,8 +18,9 @@ import { readNewest, writeEverywhere } from './node-records.ts';
 import { knownRecipeOf } from '../../recipes/catalogue.ts';
 
 /**
- * Stores which of the actions after a deploy have run. A label of the lab lists the actions, but labels cannot be changed. So their states are in
- * this file on every node. It is outside of `/var/lib/lxd` etc., because these folders belong to the products.
+ * Stores which of the actions after a deploy have run. A label of the lab lists the actions, but labels cannot be
+ * changed. So their states are in this file on every node. It is outside of `/var/lib/lxd` etc., because these folders
+ * belong to the products.
  */
 const path = '/var/lib/quorate/follow-ups.json';
 
@@ -41,8 +42,8 @@ export interface FollowUpList {
 const inspectTimeout = 10_000;
 
 /**
- * The states as stored on the nodes. They are written as soon as the nodes run, and are lost with their containers. So if the lab is complete,
- * but no node has the file, the states are unknown.
+ * The states as stored on the nodes. They are written as soon as the nodes run, and are lost with their containers. So
+ * if the lab is complete, but no node has the file, the states are unknown.
  */
 export async function readFollowUps(
   { labs, engine, recipes }: Pick<RunsDeps, 'labs' | 'engine' | 'recipes'>,
@@ -94,7 +95,9 @@ export async function preserveStates(
   };
 }
 
-/** Whether an action could have been started although no node has the states. Impossible if the lab was never set up. */
+/**
+ * Whether an action could have been started although no node has the states. Impossible if the lab was never set up.
+ */
 async function couldHaveStarted(
   { labs, engine }: Pick<RunsDeps, 'labs' | 'engine'>,
   lab: string,
@@ -116,8 +119,8 @@ async function couldHaveStarted(
 /**
  * The index of the action that `quorate finish` continues with.
  * @param from number of the action that the user chose, starting with 1; one more than there are actions skips all
- * @throws LabError 'input/invalid' with field `from` if there is no such action, or if the user must choose one because an action was
- * interrupted or the states are unknown
+ * @throws LabError 'input/invalid' with field `from` if there is no such action, or if the user must choose one because
+ *   an action was interrupted or the states are unknown
  */
 export function firstToRun({ request, actions }: FollowUpList, from: number | undefined): number {
   const refuse = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'from', fix });

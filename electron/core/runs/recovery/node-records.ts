@@ -2,7 +2,10 @@ import * as v from 'valibot';
 import type { Engine } from '../../../engines/engine.ts';
 import type { Found } from '../../../engines/found.ts';
 
-/** What changes about a lab cannot be a label. It is a JSON file on every node, with a number that increases with each change. */
+/**
+ * What changes about a lab cannot be a label. It is a JSON file on every node, with a number that increases with each
+ * change.
+ */
 interface NodeRecord {
   readonly seq: number;
 }

@@ -10,9 +10,15 @@ const names = v.pipe(v.array(v.string()), v.readonly());
 const record = v.object({
   /** Of its run. */
   title: v.string(),
-  /** The ids of the containers that the lab has from its point of no return. With any others, it has not got there, or the user has gone on. */
+  /**
+   * The ids of the containers that the lab has from its point of no return. With any others, it has not got there, or
+   * the user has gone on.
+   */
   containers: names,
-  /** The containers that a recovery deletes last. One whose state has changed after `since` may have new writes, which voids the record. */
+  /**
+   * The containers that a recovery deletes last. One whose state has changed after `since` may have new writes, which
+   * voids the record.
+   */
   retained: v.optional(v.array(v.object({ id: v.string(), since: v.nullable(v.number()) }))),
   rest: v.variant('do', [
     /** `old`: the id of the container that is replaced. */
@@ -45,7 +51,10 @@ function isPartOf({ retained = [], rest }: OpenChange, found: FoundNode): boolea
   return retained.some((one) => one.id === id && one.since === changedAt(found));
 }
 
-/** The changes that have not ended, as a file for each lab. The lock of a lab keeps two processes from writing one at the same time. */
+/**
+ * The changes that have not ended, as a file for each lab. The lock of a lab keeps two processes from writing one at
+ * the same time.
+ */
 export class OpenChanges {
   readonly #records: LabRecords<OpenChange>;
 
@@ -68,7 +77,10 @@ export class OpenChanges {
     return containersOf({ nodes }).join() === change.containers.join() ? change : null;
   }
 
-  /** The node of a replacement that has ended before its container was removed, or null. It may have left its cluster by then. */
+  /**
+   * The node of a replacement that has ended before its container was removed, or null. It may have left its cluster by
+   * then.
+   */
   async notYetRemoved(lab: string, find: () => Promise<Pick<Found, 'nodes'>>): Promise<string | null> {
     const rest = (await this.stored(lab))?.rest;
     if (rest?.do !== 'replace-member') return null;

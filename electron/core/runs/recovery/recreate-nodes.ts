@@ -13,8 +13,8 @@ import { emptyLab } from '../read-lab.ts';
 import type { LabImages, NodeImage } from '../node-images.ts';
 
 /**
- * Recreates containers whose data still exists in volumes. They can be missing because an upgrade was interrupted between removing a container
- * and creating the next one, or because a user removed them.
+ * Recreates containers whose data still exists in volumes. They can be missing because an upgrade was interrupted
+ * between removing a container and creating the next one, or because a user removed them.
  */
 export interface Remains {
   readonly recipe: Pick<Recipe, 'deploy' | 'upgrade'>;
@@ -82,7 +82,10 @@ const withExistingData = (spec: NodeSpec): NodeSpec => ({
   labels: { ...spec.labels, [label.again]: 'yes' },
 });
 
-/** Existing containers of the usual version that never ran. They need to be replaced if the next version has used their data. */
+/**
+ * Existing containers of the usual version that never ran. They need to be replaced if the next version has used their
+ * data.
+ */
 function unstartedNodes(remains: EarlyRemains): readonly NewNode[] {
   const { found, images } = remains;
   const nodes = found.nodes.filter(({ node, state }) => state === 'created' && !images.upgraded.includes(node));
@@ -102,8 +105,9 @@ export const needsRecreation = (remains: EarlyRemains): boolean =>
   missingNodes(remains).length + unstartedNodes(remains).length + recreatedNodes(remains).length > 0;
 
 /**
- * Creates and starts the missing containers, so that the nodes can say what their data contains. If this fails before the first one is started,
- * it removes the containers it has created, because their version could be older than their data.
+ * Creates and starts the missing containers, so that the nodes can say what their data contains. If this fails before
+ * the first one is started, it removes the containers it has created, because their version could be older than their
+ * data.
  */
 export async function recreateNodes(
   { engine, images }: { readonly engine: Engine; readonly images: Pick<Images, 'ensure'> },
@@ -151,8 +155,9 @@ export async function recreateNodes(
 }
 
 /**
- * The containers that need the product's next version, because it has used their data and the older version might not be able to read it. Files
- * can be read before a container is started. If all other nodes have the next version, the last one needs it, too: its upgrade was interrupted.
+ * The containers that need the product's next version, because it has used their data and the older version might not
+ * be able to read it. Files can be read before a container is started. If all other nodes have the next version, the
+ * last one needs it, too: its upgrade was interrupted.
  */
 async function withNewerData(
   engine: Pick<Engine, 'copyFrom'>,
@@ -179,9 +184,10 @@ async function withNewerData(
 }
 
 /**
- * Changes the plan of a deploy so that new containers use the volumes that already exist, instead of creating empty ones.
- * @param reused names of volumes that earlier plans of the same run have reused; this one adds its own. After a failed attempt, the containers
- * of these volumes can exist, but a retry must still not empty them
+ * Changes the plan of a deploy so that new containers use the volumes that already exist, instead of creating empty
+ * ones.
+ * @param reused names of volumes that earlier plans of the same run have reused; this one adds its own. After a failed
+ *   attempt, the containers of these volumes can exist, but a retry must still not empty them
  */
 export function reuseVolumes(
   steps: readonly Step[],

@@ -6,7 +6,10 @@ import { planReplace, planRestOfReplace } from '../replace-member.ts';
 import type { RunPlan } from '../run-plan.ts';
 import { inspectLab } from '../read-lab.ts';
 
-/** Before a run changes a lab. A record that does not apply now is removed, since this run could make it apply by chance. */
+/**
+ * Before a run changes a lab. A record that does not apply now is removed, since this run could make it apply by
+ * chance.
+ */
 export async function noteOpenChange({ openChanges, labs }: RunsDeps, lab: string, { open }: RunPlan): Promise<void> {
   if (open !== undefined) await openChanges?.note(lab, open);
   else if ((await openChanges?.of(lab, () => labs.find(lab))) === null) await openChanges?.forget(lab);
@@ -29,7 +32,9 @@ export async function planRest(deps: RunsDeps, plans: Plans, lab: string): Promi
   }
 }
 
-/** A node that a replacement has taken out of a cluster cannot come back with its data. The guard judges the rest again. */
+/**
+ * A node that a replacement has taken out of a cluster cannot come back with its data. The guard judges the rest again.
+ */
 async function planHalfRemoved(deps: RunsDeps, plans: Plans, lab: string): Promise<RunPlan | null> {
   const node = (await deps.openChanges?.notYetRemoved(lab, () => deps.labs.find(lab))) ?? null;
   if (node === null) return null;

@@ -10,7 +10,8 @@ import type { RunsDeps } from '../deps.ts';
 import { inspectTimeout } from '../read-lab.ts';
 import { changedAt, containersOf } from './open-changes.ts';
 
-// The recovery of a quorum deletes the lost nodes last. Until then, its record keeps them from coming back as a second cluster.
+// The recovery of a quorum deletes the lost nodes last. Until then, its record keeps them from coming back as a second
+// cluster.
 
 type Deps = Pick<RunsDeps, 'labs' | 'openChanges'>;
 
@@ -28,7 +29,10 @@ export async function resumed(deps: Deps, lab: string, asked: ActionInput): Prom
   return open?.action === asked.action && open.node === (asked.node ?? null) ? { gaveUp: open.gaveUp } : {};
 }
 
-/** For an action that gives up nodes, stores its record before the first command. The guard has passed by then, so `finish` does not ask it again. */
+/**
+ * For an action that gives up nodes, stores its record before the first command. The guard has passed by then, so
+ * `finish` does not ask it again.
+ */
 export function withRecoveryRecord(
   { engine, openChanges }: RunsDeps,
   lab: string,
@@ -70,7 +74,10 @@ export async function recoveryAdvice(deps: Deps, lab: string): Promise<string | 
   return `${retained.length === 0 ? '' : kept}Once the cause is repaired, ${quoted(lab, { do: 'finish' })} completes the recovery.`;
 }
 
-/** A new container would void the record. @throws LabError 'input/invalid' while a recovery still has nodes to delete */
+/**
+ * A new container would void the record.
+ * @throws LabError 'input/invalid' while a recovery still has nodes to delete
+ */
 export async function refuseDuringRecovery(deps: Deps, lab: string): Promise<void> {
   const open = await openRecovery(deps, lab);
   if (open === null || open.retained.length === 0) return;
@@ -81,7 +88,8 @@ export async function refuseDuringRecovery(deps: Deps, lab: string): Promise<voi
 }
 
 /**
- * The guard in front of bringing back nodes that a recovery has given up. While the survivor is unchanged, that is the rollback.
+ * The guard in front of bringing back nodes that a recovery has given up. While the survivor is unchanged, that is the
+ * rollback.
  * @throws LabError 'input/invalid' if the survivor already goes on without them
  */
 export async function refuseSecondCluster(

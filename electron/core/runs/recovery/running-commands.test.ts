@@ -92,7 +92,9 @@ beforeEach(async () => {
   };
 });
 
-/** A command is running on this node. The first question whether it is idle times out, and the step gets this result. */
+/**
+ * A command is running on this node. The first question whether it is idle times out, and the step gets this result.
+ */
 function runCommandOn(node: string, result: Partial<ExecResult> = {}): void {
   engine.onExec = ({ command, options }) => {
     log.push(command.join(' '));

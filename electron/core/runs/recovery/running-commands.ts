@@ -18,8 +18,9 @@ const idleTimeout = 1500;
 const stepTimeout = 190_000;
 
 /**
- * Plans a change of a lab. Commands keep running in the nodes after their backend was killed. A plan that is made meanwhile could repeat them, or
- * be refused because of them. So if there are any, the run starts with a step that waits for them, and makes the actual plan afterwards.
+ * Plans a change of a lab. Commands keep running in the nodes after their backend was killed. A plan that is made
+ * meanwhile could repeat them, or be refused because of them. So if there are any, the run starts with a step that
+ * waits for them, and makes the actual plan afterwards.
  * @param run the run's kind, lab and title until then
  */
 export async function planWhenIdle(

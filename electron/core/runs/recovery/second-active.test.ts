@@ -7,7 +7,10 @@ import type { ActionInfo } from '../../../../shared/model/recipe.ts';
 
 const info = { id: 'main', title: 'Main', short: 'Main', ...streaming };
 
-/** Each node as `STATE ROLE`: the role is that of its server if it runs, and otherwise that in its files. `?`: they cannot be read. */
+/**
+ * Each node as `STATE ROLE`: the role is that of its server if it runs, and otherwise that in its files. `?`: they
+ * cannot be read.
+ */
 const check = (...all: readonly string[]) => checkWith(true, all);
 
 function checkWith(readsFiles: boolean, all: readonly string[]): Promise<void> {

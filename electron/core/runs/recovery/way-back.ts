@@ -6,8 +6,8 @@ import { isOfProof, mustRestore } from '../snapshots/of-proofs.ts';
 import { planRestore, removeStep } from '../snapshots/restore.ts';
 
 /**
- * What `finish` does after an interrupted restore or proof. The lab goes back to the snapshot if it must, so nodes that were stopped then stay stopped.
- * Null if there was neither.
+ * What `finish` does after an interrupted restore or proof. The lab goes back to the snapshot if it must, so nodes that
+ * were stopped then stay stopped. Null if there was neither.
  */
 export async function planWayBack(deps: RunsDeps, lab: string): Promise<RunPlan | null> {
   const snapshots = await deps.engine.snapshots.list(lab);

@@ -12,13 +12,19 @@ type SnapshotEngine = Pick<Engines, 'snapshots'>;
 /** Whether a proof took this snapshot. That proof has not ended, or it would have removed it. */
 export const isOfProof = ({ record }: FoundSnapshot): boolean => parseRecord(record)?.proof !== undefined;
 
-/** Whether `finish` has to restore this snapshot: a restore was interrupted, or a released version has left no other way back from its proof. */
+/**
+ * Whether `finish` has to restore this snapshot: a restore was interrupted, or a released version has left no other way
+ * back from its proof.
+ */
 export const mustRestore = ({ record, underWay }: FoundSnapshot): boolean => {
   const proof = parseRecord(record)?.proof;
   return underWay === 'restore' || (proof !== undefined && proof.notesKills !== true);
 };
 
-/** The proof of a lab that has not ended. Only for a lab without a run in this process: a proof of this process counts as interrupted. */
+/**
+ * The proof of a lab that has not ended. Only for a lab without a run in this process: a proof of this process counts
+ * as interrupted.
+ */
 export async function openProofOf(engine: SnapshotEngine, lab: string): Promise<OpenProof | null> {
   const snapshot = (await engine.snapshots.list(lab, { onlyRecords: true })).find(isOfProof);
   const { proof, takenAt = 0 } = parseRecord(snapshot?.record ?? null) ?? {};

@@ -8,8 +8,8 @@ import type { Settled } from './settled.ts';
 import type { Owner } from '../../../lib/is-alive.ts';
 
 /**
- * Everything except the disks that is needed to restore a lab. It is stored with the snapshot as JSON. Later versions of Quorate must be able
- * to read it, so a change of this format needs a new version number and a migration.
+ * Everything except the disks that is needed to restore a lab. It is stored with the snapshot as JSON. Later versions
+ * of Quorate must be able to read it, so a change of this format needs a new version number and a migration.
  */
 export interface SnapshotRecord {
   /** 2 with `replaced`, so that earlier releases do not restore one node in place of the whole lab. */
@@ -26,7 +26,10 @@ export interface SnapshotRecord {
   readonly links?: readonly LabLink[];
   /** The process that has paused the nodes for it. Missing in snapshots of earlier versions. */
   readonly taker?: Owner;
-  /** The process whose proof took it, and removes it at its end. With `notesKills`, `finish` can undo a kill without restoring it. */
+  /**
+   * The process whose proof took it, and removes it at its end. With `notesKills`, `finish` can undo a kill without
+   * restoring it.
+   */
   readonly proof?: { readonly host: string; readonly pid: number; readonly notesKills?: true };
 }
 

@@ -9,12 +9,16 @@ import { parseRecord, type SnapshotRecord } from './record.ts';
 import { isComplete } from './snapshot-store.ts';
 import { linesOf, recordOf } from './take.ts';
 
-// A new node needs the name and the addresses of the one that it replaces, so the old disk is kept as a snapshot of that one node.
+// A new node needs the name and the addresses of the one that it replaces, so the old disk is kept as a snapshot of
+// that one node.
 
 /** Milliseconds to copy a disk, which can hold instances and images. */
 const timeout = 900_000;
 
-/** The steps in front of removing the container of a node that is replaced. None if it has never run, or its host is lost. */
+/**
+ * The steps in front of removing the container of a node that is replaced. None if it has never run, or its host is
+ * lost.
+ */
 export function keepDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, node: string): readonly Step[] {
   const old = lab.found.nodes.find((one) => one.node === node);
   if (old === undefined || !['running', 'paused', 'stopped'].includes(old.state)) return [];
@@ -58,7 +62,10 @@ export function keepDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, node: st
   ];
 }
 
-/** Removes the old disks and the record of a replacement, once the new node works. @param only by default all nodes of the lab */
+/**
+ * Removes the old disks and the record of a replacement, once the new node works.
+ * @param only by default all nodes of the lab
+ */
 export async function endReplacements({ engine, openChanges }: RunsDeps, lab: string, only?: string): Promise<void> {
   const found = await engine.list(lab);
   const works = (name?: string) => found.nodes.some(({ node }) => node === name && node === (only ?? node));

@@ -22,11 +22,15 @@ import { restoreDiskSteps } from './replaced-disks.ts';
 
 /** Milliseconds to create and start the nodes, including the time to copy back the data of LXD's nodes. */
 const nodesTimeout = 900_000;
-/** Milliseconds until everything works again. MicroOVN's databases elect a leader after 16 s, and Pacemaker takes even longer to promote one. */
+/**
+ * Milliseconds until everything works again. MicroOVN's databases elect a leader after 16 s, and Pacemaker takes even
+ * longer to promote one.
+ */
 const settleTimeout = 300_000;
 
 /**
- * Replaces the current nodes and networks of a lab by those of a snapshot. If the backend is killed meanwhile, `finish` uses the same plan.
+ * Replaces the current nodes and networks of a lab by those of a snapshot. If the backend is killed meanwhile, `finish`
+ * uses the same plan.
  * @throws LabError 'input/unknown' | 'input/invalid' | 'engine/subnet-taken', before anything is changed
  */
 export async function planRestore(deps: RunsDeps, lab: string, name: string): Promise<RunPlan> {
@@ -174,7 +178,9 @@ function endStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
   };
 }
 
-/** Sets the faults of links that the lab had when the snapshot was taken. The current ones have ended with their nodes. */
+/**
+ * Sets the faults of links that the lab had when the snapshot was taken. The current ones have ended with their nodes.
+ */
 function linkSteps(
   { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
   lab: string,
@@ -231,13 +237,19 @@ function faultSteps(engine: Engine, nodes: readonly SavedNode[]): readonly Step[
   ];
 }
 
-/** Names of existing networks with a different subnet than in the snapshot. This happens if the lab was destroyed and deployed again. */
+/**
+ * Names of existing networks with a different subnet than in the snapshot. This happens if the lab was destroyed and
+ * deployed again.
+ */
 const changedNetworks = (saved: readonly NetworkSpec[], present: Inventory['found']['networks']): readonly string[] =>
   present
     .filter(({ name, subnet }) => saved.find((one) => one.name === name)?.subnet !== subnet)
     .map(({ name }) => name);
 
-/** Checks that the lab's original subnets are free. It needs them, because the databases store the addresses of their servers. */
+/**
+ * Checks that the lab's original subnets are free. It needs them, because the databases store the addresses of their
+ * servers.
+ */
 async function refuseTaken(engine: Engine, saved: readonly NetworkSpec[], { found }: Inventory): Promise<void> {
   const others = (await engine.networks.subnets()).filter(
     ({ name }) => !found.networks.some((network) => network.name === name),

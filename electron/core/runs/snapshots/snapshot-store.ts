@@ -62,7 +62,10 @@ export async function findSnapshot(engine: SnapshotEngine, lab: string, name: st
   });
 }
 
-/** The name for a new snapshot: the requested one, otherwise the next free one. @throws LabError 'input/invalid' | 'input/taken' */
+/**
+ * The name for a new snapshot: the requested one, otherwise the next free one.
+ * @throws LabError 'input/invalid' | 'input/taken'
+ */
 export async function nameOfNew(engine: SnapshotEngine, lab: string, asked?: string): Promise<string> {
   const taken = (await engine.snapshots.list(lab)).map(({ name }) => name);
   if (asked === undefined) return freeName('snapshot', taken);
@@ -82,13 +85,18 @@ export async function nameOfNew(engine: SnapshotEngine, lab: string, asked?: str
   return asked;
 }
 
-/** Marks an interrupted restore as ended. Called when the user changes the lab: a later finish must not restore it then. */
+/**
+ * Marks an interrupted restore as ended. Called when the user changes the lab: a later finish must not restore it then.
+ */
 export async function forgetRestore(engine: Pick<Engine, 'snapshots'>, lab: string): Promise<void> {
   for (const snapshot of await engine.snapshots.list(lab))
     if (snapshot.underWay === 'restore') await engine.snapshots.note(snapshot, null);
 }
 
-/** Cleans up if a backend was killed while it took a snapshot: resumes the nodes it had paused, and removes incomplete snapshots. */
+/**
+ * Cleans up if a backend was killed while it took a snapshot: resumes the nodes it had paused, and removes incomplete
+ * snapshots.
+ */
 export async function clearInterrupted(
   engine: Pick<Engine, 'snapshots' | 'list' | 'nodes'>,
   lab: string,

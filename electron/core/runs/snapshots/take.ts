@@ -25,7 +25,10 @@ import { thisProcess } from '../../../lib/is-alive.ts';
 /** Milliseconds for all nodes. The data of LXD's nodes can contain instances and images. */
 const timeout = 900_000;
 
-/** Saves all nodes of a lab at the same moment. @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if they cannot be paused */
+/**
+ * Saves all nodes of a lab at the same moment.
+ * @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if they cannot be paused
+ */
 export async function planTake(deps: RunsDeps, lab: string, name: string, force: boolean): Promise<RunPlan> {
   const plan = async () => {
     // Whether a chassis is connected is only known a moment after the lab is first observed.
@@ -46,7 +49,10 @@ export async function planTake(deps: RunsDeps, lab: string, name: string, force:
   };
 }
 
-/** A restore starts every server from its files. @throws LabError 'input/invalid' if those of a primary lack its writes */
+/**
+ * A restore starts every server from its files.
+ * @throws LabError 'input/invalid' if those of a primary lack its writes
+ */
 async function refuseUnsaved({ engine }: RunsDeps, lab: LabWithRecipe, name: string): Promise<void> {
   // The other checks of a start would write to the lab that is to be saved.
   const startsEmpty = lab.recipe.copies?.(lab).startsEmpty;
@@ -61,7 +67,9 @@ async function refuseUnsaved({ engine }: RunsDeps, lab: LabWithRecipe, name: str
   });
 }
 
-/** @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if its nodes cannot be paused */
+/**
+ * @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if its nodes cannot be paused
+ */
 export function refuseUnsaveable(engine: Pick<Engine, 'traits'>, lab: string, nodes: readonly FoundNode[]): void {
   const unstarted = nodes.filter(({ state }) => state === 'created').map(({ node }) => node);
   if (nodes.length === 0 || unstarted.length > 0) {
@@ -138,7 +146,8 @@ const volumesOf = ({ labels }: FoundNode): readonly string[] => JSON.parse(label
 /** The record of a snapshot of all nodes. */
 export function recordOf({ recipe, ...lab }: LabWithRecipe, takenAt: number): SnapshotRecord {
   const { request, found, view } = lab;
-  // Pretend that no node was ever started: the plan of a deploy then creates all nodes, with their networks and volumes.
+  // Pretend that no node was ever started: the plan of a deploy then creates all nodes, with their networks and
+  // volumes.
   const unstarted = found.nodes.map((node) => ({ ...node, state: 'created' as const }));
   const plan = recipe.deploy({ ...lab, image: '', found: { ...found, nodes: unstarted }, view: null });
   // A recipe that is a folder needs no approval in the labs of the user, also after they were destroyed.

@@ -30,8 +30,8 @@ export const hasLinks = ({ labels }: ListedSidecar): boolean => labels[label.lin
 const isUp = ({ State: { Status: status } }: NodeFacts): boolean => status === 'running' || status === 'paused';
 
 /**
- * Whether the faults of a sidecar count. A node gets a new network at each start, while an older sidecar keeps running in the old one. A node
- * that is not running can also have a sidecar that is never started, and only keeps its faults.
+ * Whether the faults of a sidecar count. A node gets a new network at each start, while an older sidecar keeps running
+ * in the old one. A node that is not running can also have a sidecar that is never started, and only keeps its faults.
  * @param node null between two containers of a node
  */
 export function counts(sidecar: ContainerFacts, node: NodeFacts | null): boolean {
@@ -48,7 +48,10 @@ async function inspectContainer(api: DockerApi, id: string): Promise<ContainerIn
   return answer.State === undefined ? null : answer;
 }
 
-/** A listing only has the start of a node that runs. The engine hangs for an unreachable one, which must not hide all labs. */
+/**
+ * A listing only has the start of a node that runs. The engine hangs for an unreachable one, which must not hide all
+ * labs.
+ */
 async function nodeFacts(api: DockerApi, node: FoundNode | undefined): Promise<NodeFacts | null> {
   if (node === undefined || node.state === 'unreachable') return null;
   if (node.state !== 'running' || node.since === null) return inspectContainer(api, node.id);

@@ -29,7 +29,10 @@ import { startSidecar } from './run.ts';
 /** Nodes whose sidecars are replaced at the same time. */
 const nodesAtOnce = 10;
 
-/** Faults of links between containers. A node with faults has one sidecar, whose labels describe them. To change them, it is replaced. */
+/**
+ * Faults of links between containers. A node with faults has one sidecar, whose labels describe them. To change them,
+ * it is replaced.
+ */
 export class SidecarLinks implements EngineLinks {
   constructor(
     private readonly api: DockerApi,
@@ -48,7 +51,8 @@ export class SidecarLinks implements EngineLinks {
       try {
         await this.#replaceAll(plan(before, wanted, image), work.onCommand);
       } catch (error) {
-        // Half of a partition is another fault than the one that was asked for. If this fails too, the listing shows what acts.
+        // Half of a partition is another fault than the one that was asked for. If this fails too, the listing shows
+        // what acts.
         const undo = async () => this.#replaceAll(plan(await this.#read(lab), linksOf(before), image), work.onCommand);
         if (wanted.length > 0) await undo().catch(() => undefined);
         throw error;

@@ -9,7 +9,10 @@ import { Refusal } from './refusal.ts';
 
 /** Milliseconds for one attempt. The agent answers when the node has started. */
 const attemptTimeout = 30_000;
-/** The same right after a resume, when the saved session can leave an attempt unanswered. Later attempts get longer, for slow machines. */
+/**
+ * The same right after a resume, when the saved session can leave an attempt unanswered. Later attempts get longer, for
+ * slow machines.
+ */
 const resumedTimeout = 5000;
 /** Longest command line that the agent accepts (Dropbear, `MAX_CMD_LEN`), without what is added here. */
 const longestLine = 8_900;
@@ -21,7 +24,10 @@ export interface AgentCommand {
   readonly tty: boolean;
 }
 
-/** Runs commands in a machine: SSH over a serial port, which also works while the machine has no network. Connects again when the connection breaks. */
+/**
+ * Runs commands in a machine: SSH over a serial port, which also works while the machine has no network. Connects again
+ * when the connection breaks.
+ */
 export class Agent {
   #client: Promise<Client> | null = null;
   #isClosed = false;
@@ -34,8 +40,8 @@ export class Agent {
   ) {}
 
   /**
-   * Connects only after the machine has continued from its saved memory. That memory holds a session, which ends when the machine finds nobody at its
-   * serial port.
+   * Connects only after the machine has continued from its saved memory. That memory holds a session, which ends when
+   * the machine finds nobody at its serial port.
    */
   async whileResuming(resuming: Promise<void>): Promise<void> {
     this.#resuming = Promise.allSettled([resuming]);
@@ -50,7 +56,8 @@ export class Agent {
   async start(command: AgentCommand): Promise<ClientChannel> {
     const { tty } = command;
     const lines = scriptOf(command);
-    // A command is only found and ended if the agent is its parent (`node-sessions.ts`), so no shell may stay between them.
+    // A command is only found and ended if the agent is its parent (`node-sessions.ts`), so no shell may stay between
+    // them.
     const line = shellLine(['exec', '/lib/modules/quorate/exec', ...(tty ? [lines] : [])]);
     if (line.length > longestLine)
       throw new Refusal(400, 'The command is too long for a terminal of a virtual machine.');
@@ -59,7 +66,10 @@ export class Agent {
     return channel;
   }
 
-  /** Runs a command without a terminal to its end. @param output gets stdout, which is then not collected. It is not ended */
+  /**
+   * Runs a command without a terminal to its end.
+   * @param output gets stdout, which is then not collected. It is not ended
+   */
   async run(
     words: readonly string[],
     input?: Uint8Array,
@@ -96,7 +106,10 @@ export class Agent {
     void this.#client?.then((client) => client.destroy()).catch(() => undefined);
   }
 
-  /** Dropbear 2022.83 sometimes closes a new channel before its command is started, when another command ends at that moment. */
+  /**
+   * Dropbear 2022.83 sometimes closes a new channel before its command is started, when another command ends at that
+   * moment.
+   */
   async #open(line: string, tty: boolean, retries = 5): Promise<ClientChannel> {
     const connection = this.#connected();
     const client = await connection;

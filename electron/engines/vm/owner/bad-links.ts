@@ -23,7 +23,10 @@ export class BadLinks {
 
   constructor(private readonly links: readonly LinkState[]) {}
 
-  /** Calls `send` now, later or never. ARP always passes: without it, a cut in one direction would soon stop the other one too. */
+  /**
+   * Calls `send` now, later or never. ARP always passes: without it, a cut in one direction would soon stop the other
+   * one too.
+   */
   pass(from: string, to: string, frame: Buffer, send: () => void): void {
     const faults = this.links.filter(
       (link) =>

@@ -89,7 +89,10 @@ function refuseUnlessRunning(node: Node): NonNullable<Node['machine']> {
   return node.machine;
 }
 
-/** Sends output to the client, and stops reading while the client does not. @param stream its number in the frames (`commands/demux.ts`); null without frames */
+/**
+ * Sends output to the client, and stops reading while the client does not.
+ * @param stream its number in the frames (`commands/demux.ts`); null without frames
+ */
 function forward(output: NodeJS.ReadableStream, socket: Socket, stream: 1 | 2 | null): void {
   output.on('data', (bytes: Buffer) => {
     if (!socket.writable) return;

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 /**
- * A disk is a folder with the layers `0.qcow2`, `1.qcow2` and so on. Only the last one is written; each layer has what differs from the one
- * before it. Layers are shared between nodes and snapshots as hard links, so the file system knows when nobody needs one any more, and a layer
- * finds the one before it in every folder.
+ * A disk is a folder with the layers `0.qcow2`, `1.qcow2` and so on. Only the last one is written; each layer has what
+ * differs from the one before it. Layers are shared between nodes and snapshots as hard links, so the file system knows
+ * when nobody needs one any more, and a layer finds the one before it in every folder.
  */
 
 /** Bytes that the guest sees. The file only has what was written. */

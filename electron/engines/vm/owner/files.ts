@@ -20,7 +20,10 @@ export class Files {
     });
   }
 
-  /** Writes the tar of a path to `to` as fast as that takes it, and ends it. @throws Refusal 404 if there is no such file */
+  /**
+   * Writes the tar of a path to `to` as fast as that takes it, and ends it.
+   * @throws Refusal 404 if there is no such file
+   */
   read(node: Node, path: string, to: Writable): Promise<void> {
     return this.#use(node, false, async (agent) => {
       const script = '[ -e "$1/$2" ] || exit 44; exec "$0" -c -f - -C "$1" "$2"';

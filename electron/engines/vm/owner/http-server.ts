@@ -15,8 +15,8 @@ export interface Call {
 }
 
 /**
- * Handlers by method and path. `:id` is one part of the path, `*id` can have several. What a handler returns is the response: bytes, or a value as
- * JSON. A handler can also write the response itself.
+ * Handlers by method and path. `:id` is one part of the path, `*id` can have several. What a handler returns is the
+ * response: bytes, or a value as JSON. A handler can also write the response itself.
  */
 export type Routes = Readonly<Record<string, (call: Call) => unknown>>;
 

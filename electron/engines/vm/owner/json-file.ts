@@ -15,7 +15,10 @@ export async function readJson<T>(path: string): Promise<T | null> {
   return ((await machineFile(path).readJson()) as T | undefined) ?? null;
 }
 
-/** Removes a folder without a description, which a killed process has left. If the description was damaged, the disks stay as long as its copy does. */
+/**
+ * Removes a folder without a description, which a killed process has left. If the description was damaged, the disks
+ * stay as long as its copy does.
+ */
 export async function removeUnfinished(folder: string): Promise<void> {
   if ((await damagedFiles(folder)).length === 0) await rm(folder, { recursive: true });
 }

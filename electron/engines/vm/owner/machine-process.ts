@@ -3,7 +3,8 @@ import { setTimeout } from 'node:timers/promises';
 import { statOf } from '../../../lib/process-stat.ts';
 
 /**
- * A machine is recognised by its command line, which has the id of its node: process ids are used again, and other programs start QEMU, too.
+ * A machine is recognised by its command line, which has the id of its node: process ids are used again, and other
+ * programs start QEMU, too.
  * @returns its process id; null if it does not run
  */
 export async function machineProcess(id: string): Promise<number | null> {

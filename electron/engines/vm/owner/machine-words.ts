@@ -4,7 +4,8 @@ import { volumeSerial } from './machine-settings.ts';
 import type { StoredNode } from './stored-node.ts';
 
 /**
- * MiB that a machine has in addition to the memory limit of its node: the kernel of a container belongs to the host, and is not counted there.
+ * MiB that a machine has in addition to the memory limit of its node: the kernel of a container belongs to the host,
+ * and is not counted there.
  */
 export const kernelMemoryMiB = 96;
 
@@ -14,7 +15,9 @@ export interface MachineDisks {
   readonly volumes: readonly string[];
 }
 
-/** Sockets and files in the folder of a node. QEMU is started there, because paths of sockets can only have 107 bytes. */
+/**
+ * Sockets and files in the folder of a node. QEMU is started there, because paths of sockets can only have 107 bytes.
+ */
 export const machineFiles = {
   control: 'control.sock',
   agent: 'agent.sock',

@@ -15,9 +15,10 @@ import { StoppedFiles } from './stopped-files.ts';
 import { Volumes } from './volumes.ts';
 
 /**
- * Entry of the owner process of all virtual machines: `vm-owner.js STATE CACHE BUILT-AT BUILD`. It serves the Docker API on a socket in the folder STATE, and
- * holds the switches and the connections to the machines. It ends when no machine runs and no client is connected. If it is killed, the machines
- * keep running, and the next client starts it again.
+ * Entry of the owner process of all virtual machines: `vm-owner.js STATE CACHE BUILT-AT BUILD`. It serves the Docker
+ * API on a socket in the folder STATE, and holds the switches and the connections to the machines. It ends when no
+ * machine runs and no client is connected. If it is killed, the machines keep running, and the next client starts it
+ * again.
  */
 const [, , state = '', cache = '', builtAt = '', build = ''] = process.argv;
 /** Milliseconds between two checks whether it is still needed. */

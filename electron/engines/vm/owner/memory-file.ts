@@ -12,7 +12,8 @@ interface Migration {
 }
 
 /**
- * Writes the memory of a machine that stands still to a file. QEMU only sends it over a socket here, since its sandbox forbids other programs.
+ * Writes the memory of a machine that stands still to a file. QEMU only sends it over a socket here, since its sandbox
+ * forbids other programs.
  * @param folder of the node, where QEMU runs
  */
 export async function saveMemory(qmp: Qmp, folder: string, file: string): Promise<void> {

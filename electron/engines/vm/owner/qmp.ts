@@ -19,7 +19,10 @@ interface Waiting {
 /** Milliseconds for an answer. Commands only begin long work, such as saving the memory. */
 const answerTimeout = 30_000;
 
-/** The control connection of a machine: QMP, a line of JSON for each message (qemu.org, "QEMU Machine Protocol Specification"). */
+/**
+ * The control connection of a machine: QMP, a line of JSON for each message (qemu.org, "QEMU Machine Protocol
+ * Specification").
+ */
 export class Qmp {
   readonly #waiting = new Map<number, Waiting>();
   #lastId = 0;

@@ -132,7 +132,10 @@ interface ConnectBody {
   readonly EndpointConfig?: { readonly IPAMConfig?: { readonly IPv4Address?: string } };
 }
 
-/** Whether labels have all of the filter: `{"label":["name=value","name"]}`, or as the `docker` command writes it, `{"label":{"name":true}}`. */
+/**
+ * Whether labels have all of the filter: `{"label":["name=value","name"]}`, or as the `docker` command writes it,
+ * `{"label":{"name":true}}`.
+ */
 function matches(labels: Readonly<Record<string, string>>, query: URLSearchParams): boolean {
   const { label: wanted = [] } = JSON.parse(query.get('filters') || '{}') as { readonly label?: object };
   return (Array.isArray(wanted) ? (wanted as readonly string[]) : Object.keys(wanted)).every((words) => {

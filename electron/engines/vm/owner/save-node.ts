@@ -19,8 +19,8 @@ interface SavedDisk {
 }
 
 /**
- * Saves the disks of a node, and its memory if it runs. It stands still meanwhile. Nothing is copied except the memory: the layers that the disks
- * have so far are not written any more.
+ * Saves the disks of a node, and its memory if it runs. It stands still meanwhile. Nothing is copied except the memory:
+ * the layers that the disks have so far are not written any more.
  */
 export function saveNode(node: Node, to: string): Promise<void> {
   return node.inTurn(async () => {

@@ -11,13 +11,16 @@ import { volumeDisk } from './volumes.ts';
 const linger = 1500;
 
 /**
- * Access to the files of nodes that do not run, as `docker cp` has. Their disks need a Linux kernel to be read, so a machine starts that runs the
- * agent, but not the node's first program.
+ * Access to the files of nodes that do not run, as `docker cp` has. Their disks need a Linux kernel to be read, so a
+ * machine starts that runs the agent, but not the node's first program.
  */
 export class StoppedFiles {
   readonly #visits = new Map<string, Visit>();
 
-  /** @param writes whether files will change. Saved memory would then no longer fit, so the node boots at the next start. */
+  /**
+   * @param writes whether files will change. Saved memory would then no longer fit, so the node boots at the next
+   *   start.
+   */
   async use<T>(node: Node, writes: boolean, act: (agent: Agent) => Promise<T>): Promise<T> {
     const key = `${node.id} ${writes}`;
     const visit = this.#visits.get(key) ?? new Visit(node, writes, () => this.#visits.delete(key));

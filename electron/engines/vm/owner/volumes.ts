@@ -61,7 +61,10 @@ export class Volumes {
     await rm(folderOf(name), { recursive: true, force: true });
   }
 
-  /** The folder of the disk. Creates it if the volume is new. @param from an empty disk image, or the folder of a saved disk */
+  /**
+   * The folder of the disk. Creates it if the volume is new.
+   * @param from an empty disk image, or the folder of a saved disk
+   */
   async disk(name: string, from: { readonly empty: string } | { readonly saved: string }): Promise<string> {
     if (!this.#all.has(name)) await this.create({ Name: name });
     const disk = diskOf(name);

@@ -7,7 +7,10 @@ const queueLimit = 4 * 2 ** 20;
 
 let clockOffset = 0;
 
-/** `Date.now()` is too coarse to tell a request from its reply, and `performance.now()` stands still while the computer sleeps. */
+/**
+ * `Date.now()` is too coarse to tell a request from its reply, and `performance.now()` stands still while the computer
+ * sleeps.
+ */
 function nowMicros(): number {
   const fine = performance.now();
   if (Math.abs(fine + clockOffset - Date.now()) > 100) clockOffset = Date.now() - fine;

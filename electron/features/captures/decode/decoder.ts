@@ -15,7 +15,10 @@ export interface LabFacts {
 /** Memory stays the same however long a capture runs, and whatever it sees, e.g. a scan of all ports. */
 const most = { flows: 2048, conversations: 1000, messagesInRow: 3 };
 
-/** The nodes that sent and received a frame, or else their addresses. An address that moves between nodes is known by its Ethernet address. */
+/**
+ * The nodes that sent and received a frame, or else their addresses. An address that moves between nodes is known by
+ * its Ethernet address.
+ */
 export function endsOf(headers: Headers, nodeAt: LabFacts['nodeAt']): Pick<PacketRow, 'from' | 'to'> {
   const { from, to, fromMac, toMac } = headers;
   return { from: nodeAt(from) ?? nodeAt(fromMac) ?? from, to: nodeAt(to) ?? nodeAt(toMac) ?? to };

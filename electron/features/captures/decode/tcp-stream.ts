@@ -13,8 +13,8 @@ export interface Piece<T> {
 const mostHeld = { bytes: 2 ** 20, segments: 256 };
 
 /**
- * Puts one direction of a TCP connection back together. Positions count the bytes from the first segment that was seen, so they do not wrap around
- * as sequence numbers do.
+ * Puts one direction of a TCP connection back together. Positions count the bytes from the first segment that was seen,
+ * so they do not wrap around as sequence numbers do.
  */
 export class TcpStream<T> {
   /** The position of the next byte to pass on. */
@@ -47,7 +47,9 @@ export class TcpStream<T> {
     return this.#release();
   }
 
-  /** Takes an acknowledgement of the receiver. What it has got is not sent again, so nothing waits for it any longer. */
+  /**
+   * Takes an acknowledgement of the receiver. What it has got is not sent again, so nothing waits for it any longer.
+   */
   acknowledge(ack: number): readonly Piece<T>[] {
     this.#acked = Math.max(this.#acked, this.positionOf(ack));
     return this.#release();

@@ -13,7 +13,10 @@ interface Entry {
   readonly seen: Map<string, number>;
 }
 
-/** A frame between two captured nodes is seen by both. This tells the first sighting from the others, and from a frame that is really sent twice. */
+/**
+ * A frame between two captured nodes is seen by both. This tells the first sighting from the others, and from a frame
+ * that is really sent twice.
+ */
 export class Sightings {
   #recent = new Map<string, Entry>();
   #older = new Map<string, Entry>();

@@ -16,7 +16,10 @@ export type Packet = Frame & TapPoint;
 /** A program that prints pcap and ends with its input. Its other output is that of tcpdump. */
 export type TapSource = Omit<Attached, 'write' | 'resize'>;
 
-/** Bytes that wait for the reader. Beyond that the source is paused, and it is the kernel that drops packets and counts them. */
+/**
+ * Bytes that wait for the reader. Beyond that the source is paused, and it is the kernel that drops packets and counts
+ * them.
+ */
 const mostWaiting = 4 * 2 ** 20;
 /** What a waiting frame costs apart from its bytes. */
 const frameOverhead = 200;

@@ -1,9 +1,10 @@
 /**
- * The interface is found by its Ethernet address: its name changes when the node is reconnected, and a bridge in the node can have taken its IP
- * address. Such a bridge can also copy the Ethernet address, but has no peer (`@`), so it comes last.
+ * The interface is found by its Ethernet address: its name changes when the node is reconnected, and a bridge in the
+ * node can have taken its IP address. Such a bridge can also copy the Ethernet address, but has no peer (`@`), so it
+ * comes last.
  *
- * The end of the input stops tcpdump, also if Quorate is killed. `timeout` is for a connection that dies without an end.
- * `-Z root`: it may not change its user. `-B`: with `--immediate-mode`, each packet takes 64 KiB of the buffer.
+ * The end of the input stops tcpdump, also if Quorate is killed. `timeout` is for a connection that dies without an
+ * end. `-Z root`: it may not change its user. `-B`: with `--immediate-mode`, each packet takes 64 KiB of the buffer.
  */
 const script = `
 links=$(ip -o link show | grep -F "link/ether $1 ")

@@ -17,8 +17,8 @@ export interface Checked extends Pick<ExperimentView, 'verdict' | 'writes' | 'lo
 const endOf = ({ ms, took }: Write) => ms + took;
 
 /**
- * Compares what the clients were told with the rows that exist. Each write is a row of its own, so this needs no search, and takes time in
- * proportion to the history.
+ * Compares what the clients were told with the rows that exist. Each write is a row of its own, so this needs no
+ * search, and takes time in proportion to the history.
  * @param final null if the rows were not read: the verdict is `unknown` then
  * @param duration how long the clients have written, in ms
  */
@@ -71,7 +71,10 @@ export function checkHistory(history: readonly ClientHistory[], final: FinalRead
   };
 }
 
-/** The reads that lack a lasting write which was acknowledged before they began. Lost writes do not count, because no server should have them. */
+/**
+ * The reads that lack a lasting write which was acknowledged before they began. Lost writes do not count, because no
+ * server should have them.
+ */
 function staleReads(
   { node, reads }: ClientHistory,
   writers: readonly { readonly node: string; readonly lasting: readonly Write[] }[],
@@ -84,7 +87,9 @@ function staleReads(
   });
 }
 
-/** A client waits for each result before its next write, so the first one that is missing was also acknowledged first. */
+/**
+ * A client waits for each result before its next write, so the first one that is missing was also acknowledged first.
+ */
 function firstMissing(writes: readonly Write[], ranges: readonly (readonly [number, number])[]): Write | undefined {
   let next = writes[0];
   for (const [first, last] of ranges) {

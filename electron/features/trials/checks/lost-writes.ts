@@ -13,7 +13,10 @@ export interface Counts {
   readonly refusedPresent: number | null;
 }
 
-/** The writes that were acknowledged and have no row. One without an answer is never lost. @param found the numbers of the rows */
+/**
+ * The writes that were acknowledged and have no row. One without an answer is never lost.
+ * @param found the numbers of the rows
+ */
 export const lostAmong = <W extends Numbered>(writes: readonly W[], found: ReadonlySet<number>): readonly W[] =>
   writes.filter(({ n, result }) => result === 'acknowledged' && !found.has(n));
 

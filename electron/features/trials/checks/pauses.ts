@@ -10,7 +10,10 @@ export interface Span {
   readonly to: Millis;
 }
 
-/** Milliseconds. A shorter time between two acknowledged writes is explained by the pace of the client, or by how long a write takes. */
+/**
+ * Milliseconds. A shorter time between two acknowledged writes is explained by the pace of the client, or by how long a
+ * write takes.
+ */
 export const shortestPause = ({ pace, roundTrip }: Pick<History, 'pace' | 'roundTrip'>): number =>
   missedInPause * Math.max(pace, roundTrip);
 
@@ -31,7 +34,10 @@ export function spansBetween(times: readonly Millis[], { from, to }: Span): read
 export const wasInterrupted = (history: History, faultAt: Millis): boolean =>
   history.failed.some(({ endedAt }) => (endedAt ?? 0) >= faultAt);
 
-/** The longest time without an acknowledged write since a fault, in steps of 0.1. 0 if no write has failed, and there was no pause. */
+/**
+ * The longest time without an acknowledged write since a fault, in steps of 0.1. 0 if no write has failed, and there
+ * was no pause.
+ */
 export function secondsWithoutWrites(history: History, faultAt: Millis, now: Millis): number {
   const spans = spansBetween(acknowledgedAt(history), { from: faultAt, to: now });
   const longest = Math.max(...spans.map(({ from, to }) => to - from));

@@ -6,8 +6,9 @@ import { acknowledgedAt, shortestPause } from './pauses.ts';
 export const steadyTime = 2000;
 
 /**
- * Whether writes work, as every trial means it: those sent after `since` have been acknowledged for {@link steadyTime} without a pause, and the
- * newest result is an acknowledgement. Single writes may fail in between, as they do on a bad link.
+ * Whether writes work, as every trial means it: those sent after `since` have been acknowledged for {@link steadyTime}
+ * without a pause, and the newest result is an acknowledgement. Single writes may fail in between, as they do on a bad
+ * link.
  */
 export function writesWork(history: History, since: Millis, now: Millis): boolean {
   const newest = history.writes.findLast(({ result }) => result !== null);

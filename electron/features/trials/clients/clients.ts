@@ -29,8 +29,8 @@ export interface ClientParts {
 }
 
 /**
- * The clients of a trial. A {@link Writer} follows the leader, and so times a failover. A {@link NodeClient} stays with its server, so both sides
- * of a cut have one, and it finds the writes that a cut-off server acknowledges.
+ * The clients of a trial. A {@link Writer} follows the leader, and so times a failover. A {@link NodeClient} stays with
+ * its server, so both sides of a cut have one, and it finds the writes that a cut-off server acknowledges.
  */
 export class Clients {
   /** Is notified of each response to a writer. */
@@ -62,7 +62,9 @@ export class Clients {
     return this.#all.some(({ history }) => history.waiting.length > 0);
   }
 
-  /** Milliseconds between two writes of a writer. Writes that follow each other faster than a round trip would queue up. */
+  /**
+   * Milliseconds between two writes of a writer. Writes that follow each other faster than a round trip would queue up.
+   */
   get pace(): number {
     return usualPace + (this.parts.factors.links - 1) * 3 * usualPace;
   }

@@ -7,7 +7,10 @@ import { History, usualPace } from '../history.ts';
 import { OwnServer } from './own-server.ts';
 import { whyNot } from '../changes.ts';
 
-/** In ms. A read returns all rows, so the pause after it grows by `perRow` for each, which keeps the load on the server level. */
+/**
+ * In ms. A read returns all rows, so the pause after it grows by `perRow` for each, which keeps the load on the server
+ * level.
+ */
 const pauses = { write: usualPace, read: 400, perRow: 0.25, unconnected: 500 } as const;
 
 /** How many times as long a client pauses whose requests are processes. */
@@ -21,13 +24,17 @@ export interface NodeClientOptions {
   readonly node: string;
   /** The series of each client, by its node. */
   readonly series: ReadonlyMap<string, string>;
-  /** Creates a test client on the node. Writes and reads have one each, so that a read does not wait for a write that hangs. */
+  /**
+   * Creates a test client on the node. Writes and reads have one each, so that a read does not wait for a write that
+   * hangs.
+   */
   readonly client: () => TestClient;
 }
 
 /**
- * A client that stays with the server of its node, whatever the role of that server is. It sends one write at a time, and never the same one
- * twice. All times are taken in this process, so a write that ends before a read begins was really acknowledged before it.
+ * A client that stays with the server of its node, whatever the role of that server is. It sends one write at a time,
+ * and never the same one twice. All times are taken in this process, so a write that ends before a read begins was
+ * really acknowledged before it.
  */
 export class NodeClient {
   readonly node: string;
@@ -107,7 +114,8 @@ export class NodeClient {
       isInDoubt = false;
       return isWritten;
     };
-    // A copy that was promoted before it had all rows lacks the mark. After the stop, the mark is missing because it was removed.
+    // A copy that was promoted before it had all rows lacks the mark. After the stop, the mark is missing because it
+    // was removed.
     const sendWithMark = async () => {
       if (this.#isRunning) await server.ask((connection) => connection.mark(series));
       return this.#isRunning && send();

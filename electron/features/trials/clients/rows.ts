@@ -7,8 +7,8 @@ import type { Clients } from './clients.ts';
 import type { Writer } from './writer.ts';
 
 /**
- * In ms. `request`: until any server accepts one. `copied`: until all have a row. `gone`: until none has one any more. `watch`: in which the
- * rows of a trial that still runs grow.
+ * In ms. `request`: until any server accepts one. `copied`: until all have a row. `gone`: until none has one any more.
+ * `watch`: in which the rows of a trial that still runs grow.
  */
 const limits = { request: 20_000, copied: 10_000, gone: 90_000, watch: 500 } as const;
 
@@ -42,7 +42,8 @@ export class Rows {
 
   /**
    * Removes the rows that earlier trials have left, and writes the marks.
-   * @throws LabError 'step/timeout' if no server accepts writes, 'lab/busy' while a trial of another computer is running
+   * @throws LabError 'step/timeout' if no server accepts writes, 'lab/busy' while a trial of another computer is
+   *   running
    */
   async begin(task: Waiting): Promise<void> {
     for (const { node } of this.#servers) this.cleanUpIfKilled(node);

@@ -106,12 +106,15 @@ export class Writer {
     if (!this.#writing) return;
     if (!this.#isBacklogged()) void this.#attempt();
     if (this.options.reads !== false) for (const session of this.#connections.all()) void this.#read(session);
-    // A server that has given up a connection during a partition cannot say on it that it leads now. Only a request shows that.
+    // A server that has given up a connection during a partition cannot say on it that it leads now. Only a request
+    // shows that.
     for (const session of this.#connections.toProbe())
       void whyNot(session.ask((connection) => connection.read(this.series, 0)));
   }
 
-  /** On a busy machine, processes that start faster than they end would slow each other down until none ends in time. */
+  /**
+   * On a busy machine, processes that start faster than they end would slow each other down until none ends in time.
+   */
   #isBacklogged(): boolean {
     if (this.options.client.isCostly !== true) return false;
     const { waiting, roundTrip } = this.history;

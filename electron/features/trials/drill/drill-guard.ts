@@ -13,7 +13,10 @@ import type { ClientSpec, DrillRequest, Recipe } from '../../../core/recipes/rec
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Operator } from '../../../core/steps/step.ts';
 
-/** Keeps the user's data through a drill: checks the copies before the fault, and again before the old primary is made to follow. */
+/**
+ * Keeps the user's data through a drill: checks the copies before the fault, and again before the old primary is made
+ * to follow.
+ */
 export class DrillGuard {
   readonly #heir: string | null;
   readonly #changes: readonly Change[];

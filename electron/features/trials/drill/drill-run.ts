@@ -24,7 +24,10 @@ export interface Promotion {
   readonly commands: readonly NodeCommand[];
   /** Those that have run. */
   readonly typed: NodeCommand[];
-  /** The commands that make the returning node follow, in the databases that were promoted so far. It can be the only active one of the others. */
+  /**
+   * The commands that make the returning node follow, in the databases that were promoted so far. It can be the only
+   * active one of the others.
+   */
   rejoin(): readonly NodeCommand[];
 }
 

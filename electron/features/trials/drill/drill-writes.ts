@@ -26,7 +26,10 @@ export class DrillWrites {
     private readonly clients: Pick<Clients, 'onNodes'>,
   ) {}
 
-  /** Compares the histories with the rows that exist now. A write that was lost once stays lost, even if a returning copy has it. */
+  /**
+   * Compares the histories with the rows that exist now. A write that was lost once stays lost, even if a returning
+   * copy has it.
+   */
   check(found: FoundRows, faultAt: Millis): void {
     const missing = ({ history, series }: Pick<Writer, 'history' | 'series'>) =>
       lostAmong(history.acknowledged(), found.get(series) ?? new Set()).map(({ n, endedAt }) => ({

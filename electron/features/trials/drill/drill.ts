@@ -30,7 +30,10 @@ export interface Instruments {
   readonly path: ((onChange: () => void) => DataPath) | null;
 }
 
-/** The measurement of a drill: what the clients and the observers see around one fault. Its methods are called in their order here. */
+/**
+ * The measurement of a drill: what the clients and the observers see around one fault. Its methods are called in their
+ * order here.
+ */
 export class Drill {
   /** Why the rows could not be removed. */
   left: string | null = null;
@@ -126,7 +129,8 @@ export class Drill {
     task.changed();
     await striking;
     laps.add('broken', this.subject.done, Date.now());
-    // The next regular write can be 200 ms away. A quick operator could have promoted another server by then, unnoticed.
+    // The next regular write can be 200 ms away. A quick operator could have promoted another server by then,
+    // unnoticed.
     this.#writer.writeNow();
     task.changed();
   }
@@ -136,12 +140,17 @@ export class Drill {
     this.#failover.laps?.add('promote', 'The drill starts the promotion', Date.now());
   }
 
-  /** To be called after each command of the promotion. Writes immediately, because writes may work again from now on. */
+  /**
+   * To be called after each command of the promotion. Writes immediately, because writes may work again from now on.
+   */
   commandEnded(): void {
     if (this.#writer.history.acknowledged((this.#at ?? 0) + 1).length === 0) this.#writer.writeNow();
   }
 
-  /** Waits until writes work again and the roles are stable, or until no write has failed for a while. Reaching the limit is a result. */
+  /**
+   * Waits until writes work again and the roles are stable, or until no write has failed for a while. Reaching the
+   * limit is a result.
+   */
   async measure(task: Task): Promise<void> {
     const at = this.#at ?? 0;
     const { history } = this.#writer;
@@ -160,7 +169,10 @@ export class Drill {
     task.note(outcomeNote(this.#outcome, history, at, limit, unsettled()));
   }
 
-  /** Stops the clients, and checks whether each acknowledged write still exists. If no server responds, that is unknown, which is no error. */
+  /**
+   * Stops the clients, and checks whether each acknowledged write still exists. If no server responds, that is unknown,
+   * which is no error.
+   */
   async readBack(task: Task): Promise<void> {
     const read = await this.instruments.rows.read(task);
     if ('why' in read) return task.note(`Writes not checked: ${read.why}`);

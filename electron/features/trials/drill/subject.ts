@@ -17,7 +17,10 @@ export interface DrillSubject {
   readonly from: string;
   /** Shown once the fault is made, e.g. `node-1 killed`. */
   readonly done: string;
-  /** The commands that bring the node back, and make it follow in the databases that were promoted by hand so far. Null if a supervisor does. */
+  /**
+   * The commands that bring the node back, and make it follow in the databases that were promoted by hand so far. Null
+   * if a supervisor does.
+   */
   readonly remedy: (() => DrillView['remedy']) | null;
   /** What has to leave the broken node until traffic flows again. */
   readonly moves: readonly Move[];

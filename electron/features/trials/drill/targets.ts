@@ -5,7 +5,11 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import { resolveNode } from '../../../../shared/verdict/roles.ts';
 import type { Workloads } from '../../../core/recipes/workloads.ts';
 
-/** Chooses the node to break. @param checks what the recipe demands of a role @throws LabError 'input/unknown' | 'input/invalid' */
+/**
+ * Chooses the node to break.
+ * @param checks what the recipe demands of a role
+ * @throws LabError 'input/unknown' | 'input/invalid'
+ */
 export function chooseTarget(
   asked: DrillAsked,
   view: LabView,

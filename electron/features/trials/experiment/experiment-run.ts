@@ -21,7 +21,10 @@ import { reportOf, viewOf, type Progress } from './report.ts';
 import { Steps } from './steps.ts';
 import { Disks, type PlanReplace } from '../faults/disks.ts';
 
-/** In ms. `view`: while the clients write, it is at most this old, since each one checks the whole history. `read`: for the rows at the end. */
+/**
+ * In ms. `view`: while the clients write, it is at most this old, since each one checks the whole history. `read`: for
+ * the rows at the end.
+ */
 const times = { view: 500, read: 60_000 } as const;
 
 /** What an experiment gets from outside. */

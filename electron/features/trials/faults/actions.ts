@@ -20,7 +20,10 @@ export interface Replaced {
   readonly keeper: string | null;
 }
 
-/** Runs actions of the recipe. They may erase the clients' rows, but other data only with the user's consent (docs/headline.md). */
+/**
+ * Runs actions of the recipe. They may erase the clients' rows, but other data only with the user's consent
+ * (docs/headline.md).
+ */
 export class Actions {
   constructor(
     private readonly stage: Stage,
@@ -43,14 +46,16 @@ export class Actions {
     try {
       await this.#runChecked(asked, refusesItself, replaced);
     } catch (error) {
-      // A server that the action has left stopped cannot be asked. The failed step shows that, and the first error is the cause.
+      // A server that the action has left stopped cannot be asked. The failed step shows that, and the first error is
+      // the cause.
       await whyNot(this.stage.run(held, { whole: true }));
       throw error;
     }
   }
 
   /**
-   * With `force`, an action also erases what arrives after {@link OwnData} has looked. So an old primary refuses writes from now on.
+   * With `force`, an action also erases what arrives after {@link OwnData} has looked. So an old primary refuses writes
+   * from now on.
    * @returns the steps that end this
    */
   async #hold(node: string | undefined): Promise<readonly Step[]> {
@@ -77,7 +82,10 @@ export class Actions {
     await this.runAsItIs({ ...asked, settings: { ...forced, ...asked.settings } });
   }
 
-  /** Never adds `force`. A cancel waits for its end, so that no server is left stopped. @throws LabError of the action */
+  /**
+   * Never adds `force`. A cancel waits for its end, so that no server is left stopped.
+   * @throws LabError of the action
+   */
   async runAsItIs(asked: ActionInput): Promise<void> {
     const { stage, trial } = this;
     const { title, steps } = await this.plan(asked);

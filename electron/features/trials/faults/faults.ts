@@ -30,7 +30,10 @@ export interface FaultNotes {
 
 const unseen: OnCommand = () => undefined;
 
-/** Makes the faults of a trial, and ends them. The end goes by the notes and by what it finds, so another process can do it, and do it twice. */
+/**
+ * Makes the faults of a trial, and ends them. The end goes by the notes and by what it finds, so another process can do
+ * it, and do it twice.
+ */
 export class Faults {
   readonly #undos: (() => Promise<void>)[] = [];
 
@@ -45,7 +48,11 @@ export class Faults {
     return broken.length > 0 || links !== null || this.#undos.length > 0;
   }
 
-  /** Notes that a node is about to be broken. @returns the node, so that the fault itself takes no time to prepare @throws LabError */
+  /**
+   * Notes that a node is about to be broken.
+   * @returns the node, so that the fault itself takes no time to prepare
+   * @throws LabError
+   */
   async aimAt(node: string): Promise<BreakableNode> {
     const { broken } = this.notes.record;
     if (!broken.includes(node)) await this.notes.note({ broken: [...broken, node] });
@@ -54,14 +61,20 @@ export class Faults {
     return found;
   }
 
-  /** Kills, pauses, starts etc. nodes at the same time. @throws LabError of the first that failed, after all have ended */
+  /**
+   * Kills, pauses, starts etc. nodes at the same time.
+   * @throws LabError of the first that failed, after all have ended
+   */
   async onNodes(nodes: readonly string[], action: NodeAction, onCommand = unseen): Promise<void> {
     const aimed: BreakableNode[] = [];
     for (const node of nodes) aimed.push(await this.aimAt(node));
     await allEnded(aimed.map((node) => node.act(action, onCommand)));
   }
 
-  /** To be called before the first fault of a link. @param own the user's faults of links, which come back at each heal */
+  /**
+   * To be called before the first fault of a link.
+   * @param own the user's faults of links, which come back at each heal
+   */
   async aimAtLinks(own: readonly LabLink[]): Promise<void> {
     if (this.notes.record.links === null) await this.notes.note({ links: own });
   }

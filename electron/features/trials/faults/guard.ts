@@ -59,8 +59,8 @@ export interface Ending {
 }
 
 /**
- * Waits until faults can end without making an emptier copy the source of the others. That can take a failover. The user can have changed
- * anything since {@link faultGuard} has looked.
+ * Waits until faults can end without making an emptier copy the source of the others. That can take a failover. The
+ * user can have changed anything since {@link faultGuard} has looked.
  * @param ending without it, all faults of the trial
  * @throws LabError 'step/timeout' with the refusal of the guard
  */

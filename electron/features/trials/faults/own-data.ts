@@ -7,8 +7,8 @@ import type { Trial } from '../trial.ts';
 import type { Digest } from '../../../core/recipes/guard/copies.ts';
 
 /**
- * Tells whether replacing the copy on a node would cost anything but the clients' rows. It would not if the rest of its data is what
- * the first leader had passed on to all nodes, or is the same as on the node that replaces it.
+ * Tells whether replacing the copy on a node would cost anything but the clients' rows. It would not if the rest of its
+ * data is what the first leader had passed on to all nodes, or is the same as on the node that replaces it.
  */
 export class OwnData {
   constructor(

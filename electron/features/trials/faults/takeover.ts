@@ -24,7 +24,9 @@ export function sidesIn({ record }: Trial, view: LabView): readonly (readonly st
   return sidesOf(labLinks(view), nodes).toSorted((a, b) => b.length - a.length);
 }
 
-/** Does what an operator would do about the leader: replaces a lost one, and makes the old one follow when it is back. */
+/**
+ * Does what an operator would do about the leader: replaces a lost one, and makes the old one follow when it is back.
+ */
 export class Takeover {
   constructor(
     private readonly stage: Stage,
@@ -33,7 +35,9 @@ export class Takeover {
     private readonly disks: Disks,
   ) {}
 
-  /** Ends all faults, and makes all servers follow one leader, as a `TrialPlan.undo`. It needs nothing but the record. */
+  /**
+   * Ends all faults, and makes all servers follow one leader, as a `TrialPlan.undo`. It needs nothing but the record.
+   */
   async undo(attempt: Attempt): Promise<boolean> {
     const { stage, trial } = this;
     if (!trial.record.hasBegun) return true;
@@ -74,7 +78,10 @@ export class Takeover {
     }
   }
 
-  /** Starts the servers that a promotion has stopped, or a fault has killed. To be called before nodes are started, whose servers start by themselves. */
+  /**
+   * Starts the servers that a promotion has stopped, or a fault has killed. To be called before nodes are started,
+   * whose servers start by themselves.
+   */
   async startServers(): Promise<void> {
     const { record, lab } = this.trial;
     const touched = record.leaders.length > 1 ? record.clients : record.broken;
@@ -88,7 +95,10 @@ export class Takeover {
     if (chains.length > 0) await this.stage.run([commandsStep('servers', 'Start the stopped servers', chains)]);
   }
 
-  /** Waits until all servers respond, and agree on a leader unless a person has to choose. @returns what is missing at the limit, or null */
+  /**
+   * Waits until all servers respond, and agree on a leader unless a person has to choose.
+   * @returns what is missing at the limit, or null
+   */
   settle(): Promise<string | null> {
     const { stage, trial } = this;
     const { database, byHand } = trial.lab.canary;
@@ -104,7 +114,10 @@ export class Takeover {
     });
   }
 
-  /** Makes every server follow the one that was promoted last. @throws LabError of an action, also if the user's data is at stake */
+  /**
+   * Makes every server follow the one that was promoted last.
+   * @throws LabError of an action, also if the user's data is at stake
+   */
   async reunite(): Promise<void> {
     const { stage, trial } = this;
     const { byHand } = trial.lab.canary;
@@ -125,7 +138,10 @@ export class Takeover {
     }
   }
 
-  /** A repair can save the data of the side that loses in a file, which should not have the clients' rows. Those that stay are removed later. */
+  /**
+   * A repair can save the data of the side that loses in a file, which should not have the clients' rows. Those that
+   * stay are removed later.
+   */
   async #clearRivals(): Promise<void> {
     const { stage, trial } = this;
     const view = await stage.look();
@@ -134,7 +150,10 @@ export class Takeover {
     if (keeper !== null && rivals.length > 0) await trial.rows.removeOn(toTheEnd, rivals, 0);
   }
 
-  /** The standbys of the largest side, those with most rows first. None if the leader is there, and no other side is as large. */
+  /**
+   * The standbys of the largest side, those with most rows first. None if the leader is there, and no other side is as
+   * large.
+   */
   async #heirs(task: Task): Promise<readonly string[]> {
     const { stage, trial } = this;
     const view = await stage.look();

@@ -4,8 +4,9 @@ import type { SkippedNode } from '../../../../shared/model/proof.ts';
 import { leaderOf } from '../checks/stable.ts';
 
 /**
- * The nodes that a test client can run on while others are killed, best first. Followers write over the network, as other clients do.
- * Members whose server does not respond, or that have none, come later, and last those that a cut link keeps from the leader.
+ * The nodes that a test client can run on while others are killed, best first. Followers write over the network, as
+ * other clients do. Members whose server does not respond, or that have none, come later, and last those that a cut
+ * link keeps from the leader.
  */
 export function writersWithout(view: LabView, database: string, killed: readonly string[]): readonly string[] {
   const written = view.databases.find(({ id }) => id === database);
@@ -28,8 +29,8 @@ export function writersWithout(view: LabView, database: string, killed: readonly
 }
 
 /**
- * The nodes to kill, in an order that keeps the lab as it is for as long as possible. The leader comes late, since its kill moves the roles.
- * Nodes with a problem come last, since their start can end it.
+ * The nodes to kill, in an order that keeps the lab as it is for as long as possible. The leader comes late, since its
+ * kill moves the roles. Nodes with a problem come last, since their start can end it.
  * @param asked empty for all
  * @param troubled nodes with a problem that the view may not show
  */

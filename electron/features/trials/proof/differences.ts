@@ -22,8 +22,9 @@ const pairs = (before: LabView, now: LabView): readonly (readonly [DatabaseView,
   before.databases.flatMap((old) => now.databases.filter(({ id }) => id === old.id).map((one) => [old, one] as const));
 
 /**
- * A change that stays when the killed node is started again, in words. Null if there is none. A promoted copy can lack rows of the user, and a
- * vote stays where it went. A newly elected leader has all rows, and a restore would not bring the old one back.
+ * A change that stays when the killed node is started again, in words. Null if there is none. A promoted copy can lack
+ * rows of the user, and a vote stays where it went. A newly elected leader has all rows, and a restore would not bring
+ * the old one back.
  */
 export function lastingChange(before: LabView, now: LabView): string | null {
   for (const [old, database] of pairs(before, now)) {

@@ -45,7 +45,10 @@ export async function firstWrite(
 /** Why its last write failed. */
 export const whyOf = ({ history }: Writer): string => history.why ?? 'No server responds.';
 
-/** Stops all clients, and counts the writes of one that were acknowledged until a time and are gone. @throws LabError 'cancelled' */
+/**
+ * Stops all clients, and counts the writes of one that were acknowledged until a time and are gone.
+ * @throws LabError 'cancelled'
+ */
 export async function lostUntil(
   { rows }: Writing,
   writer: Writer,

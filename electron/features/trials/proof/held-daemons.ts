@@ -13,7 +13,10 @@ export interface HeldDaemon {
 /** Milliseconds for a node to answer. */
 const timeout = 10_000;
 
-/** Prints the services of runit that are meant to run and do not (sv(8)), and the names of processes in state T (proc_pid_status(5)). */
+/**
+ * Prints the services of runit that are meant to run and do not (sv(8)), and the names of processes in state T
+ * (proc_pid_status(5)).
+ */
 const script = `sv status /etc/service/* 2>/dev/null
 grep -ls '^State:.T' /proc/[0-9]*/status | while read -r file; do grep -s '^Name:' "$file"; done`;
 
@@ -32,7 +35,10 @@ export async function heldDaemons(engine: Pick<NodeAccess, 'exec'>, { nodes }: F
   return (await Promise.all(asked)).flat();
 }
 
-/** Reads lines such as `down: /etc/service/cron: 5s, normally up` and `Name: cron`. With `want up`, runit is already starting the service. */
+/**
+ * Reads lines such as `down: /etc/service/cron: 5s, normally up` and `Name: cron`. With `want up`, runit is already
+ * starting the service.
+ */
 export function readHeld(node: string, output: string): readonly HeldDaemon[] {
   const named = (pattern: RegExp, state: HeldDaemon['state']) =>
     [...new Set([...output.matchAll(pattern)].map(([, name = '']) => name))].map((name) => ({ node, name, state }));

@@ -18,7 +18,10 @@ import { firstWrite, lostUntil, openWriter, whyOf, type Writing } from './first-
 
 /** In ms. */
 const times = {
-  /** For which the headline must stay the same to count as a prediction. The first writes also reach all copies meanwhile. */
+  /**
+   * For which the headline must stay the same to count as a prediction. The first writes also reach all copies
+   * meanwhile.
+   */
   steady: 2000,
   /** For the first write from one node, if the headline says that it works, and if it does not. */
   promised: 20_000,
@@ -30,7 +33,10 @@ const mostWriters = 3;
 
 type Progress = Pick<Task, 'signal' | 'note'>;
 
-/** The measurement of one kill in a proof: a client on another node writes, and what happens is compared with the headline. */
+/**
+ * The measurement of one kill in a proof: a client on another node writes, and what happens is compared with the
+ * headline.
+ */
 export class Kill {
   #writer: Writer | undefined;
   readonly #unwatch: () => void;
@@ -80,7 +86,11 @@ export class Kill {
     return this.#lasting;
   }
 
-  /** Writes the rows that must outlive the node, and takes the prediction. @returns whether the node can be killed @throws LabError 'cancelled' */
+  /**
+   * Writes the rows that must outlive the node, and takes the prediction.
+   * @returns whether the node can be killed
+   * @throws LabError 'cancelled'
+   */
   async prepare(task: Progress): Promise<boolean> {
     const { writing } = this;
     const { view, canary, request } = this.lab;
@@ -103,8 +113,8 @@ export class Kill {
       }
       failed.push({ writer, why });
     }
-    // A client can depend on the server of its own node, and a leader need not accept clients from its own address. Their failures prove
-    // nothing about the clients on the node that was left out.
+    // A client can depend on the server of its own node, and a leader need not accept clients from its own address.
+    // Their failures prove nothing about the clients on the node that was left out.
     const replicas = writtenIn(this.lab, view)?.replicas ?? [];
     const followers = replicas.filter(({ answers, leads }) => answers && leads !== true).map(({ node }) => node);
     const witness =
@@ -178,7 +188,8 @@ export class Kill {
   }
 
   /**
-   * If the client's own node has become the leader, its writes do not use the network. A client on a follower has to confirm them.
+   * If the client's own node has become the leader, its writes do not use the network. A client on a follower has to
+   * confirm them.
    * @returns why none can; null if one can, or if there is no follower
    */
   async #failureOverNetwork({ node }: Writer, task: Progress, limit: number): Promise<string | null> {
@@ -200,7 +211,10 @@ export class Kill {
     return failure;
   }
 
-  /** The headline if it is red for something that the test client would not notice. If it contradicts the client, the client is right. */
+  /**
+   * The headline if it is red for something that the test client would not notice. If it contradicts the client, the
+   * client is right.
+   */
   #otherOutage(): string | null {
     const { ground, text, detail } = headlineOf(this.#latest);
     const written = writtenIn(this.lab, this.#latest);
@@ -227,8 +241,8 @@ function outcome(
 }
 
 /**
- * Milliseconds after a kill. `hold`: before this, a write proves nothing. A cluster manager takes seconds to notice a loss, and may stop the
- * database only then. `failover`: how long to wait for writes that were not predicted.
+ * Milliseconds after a kill. `hold`: before this, a write proves nothing. A cluster manager takes seconds to notice a
+ * loss, and may stop the database only then. `failover`: how long to wait for writes that were not predicted.
  */
 function pace({ databases }: LabView): { readonly hold: number; readonly failover: number } {
   if (databases.some(({ promotedBy }) => promotedBy !== undefined)) return { hold: 15_000, failover: 40_000 };

@@ -35,7 +35,10 @@ import { heldDaemons } from './held-daemons.ts';
 import { Kill } from './kill.ts';
 import { consentTo, previewProof, readWarned } from './preview.ts';
 
-/** In ms: for a steady headline, for the lab to work as before after a start and after a restore, and for its daemons to reconnect. */
+/**
+ * In ms: for a steady headline, for the lab to work as before after a start and after a restore, and for its daemons to
+ * reconnect.
+ */
 const times = { steady: 2000, started: 90_000, restored: 180_000, reconnected: 30_000, nextLook: 500 } as const;
 
 interface Stores {
@@ -43,7 +46,10 @@ interface Stores {
   readonly results: Pick<Results, 'keepProof'>;
 }
 
-/** Tests the headline of a lab with real kills and writes. @throws LabError 'input/*' | 'engine/refused' before anything is changed */
+/**
+ * Tests the headline of a lab with real kills and writes.
+ * @throws LabError 'input/*' | 'engine/refused' before anything is changed
+ */
 export async function planProof(
   deps: RunsDeps,
   run: Parameters<typeof trialRun>[1],
@@ -57,8 +63,8 @@ export async function planProof(
 /**
  * A trial for each node, between taking a snapshot and removing it.
  *
- * A restore restarts all nodes, and so ends what the user has stopped or paused in them. A killed node is therefore only started again, unless
- * that does not bring the lab back.
+ * A restore restarts all nodes, and so ends what the user has stopped or paused in them. A killed node is therefore
+ * only started again, unless that does not bring the lab back.
  */
 class Proof implements Conducting {
   view: ProofView;
@@ -176,7 +182,10 @@ class Proof implements Conducting {
     else this.#show({ trials: [...this.view.trials, kill.result] });
   }
 
-  /** Only starts the node, since the user may have disconnected it. @returns why that has not brought the lab back, or null */
+  /**
+   * Only starts the node, since the user may have disconnected it.
+   * @returns why that has not brought the lab back, or null
+   */
   #start(stage: Stage, trial: Trial, kill: Kill): Promise<string | null> {
     const { node } = kill;
     return stage.work(`start:${node}`, `Start ${node} again`, async (task, onCommand) => {
@@ -245,8 +254,8 @@ const lookAfresh = ({ deps, lab }: Stage): Promise<LabView> =>
   deps.labs.inspect(lab, { timeout: inspectTimeout, warnings: true, afresh: true });
 
 /**
- * Observers that have seen a kill give daemons time to reconnect before they warn. Those of the next command do not, so this looks as they would.
- * Reaching the limit is no failure: the comparison that follows lists what has changed.
+ * Observers that have seen a kill give daemons time to reconnect before they warn. Those of the next command do not, so
+ * this looks as they would. Reaching the limit is no failure: the comparison that follows lists what has changed.
  */
 async function untilReconnected(stage: Stage, task: Task, began: LabView): Promise<void> {
   await new Changes(times.nextLook).within(task, stage.limit(times.reconnected), async () => {

@@ -10,11 +10,15 @@ export interface Trying<R extends Tested = Tested> {
   readonly id: string;
   readonly recipe: R;
   readonly bench: Bench;
-  /** Leaves out the kills after which the verdict promises nothing. They take longest, and can only end in a warning. */
+  /**
+   * Leaves out the kills after which the verdict promises nothing. They take longest, and can only end in a warning.
+   */
   readonly quick: boolean;
   /** The kills that any case of this run has begun, with the id of that case. */
   readonly tried: Map<string, string>;
-  /** Leaves out the kills of a trouble that need a second staging, or that have to wait out a failover that never comes. */
+  /**
+   * Leaves out the kills of a trouble that need a second staging, or that have to wait out a failover that never comes.
+   */
   readonly skipsSlowKills: boolean;
   report(check: Check): void;
   witness(moment: Moment): void;

@@ -20,7 +20,10 @@ export interface Check {
   /** What the recipe or the verdict said, e.g. `writes go on`. */
   readonly claimed: string;
   readonly happened: string;
-  /** `warning`: e.g. the verdict promised too little. `skipped`: another case tries the same, or a quick run leaves it out. */
+  /**
+   * `warning`: e.g. the verdict promised too little. `skipped`: another case tries the same, or a quick run leaves it
+   * out.
+   */
   readonly result: 'passed' | 'warning' | 'failed' | 'skipped';
   /** Lines for the author: the headline, and what scripts have printed. */
   readonly details?: readonly string[];
@@ -53,7 +56,10 @@ export function worstOf(checks: readonly Pick<Check, 'result'>[]): Check['result
   return order.find((one) => checks.some(({ result }) => result === one)) ?? 'skipped';
 }
 
-/** What is kept for a version of a recipe. Null for a run that proves nothing: one that was cut short, or only a part that passed. */
+/**
+ * What is kept for a version of a recipe. Null for a run that proves nothing: one that was cut short, or only a part
+ * that passed.
+ */
 export function resultToKeep({ scope, passed, cases }: TestReport, endedAt: number): RecipeTestResult | null {
   const titles = (wanted: CaseResult['result']) =>
     cases.filter(({ result }) => result === wanted).map(({ title }) => title);

@@ -21,7 +21,10 @@ export interface Backend {
   readonly client: Pick<Client, 'call' | 'subscribe'>;
   readonly engine: Pick<LabListing, 'list'>;
   readonly openTrials: Pick<OpenTrials, 'write' | 'forget'>;
-  /** Runs a script as the recipe's labs do. `timeout` is in ms. @throws LabError 'node/not-running' | 'cancelled' | 'engine/*' */
+  /**
+   * Runs a script as the recipe's labs do. `timeout` is in ms.
+   * @throws LabError 'node/not-running' | 'cancelled' | 'engine/*'
+   */
   runScript(
     view: LabView,
     node: string,
@@ -43,7 +46,10 @@ export async function finished({ client }: Backend, runId: string, signal: Abort
   }
 }
 
-/** An error with the title of the step that has failed, and with what its command has printed. Secrets are masked in both. */
+/**
+ * An error with the title of the step that has failed, and with what its command has printed. Secrets are masked in
+ * both.
+ */
 export function withStep(error: unknown, steps: readonly StepView[]): unknown {
   const step = steps.find(({ state }) => state === 'failed');
   if (step?.error === undefined) return error;

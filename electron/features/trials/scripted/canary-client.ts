@@ -9,7 +9,10 @@ import { newSeries } from '../../../core/recipes/series.ts';
 import { lastLines } from './last-lines.ts';
 import { workingNodes } from '../../../../shared/verdict/working.ts';
 
-/** Milliseconds for one script of the canary. A drill allows less, but a slow write must not look like a refused one here. */
+/**
+ * Milliseconds for one script of the canary. A drill allows less, but a slow write must not look like a refused one
+ * here.
+ */
 const scriptTimeout = 10_000;
 
 /** Milliseconds between two attempts at a script that has failed. */
@@ -104,7 +107,10 @@ export class CanaryClient {
     return (await this.succeed('write', () => ({ n: (n = this.next()) }), nodes)) === null ? null : n;
   }
 
-  /** The stored numbers of this series. Null if no node can list them. @throws LabError 'source/unreadable' for a line of another form */
+  /**
+   * The stored numbers of this series. Null if no node can list them.
+   * @throws LabError 'source/unreadable' for a line of another form
+   */
   async list(nodes?: readonly string[]): Promise<ReadonlySet<number> | null> {
     const printed = await this.succeed('list', undefined, nodes);
     return printed === null ? null : (readList(printed).get(this.drill) ?? new Set());

@@ -39,7 +39,9 @@ export function isSaid(view: LabView, says: Says, about: readonly string[]): boo
   return fitting.length > 0 && about.every((node) => fitting.some((one) => names(one, node)));
 }
 
-/** A sentence about a warning whose line only has the addresses of nodes that it is not about. Null if there is none. */
+/**
+ * A sentence about a warning whose line only has the addresses of nodes that it is not about. Null if there is none.
+ */
 export function wrongQuote({ warnings, nodes }: LabView): string | null {
   for (const warning of warnings) {
     const { quote } = warning;

@@ -21,7 +21,10 @@ export class Moves {
     private readonly note: (words: string) => void,
   ) {}
 
-  /** @returns false if a script says that it cannot stage its trouble here @throws LabError of the first move that fails */
+  /**
+   * @returns false if a script says that it cannot stage its trouble here
+   * @throws LabError of the first move that fails
+   */
   async make(moves: readonly Move[]): Promise<boolean> {
     for (const move of moves) {
       const nodes = this.cast.nodes(move.on);

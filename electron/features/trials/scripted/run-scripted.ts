@@ -3,7 +3,10 @@ import { toTheEnd } from '../changes.ts';
 import type { CanaryClient } from './canary-client.ts';
 import { runTrial, type TrialSteps, type TrialSubject } from '../run-trial.ts';
 
-/** A trial in a lab that exists for it. After a failure or a cancel, that lab is destroyed or examined, so nothing is undone. */
+/**
+ * A trial in a lab that exists for it. After a failure or a cancel, that lab is destroyed or examined, so nothing is
+ * undone.
+ */
 export interface ScriptedPlan<T> {
   schedule(): Promise<T>;
   /** Ends the faults. @returns whether the lab works again, so that its rows can be checked and removed */
@@ -15,7 +18,8 @@ export interface ScriptedPlan<T> {
 const withoutRun: TrialSteps = { toItsEnd: (work) => work(), work: (_id, _title, run) => run(toTheEnd) };
 
 /**
- * Runs a trial whose client is the recipe's scripts. Rows that it cannot remove are no failure, since each client has its own series.
+ * Runs a trial whose client is the recipe's scripts. Rows that it cannot remove are no failure, since each client has
+ * its own series.
  * @throws LabError of the plan
  */
 export async function runScripted<T>(client: CanaryClient, plan: ScriptedPlan<T>): Promise<T> {

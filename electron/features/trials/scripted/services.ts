@@ -7,7 +7,11 @@ import type { ExecResult } from '../../../engines/node-access.ts';
 /** Milliseconds for a script that causes or ends a fault. */
 const faultTimeout = 60_000;
 
-/** Runs a script that has to succeed. @param title for the error @throws LabError 'command/failed' | 'command/timeout' */
+/**
+ * Runs a script that has to succeed.
+ * @param title for the error
+ * @throws LabError 'command/failed' | 'command/timeout'
+ */
 export async function mustRun(lab: TestedLab, node: string, title: string, script: ScriptCall): Promise<string> {
   return requireSuccess(await lab.run(node, script, faultTimeout), node, title);
 }
@@ -30,7 +34,10 @@ done`;
 
 const start = 'for service in $services; do systemctl start "$service"; done';
 
-/** Stops those of these services that run, the last one first, since it may need the earlier ones. The lab's `repair` starts them again. */
+/**
+ * Stops those of these services that run, the last one first, since it may need the earlier ones. The lab's `repair`
+ * starts them again.
+ */
 export function stopServices(lab: TestedLab, nodes: readonly string[], services: readonly string[]): Promise<void> {
   const script = (text: string, names: readonly string[]): ScriptCall => ({
     text,

@@ -80,7 +80,10 @@ export class TestedLab {
     return this.#view.nodes.filter(({ state, cut }) => state === 'running' && !cut).map(({ name }) => name);
   }
 
-  /** Those of {@link usable} that have a client of this cluster. A load balancer has none, and a foreign server is that of another one. */
+  /**
+   * Those of {@link usable} that have a client of this cluster. A load balancer has none, and a foreign server is that
+   * of another one.
+   */
   get members(): readonly string[] {
     const { nodes, databases } = this.#view;
     const others = [
@@ -99,7 +102,12 @@ export class TestedLab {
     return this.#faults.areNoted;
   }
 
-  /** Checks a condition after each change of the lab. @param limit in ms @returns false at the limit @throws LabError 'cancelled' */
+  /**
+   * Checks a condition after each change of the lab.
+   * @param limit in ms
+   * @returns false at the limit
+   * @throws LabError 'cancelled'
+   */
   until(limit: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
     return this.#changes.within(this, limit, isMet);
   }

@@ -10,7 +10,8 @@ const changePace = 200;
 /**
  * Writes from the other nodes while a node is changed. The change begins after the first acknowledged write.
  * @returns the numbers that were acknowledged
- * @throws the error of the change, or LabError 'cancelled' | 'engine/*'; 'command/failed' if no write is acknowledged, since that would prove nothing
+ * @throws the error of the change, or LabError 'cancelled' | 'engine/*'; 'command/failed' if no write is acknowledged,
+ *   since that would prove nothing
  */
 export async function writeDuring(
   client: CanaryClient,
@@ -59,7 +60,10 @@ export class Writes {
     setMaxListeners(Infinity, this.#stop.signal);
   }
 
-  /** Starts the next write if it is due. @throws the error of an earlier one that says nothing about the lab, e.g. of the engine */
+  /**
+   * Starts the next write if it is due.
+   * @throws the error of an earlier one that says nothing about the lab, e.g. of the engine
+   */
   keepUp(usualPace: number): void {
     const pace = usualPace * this.client.slowdown;
     if (this.#errors.length > 0) throw this.#errors[0];

@@ -73,7 +73,10 @@ export class Batches {
     return { ...client, connect: (remote, events) => batched(remote, client.connect(remote, events)) };
   }
 
-  /** Adds no more rows. Resolves when none is on its way, since the process of a script goes on when its connection is closed. */
+  /**
+   * Adds no more rows. Resolves when none is on its way, since the process of a script goes on when its connection is
+   * closed.
+   */
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.allSettled(this.#sent);

@@ -32,7 +32,9 @@ const isIn = (rows: FoundRows, { series, n }: Watched) => rows.get(series)?.has(
 const readerNode = ({ node, placement }: SideClient) =>
   placement.serving.includes(node) ? node : (placement.serving[0] ?? node);
 
-/** Where a majority decides, a side that can write has all writes. Waiting for the others would only make its list old. */
+/**
+ * Where a majority decides, a side that can write has all writes. Waiting for the others would only make its list old.
+ */
 function worthListing({ database, sides }: Round): readonly SideClient[] {
   const writing = sides.filter(({ last }) => last.writes === 'acknowledged');
   return hasVotes(database) && writing.length > 0 ? writing : sides;
@@ -158,7 +160,10 @@ export class Checker {
   }
 }
 
-/** Whether promoting another copy, or keeping another primary, would lose it. @param copies empty where a majority decides */
+/**
+ * Whether promoting another copy, or keeping another primary, would lose it.
+ * @param copies empty where a majority decides
+ */
 export function isAtRisk({ on }: Pick<Watched, 'on'>, copies: readonly Replica[], groups: Round['groups']): boolean {
   const lacking = copies.filter(({ node }) => !on.has(node));
   if (lacking.length === 0) return false;

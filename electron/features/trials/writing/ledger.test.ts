@@ -2,7 +2,10 @@ import { expect, it } from 'vitest';
 import { History } from '../history.ts';
 import { Ledger, newScore } from './ledger.ts';
 
-/** Five writes a second for an hour, of which every tenth fails. Each is found on these copies. @returns the most that the ledger has kept */
+/**
+ * Five writes a second for an hour, of which every tenth fails. Each is found on these copies.
+ * @returns the most that the ledger has kept
+ */
 function hourWith(on: readonly string[]) {
   const [ledger, score] = [new Ledger(300), newScore()];
   const most = { watched: 0, spans: 0 };

@@ -27,7 +27,9 @@ export interface Watched {
   readonly lane: number;
   /** That of its client. */
   readonly score: Score;
-  /** Writes of the same stream went from one client to one server, so a copy that has one of them has the earlier ones. */
+  /**
+   * Writes of the same stream went from one client to one server, so a copy that has one of them has the earlier ones.
+   */
   readonly stream: string;
   /** The nodes whose copies are known to have it. */
   readonly on: Set<string>;

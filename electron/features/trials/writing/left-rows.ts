@@ -18,7 +18,10 @@ import { leftWords, Trial } from '../trial.ts';
 /** In ms, for the removal to reach all copies. */
 const removalLimit = 5000;
 
-/** Removes the rows of Keep writing from every copy that would not lose them by itself. @throws LabError if some may be left */
+/**
+ * Removes the rows of Keep writing from every copy that would not lose them by itself.
+ * @throws LabError if some may be left
+ */
 export async function removeRows({ engine }: Pick<RunsDeps, 'engine'>, lab: TrialLab, id: string): Promise<void> {
   const database = writtenIn(lab, lab.view);
   const copies = database?.replicas.filter(({ node }) => holdersIn(lab).includes(node)) ?? [];
@@ -35,7 +38,11 @@ export async function removeRows({ engine }: Pick<RunsDeps, 'engine'>, lab: Tria
     throw new LabError('source/silent', `${names} ${plural(away.length, 'does', 'do')} not respond.`);
 }
 
-/** Runs a trial of Keep writing. It is no run, since users go on changing the lab. @returns why rows are left, or null @throws LabError */
+/**
+ * Runs a trial of Keep writing. It is no run, since users go on changing the lab.
+ * @returns why rows are left, or null
+ * @throws LabError
+ */
 export async function runUnseen(trial: Trial, plan: Pick<TrialPlan, 'schedule' | 'hasRows'>): Promise<string | null> {
   const { deps, name, record } = trial;
   const task = { ...toTheEnd, note: () => undefined, changed: () => undefined };

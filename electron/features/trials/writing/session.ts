@@ -187,7 +187,10 @@ export class Session {
     }
   }
 
-  /** Makes room for a run that has announced itself, and goes on after its end. @returns its kind if the trial has to end for it */
+  /**
+   * Makes room for a run that has announced itself, and goes on after its end.
+   * @returns its kind if the trial has to end for it
+   */
   async #yieldToRuns(writers: Writers): Promise<string | null> {
     const { turns, lab, isChanging } = this.parts;
     const kind = await turns.announced(lab);

@@ -11,8 +11,8 @@ import { newScore, type Ledger, type Score } from './ledger.ts';
 import type { ClientPlacement } from './placement.ts';
 
 /**
- * In ms. `connect`: for a new client to reach a server, before its failures count. `doubt`: in which the engine reports that a write only
- * failed because the client's own node has ended.
+ * In ms. `connect`: for a new client to reach a server, before its failures count. `doubt`: in which the engine reports
+ * that a write only failed because the client's own node has ended.
  */
 const times = { connect: 1500, doubt: 1000 } as const;
 
@@ -85,8 +85,8 @@ export class SideClient {
 
   /**
    * Hands over the results so far, in the order of their writes.
-   * @param options `isMain`: its pauses are those of the lab. `leader`: who takes writes on its side, if the client cannot tell. `end`: it is the
-   * last time, and its node `runs` or is `away`
+   * @param options `isMain`: its pauses are those of the lab. `leader`: who takes writes on its side, if the client
+   *   cannot tell. `end`: it is the last time, and its node `runs` or is `away`
    */
   count(ledger: Ledger, options: { isMain: boolean; leader: string | null; end?: 'runs' | 'away' }): void {
     const { history } = this.writer;

@@ -11,7 +11,10 @@ const limits = { usual: 20_000, destroy: 3000, look: 50 } as const;
 /** Where a run of any process tells Keep writing that it is about to change the lab. */
 type Notices = LabRecords<{ readonly kind: RunKind }>;
 
-/** What the processes of a user share about Keep writing. It has records of its own, so that another trial can begin while its rows are left. */
+/**
+ * What the processes of a user share about Keep writing. It has records of its own, so that another trial can begin
+ * while its rows are left.
+ */
 export class Turns {
   readonly open: OpenTrials;
 
@@ -22,7 +25,9 @@ export class Turns {
     this.open = new OpenTrials(records);
   }
 
-  /** Tells Keep writing of a run, if it is on, and waits until it is ready for that. The caller has the lock of the lab. */
+  /**
+   * Tells Keep writing of a run, if it is on, and waits until it is ready for that. The caller has the lock of the lab.
+   */
   async announce(lab: string, kind: RunKind, find: Parameters<OpenTrials['of']>[1]): Promise<void> {
     const open = await this.open.of(lab, find);
     if (open?.runs !== true) return;

@@ -134,7 +134,10 @@ export class Writers {
     if (sweeps && sides.every((side) => this.#sides.includes(side))) await this.#checker.sweep(clients, this.#sides);
   }
 
-  /** Gives up the writes that are safe, and removes their rows, so that a snapshot does not keep them. No write may be on its way. */
+  /**
+   * Gives up the writes that are safe, and removes their rows, so that a snapshot does not keep them. No write may be
+   * on its way.
+   */
   async clear(): Promise<void> {
     this.ledger.settle([], Infinity);
     if (this.#clients !== null) await this.#checker.clear(this.#clients, this.#sides);

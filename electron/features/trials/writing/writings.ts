@@ -11,8 +11,8 @@ import { Session } from './session.ts';
 import type { Turns } from './turns.ts';
 
 /**
- * In ms. `push`: between two views. `tidy`: between two attempts to remove rows that are left. `keep`: between two stored counts.
- * `late`: TCP's longest pause before it sends again.
+ * In ms. `push`: between two views. `tidy`: between two attempts to remove rows that are left. `keep`: between two
+ * stored counts. `late`: TCP's longest pause before it sends again.
  */
 const times = { push: 450, tidy: 10_000, keep: 15_000, late: 120_000 } as const;
 
@@ -40,7 +40,10 @@ export class Writings {
     private readonly most: number = mostWatched,
   ) {}
 
-  /** Does nothing if it is on. @throws LabError 'input/*' if the lab has no database or test client, 'lab/busy' if another process writes */
+  /**
+   * Does nothing if it is on.
+   * @throws LabError 'input/*' if the lab has no database or test client, 'lab/busy' if another process writes
+   */
   start(name: string): Promise<void> {
     const entry = this.#entry(name);
     return this.#inTurn(entry, async () => {

@@ -67,7 +67,10 @@ function holds(value: unknown, operator: Operator, wanted: string): boolean {
   }
 }
 
-/** Why nothing can be said about a part of the view: nobody who knows it responds. The engine always knows the nodes themselves, and a verdict says what it does not know. */
+/**
+ * Why nothing can be said about a part of the view: nobody who knows it responds. The engine always knows the nodes
+ * themselves, and a verdict says what it does not know.
+ */
 function silenceOf(part: string, { nodes, logical, entities }: LabView): string | null {
   if (part === 'verdict') return null;
   if (part === 'nodes')

@@ -24,11 +24,11 @@ export type Operator = (typeof operators)[number];
 
 /**
  * Parses the condition of a check:
- * - `members.node-2.status = ONLINE`: a field of `quorate inspect --json`. Items of lists are found by their name, id or node.
+ * - `members.node-2.status = ONLINE`: a field of `quorate inspect --json`. Items of lists are found by their name, id
+ *   or node.
  * - `members[status=ONLINE] >= 2`: the length of a list.
  * - `members.node-3`, `not members.node-3`: whether it exists.
- * - `node-1$ ovn-nbctl ls-list | grep -q web`: whether a command succeeds.
- * Returns what is wrong with it as text.
+ * - `node-1$ ovn-nbctl ls-list | grep -q web`: whether a command succeeds. Returns what is wrong with it as text.
  */
 export function readCondition(text: string): Condition | string {
   const typed = /^([a-z][a-z0-9-]*|\$\w+)\$\s*(\S[\s\S]*)$/.exec(text.trim());

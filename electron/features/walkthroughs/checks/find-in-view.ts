@@ -49,7 +49,10 @@ export function findIn(view: LabFacts, path: readonly Segment[]): FoundInView {
 export const namesOf = (item: Item): readonly string[] =>
   ['id', 'name', 'node', 'label', 'code'].map((key) => item[key]).filter((name) => typeof name === 'string');
 
-/** Whether a field has the value that a condition names. Products differ in how they write `Online`, so case does not count. */
+/**
+ * Whether a field has the value that a condition names. Products differ in how they write `Online`, so case does not
+ * count.
+ */
 export const equals = (value: unknown, wanted: string): boolean => String(value).toLowerCase() === wanted.toLowerCase();
 
 /** Whether an item passes the filters of a path. */

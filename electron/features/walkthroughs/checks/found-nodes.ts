@@ -59,7 +59,8 @@ export const withNodes = (step: WalkthroughStep, found: FoundNodes): Walkthrough
   found.size === 0 ? step : mapTexts(step, (text) => fillIn(text, found));
 
 /**
- * Looks up the names that a step mentions and that are not known yet. Waits while the lab has no such node, e.g. during an election.
+ * Looks up the names that a step mentions and that are not known yet. Waits while the lab has no such node, e.g. during
+ * an election.
  * @returns the known ones and the new ones
  * @throws LabError 'step/timeout' with what was last seen, 'cancelled'
  */

@@ -3,8 +3,8 @@ import { readCondition } from './conditions.ts';
 import { tasksOf } from '../tasks.ts';
 
 /**
- * The checks that a restored snapshot of a step can be held to: those of the step before it that survive a restart of all nodes. Steps that only
- * have text or questions are passed over.
+ * The checks that a restored snapshot of a step can be held to: those of the step before it that survive a restart of
+ * all nodes. Steps that only have text or questions are passed over.
  * @returns `all` of them, and the `final` ones, which no later command of their step can have undone
  */
 export function lastingChecks(
@@ -17,7 +17,10 @@ export function lastingChecks(
   return { all: lasting.flat(), final: lasting.at(-1) ?? [] };
 }
 
-/** Restarted servers hold a new election. Without a majority they may not respond at all, and a fault can show differently. */
+/**
+ * Restarted servers hold a new election. Without a majority they may not respond at all, and a fault can show
+ * differently.
+ */
 function survivesRestart(check: Check): boolean {
   const condition = readCondition(check.condition);
   if (typeof condition === 'string' || condition.kind === 'command') return true;

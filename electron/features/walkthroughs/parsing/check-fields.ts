@@ -11,7 +11,10 @@ export type Lab = Pick<Reading, 'nodes' | 'recipe' | 'recipes'>;
 /** Keys of `inspect` that do not follow from the state of a lab alone. */
 const notInConditions = ['repairs', 'followUps', 'recipe'];
 
-/** Finds fields that do not exist, and nodes, databases and warnings that the lab does not have. Returns a message and a fix, or null. */
+/**
+ * Finds fields that do not exist, and nodes, databases and warnings that the lab does not have. Returns a message and a
+ * fix, or null.
+ */
 export function whyNoField({ path, compare }: ViewCondition, lab: Lab): readonly [string, string] | null {
   const root = path[0]?.name ?? '';
   if (notInConditions.includes(root))

@@ -31,8 +31,8 @@ const looksLikeNode = (word: string) =>
   /^(?:no?d?e?[-_]?\d+|\$\w+)$/i.test(word) || didYouMean(word, ['quorate']) !== null;
 
 /**
- * Reads the words after the backticks: a language, a node, options, and attributes of other programs such as `title="x"` or `{1,3}`, which are
- * skipped. The language can be left out.
+ * Reads the words after the backticks: a language, a node, options, and attributes of other programs such as
+ * `title="x"` or `{1,3}`, which are skipped. The language can be left out.
  */
 export function readFenceWords(info: string, add: Add, warn: Add): FenceWords {
   const words = wordsOf(info);

@@ -13,9 +13,9 @@ const plain = { language: '', on: null, save: null, fails: false, volatile: fals
 export const isRun = (action: string | undefined): boolean => /^exec(?:ute)?\b/.test(action ?? '');
 
 /**
- * Converts a block of code. After the language, which GitHub uses for highlighting, a fence names the node on which its text is a command, e.g.
- * `bash node-1 save=token`. With `quorate` instead of a node it is one of Quorate's own commands. With neither it is only shown, unless the front
- * matter names a default node.
+ * Converts a block of code. After the language, which GitHub uses for highlighting, a fence names the node on which its
+ * text is a command, e.g. `bash node-1 save=token`. With `quorate` instead of a node it is one of Quorate's own
+ * commands. With neither it is only shown, unless the front matter names a default node.
  */
 export function readFence(fence: Code, reading: Reading): readonly Block[] {
   const { problems, markdown, defaultNode } = reading;
@@ -70,7 +70,10 @@ function readOnDefault(asked: Omit<Asked, 'on'>, reading: Reading): readonly Blo
   return [];
 }
 
-/** A fence whose end is missing goes on to the end of the next one, or of the file. Reports that, and returns false if it took more than its own lines. */
+/**
+ * A fence whose end is missing goes on to the end of the next one, or of the file. Reports that, and returns false if
+ * it took more than its own lines.
+ */
 function isClosed({ value, position }: Code, marks: string, { markdown, problems }: Reading): boolean {
   const { start = { line: 1, column: 1 }, end = start } = position ?? {};
   const fix = `End it with ${marks} on a line of its own.`;

@@ -83,7 +83,10 @@ function follow({ path, compare }: ViewCondition) {
 
 const answersIsThere: Why = ['"answers" is always there.', 'Write `answers.answers` to ask whether a node responds.'];
 
-/** Why a condition is true whatever happens in the lab. This is only a warning: released versions played such files to their end. */
+/**
+ * Why a condition is true whatever happens in the lab. This is only a warning: released versions played such files to
+ * their end.
+ */
 export function whyAlwaysTrue(condition: ViewCondition, lab: Lab): Why | null {
   if (condition.compare !== null) return null;
   const { end, key } = follow(condition);
@@ -140,7 +143,10 @@ function whyNoValue({ key, field, operator, value }: Comparison, lab: Lab): Why 
   return unknownName(value, known, `"${name}" is never`);
 }
 
-/** Why a condition is probably not meant as it is written, although a lab could fulfil it. Null if there is no such reason. */
+/**
+ * Why a condition is probably not meant as it is written, although a lab could fulfil it. Null if there is no such
+ * reason.
+ */
 export function whyUnlikely(condition: ViewCondition, lab: Lab): Why | null {
   const [root, item] = condition.path;
   if (root?.name === 'members' && item !== undefined && item.name !== '*') {

@@ -33,8 +33,9 @@ export interface FrontMatter {
 }
 
 /**
- * Reads the lines between `---` at the top of a walkthrough: its title, how long it takes, and the lab it needs with the keys of a lab file.
- * Keys of other programs are skipped. Returns null if the recipe is not known, which is always reported as a mistake.
+ * Reads the lines between `---` at the top of a walkthrough: its title, how long it takes, and the lab it needs with
+ * the keys of a lab file. Keys of other programs are skipped. Returns null if the recipe is not known, which is always
+ * reported as a mistake.
  */
 export function readFrontMatter(yaml: Yaml | undefined, recipes: Recipes, problems: Problems): FrontMatter | null {
   if (yaml === undefined) {
@@ -80,7 +81,10 @@ function readYaml(text: string, firstLine: number, problems: Problems): YamlText
   return rest.faults.length === 0 ? rest : null;
 }
 
-/** With the recipe that was probably meant, the mistakes in the steps are found at the same time. `readNeeds` reports why it is not found. */
+/**
+ * With the recipe that was probably meant, the mistakes in the steps are found at the same time. `readNeeds` reports
+ * why it is not found.
+ */
 function recipeMeant(name: string, recipes: Recipes): RecipeInfo | undefined {
   const meant = isRecipePath(name) ? null : didYouMean(name, [...recipes.keys()]);
   return (new AllErrors().of(() => findRecipe(name, { recipes }), undefined) ?? recipes.get(meant ?? ''))?.info;

@@ -8,7 +8,10 @@ export function fenced(info: string, text: string): string {
   return `${marks}${info}\n${text}\n${marks}`;
 }
 
-/** Converts the Markdown of a step of Killercoda or Katacoda: what has `{{exec}}` becomes a command on node-1, and no heading begins a step. */
+/**
+ * Converts the Markdown of a step of Killercoda or Katacoda: what has `{{exec}}` becomes a command on node-1, and no
+ * heading begins a step.
+ */
 export function convertText(text: string): string {
   const fences = new Fences();
   const lines: string[] = [];

@@ -16,7 +16,10 @@ const pageFiles = v.object({
   courseData: text,
   code: text,
 });
-/** `index.json`, as in the repository killercoda/scenario-examples. `courseData` and `code` are Katacoda's names of the scripts. */
+/**
+ * `index.json`, as in the repository killercoda/scenario-examples. `courseData` and `code` are Katacoda's names of the
+ * scripts.
+ */
 const scenario = v.object({
   title: v.string(),
   description: text,

@@ -7,13 +7,16 @@ const box =
   /(?:^|[\s>|*+.)#_•–—-])(?:\\?[[［【][\s_*✓✔xX?.-]{0,4}\\?[\]］】](?![(:[])|\([\sxX]\)|[☐☑☒□◻⬜✅]|<input\b[^>]*checkbox)/u;
 /** The same where a list item begins. */
 const firstBox = /^[\s>]*(?:[-*+•–—]|\d+[.)])?\s*(?:\\?[[［【][\s_*✓✔xX]{0,4}\\?[\]］】](?![(:[])|\([\sxX]\)|[☐☑☒□])/u;
-/** The first line of a command whose fence Markdown does not see, e.g. after text, indented, or made of other characters. */
+/**
+ * The first line of a command whose fence Markdown does not see, e.g. after text, indented, or made of other
+ * characters.
+ */
 const fence =
   /(?:(?<!` ?)```+|~~~+|^\s*(?:``|['´’‘"]{3,}))\s*(?:[\w-]+\s+)?(?:node-?\d+|quorate|\$\w+)(?=\s|$)(?![^`]*[^`]``(?!`))/i;
 
 /**
- * Names every line that looks like a check or the start of a command, and was not read as one. It looks at the text of the file and not at what the
- * parser made of it, so it does not depend on where such a line stands.
+ * Names every line that looks like a check or the start of a command, and was not read as one. It looks at the text of
+ * the file and not at what the parser made of it, so it does not depend on where such a line stands.
  */
 export function refuseLeftovers({ markdown, boxes, problems }: Reading): void {
   const { lines, nodes } = markdown;

@@ -5,14 +5,20 @@ import type { Reading } from './reading.ts';
 
 const isWeb = (url: string) => /^https?:\/\//i.test(url);
 
-/** An image is never loaded, because that would tell its server who reads the file. It becomes its description, which links to it. */
+/**
+ * An image is never loaded, because that would tell its server who reads the file. It becomes its description, which
+ * links to it.
+ */
 export function readImage(url: string, description: string): readonly Inline[] {
   const words = description.trim() === '' ? '[Image]' : `[Image: ${description.trim()}]`;
   const content = [{ type: 'text', text: words }] as const;
   return isWeb(url) ? [{ type: 'link', url, content }] : content;
 }
 
-/** A link to a web page, or a pointer to a part of the screen. Of other links, e.g. to files, headings or mail addresses, only the text stays. */
+/**
+ * A link to a web page, or a pointer to a part of the screen. Of other links, e.g. to files, headings or mail
+ * addresses, only the text stays.
+ */
 export function readLink(
   url: string,
   content: readonly Inline[],

@@ -22,7 +22,10 @@ export interface Markdown {
   readonly closedTags: ReadonlySet<string>;
 }
 
-/** Parses GitHub's Markdown with front matter. Every text is valid Markdown, so the only mistake is one that is nested too deeply. */
+/**
+ * Parses GitHub's Markdown with front matter. Every text is valid Markdown, so the only mistake is one that is nested
+ * too deeply.
+ */
 export function parseMarkdown(text: string): Markdown | Problem {
   const tidy = tidyMarkdown(text);
   if ('message' in tidy) return tidy;

@@ -11,7 +11,9 @@ export function whyNoNode(node: string, { nodes, recipe }: Pick<Reading, 'nodes'
   return [`There is no node "${node}".`, near === null || /\d/.test(node) ? all : `Did you mean "${near}"? ${all}`];
 }
 
-/** Reports a node that the lab does not have. A role is none: the terminal of a command has to be known before it runs. */
+/**
+ * Reports a node that the lab does not have. A role is none: the terminal of a command has to be known before it runs.
+ */
 export function refuseUnknownNode(node: string, reading: Reading, add: Add): void {
   const why = whyNoNode(node, reading);
   if (why === null) return;

@@ -10,8 +10,8 @@ const isHeading = (node: RootContent, depth: number): node is Heading =>
   node.type === 'heading' && node.depth === depth;
 
 /**
- * Splits a file at `##`. A single `#` is its title, but several are steps, too. A file with neither is split at its largest headings. Headings in
- * `<details>` belong to it.
+ * Splits a file at `##`. A single `#` is its title, but several are steps, too. A file with neither is split at its
+ * largest headings. Headings in `<details>` belong to it.
  */
 export function sectionsOf(nodes: readonly RootContent[]): {
   readonly intro: readonly RootContent[];
@@ -35,7 +35,10 @@ export function sectionsOf(nodes: readonly RootContent[]): {
   return { intro, steps: steps.filter(({ heading, content }) => heading.depth > 1 || content.length > 0) };
 }
 
-/** Without what is between `<details>` and `</details>`, unless an end is missing: that mistake must not take the other steps with it. */
+/**
+ * Without what is between `<details>` and `</details>`, unless an end is missing: that mistake must not take the other
+ * steps with it.
+ */
 function unfolded(nodes: readonly RootContent[]): readonly RootContent[] {
   let depth = 0;
   const outside = nodes.filter((node) => {

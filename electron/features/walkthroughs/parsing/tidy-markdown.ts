@@ -2,7 +2,10 @@ import type { Problem } from '../../../../shared/walkthrough/walkthrough.ts';
 
 /** Deepest nesting of quotes, lists and `<details>`. */
 export const deepest = 16;
-/** Most brackets, stars and the like in one paragraph, list item or table. The parser's time grows with the square of their number. */
+/**
+ * Most brackets, stars and the like in one paragraph, list item or table. The parser's time grows with the square of
+ * their number.
+ */
 const mostMarks = 1000;
 
 /** The mistake of a line that is nested too deeply. */
@@ -19,7 +22,10 @@ const containers = /^(?:[ \t]*(?:>|[-*+][ \t]|\d{1,9}[.)][ \t]|\[\^[^\]]*\]:))*[
 const layout =
   /^(?:<\/?(?:details|summary|div|center|p|br|hr|img|h[1-6])(?=[\s/>])|<\/?(?!pre|script|style|textarea|table|[uod]l)[a-z][\w-]*(?:\s[^<>]*)?>\s*$)/i;
 
-/** A processing instruction is the only HTML that ends with its line (CommonMark 0.31, section 4.6). U+E000 is for private use. */
+/**
+ * A processing instruction is the only HTML that ends with its line (CommonMark 0.31, section 4.6). U+E000 is for
+ * private use.
+ */
 const wrapped = (html: string) => `<?\ue000${html}\ue000?>`;
 
 /** Removes what {@link tidyMarkdown} put around lines of HTML. */
@@ -29,7 +35,10 @@ export const withoutWrapping = (text: string): string => text.replaceAll(/<\?\ue
 export class Fences {
   #open: string | null = null;
 
-  /** What the next line is. `action` is what follows the end of a fence in Killercoda's files: `exec` of ```` ```{{exec}} ````. */
+  /**
+   * What the next line is. `action` is what follows the end of a fence in Killercoda's files: `exec` of ````
+   * ```{{exec}} ````.
+   */
   next(line: string): { readonly is: 'text' | 'start' | 'content' | 'end'; readonly action?: string } {
     const [, marks, rest = ''] = /^(`{3,}|~{3,})(.*)$/s.exec(line.replace(containers, '')) ?? [];
     if (this.#open === null) {
@@ -45,8 +54,9 @@ export class Fences {
 }
 
 /**
- * Prepares what people write for a parser of CommonMark, and keeps every line in its place. A line of HTML does not swallow the lines after it,
- * a fence can end in `{{exec}}`, and empty lines can come before the front matter. Returns a mistake if the parser would need too much memory or time.
+ * Prepares what people write for a parser of CommonMark, and keeps every line in its place. A line of HTML does not
+ * swallow the lines after it, a fence can end in `{{exec}}`, and empty lines can come before the front matter. Returns
+ * a mistake if the parser would need too much memory or time.
  */
 export function tidyMarkdown(
   given: string,

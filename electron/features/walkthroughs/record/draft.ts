@@ -19,8 +19,8 @@ interface DraftCommand extends Deed {
 }
 
 /**
- * The draft of a walkthrough: a step for each command that changed something, with checks for what changed. Commands that changed nothing are in
- * the step of the next one.
+ * The draft of a walkthrough: a step for each command that changed something, with checks for what changed. Commands
+ * that changed nothing are in the step of the next one.
  * @param typed commands that were typed on nodes
  */
 export function draftOf(

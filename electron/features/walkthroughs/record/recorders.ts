@@ -14,7 +14,8 @@ export class Recorders {
   ) {}
 
   /**
-   * Resolves when the recording has begun. Does nothing if the lab is recorded already. The recording ends by itself if the lab is destroyed.
+   * Resolves when the recording has begun. Does nothing if the lab is recorded already. The recording ends by itself if
+   * the lab is destroyed.
    * @throws LabError 'input/unknown' if there is no such lab
    */
   async begin(lab: string): Promise<void> {
@@ -44,7 +45,10 @@ export class Recorders {
     return { text, path };
   }
 
-  /** Calls back with the time since when a lab is recorded, or null, then after each change. Returns a function that stops this. */
+  /**
+   * Calls back with the time since when a lab is recorded, or null, then after each change. Returns a function that
+   * stops this.
+   */
   watch(lab: string, push: (since: number | null) => void): () => void {
     const watcher = { lab, push };
     this.#watchers.add(watcher);

@@ -9,7 +9,10 @@ export interface TrueCondition {
   readonly gone: string | null;
 }
 
-/** Conditions that are true in a view and could be worth a check once they change, by their text. Empty while the lab does not respond. */
+/**
+ * Conditions that are true in a view and could be worth a check once they change, by their text. Empty while the lab
+ * does not respond.
+ */
 export function trueConditions(view: LabView): ReadonlyMap<string, TrueCondition> {
   const found: TrueCondition[] = [];
   const add = (condition: string, words: string, gone: string | null = null) => found.push({ condition, words, gone });
@@ -51,7 +54,10 @@ const stateWords = {
 
 const quoted = (name: string) => (/^[\w/-]+$/.test(name) ? name : `"${name}"`);
 
-/** Most checks that are proposed for one command. Authors remove what is too much more easily than they think of what is missing. */
+/**
+ * Most checks that are proposed for one command. Authors remove what is too much more easily than they think of what is
+ * missing.
+ */
 const mostChecks = 5;
 
 /** Checks that were open before something was done and are done after it, as Markdown. */

@@ -11,8 +11,8 @@ import { tasksOf } from '../tasks.ts';
 type ChangeClient = Pick<Client, 'call' | 'subscribe'>;
 
 /**
- * Puts the lab into the state in which a step begins, and shows that step: restores the latest snapshot before it, checks the restored lab,
- * then plays the steps in between. Without any snapshot the lab is deployed again.
+ * Puts the lab into the state in which a step begins, and shows that step: restores the latest snapshot before it,
+ * checks the restored lab, then plays the steps in between. Without any snapshot the lab is deployed again.
  */
 export async function jumpTo(
   session: Session,

@@ -2,7 +2,10 @@ import { LabError } from '../../../../shared/errors.ts';
 import { rightsOf, type ExistingLab } from '../../../../shared/walkthrough/rights.ts';
 import type { WalkthroughFile } from '../../../../shared/walkthrough/walkthrough.ts';
 
-/** Stands among the confirmed conditions of a walkthrough if rights over the host were confirmed, too. No condition looks like this. */
+/**
+ * Stands among the confirmed conditions of a walkthrough if rights over the host were confirmed, too. No condition
+ * looks like this.
+ */
 export const hostRightsMark = '(rights over the host)';
 
 const overHost = ({ shipped, labs = [] }: WalkthroughFile, existing: ExistingLab | null = null) =>

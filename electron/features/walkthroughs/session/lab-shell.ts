@@ -18,7 +18,10 @@ import { fillIn, variablesIn, withVariables } from '../variables.ts';
 /** Milliseconds for one command. A join can wait for a slow election. */
 const commandTimeout = 120_000;
 
-/** Runs its argument as `bash -e -o pipefail` would, except that a broken pipe is no failure. A terminal judges a command in the same way. */
+/**
+ * Runs its argument as `bash -e -o pipefail` would, except that a broken pipe is no failure. A terminal judges a
+ * command in the same way.
+ */
 const strictly = [
   'set -o pipefail',
   `trap 'for __status in $? "\${PIPESTATUS[@]}"; do case $__status in 0 | ${brokenPipe}) ;; *) exit $__status ;; esac; done' ERR`,
@@ -128,7 +131,10 @@ export class LabShell {
     return { line: this.mask(line), succeeded: why === '', exitCode, output: this.mask(printed.trim()), why };
   }
 
-  /** Runs the command of a check, in a shell that ends at the first line that fails. @param word a node, or a role, which is looked up each time */
+  /**
+   * Runs the command of a check, in a shell that ends at the first line that fails.
+   * @param word a node, or a role, which is looked up each time
+   */
   async exec(word: string, line: string, options: ExecOptions): Promise<ExecResult> {
     const [name = word] = await nodesMeant(
       this.deps.client,

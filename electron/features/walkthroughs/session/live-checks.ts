@@ -9,8 +9,8 @@ import { readCondition, type Condition } from '../checks/conditions.ts';
 import type { LabShell } from './lab-shell.ts';
 
 /**
- * Milliseconds between two runs of the command of a check: at least this, while it is open and once it is done. One that takes longer runs less
- * often, so that it uses no more than 1 % of a core, but at least every `most`.
+ * Milliseconds between two runs of the command of a check: at least this, while it is open and once it is done. One
+ * that takes longer runs less often, so that it uses no more than 1 % of a core, but at least every `most`.
  */
 const pause = { open: 2000, done: 6000, share: 100, most: 10_000 };
 /** Milliseconds for such a command. */
@@ -23,7 +23,10 @@ interface Asked {
   readonly condition: Condition;
 }
 
-/** Asks the checks of one step again and again, until it is closed: conditions on the lab with each new view of it, commands at intervals. */
+/**
+ * Asks the checks of one step again and again, until it is closed: conditions on the lab with each new view of it,
+ * commands at intervals.
+ */
 export class LiveChecks {
   readonly #asked: readonly Asked[];
   readonly #views = new Map<string, CheckView>();

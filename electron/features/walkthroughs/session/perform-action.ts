@@ -67,7 +67,8 @@ export async function performAction(
 }
 
 /**
- * An action with the nodes that its roles mean now. Drills and partitions look theirs up themselves, in the database that they are about.
+ * An action with the nodes that its roles mean now. Drills and partitions look theirs up themselves, in the database
+ * that they are about.
  * @param say gets a sentence for each role
  * @throws LabError as the command would
  */

@@ -10,7 +10,10 @@ import type { Task } from '../tasks.ts';
 
 /** Milliseconds in which checks must have an answer. Those about something that does not respond never have one. */
 export const answerTimeout = 5000;
-/** Milliseconds in which checks must be done after the last command. Elections of MicroOVN take 16 s, LXD notices a lost member after 20 s. */
+/**
+ * Milliseconds in which checks must be done after the last command. Elections of MicroOVN take 16 s, LXD notices a lost
+ * member after 20 s.
+ */
 const doneTimeout = 90_000;
 
 type CheckViews = Readonly<Record<string, CheckView>>;

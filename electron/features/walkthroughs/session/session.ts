@@ -22,7 +22,10 @@ export interface SessionStart {
   readonly lab: string;
   readonly walkthrough: Walkthrough;
   readonly shipped: boolean;
-  /** The conditions whose commands the user has confirmed. Null if none has to be confirmed, because the file is part of Quorate. */
+  /**
+   * The conditions whose commands the user has confirmed. Null if none has to be confirmed, because the file is part of
+   * Quorate.
+   */
   readonly confirmed: readonly string[] | null;
   /** Null for a start from the first step. */
   readonly progress: Progress | null;

@@ -59,7 +59,10 @@ export class StepChecks {
     this.#wereDone.clear();
   }
 
-  /** A check that was done stays so once a later task has begun. That task can undo it, e.g. start what an earlier one stopped. */
+  /**
+   * A check that was done stays so once a later task has begun. That task can undo it, e.g. start what an earlier one
+   * stopped.
+   */
   #withPassed({ blocks }: WalkthroughStep, views: CheckViews): CheckViews {
     for (const [id, view] of Object.entries(views)) if (view.state === 'done') this.#wereDone.set(id, view);
     const hasBegun = (command: CommandBlock) => this.deps.commands.states.of(command).state !== 'todo';

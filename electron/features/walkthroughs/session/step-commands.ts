@@ -101,7 +101,9 @@ export class StepCommands {
     }
   }
 
-  /** Forgets how the commands of this step and later ones went, because the lab has returned to the time before them. */
+  /**
+   * Forgets how the commands of this step and later ones went, because the lab has returned to the time before them.
+   */
   forgetFrom(step: number): void {
     const later = this.place().steps.slice(step);
     this.states.forget(later.flatMap(({ blocks }) => commandsOf(blocks)));

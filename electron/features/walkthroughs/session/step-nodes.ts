@@ -47,7 +47,9 @@ export class StepNodes {
     if (!signal.aborted) this.#set(new Map([...found, ...this.#found]));
   }
 
-  /** Forgets the names that this step and later ones introduce, because the lab has returned to the time before them. */
+  /**
+   * Forgets the names that this step and later ones introduce, because the lab has returned to the time before them.
+   */
   forgetFrom(step: number): void {
     const later = this.#written.steps.flatMap((_, index) => (index < step ? [] : namesFoundAt(this.#written, index)));
     this.#set(new Map([...this.#found].filter(([name]) => !later.includes(name))));

@@ -9,15 +9,20 @@ import { commandsOf } from '../tasks.ts';
 import { variablesIn } from '../variables.ts';
 import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
 
-/** Milliseconds for checks: to have an answer when a snapshot is taken, and to be done after it was restored and the lab has settled. */
+/**
+ * Milliseconds for checks: to have an answer when a snapshot is taken, and to be done after it was restored and the lab
+ * has settled.
+ */
 const checkTimeouts = { take: 2000, restore: 30_000 };
 
 /**
- * The snapshots of a lab in which steps of its walkthrough begin. Their names contain a hash of everything before the step, so that a snapshot
- * is not used any more once its author has changed an earlier step.
+ * The snapshots of a lab in which steps of its walkthrough begin. Their names contain a hash of everything before the
+ * step, so that a snapshot is not used any more once its author has changed an earlier step.
  */
 export class StepSnapshots {
-  /** Outputs that were saved when a snapshot was taken, by its name. They can be secrets, so they are only in memory. */
+  /**
+   * Outputs that were saved when a snapshot was taken, by its name. They can be secrets, so they are only in memory.
+   */
   readonly #saved = new Map<string, ReadonlyMap<string, string>>();
   /** Conditions of the step before that were true when a snapshot was taken, by its name. */
   readonly #held = new Map<string, readonly string[]>();
@@ -88,7 +93,8 @@ export class StepSnapshots {
 
   /**
    * After a restore, waits until the checks of the step before are done again.
-   * @throws LabError 'step/timeout' if one stays open. The snapshot is then removed, so that the next jump plays the steps instead
+   * @throws LabError 'step/timeout' if one stays open. The snapshot is then removed, so that the next jump plays the
+   *   steps instead
    */
   async verify(step: number, signal: AbortSignal): Promise<void> {
     const { client, shell } = this.deps;

@@ -1,4 +1,7 @@
-/** The shipped walkthroughs as a course: its parts, each with its walkthroughs in the order in which they build on each other. */
+/**
+ * The shipped walkthroughs as a course: its parts, each with its walkthroughs in the order in which they build on each
+ * other.
+ */
 export const course: readonly { readonly title: string; readonly names: readonly string[] }[] = [
   { title: 'Start here', names: ['first-lab'] },
   {
@@ -52,7 +55,10 @@ export const renamed: Readonly<Record<string, Readonly<Record<string, string>>>>
   },
 };
 
-/** The nodes that released walkthroughs named in their text, where they now look them up. A lab that was left halfway has to go on with these. */
+/**
+ * The nodes that released walkthroughs named in their text, where they now look them up. A lab that was left halfway
+ * has to go on with these.
+ */
 export const assumed: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'first-lab': { leader: 'node-1', other: 'node-2' },
   'ovn-leaders': { leader: 'node-1', nb_leader: 'node-1', sb_leader: 'node-1', second: 'node-2', last: 'node-3' },

@@ -28,7 +28,9 @@ const laterSchema = v.object({ version: v.pipe(v.number(), v.gtValue(1)) });
 
 export type AllProgress = Readonly<Record<string, Progress>>;
 
-/** The progress of this user in all walkthroughs: one JSON file, which all running instances of Quorate read and write. */
+/**
+ * The progress of this user in all walkthroughs: one JSON file, which all running instances of Quorate read and write.
+ */
 export class ProgressStore {
   readonly #listeners = new Set<(all: AllProgress) => void>();
   #writing: Promise<void> = Promise.resolve();

@@ -1,7 +1,10 @@
 import type { Progress } from './progress-store.ts';
 import { assumed, renamed } from './course.ts';
 
-/** Stored progress in terms of today's steps. Answers to the question of a renamed step are dropped, since its choices can have changed, too. */
+/**
+ * Stored progress in terms of today's steps. Answers to the question of a renamed step are dropped, since its choices
+ * can have changed, too.
+ */
 export function currentProgress(name: string, progress: Progress): Progress {
   const ids = new Map(Object.entries(renamed[name] ?? {}));
   const current = (id: string) => ids.get(id) ?? id;

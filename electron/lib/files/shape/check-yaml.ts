@@ -11,7 +11,10 @@ export interface CheckedYaml<T> {
   readonly found: Findings;
 }
 
-/** Reads a lab file, an experiment, a `recipe.yaml` or the front matter of a walkthrough, and finds all mistakes of its keys. */
+/**
+ * Reads a lab file, an experiment, a `recipe.yaml` or the front matter of a walkthrough, and finds all mistakes of its
+ * keys.
+ */
 export function checkYaml<T>(yaml: YamlText, shape: Shape<T>): CheckedYaml<T> {
   const { tree, faults } = treeOf(yaml);
   const found = new Findings(yaml, tree);

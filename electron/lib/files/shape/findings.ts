@@ -80,7 +80,10 @@ export class Findings {
     return exists && value.kind === 'leaf' ? value : null;
   }
 
-  /** The place of a key, or of a character in its value. Where YAML has folded lines or resolved escapes, that is the start of the value. */
+  /**
+   * The place of a key, or of a character in its value. Where YAML has folded lines or resolved escapes, that is the
+   * start of the value.
+   */
   placeOf(path: Path, offset?: number): TextPosition {
     const leaf = this.leafAt(path);
     if (offset === undefined || leaf?.scalar == null) return nearest(this.#tree, path).at;

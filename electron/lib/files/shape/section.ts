@@ -19,13 +19,15 @@ export const isExtension = (key: string): boolean => key.startsWith('x-');
 type Values<K> = { readonly [Name in keyof K]: K[Name] extends Key<infer T> ? T : never };
 
 interface SectionOptions {
-  /** The keys that other formats have for the same thing, e.g. `command` for `run`. They are refused with that advice. */
+  /**
+   * The keys that other formats have for the same thing, e.g. `command` for `run`. They are refused with that advice.
+   */
   readonly synonyms?: Readonly<Record<string, string>>;
   /** Other spellings that are accepted, by key. */
   readonly spellings?: Readonly<Record<string, RegExp>>;
   /**
-   * For a map that other programs read, too. Their keys are skipped. A key only counts as misspelled if its value also passes the test
-   * of the similar key: `nods: 5`, but not `notes: …`.
+   * For a map that other programs read, too. Their keys are skipped. A key only counts as misspelled if its value also
+   * passes the test of the similar key: `nods: 5`, but not `notes: …`.
    */
   readonly resembles?: Readonly<Record<string, (value: Tree) => boolean>>;
 }
@@ -84,7 +86,10 @@ export type Written<T> = { readonly [Name in keyof T]?: NonNullable<T[Name]> };
 const gistOf = (help: string) =>
   help.replace(/(?<!e\.g)\.(?: .*)?$/, '').replace(/^./, (letter) => letter.toLowerCase());
 
-/** @returns the other spellings, by the keys that were probably meant. Their values are read all the same, so that one typo is one mistake. */
+/**
+ * @returns the other spellings, by the keys that were probably meant. Their values are read all the same, so that one
+ *   typo is one mistake.
+ */
 function refuseUnknownKeys(
   tree: MapTree,
   { path, found }: Spot,

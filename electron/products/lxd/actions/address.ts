@@ -6,7 +6,10 @@ import type { Dialect } from '../dialect.ts';
 import { killAndStart } from './daemon.ts';
 import { databaseOf } from './facts.ts';
 
-/** `config set` refuses to change `cluster.https_address` of a member, so people edit the local database, which is only half of a change. */
+/**
+ * `config set` refuses to change `cluster.https_address` of a member, so people edit the local database, which is only
+ * half of a change.
+ */
 export function addressAction(dialect: Dialect): RecipeAction {
   return nodeAction({
     info: {

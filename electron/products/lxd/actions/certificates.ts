@@ -131,8 +131,8 @@ interface Trusted {
 }
 
 /**
- * `config trust add` cannot do this: it only adds clients, and has to notify members that refuse it. So the rows are inserted, first into each
- * member's local copy, which its daemon reads at its start.
+ * `config trust add` cannot do this: it only adds clients, and has to notify members that refuse it. So the rows are
+ * inserted, first into each member's local copy, which its daemon reads at its start.
  */
 function trustSteps(dialect: Dialect, lab: ActionRequest): readonly Step[] {
   const nodes = runningMembers(lab);
@@ -157,7 +157,8 @@ function trustSteps(dialect: Dialect, lab: ActionRequest): readonly Step[] {
     const cutOff = nodes.filter((_, at) => results[at] !== true || fallen[at] === true);
     if (working[0] !== undefined) await operator.run(untilDone(sql(dialect, working[0].node, 'global', insert)));
     for (const one of working) await operator.run(reload(dialect, one));
-    // A daemon replaces its local copy by the store as soon as it reaches that. It runs this file before, and deletes it.
+    // A daemon replaces its local copy by the store as soon as it reaches that. It runs this file before, and deletes
+    // it.
     const patch = `${dialect.folder}/database/patch.global.sql`;
     for (const node of cutOff) await operator.read({ ...on(node, 'tee', '-a', patch), stdin: [`${insert};`] });
     for (const command of cutOff.flatMap((node) => killAndStart(dialect, node))) await operator.run(command);
@@ -179,8 +180,8 @@ function trustSteps(dialect: Dialect, lab: ActionRequest): readonly Step[] {
 }
 
 /**
- * A daemon that starts without any trusted member logs in with the cluster certificate until its next start. It then accepts that certificate
- * itself, and goes on to complain about the missing version of dqlite with 426 instead of 403.
+ * A daemon that starts without any trusted member logs in with the cluster certificate until its next start. It then
+ * accepts that certificate itself, and goes on to complain about the missing version of dqlite with 426 instead of 403.
  */
 async function hasFallenBack(
   operator: Operator,
@@ -211,7 +212,10 @@ async function certificateOf(operator: Operator, { folder }: Dialect, node: stri
   };
 }
 
-/** The notification that members send each other about a new certificate. The daemon then reads the store again, and changes nothing in it. */
+/**
+ * The notification that members send each other about a new certificate. The daemon then reads the store again, and
+ * changes nothing in it.
+ */
 const reload = ({ kind, socket }: Dialect, { node, body }: Trusted): NodeCommand =>
   on(
     node,

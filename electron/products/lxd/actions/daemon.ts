@@ -7,12 +7,18 @@ import type { Dialect } from '../dialect.ts';
 import { serving } from '../members.ts';
 import { databaseOf } from './facts.ts';
 
-/** Stops the daemon with SIGTERM and waits for its end, which takes 0.5 s if there is a majority. It hands over its roles first. */
+/**
+ * Stops the daemon with SIGTERM and waits for its end, which takes 0.5 s if there is a majority. It hands over its
+ * roles first.
+ */
 export const stopDaemon = (dialect: Dialect, node: string): readonly NodeCommand[] => [
   on(node, 'sv', '-w', '30', 'down', dialect.service),
 ];
 
-/** Kills the daemon with SIGKILL, without handing over its roles. `once` prevents that its supervisor restarts it immediately. */
+/**
+ * Kills the daemon with SIGKILL, without handing over its roles. `once` prevents that its supervisor restarts it
+ * immediately.
+ */
 export const killDaemon = (dialect: Dialect, node: string): readonly NodeCommand[] => [
   on(node, 'sv', 'once', dialect.service),
   on(node, 'pkill', '-KILL', '-x', dialect.daemon),

@@ -20,8 +20,8 @@ export const undoneBy = (undo: readonly NodeCommand[]): Pick<StepOf<'commands'>,
 });
 
 /**
- * A command that asks for confirmation, with the answer yes. LXD does not ask with `-q`, but `incus admin` interprets that as `--quiet` and still asks
- * (Incus 6.0.4: `Do you want to proceed? (yes/no): Error: Recover operation aborted`).
+ * A command that asks for confirmation, with the answer yes. LXD does not ask with `-q`, but `incus admin` interprets
+ * that as `--quiet` and still asks (Incus 6.0.4: `Do you want to proceed? (yes/no): Error: Recover operation aborted`).
  */
 export function answered(dialect: Dialect, node: string, ...words: readonly string[]): NodeCommand {
   const [verb = '', ...rest] = words;
@@ -29,7 +29,10 @@ export function answered(dialect: Dialect, node: string, ...words: readonly stri
   return { ...admin(dialect, node, 'cluster', verb, ...rest), stdin: ['yes'] };
 }
 
-/** The replicated database of a lab, with the votes of members that wait for an upgrade; undefined if it was not observed. */
+/**
+ * The replicated database of a lab, with the votes of members that wait for an upgrade; undefined if it was not
+ * observed.
+ */
 export function databaseOf(view: LabView | null): DatabaseView | undefined {
   const database = view?.databases.find(({ id }) => id === 'dqlite');
   return database === undefined ? undefined : withBlocked(database);
@@ -88,7 +91,10 @@ export function membersOf(lab: ActionRequest): readonly string[] {
   return (members.length > 0 ? members : lab.found.nodes.map(({ node }) => node)).toSorted();
 }
 
-/** Names of the members that do not respond, or that the product calls Offline or Blocked. Empty if the members are unknown. */
+/**
+ * Names of the members that do not respond, or that the product calls Offline or Blocked. Empty if the members are
+ * unknown.
+ */
 export function absentMembers(lab: ActionRequest): readonly string[] {
   const answering = serving(lab.view);
   const isAway = ({ name, node, status }: MemberView) =>
@@ -116,7 +122,8 @@ export function requireMembers(lab: ActionRequest, members: readonly string[], w
 }
 
 /**
- * A setting that becomes an argument of a command. It must not look like an option, a remote or a path. The product checks the rest.
+ * A setting that becomes an argument of a command. It must not look like an option, a remote or a path. The product
+ * checks the rest.
  * @throws LabError 'input/invalid' with field `settings.KEY`
  */
 export function nameFrom({ settings }: Pick<ActionRequest, 'settings'>, key: string): string {

@@ -13,7 +13,10 @@ import { storedKinds } from '../stored.ts';
 import { answered, databaseOf, knownQuorum, leaderOf, peerOf, undoneBy } from './facts.ts';
 import { killDaemon, startAgain } from './daemon.ts';
 
-/** dqlite's error while the leader changes the role of another server. Only one change is possible at a time (RAFT_CANTCHANGE in src/raft.h). */
+/**
+ * dqlite's error while the leader changes the role of another server. Only one change is possible at a time
+ * (RAFT_CANTCHANGE in src/raft.h).
+ */
 const changing = 'a configuration change is already in progress';
 
 const raftNodes = 'SELECT * FROM raft_nodes';

@@ -64,7 +64,8 @@ function recover(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
       { ...undoneBy(startAgain(dialect, node)), undoAtOnce: true },
     ),
     commandsStep('recover', `Make ${node} the only voter`, [[answered(dialect, node, 'recover-from-quorum-loss')]]),
-    // When it starts, the daemon contacts all others one after the other. A lost one whose address is gone takes up to 20 s (Incus 6.0.4).
+    // When it starts, the daemon contacts all others one after the other. A lost one whose address is gone takes up to
+    // 20 s (Incus 6.0.4).
     commandsStep(
       'start',
       `Start the daemon of ${node}`,
@@ -115,7 +116,10 @@ function removeNodes(lab: ActionRequest, lost: readonly string[]): readonly Step
   ];
 }
 
-/** Which of these nodes are still members or database servers. Without a container, a server can only be recognized by its address. */
+/**
+ * Which of these nodes are still members or database servers. Without a container, a server can only be recognized by
+ * its address.
+ */
 function counted(view: LabView, lost: readonly string[], { subnets }: ActionRequest): readonly string[] {
   const servers = databaseOf(view)?.replicas.flatMap((replica) => (replica.answers ? replica.servers : [])) ?? [];
   return lost.filter((one) => {

@@ -14,7 +14,10 @@ import { readRaftLog } from '../copies/raft-log.ts';
 import type { Dialect } from '../dialect.ts';
 import { databaseOf } from './facts.ts';
 
-/** Refuses a recovery without `force` if it would discard acknowledged writes, or the instances and volumes of the lost members. */
+/**
+ * Refuses a recovery without `force` if it would discard acknowledged writes, or the instances and volumes of the lost
+ * members.
+ */
 export function compareStep(dialect: Dialect, lab: NodeActionRequest, lost: readonly string[]): Step {
   const { node } = lab;
   const consent = consentTo('recover-quorum', lab, lab.settings.containers === false ? { containers: false } : {});

@@ -21,7 +21,10 @@ interface Resource {
   readonly parameters: readonly Parameter[];
   /** Arguments after the name, also in the definitions. @throws LabError 'input/invalid' if the lab cannot have it */
   readonly type: (lab: Pick<ActionRequest, 'settings' | 'request'>) => readonly string[];
-  /** Settings that each member can have for itself: the keys of the product, by the keys of the action. They are only allowed in the definitions. */
+  /**
+   * Settings that each member can have for itself: the keys of the product, by the keys of the action. They are only
+   * allowed in the definitions.
+   */
   readonly memberConfig: Readonly<Record<string, string>>;
   /** Settings that are not specific to a member. They are only allowed in the final command. */
   readonly config: readonly string[];
@@ -193,8 +196,8 @@ function create(dialect: Dialect, what: Resource, lab: ActionRequest, early: boo
 }
 
 /**
- * A setting that can differ between members: one value for all, or e.g. `node-1=/srv/a node-2=/srv/b`. Returns the value of a member, or null if it
- * has none.
+ * A setting that can differ between members: one value for all, or e.g. `node-1=/srv/a node-2=/srv/b`. Returns the
+ * value of a member, or null if it has none.
  * @throws LabError 'input/invalid' with field `settings.KEY`
  */
 function perMember(lab: ActionRequest, key: string): (member: string) => string | null {

@@ -12,7 +12,10 @@ import { byNode, memberOn } from '../members.ts';
 import { databaseOf, knownQuorum, peerOf, quorumIn, undoneBy } from './facts.ts';
 import { startAgain, stopOrKill } from './daemon.ts';
 
-/** Milliseconds until the roles are final. With an offline threshold of 20 s, LXD 5.0 replaced a killed voter after 28 to 31 s. */
+/**
+ * Milliseconds until the roles are final. With an offline threshold of 20 s, LXD 5.0 replaced a killed voter after 28
+ * to 31 s.
+ */
 const rolesTimeout = 150_000;
 
 /** Sets failure domains, and shows their effect on database roles. */

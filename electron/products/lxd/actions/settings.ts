@@ -66,7 +66,10 @@ export function settingActions(dialect: Dialect): readonly RecipeAction[] {
   });
 }
 
-/** The message in, e.g., `Error: cannot set 'cluster.max_voters' to '2': Value must be an odd number equal to or higher than 3`. */
+/**
+ * The message in, e.g., `Error: cannot set 'cluster.max_voters' to '2': Value must be an odd number equal to or higher
+ * than 3`.
+ */
 function refusedSetting(output: string, allowed: string): Explanation | null {
   const message = /^Error: (cannot set .*|.*[Ii]nvalid value.*)$/m.exec(output)?.[1];
   return message === undefined ? null : { message, fix: allowed };

@@ -121,7 +121,8 @@ function upgrade(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
 }
 
 /**
- * Refuses an upgrade while members do not respond, because the upgraded ones would wait for them. Members that are upgraded and wait are fine.
+ * Refuses an upgrade while members do not respond, because the upgraded ones would wait for them. Members that are
+ * upgraded and wait are fine.
  * @throws LabError 'input/invalid' with field `settings.force`
  */
 function refuseWithoutOthers({ found, view, upgraded = [] }: ActionRequest, node: string): void {

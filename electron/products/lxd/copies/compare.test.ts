@@ -7,7 +7,10 @@ import { readRaftLog, votersAt, type RaftLog } from './raft-log.ts';
 import { pagesAt } from './replay.ts';
 import { readTables } from './tables.ts';
 
-/** Of LXD 5.0.2: a compressed snapshot, then heartbeats, the profile `a` with a long value, the profile `b`, and more heartbeats. */
+/**
+ * Of LXD 5.0.2: a compressed snapshot, then heartbeats, the profile `a` with a long value, the profile `b`, and more
+ * heartbeats.
+ */
 const archive = readFileSync(new URL('../../../../test/fixtures/lxd/global.tar.gz', import.meta.url));
 const files = (await tarFolder(gunzipSync(archive))) ?? expect.fail('no folder');
 const whole = readRaftLog(files);

@@ -31,8 +31,8 @@ export interface Comparison {
 }
 
 /**
- * Finds the acknowledged writes that the survivor lacks. The logs say which entries were acknowledged, and the tables what they changed: a cluster
- * writes a heartbeat every few seconds, which is no loss.
+ * Finds the acknowledged writes that the survivor lacks. The logs say which entries were acknowledged, and the tables
+ * what they changed: a cluster writes a heartbeat every few seconds, which is no loss.
  * @throws RangeError if a copy has an unknown format
  */
 export function compareCopies(copies: Copies): Comparison {
@@ -94,7 +94,10 @@ function difference(newer: Tables, older: Tables): string | null {
   return parts.length === 0 ? null : listed(parts);
 }
 
-/** The instances and custom volumes on a member, in words; null if it has none. @param isMember gets its row of the table `nodes` */
+/**
+ * The instances and custom volumes on a member, in words; null if it has none.
+ * @param isMember gets its row of the table `nodes`
+ */
 export function storedOn(tables: Tables, isMember: (row: StoredRow) => boolean): string | null {
   const [id] = [...(tables.get('nodes') ?? [])].find(([, row]) => isMember(row)) ?? [];
   const on = (table: string) => [...(tables.get(table)?.values() ?? [])].filter((row) => row['node_id'] === String(id));

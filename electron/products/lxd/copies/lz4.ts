@@ -1,8 +1,8 @@
 const magic = 0x184d2204;
 
 /**
- * The contents of an LZ4 frame (doc/lz4_Frame_format.md and lz4_Block_format.md of LZ4 1.9), without checking its checksums. Anything else is
- * returned as it is, since raft only compresses snapshots if it was built with LZ4.
+ * The contents of an LZ4 frame (doc/lz4_Frame_format.md and lz4_Block_format.md of LZ4 1.9), without checking its
+ * checksums. Anything else is returned as it is, since raft only compresses snapshots if it was built with LZ4.
  * @throws RangeError if the frame is damaged, or does not say its size, which raft always writes
  */
 export function uncompressed(data: Buffer): Buffer {

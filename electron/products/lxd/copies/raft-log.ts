@@ -25,8 +25,8 @@ export interface RaftLog {
 }
 
 /**
- * Reads the folder of a server (src/uv_segment.c and uv_snapshot.c of raft 0.15 and 0.22): segments `FIRST-LAST`, segments `open-N` that continue
- * them, and `snapshot-TERM-INDEX-TIME` with its `.meta`.
+ * Reads the folder of a server (src/uv_segment.c and uv_snapshot.c of raft 0.15 and 0.22): segments `FIRST-LAST`,
+ * segments `open-N` that continue them, and `snapshot-TERM-INDEX-TIME` with its `.meta`.
  * @throws RangeError if a file has another format
  */
 export function readRaftLog(files: ReadonlyMap<string, Uint8Array>): RaftLog {
@@ -61,7 +61,9 @@ export function readRaftLog(files: ReadonlyMap<string, Uint8Array>): RaftLog {
 export const termAt = ({ entries, snapshot }: RaftLog, index: number): number | undefined =>
   entries.get(index)?.term ?? (index === snapshot?.index ? snapshot.term : undefined);
 
-/** Whether both logs are the same up to an index. A snapshot only has committed entries, which are the same everywhere. */
+/**
+ * Whether both logs are the same up to an index. A snapshot only has committed entries, which are the same everywhere.
+ */
 export function agreeAt(a: RaftLog, b: RaftLog, index: number): boolean {
   if (index > a.last || index > b.last) return false;
   const [one, other] = [termAt(a, index), termAt(b, index)];
@@ -88,7 +90,10 @@ function readVoters(data: Buffer): readonly string[] {
   });
 }
 
-/** The format, then batches: two checksums, the number of entries, 16 bytes about each, and their data. The rest of an open segment is zeros. */
+/**
+ * The format, then batches: two checksums, the number of entries, 16 bytes about each, and their data. The rest of an
+ * open segment is zeros.
+ */
 function readSegment(data: Buffer): readonly Entry[] {
   const format = data.length < 8 ? 0n : data.readBigUInt64LE(0);
   if (format > 1n) throw new RangeError(`a segment of format ${format}`);

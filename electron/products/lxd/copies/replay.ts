@@ -5,8 +5,9 @@ import type { RaftLog } from './raft-log.ts';
 export type Pages = ReadonlyMap<number, Buffer>;
 
 /**
- * The database after the entry with this index, or at the log's snapshot if that is later. LXD has one database, and each of its transactions is
- * one entry with the pages that it changed (src/command.h and src/fsm.c of dqlite 1.11 and cowsql 1.15).
+ * The database after the entry with this index, or at the log's snapshot if that is later. LXD has one database, and
+ * each of its transactions is one entry with the pages that it changed (src/command.h and src/fsm.c of dqlite 1.11 and
+ * cowsql 1.15).
  * @throws RangeError if an entry is missing or has another format
  */
 export function pagesAt({ snapshot, entries }: RaftLog, index: number): Pages {
@@ -25,7 +26,10 @@ export function pagesAt({ snapshot, entries }: RaftLog, index: number): Pages {
   return pages;
 }
 
-/** The format and the number of databases; then its name, the sizes of its file and of its write-ahead log, and both of them. */
+/**
+ * The format and the number of databases; then its name, the sizes of its file and of its write-ahead log, and both of
+ * them.
+ */
 function snapshotPages(data: Buffer): Map<number, Buffer> {
   if (data.readBigUInt64LE(0) !== 1n || data.readBigUInt64LE(8) !== 1n)
     throw new RangeError('an unknown snapshot format');

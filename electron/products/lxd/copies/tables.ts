@@ -1,13 +1,17 @@
 import type { Pages } from './replay.ts';
 
-/** By column. Numbers are text, and blobs and floats hexadecimal digits. An `INTEGER PRIMARY KEY` is null, since it is the id of the row. */
+/**
+ * By column. Numbers are text, and blobs and floats hexadecimal digits. An `INTEGER PRIMARY KEY` is null, since it is
+ * the id of the row.
+ */
 export type StoredRow = Readonly<Record<string, string | null>>;
 
 /** The rows of each table, by its name and their id. */
 export type Tables = ReadonlyMap<string, ReadonlyMap<number, StoredRow>>;
 
 /**
- * Reads all tables of an SQLite database (sqlite.org/fileformat2.html, sections 1.6 and 2). Node 20 has no SQLite, and a stopped node runs none.
+ * Reads all tables of an SQLite database (sqlite.org/fileformat2.html, sections 1.6 and 2). Node 20 has no SQLite, and
+ * a stopped node runs none.
  * @throws RangeError if a page is missing or has another format
  */
 export function readTables(pages: Pages): Tables {
@@ -20,7 +24,9 @@ export function readTables(pages: Pages): Tables {
   );
 }
 
-/** The first word of each part of `CREATE TABLE name (…)`. Constraints follow the columns, so no value gets their names. */
+/**
+ * The first word of each part of `CREATE TABLE name (…)`. Constraints follow the columns, so no value gets their names.
+ */
 function columnsOf(sql: string): readonly string[] {
   const parts = sql.slice(sql.indexOf('(') + 1).replace(/\([^()]*\)/g, '');
   return parts.split(',').map((part) => /\w+/.exec(part)?.[0] ?? '');

@@ -16,8 +16,8 @@ export interface Question {
 /**
  * Sends a request to a daemon over its unix socket.
  * @returns `metadata` of the response (doc/rest-api.md of LXD 5.0: `{"type": "sync", "metadata": …}`)
- * @throws LabError 'source/silent' if nobody listens, or if the response is not complete in time; 'source/unreadable' with the daemon's own
- * message if it refuses, or if the response has another format
+ * @throws LabError 'source/silent' if nobody listens, or if the response is not complete in time; 'source/unreadable'
+ *   with the daemon's own message if it refuses, or if the response has another format
  */
 export function askDaemon(sockets: NodeSockets, socket: string, question: Question): Promise<unknown> {
   return askOver(() => sockets.stream(socket), { ...question, timeout: question.timeout * sockets.timeoutFactor });
@@ -56,7 +56,10 @@ export async function askOver(createConnection: () => Duplex, question: Question
   return readAnswer(answer);
 }
 
-/** `metadata` of a response. @throws LabError 'source/unreadable'; if the daemon refused, with the HTTP status as detail */
+/**
+ * `metadata` of a response.
+ * @throws LabError 'source/unreadable'; if the daemon refused, with the HTTP status as detail
+ */
 export function readAnswer(answer: string): unknown {
   let value: unknown = null;
   try {

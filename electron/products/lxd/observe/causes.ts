@@ -33,7 +33,10 @@ export const networkAdvice = (node: string): Advice => ({
   fix: `Packets to ${node} are lost or late. Check routes, firewall rules and delays on the way.`,
 });
 
-/** The errors of LXD 5.0 and Incus 6.0 that have one known cause, for a problem of this node. A repair needs other evidence to agree. */
+/**
+ * The errors of LXD 5.0 and Incus 6.0 that have one known cause, for a problem of this node. A repair needs other
+ * evidence to agree.
+ */
 export function knownCauses({ lab, evidence, leader }: CauseFacts, node: string): readonly KnownCause[] {
   const refused = /403 Forbidden|Invalid client certificate|not authorized/;
   const [expired] = outOfDate(evidence);

@@ -10,16 +10,21 @@ import { withoutPath } from '../../../engines/nodes/byte-stream.ts';
 import { unverified } from '../../../lib/unverified.ts';
 
 /**
- * The daemon runs `DELETE FROM warnings` for this UUID in a transaction on the leader, which takes the write lock. No warning has it, so the
- * transaction is rolled back (`warningDelete` of LXD 5.0 and Incus 6.0). Creating a profile that exists would only read.
+ * The daemon runs `DELETE FROM warnings` for this UUID in a transaction on the leader, which takes the write lock. No
+ * warning has it, so the transaction is rolled back (`warningDelete` of LXD 5.0 and Incus 6.0). Creating a profile that
+ * exists would only read.
  */
 const write = { method: 'DELETE', path: '/1.0/warnings/00000000-0000-0000-0000-000000000000' } as const;
 
-/** A request takes up to this many times as long as the TLS handshake, because each step of a transaction is a round trip to the leader. */
+/**
+ * A request takes up to this many times as long as the TLS handshake, because each step of a transaction is a round
+ * trip to the leader.
+ */
 const roundTrips = 10;
 
 /**
- * Tries a write over HTTPS as a remote `lxc` does, with the certificate of the client's node, which the cluster trusts as that of a member.
+ * Tries a write over HTTPS as a remote `lxc` does, with the certificate of the client's node, which the cluster trusts
+ * as that of a member.
  * @throws LabError 'source/unreadable' with the daemon's error, 'source/silent' if it is not reached
  */
 export const tryWrite = (attempt: Way, sources: LxdSources): Promise<void> => send(attempt, sources, write);
@@ -111,7 +116,8 @@ function shakeHands({ sockets, address, timeout }: Way, files: Files): Promise<T
 }
 
 /**
- * Where clients reach a member. It serves them at its cluster address too, which is used if the setting names no single IPv4 address.
+ * Where clients reach a member. It serves them at its cluster address too, which is used if the setting names no single
+ * IPv4 address.
  * @param setting `core.https_address`, e.g. `172.28.32.11:8443`, `:8444`, `[::]` or a host name
  * @param own its cluster address, e.g. `172.28.31.11:8443`
  * @returns null if neither has an IPv4 address

@@ -1,6 +1,9 @@
 import { textOf, type Row } from './sql-results.ts';
 
-/** Settings about the database roles and images of the whole cluster, with the values of LXD 5.0 and Incus 6 if they are not set (lxd/cluster/config). */
+/**
+ * Settings about the database roles and images of the whole cluster, with the values of LXD 5.0 and Incus 6 if they are
+ * not set (lxd/cluster/config).
+ */
 export const clusterDefaults = {
   'cluster.max_voters': '3',
   'cluster.max_standby': '2',

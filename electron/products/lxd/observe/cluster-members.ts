@@ -19,7 +19,9 @@ export interface ClusterMember {
   readonly architecture: string;
 }
 
-/** LXD's names for the database roles in its list of members. Newer versions use `database-voter` instead of `database`. */
+/**
+ * LXD's names for the database roles in its list of members. Newer versions use `database-voter` instead of `database`.
+ */
 const databaseRoles = [
   ['database-leader', 'leader'],
   ['database', 'voter'],
@@ -65,7 +67,10 @@ export interface MemberSources {
   readonly nodeAt: (address: string) => string | null;
 }
 
-/** A member in LXD's words. `role` is its database role as in `lxd cluster show`, because the list has no word for a spare. */
+/**
+ * A member in LXD's words. `role` is its database role as in `lxd cluster show`, because the list has no word for a
+ * spare.
+ */
 export function memberView(member: ClusterMember, sources: MemberSources): MemberView {
   const { observed, raft, rows, waiting, sound = [], nodeAt } = sources;
   const node = nodeAt(member.address);

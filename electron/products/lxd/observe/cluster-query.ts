@@ -5,7 +5,10 @@ import { nodeTimers } from '../../../lib/node-timers.ts';
 /** Milliseconds without an event, a change or a failure, after which a cluster is calm. */
 const calmAfter = 15_000;
 
-/** Milliseconds: between two questions, the same in a calm cluster, for a response, and after a failure until another node is asked. */
+/**
+ * Milliseconds: between two questions, the same in a calm cluster, for a response, and after a failure until another
+ * node is asked.
+ */
 export interface Pace {
   readonly every: number;
   readonly calm: number;
@@ -25,7 +28,10 @@ export interface ClusterQueryOptions<N, T> {
   readonly onChange: () => void;
 }
 
-/** A question that any member can answer for the whole cluster. It is repeated, because LXD sends no events about the leader or offline members. */
+/**
+ * A question that any member can answer for the whole cluster. It is repeated, because LXD sends no events about the
+ * leader or offline members.
+ */
 export class ClusterQuery<N, T> {
   #value: T | null = null;
   #observedAt: Millis | null = null;
@@ -63,7 +69,10 @@ export class ClusterQuery<N, T> {
     return this.#hasTried || this.options.nodes().length === 0;
   }
 
-  /** Asks now. If a response is still pending, it may be older than the reason for this call, so it asks once more afterwards. */
+  /**
+   * Asks now. If a response is still pending, it may be older than the reason for this call, so it asks once more
+   * afterwards.
+   */
   now(): void {
     this.#newsAt = this.options.now();
     if (this.#isAsking) this.#askAgain = true;
@@ -113,7 +122,10 @@ export class ClusterQuery<N, T> {
     else this.#stopTimer = nodeTimers.after(next, () => void this.#ask());
   }
 
-  /** The best node. After a failure the one that responded last, and then all in turn: two members can hang while a third works. */
+  /**
+   * The best node. After a failure the one that responded last, and then all in turn: two members can hang while a
+   * third works.
+   */
   #nextNode(): N | undefined {
     const all = this.options.nodes();
     if (this.#failed.length === 0) return all[0];

@@ -29,7 +29,10 @@ export interface Contents {
   readonly statuses: Readonly<Record<string, string>>;
 }
 
-/** The members that know a leader, or all if none does. A request to a member without a leader hangs, even if the others work. */
+/**
+ * The members that know a leader, or all if none does. A request to a member without a leader hangs, even if the others
+ * work.
+ */
 function withLeader(members: readonly DaemonSource[]): readonly DaemonSource[] {
   const led = members.filter(({ dqlite }) => dqlite !== null && dqlite.leader !== null);
   return led.length > 0 ? led : members;
@@ -53,9 +56,10 @@ export class ClusterSource {
       ask: async (node, timeout) =>
         readClusterMembers(await query(node, { path: '/1.0/cluster/members?recursion=1', timeout })),
     });
-    // Only asked where dqlite is steady. While LXD changes its dqlite server (bootstrap, join), an SQL query can block the daemon forever:
-    // `DialFunc` holds `Gateway.lock` and waits for the daemon's own handler, the handler waits for that lock behind `Gateway.init`, and
-    // `Gateway.init` waits for `DialFunc` (lxd/cluster/gateway.go of 5.0). This happened in 3 of about 60 bootstraps on a busy machine.
+    // Only asked where dqlite is steady. While LXD changes its dqlite server (bootstrap, join), an SQL query can block
+    // the daemon forever: `DialFunc` holds `Gateway.lock` and waits for the daemon's own handler, the handler waits for
+    // that lock behind `Gateway.init`, and `Gateway.init` waits for `DialFunc` (lxd/cluster/gateway.go of 5.0). This
+    // happened in 3 of about 60 bootstraps on a busy machine.
     this.contents = new ClusterQuery({
       now,
       onChange,
@@ -84,7 +88,8 @@ export class ClusterSource {
     // Profiles are not shown, and a drill creates five a second.
     if (action?.startsWith('profile-') === true) return;
     this.#membersToo ||= action === null || action.startsWith('cluster-');
-    // Events often come together, and each of them from every member: the join of a seventh member would be seven reasons to ask.
+    // Events often come together, and each of them from every member: the join of a seventh member would be seven
+    // reasons to ask.
     this.#stopTimer ??= nodeTimers.after(together, () => {
       this.#stopTimer = null;
       if (this.#membersToo) this.members.now();

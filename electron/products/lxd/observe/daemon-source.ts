@@ -20,8 +20,10 @@ import { ifReadable } from '../../../core/recipes/losses.ts';
 /**
  * Milliseconds.
  * - `ask`: between two questions.
- * - `askSteady`: the same while it serves requests and its dqlite server follows a leader. That server is asked far more often.
- * - `askAlone`: the same without a dqlite server, which would notice earlier that the daemon hangs. With `answerAlone` this is less than 2 s.
+ * - `askSteady`: the same while it serves requests and its dqlite server follows a leader. That server is asked far
+ *   more often.
+ * - `askAlone`: the same without a dqlite server, which would notice earlier that the daemon hangs. With `answerAlone`
+ *   this is less than 2 s.
  * - `node`: until the node itself responds. A busy engine must not look like a daemon that hangs.
  * - `first`: for the daemon's first response after that. A single look at the lab has to outlast it.
  * - `answer`, `answerAlone`: for every other response.
@@ -40,7 +42,10 @@ const pace = {
 /** Milliseconds after the start of a node in which its daemon may not listen yet. */
 const starting = 5000;
 
-/** While a daemon does not tell its version, every so many questions include that one, which then takes its whole time limit. */
+/**
+ * While a daemon does not tell its version, every so many questions include that one, which then takes its whole time
+ * limit.
+ */
 const versionPace = 20;
 const withVersion = v.object({ environment: v.object({ server_version: v.string() }) });
 
@@ -58,8 +63,9 @@ export interface DaemonOptions extends SourceOptions {
 }
 
 /**
- * The daemon of one node, and what it reports without quorum: whether it responds, the servers in its local copy, and the status, term and vote of
- * its dqlite server. It is asked at intervals, and immediately when a connection ends. If it does not respond, its file is read once.
+ * The daemon of one node, and what it reports without quorum: whether it responds, the servers in its local copy, and
+ * the status, term and vote of its dqlite server. It is asked at intervals, and immediately when a connection ends. If
+ * it does not respond, its file is read once.
  */
 export class DaemonSource extends PolledSource {
   /** As the daemon reports it once it serves requests. A node only gets another one with another container. */
@@ -106,8 +112,8 @@ export class DaemonSource extends PolledSource {
   }
 
   /**
-   * It can be asked for the global database, also while it waits for an upgrade. A daemon that has not opened that yet logs a stack trace for
-   * each query (`internalSQLPost` of Incus 6.0).
+   * It can be asked for the global database, also while it waits for an upgrade. A daemon that has not opened that yet
+   * logs a stack trace for each query (`internalSQLPost` of Incus 6.0).
    */
   get hasGlobalDatabase(): boolean {
     return this.dqlite?.steady === true && (this.serves || this.#waitsForUpgrade);
@@ -123,7 +129,10 @@ export class DaemonSource extends PolledSource {
     return this.answers && !this.#dqlite.isLate;
   }
 
-  /** The address at which other members reach it, as the node itself reports it, e.g. `172.28.31.12:8443`; null while unknown. */
+  /**
+   * The address at which other members reach it, as the node itself reports it, e.g. `172.28.31.12:8443`; null while
+   * unknown.
+   */
   get address(): string | null {
     return this.#local?.address ?? null;
   }
@@ -139,8 +148,9 @@ export class DaemonSource extends PolledSource {
   }
 
   /**
-   * Servers of the database according to the node: those of its dqlite server, or else of its local copy. Empty if the node is not clustered, null
-   * while unknown. The dqlite server of a spare gets no log and does not know itself, but LXD's heartbeats update the local copy.
+   * Servers of the database according to the node: those of its dqlite server, or else of its local copy. Empty if the
+   * node is not clustered, null while unknown. The dqlite server of a spare gets no log and does not know itself, but
+   * LXD's heartbeats update the local copy.
    */
   get raft(): readonly RaftNode[] | null {
     const servers = this.#dqlite.status?.servers;

@@ -9,7 +9,9 @@ import type { RaftNode } from './raft-node.ts';
 import { replicaOf, type FormerMember } from './replica.ts';
 import { textOf, type Row } from './sql-results.ts';
 
-/** Milliseconds after which a server without a row is not just joining or leaving. The rows are read every two seconds. */
+/**
+ * Milliseconds after which a server without a row is not just joining or leaving. The rows are read every two seconds.
+ */
 const withoutRow = 5000;
 
 /** What the daemon of a node reports about its server of the database. */
@@ -35,7 +37,9 @@ export interface DatabaseFacts {
   readonly about: Omit<DatabaseView, 'replicas'>;
 }
 
-/** The node of the lab with this address: the one that reports it as its own, or else the one that was created with it. */
+/**
+ * The node of the lab with this address: the one that reports it as its own, or else the one that was created with it.
+ */
 export function nodeAt(servers: readonly Server[], address: string): string | null {
   const host = hostOf(address);
   const reported = servers.find(({ daemon }) => daemon?.address === address);
@@ -49,8 +53,9 @@ export function leads({ dqlite, self }: Pick<DaemonFacts, 'dqlite' | 'self'>): b
 }
 
 /**
- * The nodes whose servers follow a leader of another cluster, e.g. after a reinstallation. dqlite has no id of a cluster, and every first server has
- * the id 1. So two leaders are apart if one does not list the other, and the lab's cluster is that with more servers.
+ * The nodes whose servers follow a leader of another cluster, e.g. after a reinstallation. dqlite has no id of a
+ * cluster, and every first server has the id 1. So two leaders are apart if one does not list the other, and the lab's
+ * cluster is that with more servers.
  */
 export function foreignNodes(servers: readonly Server[]): readonly string[] {
   const running = servers.flatMap(({ node, daemon }) =>
@@ -107,8 +112,8 @@ export function databaseView({ servers, rows, lasts, about }: DatabaseFacts): Da
         node: node.node,
         state: node.state,
         detached: detachedAddresses(node),
-        // While the daemon starts, or waits for the upgrade of other members, its database responds and the API does not. The dqlite server of a
-        // disconnected node cannot be asked, because the address of the node is gone.
+        // While the daemon starts, or waits for the upgrade of other members, its database responds and the API does
+        // not. The dqlite server of a disconnected node cannot be asked, because the address of the node is gone.
         answers:
           node.state === 'running' &&
           (detachedAddresses(node).length > 0 ? daemon?.answers : daemon?.databaseAnswers) === true,

@@ -13,7 +13,8 @@ import { unverified } from '../../../lib/unverified.ts';
  * Milliseconds.
  * - `leader`, `servers`: between two questions about the leader and about the servers.
  * - `first`: for the first response. A busy machine may need that long, and a single look at the lab has to outlast it.
- * - `late`: after this time without a response, the server counts as not responding. With `leader` and `grace` this is less than 2 s.
+ * - `late`: after this time without a response, the server counts as not responding. With `leader` and `grace` this is
+ *   less than 2 s.
  * - `grace`: if this process was busy itself, the response may have arrived and not been read yet.
  * - `broken`: after this time without a response, the connection is closed.
  * - `retry`: until the next attempt to connect.
@@ -41,10 +42,11 @@ export interface DqliteOptions {
 }
 
 /**
- * Asks the dqlite server of a node for its leader and its servers. This works without quorum. Members ask each other with
- * `POST /internal/database`, `Upgrade: dqlite` and their server certificate (lxd/cluster/gateway.go of LXD 5.0). This class does the same from
- * within the node, with the node's own address. There is no simpler way: dqlite's unix socket only accepts connections from its own process
- * (src/server.c of dqlite), and LXD's `GET /internal/database` waits for a leader.
+ * Asks the dqlite server of a node for its leader and its servers. This works without quorum. Members ask each other
+ * with `POST /internal/database`, `Upgrade: dqlite` and their server certificate (lxd/cluster/gateway.go of LXD 5.0).
+ * This class does the same from within the node, with the node's own address. There is no simpler way: dqlite's unix
+ * socket only accepts connections from its own process (src/server.c of dqlite), and LXD's `GET /internal/database`
+ * waits for a leader.
  */
 export class DqliteSource {
   #status: DqliteStatus | null = null;
@@ -53,7 +55,10 @@ export class DqliteSource {
   #hasTried = false;
   #isLate = false;
   #serversAt: Millis = 0;
-  /** The last list of servers, until the response about the leader follows. Reported alone, it would mean that there is no leader. */
+  /**
+   * The last list of servers, until the response about the leader follows. Reported alone, it would mean that there is
+   * no leader.
+   */
   #servers: readonly RaftNode[] | null = null;
   /** Number of the current attempt. Results of earlier ones are ignored. */
   #attempt = 0;
@@ -113,7 +118,8 @@ export class DqliteSource {
         }
         head += bytes.toString('latin1');
         if (!head.includes('\r\n\r\n')) return;
-        // LXD 5.0 still accepts the cluster's certificate then, and a cluster that has restarted with an empty trust store works.
+        // LXD 5.0 still accepts the cluster's certificate then, and a cluster that has restarted with an empty trust
+        // store works.
         if (head.startsWith('HTTP/1.1 403 ') && login === 'server') {
           this.#end();
           void this.#open(address, 'cluster');

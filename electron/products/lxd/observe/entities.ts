@@ -7,7 +7,10 @@ import { textOf, type Row } from './sql-results.ts';
 /** The contents of the global database, by table; see `global-query.ts`. */
 export type GlobalRows = Readonly<Record<GlobalTable, readonly Row[]>>;
 
-/** LXD's words for the numbers in its tables (lxd/db of LXD 5.0: storage_pools.go, networks.go, instances.go, storage_volumes.go). */
+/**
+ * LXD's words for the numbers in its tables (lxd/db of LXD 5.0: storage_pools.go, networks.go, instances.go,
+ * storage_volumes.go).
+ */
 const words = {
   state: ['Pending', 'Created', 'Errored'],
   instance: ['container', 'virtual-machine'],

@@ -38,8 +38,9 @@ export interface Evidence {
 }
 
 /**
- * Nodes whose certificate the trust store or a member lacks. Open connections go on working, so this may only show when a member restarts or fails.
- * A member that is starting has an old copy of the store, which only counts if the store cannot be read.
+ * Nodes whose certificate the trust store or a member lacks. Open connections go on working, so this may only show when
+ * a member restarts or fails. A member that is starting has an old copy of the store, which only counts if the store
+ * cannot be read.
  */
 export function untrusted({ members, trustStore }: Evidence): readonly string[] {
   const copies = members.filter(({ serves }) => serves || trustStore === null).map(({ trusts }) => trusts);
@@ -49,7 +50,10 @@ export function untrusted({ members, trustStore }: Evidence): readonly string[] 
     .map(({ node }) => node);
 }
 
-/** Nodes whose `cluster.crt` is not the one that most members have. In a tie, the leader's is right, and without a leader none is known to be. */
+/**
+ * Nodes whose `cluster.crt` is not the one that most members have. In a tie, the leader's is right, and without a
+ * leader none is known to be.
+ */
 export function withOtherCertificate({ members }: Evidence, leader: string | null): readonly string[] {
   const known = members.filter(({ clusterCertificate }) => clusterCertificate !== null);
   const weights = known.map(({ clusterCertificate }) => {
@@ -67,10 +71,16 @@ export const outOfDate = ({ members, now }: Evidence): readonly string[] =>
     )
     .map(({ node }) => node);
 
-/** Milliseconds by which the clock of a node may be ahead of this machine's, so that a new certificate looks as if it were not valid yet. */
+/**
+ * Milliseconds by which the clock of a node may be ahead of this machine's, so that a new certificate looks as if it
+ * were not valid yet.
+ */
 const skew = 3600_000;
 
-/** Nodes whose certificates all members accept. With any other, a client would fail for its own fault, and fill the logs. */
+/**
+ * Nodes whose certificates all members accept. With any other, a client would fail for its own fault, and fill the
+ * logs.
+ */
 export function credibleMembers(evidence: Evidence, leader: string | null): readonly string[] {
   const suspects = [...untrusted(evidence), ...outOfDate(evidence), ...withOtherCertificate(evidence, leader)];
   return evidence.members
@@ -94,7 +104,10 @@ export function logged(
   return line === undefined ? null : quoteOf(line);
 }
 
-/** The best error about a member: what the leader's heartbeat got, what the leader logged about it, or what it logged itself. */
+/**
+ * The best error about a member: what the leader's heartbeat got, what the leader logged about it, or what it logged
+ * itself.
+ */
 export function errorAbout(evidence: Evidence, node: string, leader: string | null): Quote | null {
   const report = evidence.reports.find((one) => one.about === node && one.node === leader);
   const address = evidence.members.find((one) => one.node === node)?.address;

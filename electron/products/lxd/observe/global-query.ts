@@ -12,7 +12,8 @@ const statements = {
   volumes:
     'SELECT storage_pools.name AS pool, storage_volumes.name, storage_volumes.content_type, projects.name AS project, nodes.name AS node FROM storage_volumes JOIN storage_pools ON storage_pools.id = storage_volumes.storage_pool_id JOIN projects ON projects.id = storage_volumes.project_id LEFT JOIN nodes ON nodes.id = storage_volumes.node_id WHERE storage_volumes.type = 2',
   config: "SELECT key, value FROM config WHERE key LIKE 'cluster.%'",
-  // Type 2 is the certificate of a member. Status 3 is resolved. The numbers of the types of warnings differ between versions.
+  // Type 2 is the certificate of a member. Status 3 is resolved. The numbers of the types of warnings differ between
+  // versions.
   certificates: 'SELECT fingerprint FROM certificates WHERE type = 2',
   warnings:
     "SELECT reporter.address AS reporter, subject.address AS subject, last_message AS message FROM warnings JOIN nodes AS reporter ON reporter.id = warnings.node_id LEFT JOIN nodes AS subject ON subject.id = warnings.entity_id WHERE warnings.status != 3 AND (last_message LIKE 'leaderTime:%' OR last_message LIKE '%heartbeat request%') ORDER BY last_seen_date DESC",

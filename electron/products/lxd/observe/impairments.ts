@@ -34,8 +34,8 @@ export interface ImpairmentFacts {
 }
 
 /**
- * Seconds by which a heartbeat can be late in a healthy cluster. The leader writes all heartbeats of a round at its end, so a live member is
- * sometimes Offline for a moment.
+ * Seconds by which a heartbeat can be late in a healthy cluster. The leader writes all heartbeats of a round at its
+ * end, so a live member is sometimes Offline for a moment.
  */
 const late = 3;
 
@@ -45,7 +45,10 @@ const newLeader = 2000;
 /** Milliseconds in which a daemon that has joined is asked again. */
 const newMember = 2000;
 
-/** Why servers cannot vote, by node. One that is disconnected needs no other reason, and one that does not respond only gets its cause. */
+/**
+ * Why servers cannot vote, by node. One that is disconnected needs no other reason, and one that does not respond only
+ * gets its cause.
+ */
 export function impairmentsOf(facts: ImpairmentFacts): ReadonlyMap<string, MemberFault> {
   const { database, members, nodeAt } = facts;
   const { leader } = quorumOf(database);
@@ -157,7 +160,10 @@ function ofFollower(
 const adviceAbout = ({ lab, evidence }: ImpairmentFacts, node: string, leader: string | null): Advice =>
   explain(errorAbout(evidence, node, leader), knownCauses({ lab, evidence, leader }, node));
 
-/** Seconds in LXD's message, e.g. `No heartbeat for 1m11.198987574s (2026-11-20 12:03:04 +0000 UTC)`; null for any other message. */
+/**
+ * Seconds in LXD's message, e.g. `No heartbeat for 1m11.198987574s (2026-11-20 12:03:04 +0000 UTC)`; null for any other
+ * message.
+ */
 export function secondsSinceHeartbeat(message: string): number | null {
   // oxlint-disable-next-line quorate/own-words -- the words of LXD
   const [, hours = 0, minutes = 0, seconds] = /^No heartbeat for (?:(\d+)h)?(?:(\d+)m)?([\d.]+)s/.exec(message) ?? [];
@@ -165,9 +171,10 @@ export function secondsSinceHeartbeat(message: string): number | null {
 }
 
 /**
- * The database without the votes that do not count. A leader that works until its next connection or file keeps its vote: it leads until then.
- * @param serves whether the product's API responds on some node. Without a majority it would not, so a majority of the votes is kept, including
- * the leader's, except those that are known to take no part in commits.
+ * The database without the votes that do not count. A leader that works until its next connection or file keeps its
+ * vote: it leads until then.
+ * @param serves whether the product's API responds on some node. Without a majority it would not, so a majority of the
+ *   votes is kept, including the leader's, except those that are known to take no part in commits.
  */
 export function withImpairments(
   database: DatabaseView,

@@ -26,7 +26,10 @@ export const waitsForUpgrade = (lines: readonly LogLine[], now: Millis): boolean
 
 const failedStart = /Failed to start the daemon|^panic: |Assertion /;
 
-/** The error with which a daemon ends at each start. Null unless it did so twice in the last 15 s: its supervisor starts it once a second. */
+/**
+ * The error with which a daemon ends at each start. Null unless it did so twice in the last 15 s: its supervisor starts
+ * it once a second.
+ */
 export function startError(errors: readonly LogLine[], now: Millis): LogLine | null {
   const [last, before] = errors.filter(({ at, text }) => now - at < 15_000 && failedStart.test(text));
   return before === undefined ? null : (last ?? null);

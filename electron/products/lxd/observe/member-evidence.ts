@@ -65,7 +65,10 @@ export class EvidenceSource implements Part {
     return this.#addressOf(node) !== null;
   }
 
-  /** A member whose address setting was edited does not find itself in its list of servers, but the address of its node is there. */
+  /**
+   * A member whose address setting was edited does not find itself in its list of servers, but the address of its node
+   * is there.
+   */
   #addressOf(node: string): string | null {
     const daemon = this.daemons.of(node);
     const own = this.lab.nodes.addressesOf(node);

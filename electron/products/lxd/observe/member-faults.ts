@@ -17,8 +17,8 @@ import { startError } from './log-errors.ts';
 /** An impairment, and how sure its effect is. Without `effect`, it is a symptom that a working cluster can refute. */
 export interface MemberFault extends Impairment {
   /**
-   * `now`: the server takes no part in commits. `later`: it does until its next connection or file. While another member serves requests,
-   * `clients`: it votes, but serves none itself, and `none`: it does both.
+   * `now`: the server takes no part in commits. `later`: it does until its next connection or file. While another
+   * member serves requests, `clients`: it votes, but serves none itself, and `none`: it does both.
    */
   readonly effect?: 'now' | 'later' | 'clients' | 'none';
 }
@@ -33,7 +33,10 @@ export interface FaultFacts extends CauseFacts {
 /** Milliseconds in which all members learn of a certificate that was added or replaced in the right way. */
 const spreads = 5000;
 
-/** What the files and the log of a member show to be wrong with it; null if nothing. These are causes, so they come before any symptom. */
+/**
+ * What the files and the log of a member show to be wrong with it; null if nothing. These are causes, so they come
+ * before any symptom.
+ */
 export function faultOf(facts: FaultFacts, member: MemberEvidence): MemberFault | null {
   return (
     ofDisk(facts, member) ??

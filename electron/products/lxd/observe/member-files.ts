@@ -20,7 +20,10 @@ export interface Certificate {
   readonly validTo: Millis;
 }
 
-/** Bytes. dqlite appends to files `open-N` of this size, which it allocates up to three at a time (src/uv.h and uv_prepare.c of raft). */
+/**
+ * Bytes. dqlite appends to files `open-N` of this size, which it allocates up to three at a time (src/uv.h and
+ * uv_prepare.c of raft).
+ */
 const segment = 8 * 1024 * 1024;
 
 /** Why dqlite cannot add a file to its folder. It logs nothing about that. */
@@ -29,7 +32,9 @@ interface DiskProblem {
   readonly why: string;
   /** What helps, for the folder to follow, e.g. `Delete files on the disk with`. */
   readonly help: string;
-  /** It has no segment left to append to. Otherwise it goes on until those are full, or until its daemon starts again. */
+  /**
+   * It has no segment left to append to. Otherwise it goes on until those are full, or until its daemon starts again.
+   */
   readonly isStopped: boolean;
 }
 
@@ -137,7 +142,10 @@ export class MemberFiles extends PolledSource {
     return this.#parsed.get(path)?.certificate ?? null;
   }
 
-  /** Connects to a port on which nothing listens: a refusal shows that the node has the address, and the daemon logs nothing. */
+  /**
+   * Connects to a port on which nothing listens: a refusal shows that the node has the address, and the daemon logs
+   * nothing.
+   */
   async #addressError(): Promise<string | null> {
     const host = /^[\d.]+(?=:)/.exec(this.options.address() ?? '')?.[0];
     if (host === undefined) return null;

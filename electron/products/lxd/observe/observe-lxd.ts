@@ -29,7 +29,10 @@ import { UnreachablePeers } from './unreachable-peers.ts';
 import { findLeftovers, lxdWarnings } from './warnings.ts';
 import { dqlite, ports } from '../traits.ts';
 
-/** Watches a lab with LXD or Incus: the daemon and dqlite server of each node, and through one of them the whole cluster. */
+/**
+ * Watches a lab with LXD or Incus: the daemon and dqlite server of each node, and through one of them the whole
+ * cluster.
+ */
 export function watchLxd(lab: ObservedLab, sources: LxdSources): Watch {
   return new LxdWatch(lab, sources);
 }
@@ -190,8 +193,8 @@ class LxdWatch implements Watch {
   }
 
   /**
-   * Members whose daemon responds, the best source first. The leader is better than others, because it gets every heartbeat. Disconnected members,
-   * and those that serve no requests yet, are only used if there is no other.
+   * Members whose daemon responds, the best source first. The leader is better than others, because it gets every
+   * heartbeat. Disconnected members, and those that serve no requests yet, are only used if there is no other.
    */
   #answeringMembers(): readonly DaemonSource[] {
     const foreign = foreignNodes(this.#servers());
@@ -223,7 +226,8 @@ class LxdWatch implements Watch {
 
   #api(node: FoundNode): Observed {
     const daemon = this.#daemons.of(node.node);
-    // The database is asked more often, so it notices first that the daemon hangs. It cannot be asked on a disconnected node.
+    // The database is asked more often, so it notices first that the daemon hangs. It cannot be asked on a disconnected
+    // node.
     const hangs = daemon?.databaseAnswers === false && detachedAddresses(node).length === 0;
     return observedBy(this.sources.service, {
       lastAnswerAt: daemon?.servedAt ?? null,
@@ -255,7 +259,10 @@ class LxdWatch implements Watch {
     return { ...all, members: all.members.filter(({ node }) => !foreign.includes(node)) };
   }
 
-  /** Whether something that runs does not work, so that the logs may explain it. A node that is switched off needs no explanation. */
+  /**
+   * Whether something that runs does not work, so that the logs may explain it. A node that is switched off needs no
+   * explanation.
+   */
   #hasSymptoms(reported: DatabaseView): boolean {
     const { state, asking } = quorumOf(reported);
     const isDown = (node: string) => {

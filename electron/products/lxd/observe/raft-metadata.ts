@@ -6,8 +6,9 @@ export interface RaftMetadata {
 }
 
 /**
- * Reads the newer one of dqlite's files `metadata1` and `metadata2`, which it writes alternately. Each contains four unsigned 64-bit numbers,
- * little-endian: format (1), version, term, voted for (0: nobody), see src/raft/uv_metadata.c of dqlite. A file that is being written is ignored.
+ * Reads the newer one of dqlite's files `metadata1` and `metadata2`, which it writes alternately. Each contains four
+ * unsigned 64-bit numbers, little-endian: format (1), version, term, voted for (0: nobody), see src/raft/uv_metadata.c
+ * of dqlite. A file that is being written is ignored.
  * @returns null if neither can be read
  */
 export function readRaftMetadata(files: readonly (Uint8Array | null)[]): RaftMetadata | null {

@@ -19,7 +19,9 @@ export function roleName(role: number): string {
   return roles[role] ?? `role ${role}`;
 }
 
-/** Rows of `SELECT * FROM raft_nodes` on the local database: `id|address|role|name`. Empty if the node is not clustered. */
+/**
+ * Rows of `SELECT * FROM raft_nodes` on the local database: `id|address|role|name`. Empty if the node is not clustered.
+ */
 export function readRaftNodes(rows: readonly Row[]): readonly RaftNode[] {
   return rows
     .filter((row) => textOf(row, 'address').includes(':'))
@@ -30,7 +32,10 @@ export function readRaftNodes(rows: readonly Row[]): readonly RaftNode[] {
     }));
 }
 
-/** Lines of `sqlite3 -readonly -separator '|' local.db 'SELECT id, address, role FROM raft_nodes'`, e.g. `1|172.28.31.11:8443|0`. */
+/**
+ * Lines of `sqlite3 -readonly -separator '|' local.db 'SELECT id, address, role FROM
+ * raft_nodes'`, e.g. `1|172.28.31.11:8443|0`.
+ */
 export function readRaftLines(printed: string): readonly RaftNode[] {
   return readRaftNodes(
     printed

@@ -7,8 +7,8 @@ import type { RaftNode } from './raft-node.ts';
 import type { RaftMetadata } from './raft-metadata.ts';
 
 /**
- * A server that is no member any more. `removed`: the node still has its old copy of the database, but the cluster does not count it. `leftover`:
- * Raft still counts it.
+ * A server that is no member any more. `removed`: the node still has its old copy of the database, but the cluster does
+ * not count it. `leftover`: Raft still counts it.
  */
 export type FormerMember = 'removed' | 'leftover';
 

@@ -2,7 +2,10 @@ import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { LogFile } from '../../../core/recipes/log-file.ts';
 import { logOf } from '../logs.ts';
 
-/** Paths and names in a node. They are everything in which LXD and Incus differ here, and are the same on all nodes of a lab. */
+/**
+ * Paths and names in a node. They are everything in which LXD and Incus differ here, and are the same on all nodes of a
+ * lab.
+ */
 export interface LxdSources {
   readonly database: Pick<DatabaseView, 'id' | 'title' | 'short'>;
   /** Name of the product, e.g. `LXD`. */

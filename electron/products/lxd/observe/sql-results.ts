@@ -5,8 +5,8 @@ export type Row = Readonly<Record<string, string | number | null>>;
 
 /**
  * Rows of each statement of a `POST /internal/sql` (what `lxd sql` sends), in the order of the statements.
- * @param metadata e.g. `{"Results": [{"type": "select", "columns": ["id", "name"], "rows": [[1, "node-1"]], "rows_affected": 0}]}`; `rows` is null
- * if there are none
+ * @param metadata e.g. `{"Results": [{"type": "select", "columns": ["id", "name"], "rows": [[1, "node-1"]],
+ *   "rows_affected": 0}]}`; `rows` is null if there are none
  * @throws LabError 'source/unreadable'
  */
 export function readResults(metadata: unknown): readonly (readonly Row[])[] {

@@ -11,8 +11,9 @@ export interface StuckOptions<N> {
 }
 
 /**
- * Finds members that vote, but serve no requests. A daemon has a single connection to the leader. If the leader hangs, that connection can stay blocked
- * long after the election of another (seen with LXD 5.0.2: "Failed to begin transaction: context deadline exceeded").
+ * Finds members that vote, but serve no requests. A daemon has a single connection to the leader. If the leader hangs,
+ * that connection can stay blocked long after the election of another (seen with LXD 5.0.2: "Failed to begin
+ * transaction: context deadline exceeded").
  */
 export class StuckMembers<N> {
   readonly #queries = new Map<N, ClusterQuery<N, unknown>>();

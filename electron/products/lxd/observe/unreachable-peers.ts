@@ -3,18 +3,21 @@ import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { nodeTimers, untilBeat } from '../../../lib/node-timers.ts';
 
 /**
- * Milliseconds: between two looks, after a look with a segment that was sent twice, and for a response. dqlite's leader sends something every
- * 500 ms, so together with {@link resent} a broken connection is noticed in less than 2 s.
+ * Milliseconds: between two looks, after a look with a segment that was sent twice, and for a response. dqlite's leader
+ * sends something every 500 ms, so together with {@link resent} a broken connection is noticed in less than 2 s.
  */
 const pace = { look: 500, soon: 200, answer: 1000 };
 
 /**
- * Number of times in a row that TCP has to send something again before the peer counts as unreachable: about 0.8 s on an established connection,
- * and 1 s on a new one.
+ * Number of times in a row that TCP has to send something again before the peer counts as unreachable: about 0.8 s on
+ * an established connection, and 1 s on a new one.
  */
 const resent = { established: 2, connecting: 1 } as const;
 
-/** How many more times TCP sends something over slow links that work. It waits 200 ms at first, and then twice as long each time. */
+/**
+ * How many more times TCP sends something over slow links that work. It waits 200 ms at first, and then twice as long
+ * each time.
+ */
 const resentIfSlow = (linkDelay: number): number =>
   linkDelay === 0 ? 0 : 1 + Math.floor(Math.log2(1 + linkDelay / 200));
 
@@ -30,9 +33,9 @@ export interface Connection {
 }
 
 /**
- * Reads `/proc/net/tcp` (Documentation/networking/proc_net_tcp.rst of Linux), e.g.
- * `1: 0B1F1CAC:A3C2 0C1F1CAC:20FB 01 000001F4:00000000 01:00000021 00000003 …`: local address, peer, state (`01` established, `02` connecting),
- * queues, timer, retransmissions. Numbers are hexadecimal, addresses in host order.
+ * Reads `/proc/net/tcp` (Documentation/networking/proc_net_tcp.rst of Linux), e.g. `1: 0B1F1CAC:A3C2 0C1F1CAC:20FB 01
+ * 000001F4:00000000 01:00000021 00000003 …`: local address, peer, state (`01` established, `02` connecting), queues,
+ * timer, retransmissions. Numbers are hexadecimal, addresses in host order.
  */
 export function readConnections(text: string): readonly Connection[] {
   return text.split('\n').flatMap((line) => {
@@ -46,8 +49,8 @@ export function readConnections(text: string): readonly Connection[] {
 }
 
 /**
- * Decides from repeated looks at the connections of a node which peers it cannot reach. A connection to a peer that was restarted may fail for a
- * while after new ones work, so the newest information counts.
+ * Decides from repeated looks at the connections of a node which peers it cannot reach. A connection to a peer that was
+ * restarted may fail for a while after new ones work, so the newest information counts.
  */
 export class Reachability {
   #look = 0;
@@ -88,8 +91,8 @@ export class Reachability {
 }
 
 /**
- * The members that do not acknowledge what the leader sends, according to the kernel of the leader's node. dqlite's followers notice a broken
- * connection only after an election timeout of 3 to 6 s, and the leader tells nobody.
+ * The members that do not acknowledge what the leader sends, according to the kernel of the leader's node. dqlite's
+ * followers notice a broken connection only after an election timeout of 3 to 6 s, and the leader tells nobody.
  */
 export class UnreachablePeers {
   #sockets: NodeSockets | null = null;

@@ -25,8 +25,8 @@ import type { LxdSources } from './sources.ts';
 import { textOf, type Row } from './sql-results.ts';
 
 /**
- * Milliseconds after which a condition is a problem. Members join and leave in several steps, and a join takes 1 to 3 s (up to 10 s on a busy
- * machine).
+ * Milliseconds after which a condition is a problem. Members join and leave in several steps, and a join takes 1 to 3 s
+ * (up to 10 s on a busy machine).
  */
 const delays = { leftover: 5000, pending: 15_000, member: 5000, silent: 3000 };
 
@@ -75,7 +75,10 @@ export function lxdWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning
   ];
 }
 
-/** dqlite elects a leader within seconds, but LXD may keep its connection to one that vanished (30 to 40 s were measured). */
+/**
+ * dqlite elects a leader within seconds, but LXD may keep its connection to one that vanished (30 to 40 s were
+ * measured).
+ */
 function silentApi(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   const { database, members, sources, upgrade } = facts;
   const { leader } = quorumOf(database);
@@ -100,7 +103,10 @@ function silenceAdvice({ lab, database, evidence, apiError }: WarningFacts, lead
   };
 }
 
-/** A member compares its clock with the time in each heartbeat, and allows 5 s (`nodeHeartbeatHandler` of LXD 5.0 and Incus 6.0). */
+/**
+ * A member compares its clock with the time in each heartbeat, and allows 5 s (`nodeHeartbeatHandler` of LXD 5.0 and
+ * Incus 6.0).
+ */
 function clockWarnings({ evidence, sources }: WarningFacts): readonly Warning[] {
   return evidence.reports
     .filter(({ node, about }) => about === null && evidence.members.some((member) => member.node === node))
@@ -230,7 +236,10 @@ function quorumWarning({ lab, database, sources, impairments: faults, evidence }
   ];
 }
 
-/** How to bring back the missing voters. Restarting a node is not among them: it only helps with causes that have their own warning. */
+/**
+ * How to bring back the missing voters. Restarting a node is not among them: it only helps with causes that have their
+ * own warning.
+ */
 function waysBack(database: DatabaseView, quorum: Quorum, faults: WarningFacts['impairments']): string {
   return database.replicas
     .filter(({ node }) => quorum.members.includes(node) && !quorum.voting.includes(node))
@@ -244,8 +253,8 @@ function waysBack(database: DatabaseView, quorum: Quorum, faults: WarningFacts['
 }
 
 /**
- * The member to recover with: the voter, or else the stand-by, that knows the newest term. The action itself compares the copies. Null while a missing voter still
- * responds, since it may have newer writes.
+ * The member to recover with: the voter, or else the stand-by, that knows the newest term. The action itself compares
+ * the copies. Null while a missing voter still responds, since it may have newer writes.
  */
 function survivorOf({ replicas }: DatabaseView, { members, voting }: Quorum): string | null {
   const responding = replicas.filter(({ node, answers }) => answers && members.includes(node));

@@ -41,7 +41,10 @@ export function breaksOf({ client, admin, service, folder, localDatabase }: Dial
     otherAddressSetting: `sqlite3 -cmd '.timeout 5000' ${localDatabase} "UPDATE config SET value = '\${QUORATE_MGMT%.*}.99:8443' WHERE key = 'cluster.https_address'" && ${crash}`,
     clientPortBlocked: `${client} config set core.https_address :9443 && iptables -A INPUT -p tcp --dport 9443 -j REJECT`,
     clusterPortBlocked: 'iptables -A INPUT -i eth0 -p tcp --dport 8443 -j DROP',
-    /** A daemon that starts then waits for the upgrade of these members. Unlike the API, `sql` does not wait for another transaction. */
+    /**
+     * A daemon that starts then waits for the upgrade of these members. Unlike the API, `sql` does not wait for another
+     * transaction.
+     */
     outdated: (members: string) =>
       `for try in 1 2 3 4 5; do timeout 20 ${admin.join(' ')} sql global "UPDATE nodes SET schema = schema - 1 WHERE ${members}" && exit; sleep 1; done; exit 1`,
     openPorts: 'iptables -F INPUT',

@@ -34,7 +34,8 @@ export const linkTroubles = ({ client }: Dialect): readonly Trouble[] => [
     stableMs: 24_000,
     sequel: [{ on: 'leader', do: 'evacuate', refused: 'keep it from a quorum' }],
   }),
-  // A heartbeat takes three round trips. With 300 ms, a busy machine misses its limit of 2 s, and members count as offline.
+  // A heartbeat takes three round trips. With 300 ms, a busy machine misses its limit of 2 s, and members count as
+  // offline.
   exactTrouble({
     name: 'links-slow',
     title: 'All links have a delay of 200 ms',

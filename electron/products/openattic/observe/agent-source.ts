@@ -3,7 +3,10 @@ import { LabError } from '../../../../shared/errors.ts';
 import { askSocket } from '../../../engines/nodes/ask-socket.ts';
 import type { Poll } from '../../../core/observers/poll-nodes.ts';
 
-/** Milliseconds between two questions, and the time limit of an answer: the agent itself waits up to 5 s for the database. */
+/**
+ * Milliseconds between two questions, and the time limit of an answer: the agent itself waits up to 5 s for the
+ * database.
+ */
 const intervals = { usual: 1500, timeout: 8000 };
 
 /** The socket of `resources/images/openattic/src/agent.ts`. */

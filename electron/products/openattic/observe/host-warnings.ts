@@ -3,7 +3,10 @@ import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/re
 import type { Lasts } from '../../../core/observers/lasting.ts';
 import type { AgentFacts } from './inventory.ts';
 
-/** Milliseconds. An agent that has ended is started again within seconds. At a first look, the question itself has already waited. */
+/**
+ * Milliseconds. An agent that has ended is started again within seconds. At a first look, the question itself has
+ * already waited.
+ */
 const silence = { usual: 5000, atFirst: 500 };
 
 /** What the warnings about hosts come from. */

@@ -30,11 +30,17 @@ const statusColumns: Readonly<Record<string, readonly string[]>> = {
   Logical_Router_Port: ['status'],
 };
 
-/** The same for the server of a node. northd derives the Southbound from it. @throws LabError 'command/*' | 'source/unreadable' */
+/**
+ * The same for the server of a node. northd derives the Southbound from it.
+ * @throws LabError 'command/*' | 'source/unreadable'
+ */
 const digestOf = async (operator: Operator, node: string): Promise<string> =>
   digestOfRows(await rowsOn(operator, node, { id: 'nb', short: 'OVN NB' }));
 
-/** Clients know all servers, and backups refuse their writes. A drill promotes a backup with the commands of an operator. */
+/**
+ * Clients know all servers, and backups refuse their writes. A drill promotes a backup with the commands of an
+ * operator.
+ */
 export const canary: ClientSpec = {
   database: 'nb',
   client: (from) => northboundClient(from, null),
@@ -67,8 +73,8 @@ interface Promotion {
 }
 
 /**
- * The backup that takes over the databases for which the lost node was active. Null if it was active for none, or if no backup is in sync. If only
- * the Northbound server was killed, the Southbound stays on its node.
+ * The backup that takes over the databases for which the lost node was active. Null if it was active for none, or if no
+ * backup is in sync. If only the Northbound server was killed, the Southbound stays on its node.
  */
 function promotionOf({ view, target, fault }: DrillRequest): Promotion | null {
   const which = databases.filter(
@@ -79,7 +85,10 @@ function promotionOf({ view, target, fault }: DrillRequest): Promotion | null {
   return successor === undefined ? null : { successor, which };
 }
 
-/** Where northd runs after the promotion, and the options with which each node keeps its role. @param source null if the node is active */
+/**
+ * Where northd runs after the promotion, and the options with which each node keeps its role.
+ * @param source null if the node is active
+ */
 function afterwards(drill: DrillRequest, { successor, which }: Promotion) {
   const there = placeFor(drill, successor);
   const active = activeAfter(drill, drill.view, which, there);
@@ -109,7 +118,10 @@ function takeOver(drill: DrillRequest, { successor, which }: Promotion): readonl
   ];
 }
 
-/** Makes the lost node a backup for the databases that were promoted, and repeats the commands that an interrupted promotion left out. */
+/**
+ * Makes the lost node a backup for the databases that were promoted, and repeats the commands that an interrupted
+ * promotion left out.
+ */
 function follow(
   drill: DrillRequest,
   { successor, which }: Promotion,

@@ -51,7 +51,8 @@ export function serverOptions(sources: Sources): readonly string[] {
 }
 
 /**
- * Options with which northd connects to the active servers. Its default priority of -10 needs a privilege that the nodes do not have.
+ * Options with which northd connects to the active servers. Its default priority of -10 needs a privilege that the
+ * nodes do not have.
  */
 export function northdOptions(nb: Server, sb: Server): readonly string[] {
   const [north, south] = databases;
@@ -80,7 +81,10 @@ export function saveOptions(node: string, options: readonly string[]): NodeComma
 export const startServers = (node: string, sources: Sources) =>
   on(node, ovnCtl, ...serverOptions(sources), 'start_ovsdb');
 
-/** Starts the servers of a node that do not run, with the options in its file. As in Debian's units, the shell splits them. */
+/**
+ * Starts the servers of a node that do not run, with the options in its file. As in Debian's units, the shell splits
+ * them.
+ */
 export const startWithSavedOptions = (node: string) =>
   on(node, 'sh', '-c', `. /etc/default/ovn-central && ${ovnCtl} $OVN_CTL_OPTS start_ovsdb`);
 
@@ -89,10 +93,15 @@ export const startNorthd = (node: string, nb: Server, sb: Server) =>
 
 export const stopNorthd = (node: string) => on(node, ovnCtl, '--ovn-manage-ovsdb=no', 'stop_northd');
 
-/** Returns when the first program of a node (`central` in its image) has started all that it starts, and only sleeps. */
+/**
+ * Returns when the first program of a node (`central` in its image) has started all that it starts, and only sleeps.
+ */
 export const awaitStart = (node: string) =>
   on(node, 'sh', '-c', 'until pgrep -fx "sleep infinity" >/dev/null; do sleep 0.1; done');
 
-/** Creates the logical switch ls0 with a port for each of these nodes, unless they exist. Returns when northd has processed them. */
+/**
+ * Creates the logical switch ls0 with a port for each of these nodes, unless they exist. Returns when northd has
+ * processed them.
+ */
 export const logicalSwitch = (node: string, places: readonly Server[]): NodeCommand =>
   on(node, 'ovn-nbctl', '--timeout=20', '--wait=sb', ...logicalPorts(places));

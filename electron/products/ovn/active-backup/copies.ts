@@ -10,7 +10,8 @@ export const activeBackupCopies: Copies = {
   compares: 'servers',
   hasNothingOwn: async (operator, database, own, primary) => {
     const { node, answers, leads } = own;
-    // A backup has nothing that the active server has not given it, unless it is an old active one that waits for its comparison.
+    // A backup has nothing that the active server has not given it, unless it is an old active one that waits for its
+    // comparison.
     if (answers && leads !== null) return primary !== undefined && !leads && !isHeld(own);
     const options = await fileIfReadable(operator, node, optionsFile);
     const wasBackup =

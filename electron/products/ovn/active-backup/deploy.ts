@@ -53,8 +53,8 @@ export function deploySteps(lab: Lab): readonly Step[] {
 }
 
 /**
- * Starts the servers of one node in their roles, and saves these roles for the next start of the node. A backup waits for its source first. For a
- * node that is active for both databases, the options are saved last, when northd runs.
+ * Starts the servers of one node in their roles, and saves these roles for the next start of the node. A backup waits
+ * for its source first. For a node that is active for both databases, the options are saved last, when northd runs.
  */
 export function formChain(place: Server, active: Active): readonly NodeCommand[] {
   const sources = sourcesOf(place, active);
@@ -63,7 +63,8 @@ export function formChain(place: Server, active: Active): readonly NodeCommand[]
     return source === null ? [] : [on(place.node, 'await-server', source.address.mgmt, String(port))];
   });
   const start = startServers(place.node, sources);
-  // A backup can save its options while it waits for its source. If it connected too early, it would only try again a second later.
+  // A backup can save its options while it waits for its source. If it connected too early, it would only try again a
+  // second later.
   return waits.length === 0 ? [start] : [keep(place, active), ...waits.slice(-1), start];
 }
 
@@ -101,7 +102,8 @@ function northdChain(active: Active, places: readonly Server[], demo: boolean): 
 
 /**
  * The node that is active now, or else the first one.
- * @throws LabError 'input/invalid' if somebody must first decide which rows to keep: in a split, or if several servers are stopped
+ * @throws LabError 'input/invalid' if somebody must first decide which rows to keep: in a split, or if several servers
+ *   are stopped
  */
 function activeFor(places: readonly Server[], { view }: LabNow): Active {
   const [first] = places;

@@ -6,7 +6,9 @@ import { missingActive, missingFollowing, replicaOn } from '../../../core/recipe
 import { roleWords } from './server-state.ts';
 import { appctl, databases, type Server } from './commands.ts';
 
-/** What is missing until one of these nodes is active for a database and all others have its rows. Null if nothing is. */
+/**
+ * What is missing until one of these nodes is active for a database and all others have its rows. Null if nothing is.
+ */
 export function missingRoles(view: LabView, id: string, nodes: readonly string[]): string | null {
   const database = view.databases.find((one) => one.id === id);
   if (database === undefined) return `${id} is not observed yet`;

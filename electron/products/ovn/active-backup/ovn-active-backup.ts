@@ -96,7 +96,10 @@ const sources: OvnSources = {
   northd: { run, log: '/var/log/ovn/ovn-northd.log', startedBy: 'user' },
 };
 
-/** One active ovsdb-server and its backups, without a cluster manager. Somebody has to promote backups and repair splits by hand. */
+/**
+ * One active ovsdb-server and its backups, without a cluster manager. Somebody has to promote backups and repair splits
+ * by hand.
+ */
 export const ovnActiveBackup = defineRecipe({
   info,
   image: 'ovn-active-backup',

@@ -32,7 +32,10 @@ export interface FailedServer {
   readonly clients: OvsdbClients;
 }
 
-/** The patterns have the words of OpenSSL, and those of BoringSSL in the desktop app. @param from the node of the client */
+/**
+ * The patterns have the words of OpenSSL, and those of BoringSSL in the desktop app.
+ * @param from the node of the client
+ */
 export function certificateCauses({ lab, node, database, clients }: FailedServer, from: string): readonly KnownCause[] {
   const renewal = (pattern: RegExp, cause: string, remedy: Remedy | undefined): KnownCause => ({
     pattern,

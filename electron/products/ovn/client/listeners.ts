@@ -8,7 +8,10 @@ import { resultsOf, rowsIn } from './rows.ts';
 
 /** Where a server is told to listen. */
 export interface Listeners {
-  /** As `ovsdb-server/list-remotes` prints them, e.g. `ptcp:6641:0.0.0.0`, or `db:OVN_Northbound,NB_Global,connections` for the table. */
+  /**
+   * As `ovsdb-server/list-remotes` prints them, e.g. `ptcp:6641:0.0.0.0`, or `db:OVN_Northbound,NB_Global,connections`
+   * for the table.
+   */
   readonly remotes: readonly string[];
   /** The rows of the table `Connection`. */
   readonly connections: readonly { readonly uuid: string; readonly target: string; readonly readOnly: boolean }[];

@@ -23,8 +23,8 @@ export interface PeerRequest {
 }
 
 /**
- * Sends one request on a new connection from a node to a server. TLS is spoken by this process, with the node's files: that starts no program
- * in the node, and tells why a handshake failed.
+ * Sends one request on a new connection from a node to a server. TLS is spoken by this process, with the node's files:
+ * that starts no program in the node, and tells why a handshake failed.
  * @throws LabError 'source/unreadable' if the server or the handshake refuses, 'source/silent' if there is no answer
  */
 export async function askPeer(request: PeerRequest): Promise<Json> {
@@ -33,7 +33,8 @@ export async function askPeer(request: PeerRequest): Promise<Json> {
   const plain = sockets.stream(`peer:${address.replace(/^ssl:/, 'tcp:')} ${Math.ceil(timeout / 2000)}`);
   const stream = context === null ? plain : secured(plain, context);
   const broken = new Promise<never>((_, reject) => {
-    // With TLS 1.3, a server refuses a certificate after the client's handshake, and its alert can be lost when it hangs up.
+    // With TLS 1.3, a server refuses a certificate after the client's handshake, and its alert can be lost when it
+    // hangs up.
     let isSecured = false;
     stream.once('secureConnect', () => (isSecured = true));
     const fail = (error: LabError) => reject(isSecured ? new LabError('source/unreadable', error.message) : error);

@@ -20,7 +20,10 @@ import { resultsOf } from './rows.ts';
 import type { Tls } from './test-client.ts';
 
 const ports = { nb: 6641, sb: 6642 } as const;
-/** Milliseconds for which a success over TLS holds: with the leader of each database, with the others, and for one client's certificate. */
+/**
+ * Milliseconds for which a success over TLS holds: with the leader of each database, with the others, and for one
+ * client's certificate.
+ */
 const rests = { nb: 9000, sb: 19_000, follower: 59_000, client: 600_000 } as const;
 
 /** The keys in `external_ids` of Open vSwitch that have the addresses of each database. */
@@ -49,8 +52,8 @@ export interface OvsdbAttempt {
 }
 
 /**
- * Spares attempts over TLS. One takes 30 times the processor time of a question on an open socket, which an idle lab must not spend
- * every few seconds for each of its servers.
+ * Spares attempts over TLS. One takes 30 times the processor time of a question on an open socket, which an idle lab
+ * must not spend every few seconds for each of its servers.
  */
 export class Handshakes {
   readonly #worked = new Map<string, { readonly at: Millis; readonly state: string }>();
@@ -89,8 +92,8 @@ export function allRemotes(lab: ObservedLab, clients: OvsdbClients | undefined, 
 }
 
 /**
- * Asks the servers of the Northbound or the Southbound as their clients do, for `probeClients`. It uses OVN's usual port on the management
- * network; replace `addressOf` if clients use another address.
+ * Asks the servers of the Northbound or the Southbound as their clients do, for `probeClients`. It uses OVN's usual
+ * port on the management network; replace `addressOf` if clients use another address.
  * @param remotesOf the setting of a node that {@link remoteKeys} names, if its clients go by that
  */
 export function ovsdbProbe(
@@ -166,7 +169,10 @@ export function ovsdbProbe(
   };
 }
 
-/** The entry of a list of remotes that has the host of the usual one, but another protocol or port. None if the list also has the usual one. */
+/**
+ * The entry of a list of remotes that has the host of the usual one, but another protocol or port. None if the list
+ * also has the usual one.
+ */
 export function otherRemote(list: string | undefined, usual: string): string | undefined {
   const remotes = list?.split(/[, ]+/) ?? [];
   const host = usual.split(':')[1];
@@ -186,8 +192,8 @@ async function readCertificate(sockets: NodeSockets, path: string): Promise<stri
 }
 
 /**
- * A transaction with an insert and `abort` (RFC 7047, 5.2.8). The server checks the insert like any other, and then drops it. That reaches
- * neither the Raft log nor the server's own, and a follower does it without its leader.
+ * A transaction with an insert and `abort` (RFC 7047, 5.2.8). The server checks the insert like any other, and then
+ * drops it. That reaches neither the Raft log nor the server's own, and a follower does it without its leader.
  * @throws LabError as `ClientProbe.attempt` describes
  */
 export async function attemptOvsdb(attempt: Attempt, { database, tls, isBackup }: OvsdbAttempt): Promise<void> {

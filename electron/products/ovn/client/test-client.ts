@@ -13,7 +13,8 @@ export interface Tls {
 /**
  * A client of the Northbound database.
  * @param tls the client's files in its node; null for plain TCP
- * @param where `address`: the one address that clients know; without it they know all servers. `socket`: the server's path in its node
+ * @param where `address`: the one address that clients know; without it they know all servers. `socket`: the server's
+ *   path in its node
  */
 export function northboundClient(
   from: ClientNode,

@@ -28,8 +28,8 @@ function needMovingGateway({ logical }: LabView, fault: Fault): void {
 }
 
 /**
- * Chooses the ports to ping between: on both sides of a gateway of the broken node, otherwise on one switch. Both are on running nodes other than
- * the broken one.
+ * Chooses the ports to ping between: on both sides of a gateway of the broken node, otherwise on one switch. Both are
+ * on running nodes other than the broken one.
  * @param first the node to ping from, if it has a port
  */
 function choosePingEndpoints(view: LabView, target: string, first: string): PingEndpoints | null {

@@ -21,7 +21,8 @@ fi
 ln -s "$file" "$work/file"`;
 
 /**
- * Reads the unpacked file of the user back from the workspace. The backend needs all rows at once, to remove those with addresses of the real site.
+ * Reads the unpacked file of the user back from the workspace. The backend needs all rows at once, to remove those with
+ * addresses of the real site.
  * @throws LabError 'input/invalid'
  */
 export async function fetchFile(

@@ -1,8 +1,8 @@
 import { stringMap, type Row } from '../../../../shared/ovsdb/rows.ts';
 
 /**
- * A key in `external_ids` of NB_Global, set by the transaction that loads a file. The user's network can have names of the demo, such as
- * `ls0`, and would otherwise look like a deploy that has ended early.
+ * A key in `external_ids` of NB_Global, set by the transaction that loads a file. The user's network can have names of
+ * the demo, such as `ls0`, and would otherwise look like a deploy that has ended early.
  */
 const key = 'quorate-loaded';
 

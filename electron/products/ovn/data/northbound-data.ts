@@ -35,9 +35,9 @@ interface Setup {
 const limit = 300;
 
 /**
- * `ovsdb-client restore` cannot read a pipe. The file has no name, so it is gone with the command, whatever ends that. Its size is checked
- * because the input also ends if Quorate is killed, and a backup without its second record would empty the database. The command comes
- * first, since screens cut off long lines.
+ * `ovsdb-client restore` cannot read a pipe. The file has no name, so it is gone with the command, whatever ends that.
+ * Its size is checked because the input also ends if Quorate is killed, and a backup without its second record would
+ * empty the database. The command comes first, since screens cut off long lines.
  */
 export const fromInput = (words: readonly string[], bytes: number) =>
   `load() { exec ${shellLine(words)}; }; f=$(mktemp) && exec 3>"$f" 4<"$f" && rm "$f" && cat >&3 && test "$(stat -Lc %s /dev/fd/4)" = ${bytes} && load <&4`;

@@ -23,8 +23,8 @@ const raftRecord = v.object({
 });
 
 /**
- * Replays a standalone or clustered database file, or a backup (ovsdb(5), up to Open vSwitch 3.5). Of a clustered file it takes every entry of the
- * log, as `ovsdb-tool cluster-to-standalone` does.
+ * Replays a standalone or clustered database file, or a backup (ovsdb(5), up to Open vSwitch 3.5). Of a clustered file
+ * it takes every entry of the log, as `ovsdb-tool cluster-to-standalone` does.
  * @throws UnreadableFile
  */
 export function readDatabase(file: Buffer): Contents {

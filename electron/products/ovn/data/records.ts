@@ -24,8 +24,9 @@ const sha1 = (bytes: Uint8Array | string) => createHash('sha1').update(bytes).di
 export const isClustered = (file: Buffer): boolean => file.toString('latin1', 0, 14) === 'OVSDB CLUSTER ';
 
 /**
- * The records of a database file, each with the line `OVSDB JSON LENGTH SHA1` or `OVSDB CLUSTER LENGTH SHA1` before its JSON (ovsdb(5)).
- * OVSDB itself drops a bad record and all later ones, which would load an older network without a word.
+ * The records of a database file, each with the line `OVSDB JSON LENGTH SHA1` or `OVSDB CLUSTER LENGTH SHA1` before its
+ * JSON (ovsdb(5)). OVSDB itself drops a bad record and all later ones, which would load an older network without a
+ * word.
  * @throws UnreadableFile
  */
 export function* recordsOf(file: Buffer): Generator<unknown> {

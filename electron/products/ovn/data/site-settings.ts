@@ -16,7 +16,10 @@ interface SiteTable {
   readonly which?: (row: Row) => boolean;
 }
 
-/** The tables of ovn-nb(5), schema 7.11.0, whose rows set up the site, or make a chassis send packets by itself to an address in them. */
+/**
+ * The tables of ovn-nb(5), schema 7.11.0, whose rows set up the site, or make a chassis send packets by itself to an
+ * address in them.
+ */
 const siteTables: readonly SiteTable[] = [
   { table: 'Connection', words: ['listener', 'listeners'], why: keepsOwn },
   { table: 'SSL', words: ['TLS configuration', 'TLS configurations'], why: keepsOwn },
@@ -42,12 +45,18 @@ const siteTables: readonly SiteTable[] = [
   { table: 'Sampling_App', words: ['sampling application', 'sampling applications'], why: noCollector },
 ];
 
-/** The options of NB_Global that decide what happens to a packet. They belong to the network, and without them a trace would differ from the real site. */
+/**
+ * The options of NB_Global that decide what happens to a packet. They belong to the network, and without them a trace
+ * would differ from the real site.
+ */
 const networkOptions = ['default_acl_drop', 'use_ct_inv_match', 'ignore_lsp_down', 'install_ls_lb_from_router'];
 /** ovn-northd writes these itself. */
 const generatedOptions = ['mac_prefix', 'svc_monitor_mac', 'max_tunid', 'northd_internal_version'];
 
-/** Removes from a user's Northbound what belongs to the real site, and puts in the lab's own settings. Both have the lab's schema. */
+/**
+ * Removes from a user's Northbound what belongs to the real site, and puts in the lab's own settings. Both have the
+ * lab's schema.
+ */
 export function replaceSiteSettings(file: Contents, lab: Contents): readonly LeftOut[] {
   const tables = siteTables.flatMap(({ table, words, why, which }) => {
     const count = file.remove(table, which);

@@ -38,16 +38,22 @@ const rowKiB: Readonly<Record<string, number>> = {
 };
 const otherRowKiB = 10;
 const vipKiB = 100;
-/** How many times its size as JSON a row takes in all programs that hold it. This matters for large sets of addresses. */
+/**
+ * How many times its size as JSON a row takes in all programs that hold it. This matters for large sets of addresses.
+ */
 const textFactor = 40;
 
-/** MiB at which a network costs twice the sum of its rows, because the flows of routers and groups grow with the number of ports. */
+/**
+ * MiB at which a network costs twice the sum of its rows, because the flows of routers and groups grow with the number
+ * of ports.
+ */
 const doublesAt = 8000;
 /** The part of the old network that is still in memory while the new one arrives. */
 const overlap = 0.45;
 
 /**
- * An estimate of the MiB that a load adds to an idle node at its peak. It is fitted to stay a little above what OVN 25.03 took on Raft:
+ * An estimate of the MiB that a load adds to an idle node at its peak. It is fitted to stay a little above what OVN
+ * 25.03 took on Raft:
  *
  * | network | MiB |
  * |---|---|

@@ -5,8 +5,8 @@ import type { Contents } from './contents.ts';
 import type { BaseType, ColumnType } from './schema.ts';
 
 /**
- * Removes the rows with a value that only another version of the schema allows, such as a new action of an ACL. One such row would make the server
- * refuse the whole file (RFC 7047, 3.2).
+ * Removes the rows with a value that only another version of the schema allows, such as a new action of an ACL. One
+ * such row would make the server refuse the whole file (RFC 7047, 3.2).
  * @returns what was removed, e.g. `2 rows with another ACL.action`
  */
 export function dropUnsupportedRows(contents: Contents): readonly string[] {

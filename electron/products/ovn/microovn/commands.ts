@@ -42,8 +42,8 @@ export function joinMember(node: string): NodeCommand {
 const tokenOf = (node: string) => `token:${node}`;
 
 /**
- * Deletes the token of an interrupted run. MicroOVN has no command for this, and refuses a second token for the same name while the first one is
- * valid.
+ * Deletes the token of an interrupted run. MicroOVN has no command for this, and refuses a second token for the same
+ * name while the first one is valid.
  */
 export function revokeToken(peer: string, node: string): NodeCommand {
   const transaction = [clusterDatabase.name, { op: 'delete', table: 'Token', where: [['name', '==', node]] }];
@@ -83,8 +83,8 @@ export function kick(view: LabView, node: string, leaves: boolean): readonly Nod
 }
 
 /**
- * Removes replaced servers from the cluster database, on whichever node they were. A removal can take the vote of another member too, and such a
- * server would then leave the database without a majority.
+ * Removes replaced servers from the cluster database, on whichever node they were. A removal can take the vote of
+ * another member too, and such a server would then leave the database without a majority.
  */
 export function kickReplaced(view: LabView): readonly NodeCommand[] {
   const database = view.databases.find(({ id }) => id === clusterDatabase.id);

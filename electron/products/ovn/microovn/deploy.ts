@@ -55,7 +55,8 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
   const free = Math.max(0, 3 - Math.max(1, members.size));
   const waves = [joining.slice(0, free), joining.slice(free)];
   const tokens = joining.map(({ node }) => tokenStep(first.node, node, members.size > 0));
-  // A new cluster gets its ports first, so that ovn-northd works during the joins. An existing one may have no quorum until they end.
+  // A new cluster gets its ports first, so that ovn-northd works during the joins. An existing one may have no quorum
+  // until they end.
   const ports = switchSteps(request, first.node, places);
   const [early, late] = members.size === 0 ? [ports, []] : [[], ports];
   const health = healthStep(places, demo);
@@ -72,8 +73,8 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
 }
 
 /**
- * A node that was removed by force keeps its old state, and its votes in OVN's databases. Those votes prove that its data is this cluster's own,
- * and MicroOVN moves it to a backup folder.
+ * A node that was removed by force keeps its old state, and its votes in OVN's databases. Those votes prove that its
+ * data is this cluster's own, and MicroOVN moves it to a backup folder.
  */
 function resetSteps(view: LabView | null, node: string): readonly Step[] {
   const kicks = view === null ? [] : kick(view, node, false);
@@ -143,9 +144,9 @@ export function nodeKind(request: LabRequest, image: string): NodeKind {
 }
 
 /**
- * The members in the cluster's own list. If all nodes are running and none has ever responded, there are none, because nothing listens on a node
- * before it is a member. If this is wrong, `cluster bootstrap` fails by itself. A node that died during its join does not count: it leaves the
- * cluster when it starts again, before its daemon is ready.
+ * The members in the cluster's own list. If all nodes are running and none has ever responded, there are none, because
+ * nothing listens on a node before it is a member. If this is wrong, `cluster bootstrap` fails by itself. A node that
+ * died during its join does not count: it leaves the cluster when it starts again, before its daemon is ready.
  * @throws LabError 'source/silent' if a node that has run before does not respond, since it may be a member
  */
 export function membersOf({ found, view }: LabNow): ReadonlySet<string> {

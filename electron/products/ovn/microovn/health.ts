@@ -6,7 +6,10 @@ import { missingChassis, missingPorts, missingReplicas } from '../health.ts';
 import { on } from '../../../core/recipes/commands.ts';
 import { waitForPort } from '../workloads/demo-ports.ts';
 
-/** Waits until all nodes are members with their final role, every database has its replicas and a leader, and all chassis exist. */
+/**
+ * Waits until all nodes are members with their final role, every database has its replicas and a leader, and all
+ * chassis exist.
+ */
 export function healthStep(places: readonly OvnPlace[], demo: boolean): StepOf<'wait'> {
   const nodes = places.map(({ node }) => node);
   return {
@@ -25,8 +28,8 @@ export function healthStep(places: readonly OvnPlace[], demo: boolean): StepOf<'
 }
 
 /**
- * Waits until a new member has its role, its own servers are connected and its chassis exists. Problems of other members do not matter, since undoing
- * the join would not repair them.
+ * Waits until a new member has its role, its own servers are connected and its chassis exists. Problems of other
+ * members do not matter, since undoing the join would not repair them.
  */
 export function joinedStep(node: string, demo: boolean): Step {
   return {
@@ -50,7 +53,10 @@ const waitFor = (node: string, demo: boolean): readonly NodeCommand[] => [
   ...(demo ? [waitForPort(node)] : []),
 ];
 
-/** Null if the databases on this member are connected: the cluster database if it is a voter, and OVN's databases if it has the service `central`. */
+/**
+ * Null if the databases on this member are connected: the cluster database if it is a voter, and OVN's databases if it
+ * has the service `central`.
+ */
 function unmetServers(view: LabView, node: string): string | null {
   const votes = withRole(view, 'voter').includes(node);
   const central = view.nodes.some(({ name, services }) => name === node && services.includes('central'));
@@ -61,8 +67,8 @@ function unmetServers(view: LabView, node: string): string | null {
 }
 
 /**
- * Null if exactly these nodes are members with their final roles, and all are ONLINE. One or two members have one voter. From three members on, there
- * are three voters, then up to three stand-bys, then spares.
+ * Null if exactly these nodes are members with their final roles, and all are ONLINE. One or two members have one
+ * voter. From three members on, there are three voters, then up to three stand-bys, then spares.
  */
 function unmetMembers(view: LabView, nodes: readonly string[]): string | null {
   const membership = missingMembership(view, nodes);

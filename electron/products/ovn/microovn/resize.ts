@@ -50,8 +50,8 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
 }
 
 /**
- * Runs `microovn cluster remove`, and removes the container. MicroOVN can leave Raft servers and the chassis behind. They are removed as in its
- * documentation, with `cluster/kick` and `chassis-del`.
+ * Runs `microovn cluster remove`, and removes the container. MicroOVN can leave Raft servers and the chassis behind.
+ * They are removed as in its documentation, with `cluster/kick` and `chassis-del`.
  * @throws LabError 'input/invalid' if a database would lose its quorum or its only copy
  */
 export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
@@ -108,7 +108,9 @@ function refuseOnlyCentral({ nodes }: LabView, node: string, runs: boolean): voi
   });
 }
 
-/** Whether MicroOVN passes the vote of this member in the cluster database to another one before it removes the member. */
+/**
+ * Whether MicroOVN passes the vote of this member in the cluster database to another one before it removes the member.
+ */
 function handsOver(view: LabView, node: string): boolean {
   const cluster = view.databases.find(({ id }) => id === 'cluster');
   const isThere = view.members.some(({ name, status }) => name !== node && status === 'ONLINE');
@@ -127,8 +129,8 @@ function removedStep(others: readonly string[], node: string): Step {
 }
 
 /**
- * The node on which commands run. The cluster only responds on a member that is ONLINE and not cut off. Among these, a node with a copy of the
- * cluster database and of OVN's databases is best, because some commands use local sockets.
+ * The node on which commands run. The cluster only responds on a member that is ONLINE and not cut off. Among these, a
+ * node with a copy of the cluster database and of OVN's databases is best, because some commands use local sockets.
  */
 function peerOf({ found, view }: LabNow, node: string): string {
   const rank = (name: string) => {

@@ -43,7 +43,9 @@ class OvnWatch implements Watch {
   readonly #network: NetworkReader;
   /** Null if the product has no list of members. */
   readonly #membership: Membership | null;
-  /** The observations of a large lab are dear, so they are kept until something changes. So are their lasting problems. */
+  /**
+   * The observations of a large lab are dear, so they are kept until something changes. So are their lasting problems.
+   */
   #current: Observations | null = null;
   readonly #lasting: Lasting;
   readonly #delays: FaultDelays;

@@ -16,8 +16,8 @@ export interface NodeRemotes {
 }
 
 /**
- * A warning if a loss that the database survives would cut these clients off. `ovn-nbctl` needs the leader, which any server can become.
- * ovn-controller takes any server, and has a warning of its own if it knows none.
+ * A warning if a loss that the database survives would cut these clients off. `ovn-nbctl` needs the leader, which any
+ * server can become. ovn-controller takes any server, and has a warning of its own if it knows none.
  */
 export function fewRemotes(
   lab: string,

@@ -20,8 +20,8 @@ const withVersion = v.object({ version: v.pipe(v.string(), v.regex(/^\d+\.\d+\.\
 export const isOlder = (version: string, other: string): boolean => compareNames(version, other) < 0;
 
 /**
- * Compares the schema of a database with that of the programs. A conversion ends all monitors (ovsdb-server(7), 4.1.17), so it only reads
- * them again when the contents have been loaded anew.
+ * Compares the schema of a database with that of the programs. A conversion ends all monitors (ovsdb-server(7),
+ * 4.1.17), so it only reads them again when the contents have been loaded anew.
  */
 export class SchemaCheck implements Part {
   #checked: unknown = null;

@@ -14,7 +14,10 @@ export interface OvnSources {
   /** Null if the nodes are no chassis. */
   readonly chassis: ChassisDaemons | null;
   readonly northd: NorthdSetup;
-  /** Set if the databases are replicated by `--sync-from` instead of Raft. `promotedBy`: what makes one active, if the user does not. */
+  /**
+   * Set if the databases are replicated by `--sync-from` instead of Raft. `promotedBy`: what makes one active, if the
+   * user does not.
+   */
   readonly sync?: { readonly promotedBy?: string };
   /** Set if clients connect to the servers' own addresses. They are then tried from another node. */
   readonly clients?: OvsdbClients;

@@ -16,8 +16,8 @@ const starting = 10_000;
 const demoSwitch = 'ls0';
 
 /**
- * Adds the members whose workload port is not connected, because the run that added them ended too early. Finishing the lab connects
- * it.
+ * Adds the members whose workload port is not connected, because the run that added them ended too early. Finishing the
+ * lab connects it.
  */
 export function withUnfinished(
   seen: Observations,
@@ -33,8 +33,8 @@ export function withUnfinished(
 }
 
 /**
- * Running nodes with a chassis but without a connected workload port. Both databases must respond, because older answers may be out of date. If a
- * user has replaced the switch of the demo, no workload ports are needed.
+ * Running nodes with a chassis but without a connected workload port. Both databases must respond, because older
+ * answers may be out of date. If a user has replaced the switch of the demo, no workload ports are needed.
  */
 function withoutPort(
   logical: LogicalView | null,

@@ -6,7 +6,10 @@ import { isOlder } from './schemas.ts';
 
 const releaseOf = (version: string | null | undefined) => /^\d+\.\d+/.exec(version ?? '')?.[0];
 
-/** Whether a version is of an earlier release, e.g. `23.03.1` against `25.03.0-20.41.0-91.8`. False unless both are known. */
+/**
+ * Whether a version is of an earlier release, e.g. `23.03.1` against `25.03.0-20.41.0-91.8`. False unless both are
+ * known.
+ */
 export function isOlderRelease(version: string | null | undefined, other: string | null | undefined): boolean {
   const [own, others] = [releaseOf(version), releaseOf(other)];
   return own !== undefined && others !== undefined && isOlder(own, others);

@@ -39,7 +39,10 @@ export function membersOf(found: Found): Found {
   return { ...found, nodes: found.nodes.filter((node) => !isBalancer(node)) };
 }
 
-/** Only a network: no capabilities, and an unprivileged user. It uses 10 MiB and eight processes when idle. Terminals need some processes too. */
+/**
+ * Only a network: no capabilities, and an unprivileged user. It uses 10 MiB and eight processes when idle. Terminals
+ * need some processes too.
+ */
 const kind = (image: string): NodeKind => ({
   image,
   needs: [],
@@ -49,7 +52,10 @@ const kind = (image: string): NodeKind => ({
 });
 const memoryMiB = 128;
 
-/** The node of the balancer. It has the address that clients and backups connect to. @throws LabError 'internal' without the tag of its image */
+/**
+ * The node of the balancer. It has the address that clients and backups connect to.
+ * @throws LabError 'internal' without the tag of its image
+ */
 export function balancerSpec(lab: OvnLab, settings: PacemakerSettings): NodeSpec {
   const place = { node: balancer, number: 0, address: { mgmt: masterIp(lab.subnets, settings) } };
   return { ...nodeSpec(lab.request, place, kind(balancerTag(lab))), memoryMiB };
@@ -65,8 +71,8 @@ const config = '/etc/haproxy/haproxy.cfg';
 
 /**
  * Writes HAProxy's configuration.
- * @param more `reload`: HAProxy is running; it keeps its current connections for 5 s. `before`: the nodes in the configuration that is written
- * if the step is undone
+ * @param more `reload`: HAProxy is running; it keeps its current connections for 5 s. `before`: the nodes in the
+ *   configuration that is written if the step is undone
  */
 export function configureStep(
   title: string,
@@ -87,7 +93,9 @@ export function configureStep(
 const serversOf = (nodes: readonly string[], subnets: OvnSubnets): readonly BalancedServer[] =>
   nodes.map((node) => ({ name: node, address: placeOf(node, subnets).address.mgmt }));
 
-/** HAProxy checks the new configuration before it replaces the old one. Without a configuration, HAProxy does not start. */
+/**
+ * HAProxy checks the new configuration before it replaces the old one. Without a configuration, HAProxy does not start.
+ */
 const configure = (
   servers: readonly BalancedServer[],
   settings: PacemakerSettings,
@@ -123,7 +131,8 @@ export function refuseWithoutBalancer(request: LabRequest, { nodes }: Found): vo
 }
 
 /**
- * haproxy.cfg for the current members, as a deploy writes it. An action may have replaced it temporarily. Empty for a lab without a load balancer.
+ * haproxy.cfg for the current members, as a deploy writes it. An action may have replaced it temporarily. Empty for a
+ * lab without a load balancer.
  */
 export function balancerDocuments(
   request: LabRequest,

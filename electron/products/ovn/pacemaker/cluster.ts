@@ -7,13 +7,17 @@ import { authorise, makePassword, openPcsd, pcs, waitForCib } from './commands.t
 import type { PacemakerSettings } from './settings.ts';
 
 const conf = '/etc/corosync/corosync.conf';
-/** By what it says the pcs of one node is known to the pcsd of another, in base64: 36 letters, for pcsd's Ruby half sends no `=`, `+` or `/` that is understood. */
+/**
+ * By what it says the pcs of one node is known to the pcsd of another, in base64: 36 letters, for pcsd's Ruby half
+ * sends no `=`, `+` or `/` that is understood.
+ */
 const token = '/var/lib/pcsd/token';
 const keys = ['/etc/corosync/authkey', '/var/lib/pcsd/known-hosts', '/var/lib/pcsd/pcs_users.conf'];
 
 /**
- * The keys of a new cluster are created on one node and copied: Corosync's key, and one token that lets pcs on any node control all nodes. With
- * a password, pcs would request a token from pcsd on every node, and starting pcsd takes 3 s of processor time each.
+ * The keys of a new cluster are created on one node and copied: Corosync's key, and one token that lets pcs on any node
+ * control all nodes. With a password, pcs would request a token from pcsd on every node, and starting pcsd takes 3 s of
+ * processor time each.
  */
 function keySteps(by: string, places: readonly OvnPlace[]): readonly Step[] {
   const hosts = places.flatMap((place) => [place.node, `addr=${place.address.mgmt}`]);
@@ -49,7 +53,10 @@ function copySteps(
   return [{ kind: 'copy', id, title: `Copy ${what} to ${to.join(', ')}`, timeout: 30_000, from, to, paths }];
 }
 
-/** For nodes that join: sets a password on each, then lets pcs on all nodes of the cluster control them (`pcs host auth`). */
+/**
+ * For nodes that join: sets a password on each, then lets pcs on all nodes of the cluster control them
+ * (`pcs host auth`).
+ */
 export function authSteps(by: string, places: readonly OvnPlace[]): readonly Step[] {
   const suffix = places.length === 1 ? `:${places[0]?.node}` : '';
   return [
@@ -68,8 +75,9 @@ export function authSteps(by: string, places: readonly OvnPlace[]): readonly Ste
 }
 
 /**
- * Corosync's configuration is created on one node and copied ("Local only mode" in pcs(8)). Without `--corosync_conf`, pcsd on every node would run
- * pcs four times, which takes 13 s of processor time for three nodes. The configuration comes last, because a node that has it is a member.
+ * Corosync's configuration is created on one node and copied ("Local only mode" in pcs(8)). Without `--corosync_conf`,
+ * pcsd on every node would run pcs four times, which takes 13 s of processor time for three nodes. The configuration
+ * comes last, because a node that has it is a member.
  * @param ran whether the nodes ran before, so that an incomplete configuration may exist
  */
 export function setupSteps(
@@ -93,7 +101,9 @@ export function setupSteps(
   ];
 }
 
-/** Nodes in the configuration of the others that have no configuration themselves, because copying it was interrupted. */
+/**
+ * Nodes in the configuration of the others that have no configuration themselves, because copying it was interrupted.
+ */
 export function withoutFile({ view }: LabNow, configured: ReadonlySet<string>): readonly string[] {
   const replicas = view?.databases.find(({ id }) => id === 'corosync')?.replicas ?? [];
   return replicas

@@ -45,7 +45,10 @@ export const authorise = (node: string, places: readonly OvnPlace[]): NodeComman
   stdin: [{ captured: 'hacluster' }],
 });
 
-/** Waits up to 30 s until Pacemaker has its configuration. Looking for its socket first takes less processor time than asking. */
+/**
+ * Waits up to 30 s until Pacemaker has its configuration. Looking for its socket first takes less processor time than
+ * asking.
+ */
 export const waitForCib = (node: string): NodeCommand =>
   on(
     node,
@@ -54,9 +57,10 @@ export const waitForCib = (node: string): NodeCommand =>
   );
 
 /**
- * Makes Pacemaker on one node forget a removed node, and repeats this for up to 30 s until it worked. `crm_node --remove` sends its request to the
- * controller without waiting for an answer (Pacemaker 2.1.5): 12 of 20 requests were lost, and pcs runs the same command. A node that a controller
- * still knows returns to the configuration with the next change of membership.
+ * Makes Pacemaker on one node forget a removed node, and repeats this for up to 30 s until it worked.
+ * `crm_node --remove` sends its request to the controller without waiting for an answer (Pacemaker 2.1.5): 12 of 20
+ * requests were lost, and pcs runs the same command. A node that a controller still knows returns to the configuration
+ * with the next change of membership.
  */
 export const forgetMember = (by: string, node: string): NodeCommand =>
   on(

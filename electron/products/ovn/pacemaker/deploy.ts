@@ -26,7 +26,9 @@ import { returnSteps } from './takeover.ts';
 import { noConsent } from '../../../core/recipes/losses.ts';
 import { tlsSteps } from './tls.ts';
 
-/** Sets up the cluster as in the documentation of pcs, or finishes an incomplete one. Existing configuration is kept. */
+/**
+ * Sets up the cluster as in the documentation of pcs, or finishes an incomplete one. Existing configuration is kept.
+ */
 export function deploySteps(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
   const settings = readSettings(request);
@@ -92,7 +94,10 @@ function allNodesStep(lab: OvnLab, settings: PacemakerSettings, places: readonly
   };
 }
 
-/** Nodes in Corosync's configuration, according to those that respond. @throws LabError 'source/silent' if a running node does not respond */
+/**
+ * Nodes in Corosync's configuration, according to those that respond.
+ * @throws LabError 'source/silent' if a running node does not respond
+ */
 export function configuredOf({ found, view }: LabNow): ReadonlySet<string> {
   const replicas = view?.databases.find(({ id }) => id === 'corosync')?.replicas ?? [];
   const configured = new Set(replicas.flatMap(({ servers }) => servers.flatMap(({ node }) => node ?? [])));

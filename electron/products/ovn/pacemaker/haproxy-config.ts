@@ -1,6 +1,7 @@
 /**
- * How HAProxy finds the active server. `transact`: by a delete that matches nothing. The active server returns `{"count":0}`, a backup returns
- * `not allowed`. `connect`: by whether the port accepts a connection, which is HAProxy's default.
+ * How HAProxy finds the active server. `transact`: by a delete that matches nothing. The active server returns
+ * `{"count":0}`, a backup returns `not allowed`. `connect`: by whether the port accepts a connection, which is
+ * HAProxy's default.
  */
 export type ServerCheck = 'transact' | 'connect';
 

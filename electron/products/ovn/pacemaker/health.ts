@@ -11,7 +11,10 @@ import { tlsOptions } from './tls.ts';
 import { unmetResponse } from './unresponsive.ts';
 import { waitForPort } from '../workloads/demo-ports.ts';
 
-/** Waits until Pacemaker has promoted one server and the others can connect to it. It listens a moment after Pacemaker reports it as started. */
+/**
+ * Waits until Pacemaker has promoted one server and the others can connect to it. It listens a moment after Pacemaker
+ * reports it as started.
+ */
 export function promotedStep(
   by: string,
   nodes: readonly string[],
@@ -54,7 +57,10 @@ export function healthStep(nodes: readonly string[], demo: boolean): StepOf<'wai
   };
 }
 
-/** Writes to both databases through the balancer: `sync` writes a number to the Northbound, which northd copies to the Southbound. Empty without a balancer. */
+/**
+ * Writes to both databases through the balancer: `sync` writes a number to the Northbound, which northd copies to the
+ * Southbound. Empty without a balancer.
+ */
 export function writeSteps(by: string, ip: string, settings: PacemakerSettings): readonly Step[] {
   if (!settings.balanced) return [];
   const { nb } = remotes(ip, settings);

@@ -18,8 +18,9 @@ const serverFunction = (id: string) =>
   `server() { ovn-appctl -T 5 -t /var/run/ovn/ovn${id}_db.ctl "ovsdb-server/$@"; }`;
 
 /**
- * For an action that makes Pacemaker promote another node. Pacemaker only checks that a server runs, and the old active one then copies the new. So a
- * backup that lacks rows would erase them everywhere, and so would one that misses the last writes.
+ * For an action that makes Pacemaker promote another node. Pacemaker only checks that a server runs, and the old active
+ * one then copies the new. So a backup that lacks rows would erase them everywhere, and so would one that misses the
+ * last writes.
  * @param move `from` a node that gives up its roles, to any other; or `to` one node
  */
 export function compareSteps(
@@ -82,9 +83,10 @@ const heldCopies: Copies = {
 };
 
 /**
- * Closes all listeners and connections of an active server. Making it a backup would stop writes, too, but Pacemaker's monitor would take that for a
- * failure. The node opens them again by itself, also if Quorate is killed: when the server is a backup, or after two minutes. The local socket
- * (`punix:`) is closed first, so that the backups still get what was written to it.
+ * Closes all listeners and connections of an active server. Making it a backup would stop writes, too, but Pacemaker's
+ * monitor would take that for a failure. The node opens them again by itself, also if Quorate is killed: when the
+ * server is a backup, or after two minutes. The local socket (`punix:`) is closed first, so that the backups still get
+ * what was written to it.
  */
 function holdWrites(node: string, id: string): NodeCommand {
   const held = heldSocket(id);

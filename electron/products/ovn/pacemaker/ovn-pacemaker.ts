@@ -116,7 +116,9 @@ const watchCluster: OpenWatch = (lab) =>
 const watchBalanced: OpenWatch = (lab) =>
   watchBalancer(lab, { node: balancer, backends, resource, behind: watchCluster });
 
-/** OVN's databases in active-backup mode, managed by Pacemaker with OVN's own resource agent, as in its documentation. */
+/**
+ * OVN's databases in active-backup mode, managed by Pacemaker with OVN's own resource agent, as in its documentation.
+ */
 export const ovnPacemaker = defineRecipe({
   info,
   image: 'pacemaker',

@@ -38,7 +38,8 @@ it('adds a node with its own password, and removes one with pcs, by force if the
       .map((line) => line.slice(0, 6)),
   ).toEqual(['node-2', 'node-3']);
   expect(remove('running')).toContain('node-2: ovn-sbctl --timeout=20 --if-exists chassis-del node-1');
-  // Without the container, nothing would show that a removal was interrupted, and Pacemaker can bring a node back that it still knows.
+  // Without the container, nothing would show that a removal was interrupted, and Pacemaker can bring a node back that
+  // it still knows.
   expect(removal('running').at(-1)).toMatchObject({ kind: 'remove-nodes', nodes: ['node-1'] });
 });
 

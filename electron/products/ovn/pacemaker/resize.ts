@@ -28,7 +28,10 @@ import { portOf } from '../workloads/demo-ports.ts';
 import { chassisOptionsStep } from '../chassis-options.ts';
 import { quoted } from '../../../../shared/verdict/remedy.ts';
 
-/** Adds a node to a running cluster: `pcs cluster node add` changes Corosync's configuration on all nodes and starts the new one. */
+/**
+ * Adds a node to a running cluster: `pcs cluster node add` changes Corosync's configuration on all nodes and starts the
+ * new one.
+ */
 export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
   const settings = settingsOf(request);
@@ -85,8 +88,8 @@ function refuseAbsentMember({ request, found, view }: OvnLab, configured: Readon
 }
 
 /**
- * Removes a node with `pcs cluster node remove`, which also deletes the cluster's files there, and makes the others forget it. The container is removed
- * last, so that an interrupted removal can be seen and repeated.
+ * Removes a node with `pcs cluster node remove`, which also deletes the cluster's files there, and makes the others
+ * forget it. The container is removed last, so that an interrupted removal can be seen and repeated.
  * @throws LabError 'input/invalid' if the cluster would lose its quorum
  */
 export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
@@ -189,7 +192,10 @@ function connectedMembers({ found, view }: LabNow, configured: ReadonlySet<strin
   );
 }
 
-/** A node on which commands for the cluster can run. @throws LabError 'node/not-running' if there is none, 'source/silent' if that is unknown */
+/**
+ * A node on which commands for the cluster can run.
+ * @throws LabError 'node/not-running' if there is none, 'source/silent' if that is unknown
+ */
 export function peerOf(lab: LabNow, configured: ReadonlySet<string>, but: string): string {
   refuseUnresponsive(lab);
   const [peer] = bestLinked(lab.view, connectedMembers(lab, configured, but));

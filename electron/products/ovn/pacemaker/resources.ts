@@ -15,9 +15,9 @@ const operationsNote =
   'The longer timeouts are for busy machines, because Pacemaker does not repeat a start or stop that took too long.';
 
 /**
- * The resources from OVN's documentation (for pcs 0.9) in the syntax of pcs 0.11. The notes of the steps show the differences. The configuration is
- * prepared in a file and pushed as a whole ({@link pushStep}), as pcs(8) recommends. So Pacemaker decides only once, and an interrupted plan leaves
- * nothing behind.
+ * The resources from OVN's documentation (for pcs 0.9) in the syntax of pcs 0.11. The notes of the steps show the
+ * differences. The configuration is prepared in a file and pushed as a whole ({@link pushStep}), as pcs(8) recommends.
+ * So Pacemaker decides only once, and an interrupted plan leaves nothing behind.
  * @param runs whether the cluster runs. A new one is configured before it starts
  * @param view resources that exist in it are left out. Null if there are none
  */
@@ -86,7 +86,10 @@ export function prepareSteps(
   ];
 }
 
-/** Pushes the prepared configuration. Only the differences, because the nodes add themselves to the configuration in the meantime. */
+/**
+ * Pushes the prepared configuration. Only the differences, because the nodes add themselves to the configuration in the
+ * meantime.
+ */
 export const pushStep = (by: string): Step =>
   commandsStep(
     'push',

@@ -244,7 +244,10 @@ export function readSettings(request: LabRequest): PacemakerSettings {
   };
 }
 
-/** OVN's documentation: "code for load balancer have been tested to work with tcp protocol". HAProxy's check uses plain text, too. */
+/**
+ * OVN's documentation: "code for load balancer have been tested to work with tcp protocol". HAProxy's check uses plain
+ * text, too.
+ */
 function refuseBalanced({ settings }: LabRequest, ...ports: readonly number[]): void {
   for (const key of ['nb_master_protocol', 'sb_master_protocol'])
     if (settings[key] === 'ssl')

@@ -16,7 +16,10 @@ const cibFile = '/var/lib/pacemaker/cib/cib.xml';
 /** The agent gives the active server a promotion score of 10, and a backup 5 as soon as it runs (ovndb-servers.ocf). */
 const lead = 5;
 
-/** The constraints that together make Pacemaker promote `node` instead of `active`. Empty if they do not. @param text of the CIB */
+/**
+ * The constraints that together make Pacemaker promote `node` instead of `active`. Empty if they do not.
+ * @param text of the CIB
+ */
 export function constraintsFor(text: string, node: string, active: string): readonly Constraint[] {
   const cib = readCib(text);
   const moved = [clone, resource, ...addressesIn(cib, resource)];
@@ -31,7 +34,9 @@ export function constraintsFor(text: string, node: string, active: string): read
   return sum < lead ? [] : gains.filter(({ gain }) => gain > 0).map(({ constraint }) => constraint);
 }
 
-/** Pacemaker promotes the node that a constraint prefers as soon as its servers run, before they have copied anything. */
+/**
+ * Pacemaker promotes the node that a constraint prefers as soon as its servers run, before they have copied anything.
+ */
 export const pacemakerCopies = (lab: string): Copies => ({
   ...ovsdbCopies,
   wasPromoted: async (operator, node) => {

@@ -6,7 +6,10 @@ import { commandsStep } from '../../../core/recipes/commands.ts';
 import type { Tls } from '../client/test-client.ts';
 import type { PacemakerSettings } from './settings.ts';
 
-/** Links to each node's own certificate. They have the same names on all nodes, because the resource has one set of parameters. */
+/**
+ * Links to each node's own certificate. They have the same names on all nodes, because the resource has one set of
+ * parameters.
+ */
 const shared = { key: '/etc/ovn/ovndb-privkey.pem', certificate: '/etc/ovn/ovndb-cert.pem' };
 
 const usesTls = ({ nbProtocol, sbProtocol }: PacemakerSettings) => nbProtocol === 'ssl' || sbProtocol === 'ssl';

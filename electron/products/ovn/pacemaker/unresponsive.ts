@@ -4,7 +4,10 @@ import { listed, plural } from '../../../../shared/text/sentences.ts';
 import { membership } from './observe/membership.ts';
 import type { LabNow } from '../../../core/recipes/lab.ts';
 
-/** What a wait shows while Pacemaker does not respond, because its nodes and resources are unknown then. Null if it responds. */
+/**
+ * What a wait shows while Pacemaker does not respond, because its nodes and resources are unknown then. Null if it
+ * responds.
+ */
 export function unmetResponse({ members }: Pick<LabView, 'members'>): string | null {
   return members.some(({ answers }) => answers) ? null : 'Pacemaker has not responded yet';
 }
@@ -19,7 +22,8 @@ function silentNodes({ found, view }: LabNow): readonly string[] {
 }
 
 /**
- * Plans are made after every node had time to respond. A node that still did not may be healthy, e.g. on a busy machine.
+ * Plans are made after every node had time to respond. A node that still did not may be healthy, e.g. on a busy
+ * machine.
  * @throws LabError 'source/silent' if Pacemaker responded on no node but may be running
  */
 export function refuseUnresponsive(lab: LabNow): void {

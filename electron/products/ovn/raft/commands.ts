@@ -16,7 +16,10 @@ export const databases: readonly OvnDatabase[] = [
   { id: 'sb', name: 'OVN_Southbound', raftPort: 6644 },
 ];
 
-/** The services of a member besides Open vSwitch: its database servers and their clients. After `sv up`, they also start with the node. */
+/**
+ * The services of a member besides Open vSwitch: its database servers and their clients. After `sv up`, they also start
+ * with the node.
+ */
 export const services = { servers: ['ovn-nb', 'ovn-sb'], clients: ['ovn-northd', 'ovn-controller'] } as const;
 
 /** This file exists as soon as runit supervises a service. Before that, `sv` fails (runsv(8), `supervise/ok`). */

@@ -80,7 +80,10 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
   ];
 }
 
-/** The commands that make one node a member: its two database servers, its chassis and its daemons. Existing servers are not changed. */
+/**
+ * The commands that make one node a member: its two database servers, its chassis and its daemons. Existing servers are
+ * not changed.
+ */
 export function formChain(
   request: LabRequest,
   place: OvnPlace,
@@ -112,7 +115,10 @@ export function formChain(
   ];
 }
 
-/** Fails if a stopped server belongs to a cluster. Only its file says so: one that has yet to join has no cluster ID (ovsdb-tool(1)). */
+/**
+ * Fails if a stopped server belongs to a cluster. Only its file says so: one that has yet to join has no cluster ID
+ * (ovsdb-tool(1)).
+ */
 function refuseSecondCluster(view: LabView | null, database: OvnDatabase): readonly NodeCommand[] {
   const replicas = view?.databases.find(({ id }) => id === database.id)?.replicas ?? [];
   const refusal = `This stopped server belongs to a cluster. Run sv up ovn-${database.id}, then finish the lab.`;
@@ -124,7 +130,8 @@ function refuseSecondCluster(view: LabView | null, database: OvnDatabase): reado
 function chassisChain(request: LabRequest, place: OvnPlace, servers: readonly OvnPlace[]): readonly NodeCommand[] {
   const settings = readSettings(request);
   return [
-    // On a busy machine Open vSwitch may still be starting. Without this, ovs-vsctl(8) fails at once, or tries again only after a second.
+    // On a busy machine Open vSwitch may still be starting. Without this, ovs-vsctl(8) fails at once, or tries again
+    // only after a second.
     on(place.node, 'wait-for', '/var/run/openvswitch/db.sock'),
     chassisSettings(place, servers, settings),
     on(place.node, 'sv', 'up', ...(hasServers(request, place.node) ? services.clients : ['ovn-controller'])),
@@ -134,7 +141,8 @@ function chassisChain(request: LabRequest, place: OvnPlace, servers: readonly Ov
 }
 
 /**
- * The node whose server lets another one join: the leader, otherwise any member, otherwise the first node. Null for the first node of a new cluster.
+ * The node whose server lets another one join: the leader, otherwise any member, otherwise the first node. Null for the
+ * first node of a new cluster.
  */
 function serverToJoin(
   view: LabView | null,
@@ -183,8 +191,8 @@ function hasCertificate(lab: OvnLab, node: string): boolean {
 }
 
 /**
- * Creates the logical switch of the demo. In a new cluster the first node has a server that works, so the command can use its local socket. On a
- * busy machine it may not lead any more, and then passes the write on.
+ * Creates the logical switch of the demo. In a new cluster the first node has a server that works, so the command can
+ * use its local socket. On a busy machine it may not lead any more, and then passes the write on.
  */
 function demoCommands(place: OvnPlace, places: readonly OvnPlace[], isNew: boolean): readonly NodeCommand[] {
   const local = ['--no-leader-only', '--db=unix:/var/run/ovn/ovnnb_db.sock'];
@@ -195,8 +203,8 @@ function demoCommands(place: OvnPlace, places: readonly OvnPlace[], isNew: boole
 }
 
 /**
- * Waits until the servers of these nodes are connected, each database has a leader, and the chassis and workload ports exist. After a join this only
- * checks the new node, since a problem of another node does not make the join fail.
+ * Waits until the servers of these nodes are connected, each database has a leader, and the chassis and workload ports
+ * exist. After a join this only checks the new node, since a problem of another node does not make the join fail.
  */
 export function healthStep(request: LabRequest, places: readonly OvnPlace[]): StepOf<'wait'> {
   const { demo } = readSettings(request);

@@ -82,7 +82,8 @@ export const linkTroubles: readonly Trouble[] = [
   exactTrouble({
     name: 'links-slow',
     title: 'All links have a delay of 350 ms',
-    // With 700 ms, ovn-nbctl fails to connect to other nodes, which the verdict does not show (docs/reference/limits.md).
+    // With 700 ms, ovn-nbctl fails to connect to other nodes, which the verdict does not show
+    // (docs/reference/limits.md).
     stage: [delayLinks(350)],
     headline: 'Can lose any 1 node',
     warnings: ['link/slow'],

@@ -43,7 +43,8 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
   const toUpdate = isServer ? others : [];
   const peer = (others.find((other) => other.node === leaderOf(view, 'nb')) ?? firstOf(others)).node;
   const ran = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
-  // An undo stops the new servers so that they cannot join late, unless the others could not commit the removal without them.
+  // An undo stops the new servers so that they cannot join late, unless the others could not commit the removal without
+  // them.
   const needsItsVote = view.databases.map(quorumOf).some(({ voting, members }) => {
     const count = (nodes: readonly string[]) => nodes.filter((one) => one !== node).length;
     return count(voting) < majorityOf(count(members) + 1);
@@ -84,7 +85,8 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
 }
 
 /**
- * A running node leaves with `cluster/leave`. If it does not run, or with `force`, another node removes it with `cluster/kick`.
+ * A running node leaves with `cluster/leave`. If it does not run, or with `force`, another node removes it with
+ * `cluster/kick`.
  * @throws LabError 'input/invalid' if a database would lose its quorum
  */
 export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
@@ -139,7 +141,9 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
   ];
 }
 
-/** The node leaves the databases. If it has replaced a server before, the old one may still be listed, and is kicked. */
+/**
+ * The node leaves the databases. If it has replaced a server before, the old one may still be listed, and is kicked.
+ */
 function leaveStep(peer: string, node: string, view: LabView): Step {
   const own = databases.filter((database) => {
     const [all, old] = [listedOn(view, database, node, 'all'), listedOn(view, database, node, 'old')];
@@ -176,7 +180,10 @@ function listedOn(view: LabView, { id }: OvnDatabase, node: string, which: 'all'
   return database === undefined ? [] : serversOn(database, node, which);
 }
 
-/** Works on any member: a follower passes the request on to the leader. @param servers ids, or addresses if each belongs to only one server */
+/**
+ * Works on any member: a follower passes the request on to the leader.
+ * @param servers ids, or addresses if each belongs to only one server
+ */
 function kick(peer: string, database: OvnDatabase, servers: readonly string[]): readonly NodeCommand[] {
   return servers.map((server) =>
     on(peer, 'ovs-appctl', '-t', controlSocket(database), 'cluster/kick', database.name, server),

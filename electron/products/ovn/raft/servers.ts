@@ -5,8 +5,9 @@ import type { OvnPlace } from '../info.ts';
 const largeLabServers = 3;
 
 /**
- * Whether a node has servers of both databases. The others are only chassis, like most machines of a real installation: all after the third if the
- * lab was deployed with more than nine nodes, otherwise those that were added after the ninth.
+ * Whether a node has servers of both databases. The others are only chassis, like most machines of a real installation:
+ * all after the third if the lab was deployed with more than nine nodes, otherwise those that were added after the
+ * ninth.
  */
 export function hasServers({ nodes }: LabRequest, node: string): boolean {
   return Number(node.replace('node-', '')) <= (nodes > nodeLimits.usual ? largeLabServers : nodeLimits.usual);

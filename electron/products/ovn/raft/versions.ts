@@ -168,8 +168,8 @@ function caution(asked: NodeActionRequest): string | null {
 }
 
 /**
- * 23.03 to 25.03 skips a long-term release, for which OVN only supports its fail-safe order: pin the controllers, upgrade the central part, then
- * the controllers (OVN 25.03, "OVN Upgrades").
+ * 23.03 to 25.03 skips a long-term release, for which OVN only supports its fail-safe order: pin the controllers,
+ * upgrade the central part, then the controllers (OVN 25.03, "OVN Upgrades").
  */
 export const versions: Versions = {
   product: 'OVN',

@@ -5,7 +5,10 @@ import { fileIfReadable } from '../../../core/recipes/losses.ts';
 import { raftLog, readDatabase } from '../data/read-database.ts';
 import { isClustered, recordsOf, UnreadableFile } from '../data/records.ts';
 
-/** Compares OVSDB copies by their files, which the engine also reads on a node that has ended. @param fileOf by the id of a database */
+/**
+ * Compares OVSDB copies by their files, which the engine also reads on a node that has ended.
+ * @param fileOf by the id of a database
+ */
 export const fileCopies = (fileOf: (id: string) => string): Copies => ({
   lacks: async (operator, { database: { id, short }, source, keeper }) => {
     const [theirs, own] = await Promise.all([source, keeper].map((node) => fileIfReadable(operator, node, fileOf(id))));
@@ -27,7 +30,10 @@ export function missingIn(own: Buffer, theirs: Buffer): string | null {
   }
 }
 
-/** An entry with the same index and term is the same one. One that a later leader has overwritten was never acknowledged. */
+/**
+ * An entry with the same index and term is the same one. One that a later leader has overwritten was never
+ * acknowledged.
+ */
 function entries(own: Buffer, theirs: Buffer): number {
   const [log, other] = [raftLog(own), raftLog(theirs)];
   const start = log[0]?.index ?? 0;

@@ -3,8 +3,9 @@ import { on } from '../../../core/recipes/commands.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
 
 /**
- * Makes the file of a stopped Raft server that of a new cluster with one server (ovsdb(7), "Manually Recovering a Clustered Database"). Only the
- * last command changes that file, so an interruption leaves the old cluster or the new one.
+ * Makes the file of a stopped Raft server that of a new cluster with one server (ovsdb(7), "Manually Recovering a
+ * Clustered Database"). Only the last command changes that file, so an interruption leaves the old cluster or the new
+ * one.
  * @param id of the database, whose election timer is kept
  */
 export function newCluster(view: LabView | null, node: string, id: string, file: string): readonly NodeCommand[] {

@@ -8,8 +8,8 @@ import { natSource, type Translation } from './simulate.ts';
 import type { Passage } from './trace-output.ts';
 
 /*
- * The way back. ovn-trace has no connection tracker: it takes our word that a packet belongs to a connection, and does not undo NAT. What the
- * tracker would know comes from the way there.
+ * The way back. ovn-trace has no connection tracker: it takes our word that a packet belongs to a connection, and does
+ * not undo NAT. What the tracker would know comes from the way there.
  */
 
 /** The way of a packet that was delivered. */
@@ -81,7 +81,9 @@ function after(packet: Packet, { flows }: Passage, receiver: OwnedPort): Packet 
   };
 }
 
-/** For `simulate`: each router that has changed the source on the way there gives the answer its first destination back. */
+/**
+ * For `simulate`: each router that has changed the source on the way there gives the answer its first destination back.
+ */
 export function undoingNat(network: LogicalNetwork, there: WayThere) {
   const ports = portsByName(network);
   const open: { readonly router: string; readonly inner: string; readonly outer: string }[] = [];
@@ -130,7 +132,10 @@ const translators = (ports: Ports, passages: readonly Passage[]): readonly Owned
     .filter(({ flows }) => flows.some(({ actions }) => /^ct_(dnat\w*\([\da-f]|lb\w*\(backends)/m.test(actions)))
     .flatMap(({ inPort }) => ports.get(inPort) ?? []);
 
-/** The hops of an answer, which only counts if it passes all that have translated the packet: its sender expects it from the address it asked. */
+/**
+ * The hops of an answer, which only counts if it passes all that have translated the packet: its sender expects it from
+ * the address it asked.
+ */
 export function checkedForNat(network: LogicalNetwork, there: WayThere, hops: readonly Hop[]): readonly Hop[] {
   const missed = translators(portsByName(network), there.passages).find(
     ({ owner }) => !hops.some(({ id }) => id === owner.id),

@@ -12,7 +12,10 @@ import { readTrace } from './trace-output.ts';
 const mayDropArp = (acl: Acl) =>
   isDropping(acl) && (/\barp|!(?!=)|\|\|/.test(acl.match) || !/\b(ip[46]?|tcp|udp|sctp|icmp[46]?)\b/.test(acl.match));
 
-/** Why a workload may never send its packet: an ACL keeps it from asking for the next hop. OVN always allows that for IPv6. */
+/**
+ * Why a workload may never send its packet: an ACL keeps it from asking for the next hop. OVN always allows that for
+ * IPv6.
+ */
 export async function blockedArp(network: LogicalNetwork, probe: Probe, ovnTrace: OvnTrace): Promise<string | null> {
   const { from, next, source, sourceMac, destination } = probe;
   const suspects = network.acls.filter((acl) => mayDropArp(acl) && from.owner.acls.includes(acl.id));

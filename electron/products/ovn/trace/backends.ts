@@ -10,8 +10,8 @@ export const backendsOf = ({ passages }: Simulated): readonly string[] =>
   passages.flatMap(({ flows }) => flows.flatMap((flow) => choiceOf(flow) ?? []))[0]?.split(',') ?? [];
 
 /**
- * A run with `--lb-dst`, if it is true to the one without. In a switch, ovn-trace sets that destination before the first ACLs, although these
- * see the virtual address. It then passes the load balancer by, whose flow is put back here.
+ * A run with `--lb-dst`, if it is true to the one without. In a switch, ovn-trace sets that destination before the
+ * first ACLs, although these see the virtual address. It then passes the load balancer by, whose flow is put back here.
  */
 export function faithful(free: Simulated, forced: Simulated): Simulated | null {
   const at = free.passages.findIndex(choosing);

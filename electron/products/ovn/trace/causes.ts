@@ -13,7 +13,8 @@ export function disabledRouterBehind(ports: Ports, name: string): string | null 
 }
 
 /**
- * The name of the disabled port or router because of which the last passage has ended. The flows do not say it: most of them are just missing.
+ * The name of the disabled port or router because of which the last passage has ended. The flows do not say it: most of
+ * them are just missing.
  * @param sent the destinations of the packet as it was sent
  */
 export function disabledCause(

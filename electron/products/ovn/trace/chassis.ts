@@ -22,13 +22,19 @@ export function placeOf(
 const residentAt = (flow: MatchedFlow | undefined) =>
   /(?<!!)is_chassis_resident\("cr-(.*?)"\)/.exec(flow?.match ?? '')?.[1];
 
-/** A packet from outside enters on the gateway's chassis, unless it is for a floating address that is on the node of its port. */
+/**
+ * A packet from outside enters on the gateway's chassis, unless it is for a floating address that is on the node of its
+ * port.
+ */
 function enteredGateway({ flows }: Passage): string | undefined {
   const dnat = flows.find(({ stage, actions }) => stage === 'lr_in_dnat' && /^ct_dnat\w*\(/m.test(actions));
   return residentAt(dnat ?? flows.find(({ stage }) => stage === 'lr_in_admission'));
 }
 
-/** Why a router's load balancer may not get a packet from inside. @param here the node that routes it, if that is known */
+/**
+ * Why a router's load balancer may not get a packet from inside.
+ * @param here the node that routes it, if that is known
+ */
 export function balancedElsewhere(at: OwnedPort, { flows, inPort }: Passage, here: string | null): string | null {
   const name = residentAt(flows.find(({ actions }) => actions.includes('backends=')));
   const gateway = at.kind === 'router' ? at.owner.ports.find((port) => port.name === name) : undefined;
@@ -36,14 +42,20 @@ export function balancedElsewhere(at: OwnedPort, { flows, inPort }: Passage, her
   return `Its load balancer only exists on the chassis of its gateway${here === null ? '' : `, not on ${here}`}. Add it to the sender's switch`;
 }
 
-/** The nodes choose a gateway by BFD. The Southbound only records that, up to an election later if the failed node was its leader. */
+/**
+ * The nodes choose a gateway by BFD. The Southbound only records that, up to an election later if the failed node was
+ * its leader.
+ */
 function carrierOf({ activeOn, gateways }: RouterPort): ChassisPlace | null {
   const hasFailed =
     activeOn?.runs === false || gateways.some(({ chassis, bfd }) => chassis === activeOn?.chassis && bfd === 'down');
   return (hasFailed ? gateways.find(({ runs, bfd }) => runs && bfd === 'up') : undefined) ?? activeOn;
 }
 
-/** Stops the packet where it would change nodes through a tunnel that is down, or that one end lacks. A switch with a localnet port uses no tunnels. */
+/**
+ * Stops the packet where it would change nodes through a tunnel that is down, or that one end lacks. A switch with a
+ * localnet port uses no tunnels.
+ */
 export function withTunnels(
   network: LogicalNetwork,
   tunnels: readonly TunnelView[],

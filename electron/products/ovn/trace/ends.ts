@@ -43,7 +43,8 @@ export function portNamed(ports: Ports, field: 'from' | 'to', name: string): Own
 }
 
 /**
- * Where a packet starts. An address that no port has is outside, behind the localnet port of the switch to which it or the destination belongs.
+ * Where a packet starts. An address that no port has is outside, behind the localnet port of the switch to which it or
+ * the destination belongs.
  * @throws LabError 'input/*'
  */
 export function senderOf(network: LogicalNetwork, ports: Ports, { from, to }: Pick<TraceInput, 'from' | 'to'>): Sender {

@@ -21,7 +21,8 @@ interface Finding {
 }
 
 /**
- * Rows are found by what their flows say. `stage-hint` would not do: equal flows of several switches are one row, whose hint names only one ACL.
+ * Rows are found by what their flows say. `stage-hint` would not do: equal flows of several switches are one row, whose
+ * hint names only one ACL.
  * @param leaves the port by which the packet left; null if it did not
  * @param title what to call a port
  */

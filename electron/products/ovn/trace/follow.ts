@@ -21,7 +21,10 @@ export type Followed = Pick<
 /** How many backends of a load balancer are followed. */
 const mostBackends = 8;
 
-/** Follows a packet and its answer. ovn-trace would pick a backend at random, so each gets its own run. @param tunnels null to ask only the rules */
+/**
+ * Follows a packet and its answer. ovn-trace would pick a backend at random, so each gets its own run.
+ * @param tunnels null to ask only the rules
+ */
 export async function follow(
   network: LogicalNetwork,
   tunnels: readonly TunnelView[] | null,

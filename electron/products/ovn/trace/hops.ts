@@ -20,7 +20,8 @@ interface Known {
 }
 
 /**
- * The way of a packet. ovn-trace only knows the logical flows: it delivers to unbound ports, and through dead gateways and tunnels.
+ * The way of a packet. ovn-trace only knows the logical flows: it delivers to unbound ports, and through dead gateways
+ * and tunnels.
  * @param tunnels null to ask only the rules
  * @param passages empty if the workload would not find its next hop
  */
@@ -118,8 +119,9 @@ function flooded(ports: Ports, probe: Probe, { outputs }: Passage, drafts: reado
 }
 
 /**
- * ovn-trace ends where a router asks for a MAC address. Null if only ports of OVN could answer, since it would know theirs. The rules allow the
- * rest of the way if the next switch has no ACLs, and the sender of a packet will answer for its own address.
+ * ovn-trace ends where a router asks for a MAC address. Null if only ports of OVN could answer, since it would know
+ * theirs. The rules allow the rest of the way if the next switch has no ACLs, and the sender of a packet will answer
+ * for its own address.
  */
 function beyondRouter(network: LogicalNetwork, ports: Ports, passage: Passage, probe: Probe, onlyRules: boolean) {
   const { out = '', address } = routedTo(passage, probe.destination);

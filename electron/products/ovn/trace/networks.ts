@@ -56,7 +56,10 @@ interface Seen {
 export class Networks {
   constructor(private readonly parts: Parts) {}
 
-  /** @throws LabError 'input/invalid' if the lab has no logical network, 'source/silent' if no server of the Northbound responds */
+  /**
+   * @throws LabError 'input/invalid' if the lab has no logical network, 'source/silent' if no server of the Northbound
+   *   responds
+   */
   async inspect(lab: string): Promise<LogicalNetwork> {
     return (await this.#see(lab)).network;
   }
@@ -73,7 +76,8 @@ export class Networks {
     const onlyRules = asked.rules === true;
     if (onlyRules && asked.send === true)
       throw new LabError('input/invalid', 'A real packet cannot ask only the rules.', { field: 'rules' });
-    // A large Southbound does not respond while ovn-trace reads it, so open observers would load it again from another server.
+    // A large Southbound does not respond while ovn-trace reads it, so open observers would load it again from another
+    // server.
     const seen = await this.#see(lab, onlyRules ? { once: true } : { warnings: true });
     const probe = probeOf(seen.network, asked);
     let { passages, ...simulated } = await this.#follow(seen, probe, onlyRules, signal);
@@ -149,7 +153,9 @@ export class Networks {
     return sendPacket(this.parts.engine, { probe, nextMac: probe.next.mac, from }, posts, signal);
   }
 
-  /** Runs a program of OVN against a server, by default the one that the network is read from, whether it leads or not. */
+  /**
+   * Runs a program of OVN against a server, by default the one that the network is read from, whether it leads or not.
+   */
   async #askSouthbound(
     { network, running }: Seen,
     program: string,

@@ -7,7 +7,10 @@ import { asksForMac } from './explain-passage.ts';
 import type { Packet } from './probe.ts';
 import type { Passage } from './trace-output.ts';
 
-/** The other router that would answer if this one asks for the MAC address of its next hop, e.g. for a floating address of another project. */
+/**
+ * The other router that would answer if this one asks for the MAC address of its next hop, e.g. for a floating address
+ * of another project.
+ */
 export function answeringRouter(network: LogicalNetwork, ports: Ports, passage: Passage, destination: string) {
   const { out, address } = routedTo(passage, destination);
   const link = [...ports.values()].find(({ port }) => port.peer === out);
@@ -30,7 +33,10 @@ export interface Onward {
   readonly note: string;
 }
 
-/** ovn-trace ends at the question, before source NAT. Null if no router answers, or if the packet's addresses have changed on its way so far. */
+/**
+ * ovn-trace ends at the question, before source NAT. Null if no router answers, or if the packet's addresses have
+ * changed on its way so far.
+ */
 export function toNextRouter(network: LogicalNetwork, packet: Packet, passages: readonly Passage[]): Onward | null {
   const last = passages.at(-1);
   const found = last && answeringRouter(network, portsByName(network), last, packet.destination);

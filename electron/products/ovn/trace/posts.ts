@@ -7,8 +7,9 @@ import type { Probe } from './probe.ts';
 import type { Post } from './send-packet.ts';
 
 /**
- * Where to wait for a real packet: at every workload that has its address, or one that a NAT rule or load balancer may give it. They are found
- * without the trace, so that a wrong trace is noticed. An address outside OVN is awaited on any node that has it.
+ * Where to wait for a real packet: at every workload that has its address, or one that a NAT rule or load balancer may
+ * give it. They are found without the trace, so that a wrong trace is noticed. An address outside OVN is awaited on any
+ * node that has it.
  */
 export function postsOf(
   network: LogicalNetwork,

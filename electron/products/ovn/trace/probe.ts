@@ -34,8 +34,8 @@ export interface Probe extends Packet {
   /** The port that has the destination address, if any has. */
   readonly to: OwnedPort | null;
   /**
-   * The MAC address of the next hop, or why a workload would not find one. `isGuessed`: no port has the destination, but a host that OVN does not
-   * know can have it.
+   * The MAC address of the next hop, or why a workload would not find one. `isGuessed`: no port has the destination,
+   * but a host that OVN does not know can have it.
    */
   readonly next: { readonly mac: string; readonly isGuessed?: true } | { readonly missing: string };
 }
@@ -104,7 +104,10 @@ function sourcesOf(
   throw invalid('from', `${titleOf(from.port)} has no IP address to send from.`, 'Give one with `--source`.');
 }
 
-/** The MAC address of a packet for all ports of a switch, or for a group (RFC 1112, 6.4; RFC 2464, 7). Null if it is for one. */
+/**
+ * The MAC address of a packet for all ports of a switch, or for a group (RFC 1112, 6.4; RFC 2464, 7). Null if it is for
+ * one.
+ */
 export function groupMac(on: LogicalSwitch, address: string): string | null {
   if (address === '255.255.255.255' || on.subnets.some((one) => isBroadcastOf(one, address)))
     return 'ff:ff:ff:ff:ff:ff';

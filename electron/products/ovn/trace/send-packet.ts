@@ -107,7 +107,8 @@ async function openPost(
 const failure = (message: string, detail: string) => new LabError('command/failed', message, { detail });
 
 /**
- * The Ethernet frame of a ping, a TCP SYN or a UDP datagram. Its checksums must be right, because connection tracking drops it otherwise.
+ * The Ethernet frame of a ping, a TCP SYN or a UDP datagram. Its checksums must be right, because connection tracking
+ * drops it otherwise.
  * @param marker four bytes that no NAT changes: the sequence number of the SYN, or the data
  */
 function frameOf(packet: Packet, nextMac: string, marker: readonly number[]): Buffer {

@@ -17,7 +17,10 @@ export interface Simulated {
   readonly simulation: Simulation | null;
 }
 
-/** A translation that ovn-trace does not make. The packet enters the router of the passage `at` again, as it is afterwards. */
+/**
+ * A translation that ovn-trace does not make. The packet enters the router of the passage `at` again, as it is
+ * afterwards.
+ */
 export interface Translation {
   readonly at: number;
   /** The flows that it has matched in that router so far. */
@@ -29,7 +32,10 @@ export interface Translation {
   readonly note: string;
 }
 
-/** ovn-trace takes one `--ct` for each lookup in the connection tracker, and assumes an established connection when they run out. */
+/**
+ * ovn-trace takes one `--ct` for each lookup in the connection tracker, and assumes an established connection when they
+ * run out.
+ */
 const optionsFor = ({ isAnswer }: Packet) => [
   '--no-friendly-names',
   ...Array.from({ length: 16 }, () => `--ct=${isAnswer ? 'est,rpl' : 'new'}`),
@@ -42,7 +48,10 @@ export const firstWords = (probe: Probe): readonly string[] | null =>
 /** How many routers may translate one packet in that way. It ends a loop between them. */
 const mostRuns = 5;
 
-/** Follows a packet with ovn-trace. @param translate finds the next translation that is missing in the passages so far */
+/**
+ * Follows a packet with ovn-trace.
+ * @param translate finds the next translation that is missing in the passages so far
+ */
 export async function simulate(
   network: LogicalNetwork,
   probe: Probe,
@@ -87,8 +96,9 @@ export const natSource = (flows: readonly MatchedFlow[]): string | undefined =>
   flows.flatMap(({ actions }) => /^ct_snat\w*\(([\da-f.:]+)[,)]/m.exec(actions)?.[1] ?? []).at(-1);
 
 /**
- * ovn-trace 25.03 ends at the `ct_snat;` with which a gateway router looks at each packet for one of its NAT addresses, although the real packet
- * goes on to the load balancers and DNAT rules. This is that next stage. Null if the trace ended elsewhere, or nothing translates the packet.
+ * ovn-trace 25.03 ends at the `ct_snat;` with which a gateway router looks at each packet for one of its NAT addresses,
+ * although the real packet goes on to the load balancers and DNAT rules. This is that next stage. Null if the trace
+ * ended elsewhere, or nothing translates the packet.
  */
 export function inGatewayRouter(
   network: LogicalNetwork,

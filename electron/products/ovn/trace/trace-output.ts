@@ -27,8 +27,8 @@ export interface Passage {
 const replaces = /^(?:(?:arp|nd_ns|icmp[46](?:_error)?|tcp_reset|reject) \{|icmp4\.type = 0;|icmp6\.type = 129;)/;
 
 /**
- * Reads the output of `ovn-trace --detailed --no-friendly-names` (OVN 23.03 and 25.03). It ends where the packet is replaced by another one,
- * although ovn-trace goes on with that.
+ * Reads the output of `ovn-trace --detailed --no-friendly-names` (OVN 23.03 and 25.03). It ends where the packet is
+ * replaced by another one, although ovn-trace goes on with that.
  * @throws LabError 'source/unreadable' if the packet has not entered any switch
  */
 export function readTrace(output: string): readonly Passage[] {
@@ -62,7 +62,9 @@ export function readTrace(output: string): readonly Passage[] {
   return passages;
 }
 
-/** The way of a router's own answer to a ping, inside that router. It passes the routes and policies like any packet. */
+/**
+ * The way of a router's own answer to a ping, inside that router. It passes the routes and policies like any packet.
+ */
 export function readRouterAnswer(output: string, inPort: string): Passage | undefined {
   const rest = output.split(/^ *icmp(?:4\.type = 0|6\.type = 129);$/m).at(-1) ?? '';
   return readTrace(`ingress(dp="", inport="${inPort}")\n${rest}`)[0];

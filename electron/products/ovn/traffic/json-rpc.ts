@@ -8,12 +8,17 @@ export interface Request {
   readonly params: readonly unknown[];
 }
 
-/** Where a message can begin. The order of its keys depends on the processor, and objects inside a message can begin in the same way. */
+/**
+ * Where a message can begin. The order of its keys depends on the processor, and objects inside a message can begin in
+ * the same way.
+ */
 const beginning = /\{"(?:id|method|params|result|error)":/;
 const beforeBeginning = new RegExp(`(?=${beginning.source})`);
 const longestBeginning = '{"method":'.length;
 
-/** Reads the messages of OVSDB, which have no separators. Each one is searched anew, so the stream can begin anywhere. */
+/**
+ * Reads the messages of OVSDB, which have no separators. Each one is searched anew, so the stream can begin anywhere.
+ */
 export class JsonRpcReader implements MessageReader {
   /** The message that has begun. */
   #open: JsonStream | null = null;

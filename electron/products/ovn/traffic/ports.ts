@@ -3,7 +3,10 @@ import type { KnownPort } from '../../../core/recipes/known-port.ts';
 import { JsonRpcReader, wordOf, type Request } from './json-rpc.ts';
 import { raftMessage } from './raft-messages.ts';
 
-/** The class and type of the option in which OVN sends the tunnel keys of the logical ports (ovn-architecture(7), Tunnel Encapsulations). */
+/**
+ * The class and type of the option in which OVN sends the tunnel keys of the logical ports (ovn-architecture(7), Tunnel
+ * Encapsulations).
+ */
 const portsOption = 0x010280;
 const ethernet = 0x6558;
 

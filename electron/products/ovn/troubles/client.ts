@@ -9,7 +9,10 @@ const names = "--bare --columns=name list Address_Set | sed -n 's/^q[.]\\(.*\\)[
 const write = (timeout: number) =>
   `ovn-nbctl --timeout=${clientTimeout(timeout)} --wait=sb create ${row} && [ -n "$(ovn-sbctl --timeout=${clientTimeout(timeout)} find ${row})" ]`;
 
-/** `ovn-nbctl` as it is set up on a chassis. Its workload has to reach the others. @param run the folder with the sockets */
+/**
+ * `ovn-nbctl` as it is set up on a chassis. Its workload has to reach the others.
+ * @param run the folder with the sockets
+ */
 export const chassisClient = (run: string, failover: number): ClientScripts => ({
   database: 'nb',
   failover,

@@ -29,7 +29,10 @@ export const signal = ({ run }: Pick<OvnLayout, 'run'>, name: string): string =>
 export const removeRemote = (layout: OvnLayout): string =>
   `${control(layout)} ovsdb-server/remove-remote ${layout.remote}`;
 
-/** Moves the Northbound to a small file system, and fills that up. A server that has returned to its cluster has written its new term before. */
+/**
+ * Moves the Northbound to a small file system, and fills that up. A server that has returned to its cluster has written
+ * its new term before.
+ */
 export const fillDisk = (layout: OvnLayout): string => `${layout.stop}
 mv ${layout.data}/ovnnb_db.db /dev/shm/ && ln -s /dev/shm/ovnnb_db.db ${layout.data}/
 ${layout.start}
@@ -49,7 +52,10 @@ done`;
 /** Writes more than fits into the last block of a file. */
 export const writeMuch = 'for i in $(seq 30); do ovn-nbctl --timeout=5 ls-add "much-$i" || break; done';
 
-/** Replaces the certificate for the key with this name, e.g. `/etc/ovn/node-1`. @param signing options of `openssl req`; none: self-signed */
+/**
+ * Replaces the certificate for the key with this name, e.g. `/etc/ovn/node-1`.
+ * @param signing options of `openssl req`; none: self-signed
+ */
 export const replaceCertificate = (name: string, signing = ''): string =>
   `openssl req -x509 -key ${name}-privkey.pem -subj /CN=replaced ${signing} -out ${name}-cert.pem && touch ${name}-cert.pem ${name}-privkey.pem`;
 

@@ -127,7 +127,10 @@ function freeingSteps(
   return steps;
 }
 
-/** After a load, the demo's interface is still there without its port. The node would take packets for its address as its own. */
+/**
+ * After a load, the demo's interface is still there without its port. The node would take packets for its address as
+ * its own.
+ */
 function leftoverSteps(
   ports: readonly LogicalPortView[],
   { node, address }: Workload,

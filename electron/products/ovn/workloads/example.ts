@@ -21,7 +21,10 @@ export const exampleParameter: Parameter = {
 const subnets = { web: '10.1.0', db: '10.2.0', public: '203.0.113' } as const;
 type Switch = keyof typeof subnets;
 
-/** Name, switch, last byte of the address, and the index of its node. The first gateway is on a node that no ping between `web-1` and `outside` needs. */
+/**
+ * Name, switch, last byte of the address, and the index of its node. The first gateway is on a node that no ping
+ * between `web-1` and `outside` needs.
+ */
 const workloads: readonly (readonly [string, Switch, number, number])[] = [
   ['web-1', 'web', 11, 0],
   ['web-2', 'web', 12, 1],

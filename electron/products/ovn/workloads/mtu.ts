@@ -2,13 +2,17 @@ import { shellLine } from '../../../../shared/text/shell-line.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
 import { on } from '../../../core/recipes/commands.ts';
 
-/** Bytes that a tunnel adds to a workload's packet: IPv4 20, UDP 8, Geneve 8, OVN's option 8, and the workload's Ethernet header 14. */
+/**
+ * Bytes that a tunnel adds to a workload's packet: IPv4 20, UDP 8, Geneve 8, OVN's option 8, and the workload's
+ * Ethernet header 14.
+ */
 const overhead = 58;
 
 /**
- * Leaves room for the tunnel in the packets of all workloads of a node. Otherwise pings work, but TCP hangs at its first full segment.
- * Open vSwitch gives the smallest MTU of a bridge to each internal port without its own `mtu_request` (ovs-vswitchd.conf.db(5)), so this also
- * covers ports that exist already or are made by hand. Only the node knows the MTU of its networks: on an Incus cluster, an administrator chose it.
+ * Leaves room for the tunnel in the packets of all workloads of a node. Otherwise pings work, but TCP hangs at its
+ * first full segment. Open vSwitch gives the smallest MTU of a bridge to each internal port without its own
+ * `mtu_request` (ovs-vswitchd.conf.db(5)), so this also covers ports that exist already or are made by hand. Only the
+ * node knows the MTU of its networks: on an Incus cluster, an administrator chose it.
  * @param before other commands of ovs-vsctl for the same transaction, ending with `--`
  */
 export function mtuCommand(node: string, vsctl = 'ovs-vsctl', before: readonly string[] = []): NodeCommand {

@@ -6,8 +6,8 @@ const usual = { pause: 1000, requests: 3 };
 const quickPause = 20;
 
 /**
- * Lets a new port repeat its ARP requests quickly while these pings run, each for at most `seconds`. ovn-controller can set `ovn-installed` before it
- * has the flows that answer ARP, and the kernel would only ask again after a second.
+ * Lets a new port repeat its ARP requests quickly while these pings run, each for at most `seconds`. ovn-controller can
+ * set `ovn-installed` before it has the flows that answer ARP, and the kernel would only ask again after a second.
  */
 export function withQuickArp(
   node: string,

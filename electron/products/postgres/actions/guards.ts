@@ -5,7 +5,9 @@ import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab
 import { databaseOf } from '../server-state.ts';
 import { replicaOn, responds } from '../../../core/recipes/promote-by-hand.ts';
 
-/** @throws LabError 'node/not-running' with field `node` if the node is not running, so that no command can run there */
+/**
+ * @throws LabError 'node/not-running' with field `node` if the node is not running, so that no command can run there
+ */
 export function runningNode(asked: NodeActionRequest): string {
   const { node } = asked;
   if (asked.found.nodes.some((one) => one.node === node && one.state === 'running')) return node;

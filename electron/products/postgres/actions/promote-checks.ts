@@ -32,7 +32,10 @@ export interface Promotion {
   readonly following: readonly string[];
   /** Nodes beyond a partition. They are left as they are. */
   readonly far: readonly string[];
-  /** Those of them with a standby that has lost its primary, too. They are only compared, because one may be the better choice. */
+  /**
+   * Those of them with a standby that has lost its primary, too. They are only compared, because one may be the better
+   * choice.
+   */
   readonly farStandbys: readonly string[];
   /** Running nodes with data whose server does not respond. */
   readonly silent: readonly string[];

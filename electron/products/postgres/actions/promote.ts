@@ -175,7 +175,8 @@ function promotionOf(asked: NodeActionRequest): Promotion {
     demoted: names(
       all.filter((one) => {
         if (responding.includes(one)) return one.leads === true;
-        // One that has ended beside a newer primary keeps its tables until it is compared. A promotion kills the others.
+        // One that has ended beside a newer primary keeps its tables until it is compared. A promotion kills the
+        // others.
         const hasEnded = one.kind === 'gone' || one.kind === 'stopped';
         return hasEnded ? old.length === 0 && wasPrimary(database, one) : isPrimary(one);
       }),
@@ -183,7 +184,9 @@ function promotionOf(asked: NodeActionRequest): Promotion {
   };
 }
 
-/** A primary that stops waits a minute for each standby that is connected but does not confirm (`wal_sender_timeout`). */
+/**
+ * A primary that stops waits a minute for each standby that is connected but does not confirm (`wal_sender_timeout`).
+ */
 function dropSilentStandbys({ asked, database }: Promotion, primary: string) {
   const isCut = replicaOn(database, primary)?.cut === true;
   const hosts = database.replicas

@@ -193,7 +193,10 @@ export function otherPrimary(database: DatabaseView, node: string): string {
   return primaryOf(database);
 }
 
-/** Null unless the node is an old primary that is stopped, paused or disconnected. None of its commits is erased by these steps. */
+/**
+ * Null unless the node is an old primary that is stopped, paused or disconnected. None of its commits is erased by
+ * these steps.
+ */
 function comeBack(asked: NodeActionRequest, database: DatabaseView): Comeback | null {
   const { node } = asked;
   // The engine writes it as root, and pg_rewind writes it again as postgres.

@@ -72,7 +72,10 @@ export function byRewind(
   };
 }
 
-/** Why `pg_rewind` would fail, or would succeed and leave a standby that never replicates. Null if there is no known reason. */
+/**
+ * Why `pg_rewind` would fail, or would succeed and leave a standby that never replicates. Null if there is no known
+ * reason.
+ */
 export async function whyNoRewind(operator: Operator, copy: Copy | null, primary: ServedCopy): Promise<string | null> {
   if (copy === null) return 'its data cannot be read';
   const fork = await findFork(operator, copy, primary);

@@ -33,7 +33,8 @@ export async function checkLogin(operator: Operator, node: string, primary: stri
 }
 
 /**
- * Creates the replication slot that a standby asks for, unless its primary has it. Slots are not replicated, so a new primary has none.
+ * Creates the replication slot that a standby asks for, unless its primary has it. Slots are not replicated, so a new
+ * primary has none.
  * @returns the name if the standby uses a slot
  */
 export async function provideSlot(operator: Operator, standby: string, primary: string): Promise<string | null> {

@@ -15,7 +15,10 @@ export function readCopy(operator: Operator, database: DatabaseView, node: strin
 export const readStopped = (operator: Operator, node: string): Promise<Copy | null> =>
   readFiles(operator, node).catch(ifUnreadable(null));
 
-/** What would be lost if only `keeper` was kept: a sentence without its full stop, or null. A copy that cannot be read is never taken for empty. */
+/**
+ * What would be lost if only `keeper` was kept: a sentence without its full stop, or null. A copy that cannot be read
+ * is never taken for empty.
+ */
 export async function lossOf(
   operator: Operator,
   node: string,

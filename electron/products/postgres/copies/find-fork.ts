@@ -5,8 +5,8 @@ import { forkOf, type Copy, type Fork, type Timeline } from './history.ts';
 import type { ServedCopy } from './read-copy.ts';
 
 /**
- * As `forkOf`, and checks that a copy's own timeline is really the one that the other copy knows. Two promotions at the same position give the same
- * history file, but the first record of each has the time of its promotion.
+ * As `forkOf`, and checks that a copy's own timeline is really the one that the other copy knows. Two promotions at the
+ * same position give the same history file, but the first record of each has the time of its promotion.
  * @throws LabError 'command/timeout'
  */
 export async function findFork(operator: Operator, copy: Copy, other: ServedCopy): Promise<Fork | null> {
@@ -19,7 +19,8 @@ export async function findFork(operator: Operator, copy: Copy, other: ServedCopy
     const [one, two] = [await firstRecord(operator, copy.node, at), await firstRecord(operator, other.node, at)];
     return one === '' || two === '' ? null : one === two;
   };
-  // Without that record, `forkOf` has told by the length. That of a crashed primary is unknown, so its last shared segment is compared.
+  // Without that record, `forkOf` has told by the length. That of a crashed primary is unknown, so its last shared
+  // segment is compared.
   const hasCrashed = copy.isPrimary && copy.end === null;
   const lastSegment = ((fork.position - 1n) / copy.segmentBytes) * copy.segmentBytes;
   const isSame = (await isSameAt(own.begin)) ?? (hasCrashed ? await isSameAt(lastSegment) : true);

@@ -22,8 +22,9 @@ export interface Copy {
 }
 
 /**
- * Reads the history file of a timeline. It has a line for each earlier one, with the position at which that was left, e.g.
- * `1  0/3000060  no recovery target specified` (PostgreSQL 17, timeline.c). Timeline 1 has no file: pass an empty text.
+ * Reads the history file of a timeline. It has a line for each earlier one, with the position at which that was left,
+ * e.g. `1  0/3000060  no recovery target specified` (PostgreSQL 17, timeline.c). Timeline 1 has no file: pass an empty
+ * text.
  * @throws LabError 'source/unreadable'
  */
 export function readHistory(text: string, current: number): readonly Timeline[] {
@@ -53,7 +54,9 @@ export interface Fork {
   readonly mayBeTwin?: true;
 }
 
-/** A stopped primary ends with a checkpoint after `Copy.end`. It has 114 bytes, and can include the header of a page. */
+/**
+ * A stopped primary ends with a checkpoint after `Copy.end`. It has 114 bytes, and can include the header of a page.
+ */
 const lastRecordBytes = 256n;
 
 /** Up to where `other` has everything that `copy` has. Null if they are not copies of the same database. */
@@ -66,8 +69,8 @@ export function forkOf(copy: Copy, other: Copy & { readonly end: bigint }): Fork
   const common = copy.history[index];
   if (common === undefined) return null;
   const [left, otherLeft] = [copy.history[index + 1]?.begin, other.history[index + 1]?.begin];
-  // Two standbys that are promoted at the same position get the same timeline, and then write different things to it. A timeline has only one primary,
-  // and that one has all of it.
+  // Two standbys that are promoted at the same position get the same timeline, and then write different things to it. A
+  // timeline has only one primary, and that one has all of it.
   const isOwn = left === undefined && copy.isPrimary;
   const goesFurther = otherLeft !== undefined && copy.end !== null && otherLeft > copy.end + lastRecordBytes;
   if (isOwn && (goesFurther || (otherLeft === undefined && other.isPrimary)))

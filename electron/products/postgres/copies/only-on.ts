@@ -8,8 +8,8 @@ import { endsBefore, type Copy } from './history.ts';
 import { segmentsOf, type ServedCopy } from './read-copy.ts';
 
 /**
- * What one copy has and another lacks, as a sentence without its full stop. Null if that is no commit. Positions alone do not tell: an old primary
- * that comes back writes checkpoints, but has lost nothing.
+ * What one copy has and another lacks, as a sentence without its full stop. Null if that is no commit. Positions alone
+ * do not tell: an old primary that comes back writes checkpoints, but has lost nothing.
  * @throws LabError 'command/*'
  */
 export async function onlyOn(operator: Operator, copy: Copy, other: ServedCopy): Promise<string | null> {
@@ -50,7 +50,9 @@ interface Stretch {
   readonly end: bigint;
 }
 
-/** How pg_waldump 17 says that the log ends before `--end`. It prints its table first, unless there is no such record. */
+/**
+ * How pg_waldump 17 says that the log ends before `--end`. It prints its table first, unless there is no such record.
+ */
 export const endOfLog = /error in WAL record at|could not find a valid record after/;
 
 async function countCommits(operator: Operator, { node, timeline, start, end }: Stretch): Promise<number> {

@@ -9,7 +9,10 @@ export interface ServedCopy extends Copy {
   readonly end: bigint;
 }
 
-/** What a standby has received counts, since a promotion applies it. After a restart, it has replayed more than it has received. */
+/**
+ * What a standby has received counts, since a promotion applies it. After a restart, it has replayed more than it has
+ * received.
+ */
 const position = `CASE WHEN pg_is_in_recovery() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) ELSE pg_current_wal_flush_lsn() END`;
 
 /** The newest segment of each timeline. */
@@ -57,7 +60,10 @@ export async function segmentsOf(
   return readSegments((await operator.run(asPostgres(node, 'ls', '-C', walFolder))).split(/\s+/), segmentBytes);
 }
 
-/** Segments tell the timeline. The control file is late after a promotion, and a standby also fetches history files that it cannot follow. */
+/**
+ * Segments tell the timeline. The control file is late after a promotion, and a standby also fetches history files that
+ * it cannot follow.
+ */
 async function historyOf(operator: Operator, node: string, segments: readonly Segment[]): Promise<readonly Timeline[]> {
   for (const current of [...new Set(segments.map(({ timeline }) => timeline))].toSorted((a, b) => b - a)) {
     if (current === 1) return readHistory('', current);

@@ -27,12 +27,16 @@ const rights = v.object({
   mayLock: v.boolean(),
 });
 
-/** The server checks this like any write. As it finds no row, it gets no transaction id, and it locks no table of the user. */
+/**
+ * The server checks this like any write. As it finds no row, it gets no transaction id, and it locks no table of the
+ * user.
+ */
 const emptyWrite = 'SELECT FROM pg_settings WHERE false FOR UPDATE';
 
 /**
- * The statements of a write that is not committed. A real one costs a transaction id and write-ahead log, so it is only tried if it is expected to
- * fail. Then the error is the one that clients get. A role that may fill tables but not create them counts as able to write.
+ * The statements of a write that is not committed. A real one costs a transaction id and write-ahead log, so it is only
+ * tried if it is expected to fail. Then the error is the one that clients get. A role that may fill tables but not
+ * create them counts as able to write.
  */
 export function writeFor({
   isReadOnly,

@@ -43,7 +43,8 @@ export function watchClients(lab: ObservedLab, clients: Clients): Judge {
   return (database, facts, lasts) => {
     servers = facts;
     primary = quorumOf(database).leader;
-    // A login before the database exists would leave an error in the log of every new lab. Other nodes are set up after it.
+    // A login before the database exists would leave an error in the log of every new lab. Other nodes are set up after
+    // it.
     const databases = reportOf(primary)?.databases;
     isSetUp ||=
       databases !== undefined &&
@@ -54,7 +55,10 @@ export function watchClients(lab: ObservedLab, clients: Clients): Judge {
   };
 }
 
-/** Roles and databases are replicated, so a standby that refuses clients in the words of the primary needs no warning of its own. */
+/**
+ * Roles and databases are replicated, so a standby that refuses clients in the words of the primary needs no warning of
+ * its own.
+ */
 function tidied({ database, warnings }: Probed, primary: string | null): Probed {
   const words = warnings.find(({ node, code }) => node === primary && code === 'client/refused')?.quote?.text;
   const replicas = database.replicas.map((one) =>

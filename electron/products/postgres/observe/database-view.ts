@@ -40,8 +40,9 @@ export interface AddressBook {
 }
 
 /**
- * Combines the reports of all servers. The primary knows how far its standbys are, and the standbys whether they are still connected. If a
- * server does not respond, its replica has the last known values, `answers` is false, and `kind` is the reason.
+ * Combines the reports of all servers. The primary knows how far its standbys are, and the standbys whether they are
+ * still connected. If a server does not respond, its replica has the last known values, `answers` is false, and `kind`
+ * is the reason.
  */
 export function readReplicas(all: readonly ServerFacts[], place: AddressBook): readonly Replica[] {
   return all.map((facts) => replicaOf(facts, all, place));

@@ -1,7 +1,10 @@
 import type { EntitiesView, EntityView } from '../../../../shared/model/entity.ts';
 import type { ServerFacts } from './database-view.ts';
 
-/** The databases and login roles, as the primary lists them. In a split, those of both sides. Without a primary, those of a standby. */
+/**
+ * The databases and login roles, as the primary lists them. In a split, those of both sides. Without a primary, those
+ * of a standby.
+ */
 export function readEntities(all: readonly ServerFacts[]): EntitiesView {
   const known = all.filter(({ report }) => report !== null);
   const rank = ({ answers, report }: ServerFacts) => (answers ? 2 : 0) + (report?.recovery === false ? 1 : 0);

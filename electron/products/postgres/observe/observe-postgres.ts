@@ -28,7 +28,10 @@ const commandLimit = 5000;
 /** Milliseconds after the first answers in which a server that hung from the beginning is found. */
 const firstLook = 6000;
 
-/** Milliseconds. A working standby confirms a write within a few, but a slow link must not count as a broken one. A primary has already missed its time limit before this begins. */
+/**
+ * Milliseconds. A working standby confirms a write within a few, but a slow link must not count as a broken one. A
+ * primary has already missed its time limit before this begins.
+ */
 const limits = { standby: 4000, primary: 2000 };
 
 /** Watches a primary and its standbys. */
@@ -123,8 +126,8 @@ function serversOf(sources: NodeSources<ServerSource>): readonly ServerFacts[] {
 }
 
 /**
- * Marks servers that hang: a primary that no longer responds, and standbys that confirm none of its new writes. Both sides call such a connection
- * `streaming` for another minute (`wal_sender_timeout`).
+ * Marks servers that hang: a primary that no longer responds, and standbys that confirm none of its new writes. Both
+ * sides call such a connection `streaming` for another minute (`wal_sender_timeout`).
  */
 export function withStalls(all: readonly ServerFacts[], { nodeAt }: AddressBook, lasts: Lasts): readonly ServerFacts[] {
   const standbys = all.flatMap(({ answers, report }) => (answers ? (report?.standbys ?? []) : []));

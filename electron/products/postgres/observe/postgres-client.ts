@@ -75,7 +75,8 @@ export class PostgresClient {
   /**
    * Runs one statement.
    * @param timeout milliseconds
-   * @throws LabError 'source/silent' if the server does not respond, 'source/unreadable' with the SQLSTATE as detail if it refused
+   * @throws LabError 'source/silent' if the server does not respond, 'source/unreadable' with the SQLSTATE as detail if
+   *   it refused
    */
   async query(statement: string | Prepared, values: readonly unknown[], timeout: number): Promise<PostgresResult> {
     const silent = () => new LabError('source/silent', `no answer within ${timeout / 1000} s`);
@@ -109,7 +110,10 @@ export class PostgresClient {
   }
 }
 
-/** Whether the other setting of `tls` may work. libpq tries both (`sslmode=prefer`), because `pg_hba.conf` can allow only one. */
+/**
+ * Whether the other setting of `tls` may work. libpq tries both (`sslmode=prefer`), because `pg_hba.conf` can allow
+ * only one.
+ */
 export const mayBeEncryption = (reason: string): boolean => /pg_hba\.conf|does not support SSL/.test(reason);
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

@@ -7,12 +7,13 @@ import { limits, readLog, type Logged } from './server-log.ts';
 const logFile = serverLog.path;
 
 /**
- * What a server reports about itself and its standbys. Sources: the views `pg_stat_replication` and `pg_stat_wal_receiver`, and the functions
- * `pg_control_*` (PostgreSQL 17 documentation, 27.2 and 9.28). Only the host is read from `primary_conninfo`, since that can contain a password.
- * The timeline of a standby that does not stream is that of its newest file of write-ahead log: its last checkpoint can be minutes older.
- * A standby that does not replicate or replay adds the end of its log, because only that has the reason.
- * A receiver that works asks for a message after half of `wal_receiver_timeout` (19.6.3), so a longer silence means that it hangs or is cut off.
- * `$1` is the name of the clients' role and database.
+ * What a server reports about itself and its standbys. Sources: the views `pg_stat_replication` and
+ * `pg_stat_wal_receiver`, and the functions `pg_control_*` (PostgreSQL 17 documentation, 27.2 and 9.28). Only the host
+ * is read from `primary_conninfo`, since that can contain a password. The timeline of a standby that does not stream is
+ * that of its newest file of write-ahead log: its last checkpoint can be minutes older. A standby that does not
+ * replicate or replay adds the end of its log, because only that has the reason. A receiver that works asks for a
+ * message after half of `wal_receiver_timeout` (19.6.3), so a longer silence means that it hangs or is cut off. `$1` is
+ * the name of the clients' role and database.
  */
 export const reportQuery = `SELECT json_build_object(
   'recovery', pg_is_in_recovery(),
@@ -137,8 +138,8 @@ export function readReport(value: unknown, node: string): ServerReport {
 }
 
 /**
- * How many standbys a commit waits for, from `synchronous_standby_names`, e.g. 2 for `ANY 2 (a, b, c)`. 0 if it is empty. A list without a number
- * means one (PostgreSQL 17 documentation, 19.6.2).
+ * How many standbys a commit waits for, from `synchronous_standby_names`, e.g. 2 for `ANY 2 (a, b, c)`. 0 if it is
+ * empty. A list without a number means one (PostgreSQL 17 documentation, 19.6.2).
  */
 export function commitsWaitFor(names: string): number {
   if (names.trim() === '') return 0;
@@ -153,6 +154,9 @@ export const clientSetting = ({ client }: ServerReport, name: string) =>
 export const commitModeOf = (report: ServerReport): string =>
   clientSetting(report, 'synchronous_commit')?.value ?? report.commit;
 
-/** With `synchronous_commit` `off` or `local`, commits wait for no standby, whatever `synchronous_standby_names` says (19.5.1). */
+/**
+ * With `synchronous_commit` `off` or `local`, commits wait for no standby, whatever `synchronous_standby_names` says
+ * (19.5.1).
+ */
 export const waitsForStandbys = (report: ServerReport): boolean =>
   !['off', 'false', 'no', '0', 'local'].includes(commitModeOf(report));

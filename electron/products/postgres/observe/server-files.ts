@@ -31,8 +31,8 @@ export async function isPrimaryByFiles(sockets: NodeSockets): Promise<boolean | 
 }
 
 /**
- * The server that runs, according to `postmaster.pid`: its lines are the process id, the data folder, the time, the port and the folder of the
- * socket (`pidfile.h` of PostgreSQL 17). Null if none does.
+ * The server that runs, according to `postmaster.pid`: its lines are the process id, the data folder, the time, the
+ * port and the folder of the socket (`pidfile.h` of PostgreSQL 17). Null if none does.
  */
 export async function runningServer(sockets: NodeSockets): Promise<{ readonly socket: string | null } | null> {
   const [pid = '', , , port = '', folder = ''] =

@@ -16,7 +16,10 @@ export const limits = [
 export interface Logged {
   /** The last error since it started, streamed or got another source, in the server's words. Null if there is none. */
   readonly error: Quote | null;
-  /** The primary's values of {@link limits} because of which replay has paused. They are known even if the primary is gone. */
+  /**
+   * The primary's values of {@link limits} because of which replay has paused. They are known even if the primary is
+   * gone.
+   */
   readonly neededLimits: Readonly<Record<string, number>>;
   /** The last line that names one of these. */
   readonly limitsQuote: Quote | null;

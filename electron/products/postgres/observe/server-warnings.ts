@@ -13,7 +13,9 @@ import { canStart, stoppedAdvice } from './stop-causes.ts';
 import { setLine, typed } from './typed.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
 
-/** Milliseconds that a problem must last: a restart, a recovery and the first confirmation of a standby take a moment. */
+/**
+ * Milliseconds that a problem must last: a restart, a recovery and the first confirmation of a standby take a moment.
+ */
 const delays = { stopped: 1000, refusal: 8000, confirmation: 1500 };
 
 export interface WarningFacts {
@@ -23,7 +25,9 @@ export interface WarningFacts {
   readonly servers: readonly ServerFacts[];
 }
 
-/** Warnings about servers that are stopped or refuse every session, and about what the commits of the primary depend on. */
+/**
+ * Warnings about servers that are stopped or refuse every session, and about what the commits of the primary depend on.
+ */
 export function serverWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   const running = facts.servers.filter(({ node }) => node.state === 'running');
   return running.flatMap((server) =>

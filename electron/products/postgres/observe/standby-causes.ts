@@ -8,8 +8,8 @@ import { noSpace, roomAdviceFor } from './low-disk.ts';
 import { allowLine, psqlLine, typed } from './typed.ts';
 
 /**
- * The last error of a standby that does not replicate, and the repair if the cause is recognised. The patterns are messages of PostgreSQL 17.
- * There is no repair while there is no primary to follow.
+ * The last error of a standby that does not replicate, and the repair if the cause is recognised. The patterns are
+ * messages of PostgreSQL 17. There is no repair while there is no primary to follow.
  */
 export function standbyAdvice(
   lab: string,
@@ -24,7 +24,8 @@ export function standbyAdvice(
   const { leader } = quorumOf(database);
   if (leader === null) return quote;
   if (cut === true) return { ...advise(lab, `Reconnect ${node}`, { do: 'reconnect', nodes: [node] }), ...quote };
-  // It then never connects again. If too low a limit has paused it, which is an impairment, resuming would shut it down.
+  // It then never connects again. If too low a limit has paused it, which is an impairment, resuming would shut it
+  // down.
   if (sync?.paused === true && replica.impaired === undefined)
     return { ...typed('Its replay is paused', node, psqlLine('SELECT pg_wal_replay_resume()')), ...quote };
   const follow = advise(lab, `Let it follow ${leader}`, actionRemedy('rejoin', node));

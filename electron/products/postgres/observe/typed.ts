@@ -18,6 +18,9 @@ export const setLine = (name: string, value: string): string =>
 export const restartLine = (...settings: readonly (readonly [name: string, value: string | number])[]): string =>
   `${psqlLine(...settings.map(([name, value]) => `ALTER SYSTEM SET ${name} = ${value}`))} && systemctl restart postgresql`;
 
-/** A command that lets a role in from the lab's network. The first line of `pg_hba.conf` that matches decides, so it goes to the top. */
+/**
+ * A command that lets a role in from the lab's network. The first line of `pg_hba.conf` that matches decides, so it
+ * goes to the top.
+ */
 export const allowLine = (database: string, role: string): string =>
   `sed -i '1i host ${database} ${role} samenet scram-sha-256' /etc/postgresql/17/main/pg_hba.conf && systemctl reload postgresql`;

@@ -1,4 +1,6 @@
-/** Reads a position in PostgreSQL's write-ahead log, e.g. `0/3000060`, as a number of bytes. Null for any other text. */
+/**
+ * Reads a position in PostgreSQL's write-ahead log, e.g. `0/3000060`, as a number of bytes. Null for any other text.
+ */
 export function readPosition(text: string): bigint | null {
   const [, high, low] = /^([0-9A-F]{1,8})\/([0-9A-F]{1,8})$/i.exec(text.trim()) ?? [];
   return high === undefined || low === undefined ? null : (BigInt(`0x${high}`) << 32n) + BigInt(`0x${low}`);

@@ -15,7 +15,10 @@ import { serverWarnings, type WarningFacts } from './server-warnings.ts';
 import { standbyAdvice } from './standby-causes.ts';
 import { psqlLine, typed } from './typed.ts';
 
-/** Milliseconds that a problem must last. Servers report a promotion one by one, and a standby needs up to 5 s to connect again. */
+/**
+ * Milliseconds that a problem must last. Servers report a promotion one by one, and a standby needs up to 5 s to
+ * connect again.
+ */
 const delays = { role: 500, connection: 6000 };
 
 /** Warnings about several primaries, none, standbys that do not replicate, and single servers. */

@@ -215,7 +215,10 @@ const standbyTroubles: readonly Trouble[] = [
   },
 ];
 
-/** For `quorate recipe test`. libpq finds the primary among the addresses. @param role of its clients, and their database */
+/**
+ * For `quorate recipe test`. libpq finds the primary among the addresses.
+ * @param role of its clients, and their database
+ */
 export const troublesOf = (role: string): RecipeTroubles => ({
   client: psqlClient(
     role,

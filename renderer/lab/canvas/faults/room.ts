@@ -16,7 +16,10 @@ export interface Drawn {
   readonly arrows: readonly Arrow<unknown>[];
 }
 
-/** The room that the layout leaves for the lines of bad links. @param hasFrames the names of hosts are above the nodes */
+/**
+ * The room that the layout leaves for the lines of bad links.
+ * @param hasFrames the names of hosts are above the nodes
+ */
 export function roomOf({ layout, places, drawnBox: box, inverse: scale }: Drawn, hasFrames: boolean): Room {
   const isTaken = hasFrames || layout.base === 'tile' || layout.links?.shape === 'row';
   return {

@@ -26,7 +26,8 @@ export const labelSize = (text: string): Size => ({ width: text === '' ? 20 : 30
 const costs = { node: 20_000, line: 6000, noLabel: 5000, noText: 2500, text: 2000, crossing: 150, depth: 12 };
 
 /**
- * Finds a way for each line that avoids the nodes, the texts and the other lines, with a free place for its label. Short lines choose first.
+ * Finds a way for each line that avoids the nodes, the texts and the other lines, with a free place for its label.
+ * Short lines choose first.
  * @param texts what is already written on the canvas
  */
 export function routesOf<Link extends Wanted>(

@@ -3,7 +3,10 @@ import { sideOf } from '../../links/sides.ts';
 import type { Layout } from '../layout.ts';
 import type { Shape } from '../sides/shape.ts';
 
-/** With more bad links than this, only those of one node are drawn, and each node shows how many it has. Between rows there is little room. */
+/**
+ * With more bad links than this, only those of one node are drawn, and each node shows how many it has. Between rows
+ * there is little room.
+ */
 const mostLines = ({ rows, links }: Layout): number => (rows.length > 1 && links === undefined ? 2 : 5);
 
 /** The lines of one node are only drawn up to this number. */
@@ -11,7 +14,10 @@ const mostOfNode = 8;
 
 const touches = ({ from, to }: BadLink, node: string | undefined): boolean => from === node || to === node;
 
-/** The links that get a line. The cuts of a partition get none, since its sides are framed. @param focus the hovered or selected nodes */
+/**
+ * The links that get a line. The cuts of a partition get none, since its sides are framed.
+ * @param focus the hovered or selected nodes
+ */
 export function drawnLinks({ others }: LinkOverview, layout: Layout, focus: readonly string[]): readonly BadLink[] {
   if (others.length <= mostLines(layout)) return others;
   const own = others.filter((link) => touches(link, focus[0]));

@@ -20,7 +20,10 @@ export type Way = readonly Point[];
 /** Distance between two level lines in CSS pixels, which is enough for their labels. */
 const lanePitch = 22;
 
-/** Where a line can leave a node, as parts of its width from its centre. The centre has the line to the network, and tunnels leave at 0.33. */
+/**
+ * Where a line can leave a node, as parts of its width from its centre. The centre has the line to the network, and
+ * tunnels leave at 0.33.
+ */
 const insets = [0.24, 0.14, 0.06, 0.42];
 
 /** The ways that a line between two nodes can take. Some may cross other nodes. */
@@ -60,7 +63,10 @@ function brackets(from: Point, to: Point, { box, scale, above, lastRow, arcs }: 
   ];
 }
 
-/** Down from the upper node and into the lower one from above. @param edge the side of the lower node that faces the upper one */
+/**
+ * Down from the upper node and into the lower one from above.
+ * @param edge the side of the lower node that faces the upper one
+ */
 function steps(from: Point, to: Point, edge: number, { box, scale }: Room): readonly Way[] {
   const start = { x: from.x, y: from.y + box.height / 2 };
   const end = { x: to.x, y: to.y - box.height / 2 };
@@ -96,7 +102,9 @@ function stacked(from: Point, to: Point, { box, scale }: Room): readonly Way[] {
   return [...straight, ...beside];
 }
 
-/** For nodes that are offset both ways, as in a tree: out of the top or bottom of one, and into the side of the other. */
+/**
+ * For nodes that are offset both ways, as in a tree: out of the top or bottom of one, and into the side of the other.
+ */
 function corners(from: Point, to: Point, { box, scale }: Room): readonly Way[] {
   if (Math.abs(to.x - from.x) < box.width) return [];
   const corner = (leaves: Point, enters: Point): readonly Way[] => {

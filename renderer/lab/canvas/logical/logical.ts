@@ -26,7 +26,10 @@ export interface PortPill {
 /** Distances from the arcs to the middle of the ports and of the summary, in world units. */
 const drop = { ports: 24, summary: 56 };
 
-/** Height of the logical layer below the arcs, in world units. It is the same for every network, so that no network changes the nodes' layout. */
+/**
+ * Height of the logical layer below the arcs, in world units. It is the same for every network, so that no network
+ * changes the nodes' layout.
+ */
 export const logicalHeight = drop.summary + 14;
 
 /** Ports are only drawn if all nodes are in one row, so that each port is under its node. */
@@ -49,7 +52,9 @@ export interface Ground {
   runs(node: string): boolean;
 }
 
-/** The workload ports of each node, of whichever switch. OVN keeps a port bound to a dead node, and still calls it up. */
+/**
+ * The workload ports of each node, of whichever switch. OVN keeps a port bound to a dead node, and still calls it up.
+ */
 export function portPills({ layout, places, floor, runs }: Ground, logical: LogicalView): readonly PortPill[] {
   if (!drawsPorts(layout)) return [];
   const down = networkWords.states['node-down'];
@@ -98,7 +103,10 @@ export function summaryOf({ switches, routers }: LogicalView, room: number): str
   return [8, 7, 6, 5, 4, 3, 2, 1].map(withNames).find((text) => text.length <= room) ?? withNames(0);
 }
 
-/** The first IPv4 address in OVN's address lists, e.g. `10.0.0.1` in `00:00:00:00:00:01 10.0.0.1`. Empty if there is none. */
+/**
+ * The first IPv4 address in OVN's address lists, e.g. `10.0.0.1` in `00:00:00:00:00:01 10.0.0.1`. Empty if there is
+ * none.
+ */
 export function ipOf(addresses: readonly string[]): string {
   return /(?:^|\s)(\d+\.\d+\.\d+\.\d+)(?:\/\d+)?(?:\s|$)/.exec(addresses.join(' '))?.[1] ?? '';
 }

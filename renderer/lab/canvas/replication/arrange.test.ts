@@ -27,7 +27,9 @@ function lab(...sources: readonly number[]): { names: string[]; links: Ends[] } 
   return { names: sources.map((_, index) => nameOf(index)), links };
 }
 
-/** Chains, stars, splits and other trees, then any sources for two databases: circles, two sources of a node, and none. */
+/**
+ * Chains, stars, splits and other trees, then any sources for two databases: circles, two sources of a node, and none.
+ */
 const labs = fc.integer({ min: 2, max: 9 }).chain((count) => {
   const all = Array.from({ length: count }, (_, index) => index);
   const anySources = fc.array(fc.integer({ min: -1, max: count }), { minLength: count, maxLength: 2 * count });

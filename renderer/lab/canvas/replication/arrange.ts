@@ -30,9 +30,9 @@ const treePitch: Readonly<Record<Base, number>> = { card: 148, small: 104, tile:
 const frameRoom = 18;
 
 /**
- * Arranges nodes that replicate, with as much detail as the screen allows. If nothing else is drawn, each source stands left of its copies.
- * Otherwise, and if the links form no tree, the nodes are in one row with the links above them, so that each has its network above and its
- * tunnels and objects below.
+ * Arranges nodes that replicate, with as much detail as the screen allows. If nothing else is drawn, each source stands
+ * left of its copies. Otherwise, and if the links form no tree, the nodes are in one row with the links above them, so
+ * that each has its network above and its tunnels and objects below.
  */
 export function layoutLinked(names: readonly string[], links: readonly Ends[], screen: Size, others: Others): Layout {
   const isAlone = others.buses === 0 && !others.arcs && others.below === 0 && !others.frames;
@@ -55,7 +55,9 @@ function widthOf(base: Base, columns: number, gap: number, screen: Size): number
   return Math.max(narrowest(base), Math.min(formBox[base].width, share));
 }
 
-/** The column and row of each node; a source is in the middle of its copies. Null if the links are not those of trees. */
+/**
+ * The column and row of each node; a source is in the middle of its copies. Null if the links are not those of trees.
+ */
 function treeCells(names: readonly string[], links: readonly Ends[]): ReadonlyMap<string, Point> | null {
   const sources = new Map(links.map(({ from, to }) => [to, from]));
   if (sources.size < links.length || links.some(({ from }) => from === null)) return null;

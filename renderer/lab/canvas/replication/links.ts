@@ -82,7 +82,8 @@ function sourceOf({ node, from, connected }: Sync, { replicas }: DatabaseView, v
     ({ entry, addresses }) => entry === true && addresses.some(({ address }) => hosts.includes(address)),
   );
   const active = replicas.filter(({ answers, leads, cut }) => answers && leads === true && cut !== true);
-  // While the cluster manager does not say where the address is, a backup that is connected to it copies the active server.
+  // While the cluster manager does not say where the address is, a backup that is connected to it copies the active
+  // server.
   const leadsToActive = moving === undefined ? isBalanced : !moving.isKnown && connected === true;
   const nodes = leadsToActive ? active.map((one) => one.node) : (moving?.nodes ?? []);
   return nodes.length === 1 ? (nodes[0] ?? null) : null;

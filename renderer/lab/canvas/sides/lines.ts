@@ -2,8 +2,8 @@ import type { Size } from '../form.ts';
 import type { Point, Zone } from '../layout.ts';
 
 /**
- * The network as a path of SVG. Each side has a line of its own, which ends before a cut. Only the nodes between two sides are connected to
- * both. Lines go to the centres of nodes, which hide their ends.
+ * The network as a path of SVG. Each side has a line of its own, which ends before a cut. Only the nodes between two
+ * sides are connected to both. Lines go to the centres of nodes, which hide their ends.
  */
 export function networkOf(zones: readonly Zone[], places: ReadonlyMap<string, Point>): string {
   const pointsOf = (zone: Zone | undefined) => zone?.nodes.flatMap((node) => places.get(node) ?? []) ?? [];

@@ -8,7 +8,9 @@ export type Shape =
   | { readonly is: 'sides'; readonly groups: readonly (readonly string[])[]; readonly between: readonly string[] }
   | { readonly is: 'ring'; readonly members: readonly string[]; readonly between: readonly string[] };
 
-/** Null if the nodes stay in their places: there is no partition, or none in the network in which the databases talk. */
+/**
+ * Null if the nodes stay in their places: there is no partition, or none in the network in which the databases talk.
+ */
 export function shapeOf(view: LabView, faults: LinkOverview): Shape | null {
   const without = (placed: readonly string[]) =>
     view.nodes.map(({ name }) => name).filter((name) => !placed.includes(name));

@@ -12,7 +12,10 @@ interface Wanted {
   readonly graphKey: string;
 }
 
-/** The picture of a changing diagram. ELK is only asked if a connected box or a line has changed its size, has come or has gone. */
+/**
+ * The picture of a changing diagram. ELK is only asked if a connected box or a line has changed its size, has come or
+ * has gone.
+ */
 export class Arranged {
   readonly #wanted: Wanted | null;
   /** ELK's last result, with the newest diagram that it fits. */

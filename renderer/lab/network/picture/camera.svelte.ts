@@ -24,7 +24,8 @@ export class Camera {
 
   /**
    * @param of `above` and `below`: CSS pixels that are covered in addition to the margins
-   * @param tellFlow @xyflow/svelte 1.7.0 draws a bound viewport, but begins the next drag from the last one that it was told
+   * @param tellFlow @xyflow/svelte 1.7.0 draws a bound viewport, but begins the next drag from the last one that it was
+   *   told
    */
   constructor(
     private readonly of: () => { readonly layout: Layout; readonly above: number; readonly below: number },

@@ -158,7 +158,10 @@ function routerBox(context: Context, owner: LogicalRouter): Box {
   };
 }
 
-/** One row that counts the ACLs and load balancers of a switch, or names the ACL that has decided about the traced packet. */
+/**
+ * One row that counts the ACLs and load balancers of a switch, or names the ACL that has decided about the traced
+ * packet.
+ */
 function ruleRows(context: Context, { id, acls, loadBalancers }: LogicalSwitch): readonly Row[] {
   const counts = [
     ...(acls.length === 0 ? [] : [words.acls(acls.length)]),

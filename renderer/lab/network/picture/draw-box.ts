@@ -16,7 +16,10 @@ const inks = { plain: 'ink-2', idle: 'ink-3', fault: 'danger' } satisfies Record
 const scaled = (font: Font, scale: number): Font => ({ ...font, size: font.size * scale });
 const sentence = (...parts: string[]) => parts.filter(Boolean).join(', ');
 
-/** @param scale of texts and lines, which keep their size on the screen when the picture is zoomed out. Infinity leaves texts out. */
+/**
+ * @param scale of texts and lines, which keep their size on the screen when the picture is zoomed out. Infinity leaves
+ *   texts out.
+ */
 export function drawBox(box: Box, bounds: Rect, scale: number): Figure {
   const hasRows = scale <= mostRowScale;
   const outline = roundPath(bounds, box.kind === 'router' ? 24 : 8);

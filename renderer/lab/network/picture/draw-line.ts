@@ -5,8 +5,8 @@ import { fonts, measures, mostLabelScale } from './sizes.ts';
 import { shortened, widthOf } from './text.ts';
 
 /**
- * A dotted line, which is bold and has an arrow where the traced packet goes. Without its texts it is thin instead of dotted: that many dots
- * flicker, and take long to draw.
+ * A dotted line, which is bold and has an arrow where the traced packet goes. Without its texts it is thin instead of
+ * dotted: that many dots flicker, and take long to draw.
  * @param scale as for `drawBox`
  */
 export function drawLine(line: Line, { points, own, label: bounds }: Course, scale: number): Figure {

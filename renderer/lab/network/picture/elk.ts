@@ -4,14 +4,17 @@ import { networkWords } from '../words.ts';
 
 const words = networkWords.view;
 
-/** Milliseconds before each attempt to load the worker. Browsers cancel requests while the networks of a lab appear (see lib/styles.ts). */
+/**
+ * Milliseconds before each attempt to load the worker. Browsers cancel requests while the networks of a lab appear (see
+ * lib/styles.ts).
+ */
 const pauses = [0, 50, 100, 200, 400, 800, 1600, 3200];
 /** Milliseconds for one response. */
 const limit = 120_000;
 
 /**
- * The Eclipse Layout Kernel in a worker, which is loaded for the first layout. Its file is shipped unchanged and on its own, because it has another
- * licence. The messages are those of `elk-api.js` in elkjs 0.13.0.
+ * The Eclipse Layout Kernel in a worker, which is loaded for the first layout. Its file is shipped unchanged and on its
+ * own, because it has another licence. The messages are those of `elk-api.js` in elkjs 0.13.0.
  */
 export class Elk {
   #worker: Worker | null = null;

@@ -37,17 +37,24 @@ export interface Plan {
   readonly alone: readonly (Size & { readonly id: string })[];
 }
 
-/** With more boxes than this in one layer, the layers are columns instead of rows, because boxes are much wider than high. */
+/**
+ * With more boxes than this in one layer, the layers are columns instead of rows, because boxes are much wider than
+ * high.
+ */
 const mostInRow = 6;
-/** If more lines than this leave a box, they share one bus. Side by side they would be a hatched area, which is also slow to draw. */
+/**
+ * If more lines than this leave a box, they share one bus. Side by side they would be a hatched area, which is also
+ * slow to draw.
+ */
 const mostSideBySide = 6;
 const gap = 24;
 /** The radius of the corners of lines. */
 export const bend = 6;
 
 /**
- * The order of the boxes is given as their `position`, so that a new one does not make others change places. `considerModelOrder` has the same
- * effect, but its sorting takes two thirds of the time with 150 boxes, and more with more.
+ * The order of the boxes is given as their `position`, so that a new one does not make others change places.
+ * `considerModelOrder` has the same effect, but its sorting takes two thirds of the time with 150 boxes, and more with
+ * more.
  */
 const options = {
   'elk.algorithm': 'layered',
@@ -165,8 +172,8 @@ export function layoutOf(plan: Plan, arranged: ElkNode): Layout {
 }
 
 /**
- * Lines of a bus leave their box at one point, turn into the bus at the next, and leave it at their third. Of those that turn the same way, each
- * one's own part begins where the one before it leaves.
+ * Lines of a bus leave their box at one point, turn into the bus at the next, and leave it at their third. Of those
+ * that turn the same way, each one's own part begins where the one before it leaves.
  */
 function ownParts(lines: readonly (readonly Point[])[]): ReadonlyMap<readonly Point[], readonly Point[]> {
   const branches = lines.flatMap((points) => {
@@ -186,7 +193,9 @@ function ownParts(lines: readonly (readonly Point[])[]): ReadonlyMap<readonly Po
   return parts;
 }
 
-/** To the right of the graph. The columns are as high as the graph, or else as makes them about the shape of the canvas. */
+/**
+ * To the right of the graph. The columns are as high as the graph, or else as makes them about the shape of the canvas.
+ */
 function inColumns(boxes: Plan['alone'], graph: Size): readonly (readonly [string, Rect])[] {
   const area = boxes.reduce((sum, { width, height }) => sum + (width + gap) * (height + gap), 0);
   const limit = Math.max(graph.height, Math.sqrt(area / 2.5), 280);

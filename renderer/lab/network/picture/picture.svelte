@@ -192,7 +192,10 @@
   .picture :global(.svelte-flow__pane.dragging) {
     cursor: grabbing;
   }
-  /* The browser then moves an image instead of drawing each frame. It would stay blurred after zooming, so this ends with the movement. */
+  /*
+   * The browser then moves an image instead of drawing each frame. It would stay blurred after zooming, so this ends
+   * with the movement.
+   */
   .moving :global(.svelte-flow__viewport),
   .moving .world {
     will-change: transform;

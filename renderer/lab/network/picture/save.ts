@@ -14,7 +14,8 @@ const svgMargin = 24;
 const escaped = (text: string) => printable(text).replace(/[<>&"']/g, (one) => `&#${one.charCodeAt(0)};`);
 
 /**
- * Saves the picture in the colours of the current theme. A PNG has two pixels for each of the screen, unless that is too large for a canvas.
+ * Saves the picture in the colours of the current theme. A PNG has two pixels for each of the screen, unless that is
+ * too large for a canvas.
  * @param name of the file, without its extension
  * @throws Error if the browser cannot create the PNG
  */

@@ -12,7 +12,10 @@ export interface Rect extends Point {
   readonly height: number;
 }
 
-/** An element of SVG. The screen and the exported files are made of the same shapes. Colours and fonts are tokens, e.g. `var(--ink)`. */
+/**
+ * An element of SVG. The screen and the exported files are made of the same shapes. Colours and fonts are tokens, e.g.
+ * `var(--ink)`.
+ */
 export interface Shape {
   readonly tag: 'rect' | 'circle' | 'path' | 'text';
   readonly attributes: Readonly<Record<string, string | number>>;

@@ -29,8 +29,8 @@ function emOf(character: string, { isMono = false, isBold = false }: Font): numb
 }
 
 /**
- * The width of a text in the widest font that the page can get. It is not measured, so that a network has the same layout everywhere, and so that
- * an exported picture also fits where it is opened with other fonts.
+ * The width of a text in the widest font that the page can get. It is not measured, so that a network has the same
+ * layout everywhere, and so that an exported picture also fits where it is opened with other fonts.
  */
 export function widthOf(text: string, font: Font): number {
   let em = 0;

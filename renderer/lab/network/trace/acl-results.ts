@@ -7,7 +7,10 @@ import { networkWords } from '../words.ts';
 /** What an ACL did with a packet. `unknown`: the trace does not show whether it was evaluated. */
 export type AclResult = 'matches' | 'no-match' | 'skipped' | 'unparsed' | 'unknown';
 
-/** The ACLs of the switch of a hop, in the order of evaluation. Empty for other hops, and for those that the packet did not reach. */
+/**
+ * The ACLs of the switch of a hop, in the order of evaluation. Empty for other hops, and for those that the packet did
+ * not reach.
+ */
 export function aclsAt({ switches, acls }: LogicalNetwork, hop: Hop): readonly Acl[] {
   return hop.state === 'unreached'
     ? []
@@ -20,7 +23,10 @@ export const actionOf = ({ action, afterLb, tier }: Acl): string =>
     .filter(Boolean)
     .join(', ');
 
-/** The index of the switch whose ACLs explain the result: the last one with a matching ACL, or else with any. -1 if there is none. */
+/**
+ * The index of the switch whose ACLs explain the result: the last one with a matching ACL, or else with any. -1 if
+ * there is none.
+ */
 export function decidingHop(network: LogicalNetwork, hops: readonly Hop[]): number {
   const withMatch = hops.findLastIndex(
     (hop) =>
@@ -31,8 +37,9 @@ export function decidingHop(network: LogicalNetwork, hops: readonly Hop[]): numb
 }
 
 /**
- * A trace only names the ACLs that matched. Of the others, those of the same stage and tier with a higher priority cannot have matched, and
- * those with a lower one were not looked at. With the same priority, OVN leaves the order open.
+ * A trace only names the ACLs that matched. Of the others, those of the same stage and tier with a higher priority
+ * cannot have matched, and those with a lower one were not looked at. With the same priority, OVN leaves the order
+ * open.
  * @param all of the switch of this hop
  */
 export function resultOf(acl: Acl, all: readonly Acl[], hop: Hop): AclResult {

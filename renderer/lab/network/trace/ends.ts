@@ -9,7 +9,9 @@ export interface EndGroup {
   readonly ports: readonly (Named & { readonly isUp: boolean })[];
 }
 
-/** A packet begins at a switch port, also at one to the outside. It goes to a port with an IP address, also of a router. */
+/**
+ * A packet begins at a switch port, also at one to the outside. It goes to a port with an IP address, also of a router.
+ */
 export function endsOf(network: Indexed | null): Readonly<Record<'from' | 'to', readonly EndGroup[]>> {
   const switches = (fits: (port: SwitchPort) => boolean) =>
     (network?.switches ?? []).map((one) => ({
@@ -37,7 +39,10 @@ export function endsOf(network: Indexed | null): Readonly<Record<'from' | 'to', 
   };
 }
 
-/** The chosen port if it still exists. Otherwise the first one that is up, or the first one at all. Empty if there is none. */
+/**
+ * The chosen port if it still exists. Otherwise the first one that is up, or the first one at all. Empty if there is
+ * none.
+ */
 export function choiceOf(groups: readonly EndGroup[], chosen: string | null, except = ''): string {
   const ports = groups.flatMap((group) => group.ports);
   const others = ports.filter(({ name }) => name !== except);

@@ -20,7 +20,9 @@ export class TraceState {
   #error = $state.raw<WireError | null>(null);
   #running = $state.raw<{ readonly sends: boolean; readonly stop: AbortController } | null>(null);
   readonly #basis: string;
-  /** The user has asked only the rules. That holds while the sender is unbound, since any other trace would end there. */
+  /**
+   * The user has asked only the rules. That holds while the sender is unbound, since any other trace would end there.
+   */
   #asksRules = false;
 
   readonly ends: ReturnType<typeof endsOf>;
@@ -81,7 +83,10 @@ export class TraceState {
     return this.#running;
   }
 
-  /** Traces the chosen packet in the present network, instead of one that is still being traced. @param how `send`: also for real. `rules`: as if all ports were bound */
+  /**
+   * Traces the chosen packet in the present network, instead of one that is still being traced.
+   * @param how `send`: also for real. `rules`: as if all ports were bound
+   */
   async run(how?: 'send' | 'rules'): Promise<void> {
     const sends = how === 'send';
     const { lab, from, protocol, port } = this;

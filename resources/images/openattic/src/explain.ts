@@ -2,7 +2,9 @@ import type { DatabaseLogin } from './database-ini.ts';
 import { databaseIni } from './database-ini.ts';
 import { Refusal } from './refusal.ts';
 
-/** A failed connection in the words of libpq and the server, with the step of the installation guide that is missing. */
+/**
+ * A failed connection in the words of libpq and the server, with the step of the installation guide that is missing.
+ */
 export function explainConnection(error: unknown, login: DatabaseLogin): Refusal {
   const { code = '', message = String(error) } = error as { readonly code?: string; readonly message?: string };
   const said = code === 'ECONNREFUSED' ? 'Connection refused' : message;

@@ -9,12 +9,14 @@ import { hostName, ownAddress, version } from './this-host.ts';
 
 const programs = '/usr/lib/postgresql/17/bin';
 const data = '/var/lib/postgresql/17/main';
-/** Size of the disk that each host gets. Small, because a snapshot of a container stores a sparse file in its full size. */
+/**
+ * Size of the disk that each host gets. Small, because a snapshot of a container stores a sparse file in its full size.
+ */
 const diskMegs = 16;
 
 /**
- * `oaconfig install`, as in openATTIC 2.x: on the first host it creates the database, on others it only uses it. Then it registers this host
- * with its disk. Can be run again.
+ * `oaconfig install`, as in openATTIC 2.x: on the first host it creates the database, on others it only uses it. Then
+ * it registers this host with its disk. Can be run again.
  * @param say reports each thing that was done
  */
 export async function install(say: (line: string) => void): Promise<void> {

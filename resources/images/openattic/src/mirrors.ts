@@ -27,7 +27,8 @@ export function ownMirrors(): readonly Mirror[] | null {
 
 /**
  * @param resources texts of files with one resource each (drbd.conf(5))
- * @param status `/proc/drbd` of DRBD 8.4, with lines like `10: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C r-----`
+ * @param status `/proc/drbd` of DRBD 8.4, with lines like `10: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C
+ *   r-----`
  */
 export function readMirrors(resources: readonly string[], status: string): readonly Mirror[] {
   return resources.flatMap((text) => {

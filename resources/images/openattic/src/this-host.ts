@@ -19,7 +19,10 @@ export function hostName(): string {
   return checkedName(name);
 }
 
-/** openATTIC's own checks: a name with a domain, whose short form has fewer than 16 characters and not only digits. @throws Refusal */
+/**
+ * openATTIC's own checks: a name with a domain, whose short form has fewer than 16 characters and not only digits.
+ * @throws Refusal
+ */
 export function checkedName(name: string): string {
   const [short = '', domain] = name.split('.');
   if (domain === undefined) throw new Refusal(400, `The host name "${name}" has no domain.`, namesHint);

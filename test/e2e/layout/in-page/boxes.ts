@@ -46,7 +46,9 @@ export const clippers = perLook((element): readonly Element[] => {
   return found;
 });
 
-/** How an element treats what is larger than itself, in one direction. The user pans the canvas instead of scrolling it. */
+/**
+ * How an element treats what is larger than itself, in one direction. The user pans the canvas instead of scrolling it.
+ */
 export function overflowOf(element: Element, axis: 'x' | 'y'): 'shows' | 'scrolls' | 'hides' {
   if (styleOf(element).isCanvas) return 'scrolls';
   const value = styleOf(element)[axis === 'x' ? 'overflowX' : 'overflowY'];

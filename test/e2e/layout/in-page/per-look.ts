@@ -1,6 +1,9 @@
 const tables: Map<Element, unknown>[] = [];
 
-/** Calculates something once for each element, until {@link beginLook}. Every word and control asks about all elements around it. */
+/**
+ * Calculates something once for each element, until {@link beginLook}. Every word and control asks about all elements
+ * around it.
+ */
 export function perLook<T>(calculate: (element: Element) => T): (element: Element) => T {
   const known = new Map<Element, T>();
   tables.push(known);

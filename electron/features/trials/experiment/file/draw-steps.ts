@@ -8,7 +8,9 @@ export interface DrawnFor {
   readonly canPause: boolean;
 }
 
-/** One fault after the other, each with a failover and a recovery. The same input gives the same steps on every machine. */
+/**
+ * One fault after the other, each with a failover and a recovery. The same input gives the same steps on every machine.
+ */
 export function drawSteps(seed: number, faults: number, { nodes, canPause }: DrawnFor): readonly ScheduleStep[] {
   let drawn = 0;
   const below = (count: number) => createHash('sha256').update(`${seed} ${drawn++}`).digest().readUInt32BE() % count;

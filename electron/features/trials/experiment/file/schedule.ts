@@ -34,7 +34,10 @@ export type ScheduleStep = StepWork & {
   readonly nodes: readonly string[];
   /** The name by which later steps mean its node, whatever role that has then. */
   readonly as?: string;
-  /** Where it is in its file: `step`, `nodes`, and its other keys, e.g. `network` or `with.others`. Missing if it was drawn. */
+  /**
+   * Where it is in its file: `step`, `nodes`, and its other keys, e.g. `network` or `with.others`. Missing if it was
+   * drawn.
+   */
   readonly places?: Readonly<Record<string, TextPosition>>;
 };
 

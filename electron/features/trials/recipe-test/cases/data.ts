@@ -16,8 +16,9 @@ import { writeDuring } from '../../scripted/writes.ts';
 import { holdCases } from './hold.ts';
 
 /**
- * Milliseconds after which a stalled follower gets its link back, so that a step which waits for it can end. A primary that hands over can wait
- * for it, too, and only loses writes when it gives up: PostgreSQL does after a minute (`wal_sender_timeout`).
+ * Milliseconds after which a stalled follower gets its link back, so that a step which waits for it can end. A primary
+ * that hands over can wait for it, too, and only loses writes when it gives up: PostgreSQL does after a minute
+ * (`wal_sender_timeout`).
  */
 const longestStall = { majority: 20_000, primary: 90_000 } as const;
 
@@ -74,7 +75,8 @@ async function tryAction(trying: FolderTrying, action: FileAction): Promise<void
   if (stall === null) return;
   const wasRefused = await tryChange(trying, stall, attemptOn(stall.client, stall.node));
   if (!wasRefused) return bench.discard();
-  // The guard has kept its steps from running, so they have not shown yet that they keep the writes which arrive meanwhile.
+  // The guard has kept its steps from running, so they have not shown yet that they keep the writes which arrive
+  // meanwhile.
   const client = await writtenLab(trying, shape);
   const node = client.roles.pick('follower');
   if (!(await tryChange(trying, { client, node, written: [], isStalled: false }, attemptOn(client, node))))
@@ -128,8 +130,10 @@ interface Stall {
 }
 
 /**
- * A lab with writes that one follower lacks. Its link is delayed and not cut, so that Quorate has to learn it from the recipe's scripts.
- * @returns null if the engine has no faults of links @throws LabError 'command/failed' if no write is acknowledged
+ * A lab with writes that one follower lacks. Its link is delayed and not cut, so that Quorate has to learn it from the
+ * recipe's scripts.
+ * @returns null if the engine has no faults of links
+ * @throws LabError 'command/failed' if no write is acknowledged
  */
 async function stalledLab(trying: FolderTrying, shape: Shape): Promise<Stall | null> {
   const client = await writtenLab(trying, shape);
@@ -159,7 +163,10 @@ async function stalledLab(trying: FolderTrying, shape: Shape): Promise<Stall | n
   });
 }
 
-/** Makes a change while the other nodes write, ends the stall, and reads back. @returns whether Quorate has refused it */
+/**
+ * Makes a change while the other nodes write, ends the stall, and reads back.
+ * @returns whether Quorate has refused it
+ */
 async function tryChange(
   trying: FolderTrying,
   { client, node, written, isStalled }: Stall,

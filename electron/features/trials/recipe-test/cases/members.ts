@@ -10,7 +10,10 @@ import { writeDuring } from '../../scripted/writes.ts';
 /** The default lab, or a smaller one if that cannot grow. */
 const shapeFor = (recipe: RecipeFile): Shape => shapeOf(recipe, Math.min(recipe.nodes.default, recipe.nodes.max - 1));
 
-/** Each removal begins with one node more than the lab was deployed with. They share a lab, so that what they leave behind adds up. */
+/**
+ * Each removal begins with one node more than the lab was deployed with. They share a lab, so that what they leave
+ * behind adds up.
+ */
 export function memberCases(recipe: RecipeFile): readonly FolderCase[] {
   if (recipe.join.length === 0 || recipe.nodes.max === recipe.nodes.min) return [];
   const { words } = mainDatabase(recipe);

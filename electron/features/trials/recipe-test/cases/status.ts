@@ -9,7 +9,9 @@ import { runStatus, statusDetails, type StatusRun } from '../writing/status-run.
 import { unformed } from './file.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 
-/** Milliseconds of processor time above which a status script is too dear: it runs every second or two on every node. */
+/**
+ * Milliseconds of processor time above which a status script is too dear: it runs every second or two on every node.
+ */
 const dearScript = 50;
 
 /** The first run fills caches, so the cheapest of three counts. */

@@ -78,7 +78,11 @@ async function stageForRepair(trying: Trying, client: CanaryClient, trouble: Tro
   return null;
 }
 
-/** Stages a trouble in a healthy lab, and judges what is shown. @param isAgain only reports failures @returns null if it cannot go on */
+/**
+ * Stages a trouble in a healthy lab, and judges what is shown.
+ * @param isAgain only reports failures
+ * @returns null if it cannot go on
+ */
 async function stage(trying: Trying, client: CanaryClient, trouble: Trouble, isAgain = false) {
   const { report, note } = trying;
   const { leader, followers } = client.roles;

@@ -60,7 +60,9 @@ export function stateCases(recipe: RecipeFile): readonly Case[] {
   return [healthy, ...quorumCases(recipe), ...lost, ...stopped];
 }
 
-/** So many followers that no majority is left. That is counted here, because the status may be wrong about its quorum. */
+/**
+ * So many followers that no majority is left. That is counted here, because the status may be wrong about its quorum.
+ */
 const majorityOf = ({ lab, roles }: CanaryClient) => roles.followers.slice(0, Math.ceil(lab.usable.length / 2));
 
 function quorumCases(recipe: RecipeFile): readonly Case[] {

@@ -46,7 +46,10 @@ export class Bench {
     return Math.max(90, 3 * (this.options.recipe.canary?.failover ?? 0)) * 1000;
   }
 
-  /** A lab in which everything works. @throws LabError of its deploy, 'step/timeout' if its verdict does not become steady */
+  /**
+   * A lab in which everything works.
+   * @throws LabError of its deploy, 'step/timeout' if its verdict does not become steady
+   */
   async healthy(shape: Shape): Promise<TestedLab> {
     const isSame = this.#shape === JSON.stringify(shape);
     if (isSame && this.#lab?.isBroken === false && (await this.whyNotBack()) === null) return this.#lab;
@@ -80,7 +83,10 @@ export class Bench {
     return (this.#lab ??= await TestedLab.open(this.options.backend, this.#name, this.options.signal));
   }
 
-  /** Waits until the lab works as it did after its deploy. @returns what is still missing at the limit, without a full stop; else null */
+  /**
+   * Waits until the lab works as it did after its deploy.
+   * @returns what is still missing at the limit, without a full stop; else null
+   */
   async whyNotBack(): Promise<string | null> {
     const lab = await this.open();
     if (await lab.until(this.recovery * lab.factor, () => lab.isSteady && this.missing(lab) === null)) return null;
@@ -101,7 +107,10 @@ export class Bench {
       });
   }
 
-  /** Leaves the lab to the user, so that `finish` completes it like any other. @returns its name; null if there is none */
+  /**
+   * Leaves the lab to the user, so that `finish` completes it like any other.
+   * @returns its name; null if there is none
+   */
   async abandon(): Promise<string | null> {
     const name = this.#name;
     this.#clear();

@@ -4,8 +4,9 @@ import { currentOwner } from '../../../../engines/owner.ts';
 import { takeProcessLock } from '../../../../lib/state/process-lock.mjs';
 import { removeLab, type Backend } from '../../scripted/backend.ts';
 
-// The labs of a run are named `recipe-test-OOOORRRR-N`: O stands for their owner, R for the run. The name is all that is stored, so it also
-// identifies a snapshot whose lab is gone. A run holds a lock, which the system releases when its process ends.
+// The labs of a run are named `recipe-test-OOOORRRR-N`: O stands for their owner, R for the run. The name is all that
+// is stored, so it also identifies a snapshot whose lab is gone. A run holds a lock, which the system releases when its
+// process ends.
 
 const ownerCode = (): string => createHash('sha256').update(currentOwner()).digest('hex').slice(0, 4);
 
@@ -27,7 +28,9 @@ export async function reserveNames(): Promise<LabNames> {
   return { next: () => `${run}-${++count}`, release };
 }
 
-/** Removes the labs and snapshots of this user's tests that no longer run, because they were killed or kept their labs. */
+/**
+ * Removes the labs and snapshots of this user's tests that no longer run, because they were killed or kept their labs.
+ */
 export async function removeAbandonedLabs(backend: Backend, note: (words: string) => void): Promise<void> {
   const [{ nodes, networks }, snapshots] = await Promise.all([
     backend.engine.list(),

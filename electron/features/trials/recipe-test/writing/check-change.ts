@@ -3,7 +3,10 @@ import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { lackWords, lostWords } from './judge.ts';
 import { writesWorkAgain } from '../../scripted/client-works.ts';
 
-/** Reports whether the lab works after a change, with all its earlier writes on all copies. @param meanwhile the writes that were acknowledged during the change */
+/**
+ * Reports whether the lab works after a change, with all its earlier writes on all copies.
+ * @param meanwhile the writes that were acknowledged during the change
+ */
 export async function checkChange(
   { bench, report }: Trying,
   client: CanaryClient,

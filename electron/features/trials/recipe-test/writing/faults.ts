@@ -19,7 +19,10 @@ export function headlineWords({ view }: Pick<TestedLab, 'view'>): string {
   return detail === '' ? `"${text}"` : `"${text}" (${detail})`;
 }
 
-/** A healthy lab, in which a write has reached all copies. @throws LabError if there is no such write, or of the deploy */
+/**
+ * A healthy lab, in which a write has reached all copies.
+ * @throws LabError if there is no such write, or of the deploy
+ */
 export async function writtenLab({ recipe, bench, note }: Trying, shape: Shape): Promise<CanaryClient> {
   const client = new CanaryClient(recipe, await bench.healthy(shape));
   note('writing to the healthy lab');
@@ -108,8 +111,8 @@ async function rowsAfter(client: CanaryClient, last: number, now: Writability): 
 }
 
 /**
- * Runs a trial, ends its faults, and waits until the lab is healthy. A lab that stays broken is destroyed. That is only a warning, since no verdict
- * promises that nodes come back by themselves.
+ * Runs a trial, ends its faults, and waits until the lab is healthy. A lab that stays broken is destroyed. That is only
+ * a warning, since no verdict promises that nodes come back by themselves.
  * @param schedule returns false to leave the lab as it is
  */
 export async function tryFaults(

@@ -6,7 +6,10 @@ import type { Watched } from './watch-writes.ts';
 
 /** All that is known about a fault. */
 export interface Evidence extends Pick<Watched, 'writes' | 'pause'> {
-  /** What the verdict said about the loss of these nodes. Null for a fault that it does not predict, e.g. a stopped service. */
+  /**
+   * What the verdict said about the loss of these nodes. Null for a fault that it does not predict, e.g. a stopped
+   * service.
+   */
   readonly before: Writability | null;
   /** What it says about writes now. */
   readonly now: Writability;

@@ -10,7 +10,10 @@ import { headlineWords, tryFaults, tryLoss, writtenLab } from './faults.ts';
 /** A state of a lab in which the verdict is put to the test. */
 export interface State {
   readonly shape: Shape;
-  /** Names what was really done, e.g. `pause`, because a status that lies shows different states as the same. Empty for a healthy lab. */
+  /**
+   * Names what was really done, e.g. `pause`, because a status that lies shows different states as the same. Empty for
+   * a healthy lab.
+   */
   readonly fault: string;
   /** Brings a healthy lab into this state, and reports what happens on the way. */
   reach?(trying: Trying, client: CanaryClient): Promise<unknown>;
@@ -25,7 +28,10 @@ interface Round {
   readonly nodes: readonly string[];
 }
 
-/** The leader, each kind of follower, and for a margin of k, k and k + 1 nodes, beginning with the leader and those that could succeed it. */
+/**
+ * The leader, each kind of follower, and for a margin of k, k and k + 1 nodes, beginning with the leader and those that
+ * could succeed it.
+ */
 export function roundsIn(roles: Roles, margin: number): readonly Round[] {
   const { leader, followers } = roles;
   const all = leader === null ? followers : [leader, ...followers];
@@ -40,8 +46,8 @@ export function roundsIn(roles: Roles, margin: number): readonly Round[] {
 }
 
 /**
- * The same for kills that prove the same. A promise is tested again in each state. That writes stop only depends on the nodes that are left,
- * not on how the others were lost.
+ * The same for kills that prove the same. A promise is tested again in each state. That writes stop only depends on the
+ * nodes that are left, not on how the others were lost.
  */
 export function keyOfKill({ shape, fault, lasts }: State, client: CanaryClient, nodes: readonly string[]): string {
   const { lab, roles } = client;
@@ -50,7 +56,10 @@ export function keyOfKill({ shape, fault, lasts }: State, client: CanaryClient, 
   return JSON.stringify(isPromised ? [shape, left, fault, roles.keyOf(nodes)] : [shape, left, lasts ? fault : '']);
 }
 
-/** Reaches a state, and kills nodes in it. It is reached again for each round. The first failure ends it, and leaves the lab as it is. */
+/**
+ * Reaches a state, and kills nodes in it. It is reached again for each round. The first failure ends it, and leaves the
+ * lab as it is.
+ */
 export async function tryRounds(given: Trying, state: State): Promise<void> {
   let hasFailed = false;
   const reported = new Set<string>();
@@ -83,7 +92,9 @@ export async function tryRounds(given: Trying, state: State): Promise<void> {
   }
 }
 
-/** Waits for a verdict that is steady and known. Without one no kill proves anything, which must not look like a pass. */
+/**
+ * Waits for a verdict that is steady and known. Without one no kill proves anything, which must not look like a pass.
+ */
 async function awaitClaim({ report }: Trying, state: State, { lab, timeout }: CanaryClient): Promise<void> {
   const isHealthy = state.reach === undefined;
   const isClaim = () => {

@@ -19,7 +19,10 @@ export interface StatusRun {
   readonly stderr: readonly string[];
 }
 
-/** Runs the status script of a database on a node. One that takes too long gets a second chance, since the machine can be busy. */
+/**
+ * Runs the status script of a database on a node. One that takes too long gets a second chance, since the machine can
+ * be busy.
+ */
 export async function runStatus(
   lab: TestedLab,
   database: Tested['databases'][number],

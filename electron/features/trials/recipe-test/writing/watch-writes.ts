@@ -25,8 +25,10 @@ export interface Watched {
 }
 
 /**
- * Writes from each usable node in turn, until it is clear whether that works. That takes all of `failover` if it does not.
- * @param mayStopLater a server can go on for a while after it has lost its quorum, so only writes in the last third of `failover` count
+ * Writes from each usable node in turn, until it is clear whether that works. That takes all of `failover` if it does
+ * not.
+ * @param mayStopLater a server can go on for a while after it has lost its quorum, so only writes in the last third of
+ *   `failover` count
  * @throws LabError 'cancelled' | 'engine/*'
  */
 export async function watchWrites(client: CanaryClient, mayStopLater: boolean): Promise<Watched> {

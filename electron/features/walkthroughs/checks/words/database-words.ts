@@ -4,7 +4,10 @@ import { listed, plural } from '../../../../../shared/text/sentences.ts';
 import type { Value } from '../find-in-view.ts';
 import { counted, databaseAt, databaseName, roleWords, subjectOf, type Database } from './subjects.ts';
 
-/** Words for the value of a field. @param still `still ` if the check waits for this value to go away, otherwise empty */
+/**
+ * Words for the value of a field.
+ * @param still `still ` if the check waits for this value to go away, otherwise empty
+ */
 export type FieldWords = (seen: Value, still: string) => string;
 
 const replicaAt = ({ owners }: Value) => owners[1] as unknown as Replica;

@@ -18,7 +18,10 @@ const meanings: Readonly<Record<string, readonly [yes: string, no: string]>> = {
   'entities.pending': ['is pending', 'is not pending'],
 };
 
-/** E.g. `still votes`, `are down`. Null if this field has no such words, or its value is not known. @param count of the subjects */
+/**
+ * E.g. `still votes`, `are down`. Null if this field has no such words, or its value is not known.
+ * @param count of the subjects
+ */
 export function flagWords(field: string, value: unknown, count: number, still = ''): string | null {
   const one = typeof value === 'boolean' ? meanings[field]?.[value ? 0 : 1] : undefined;
   if (one === undefined) return null;

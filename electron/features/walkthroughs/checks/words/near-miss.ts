@@ -1,8 +1,8 @@
 import { distance } from 'fastest-levenshtein';
 
 /**
- * Whether a name looks like a mistyped other one. Names that only differ in their numbers, such as `node-2` and `node-3`, are different things, and so
- * are short ones that have little in common, such as `nb` and `sb`.
+ * Whether a name looks like a mistyped other one. Names that only differ in their numbers, such as `node-2` and
+ * `node-3`, are different things, and so are short ones that have little in common, such as `nb` and `sb`.
  */
 export function isNearMiss(wanted: string, seen: string): boolean {
   if (wanted === seen || wanted === '' || Math.max(wanted.length, seen.length) > 64) return false;

@@ -6,7 +6,10 @@ import { filterWords, flagWords } from './filter-words.ts';
 import { isNearMiss } from './near-miss.ts';
 import { counted, nameOf, nounOf, subjectOf } from './subjects.ts';
 
-/** What is true of a value that does not fulfil a condition, without a full stop. The text of the check already says what is wanted. */
+/**
+ * What is true of a value that does not fulfil a condition, without a full stop. The text of the check already says
+ * what is wanted.
+ */
 export function valueWords(seen: Value, { compare, not }: Pick<ViewCondition, 'compare' | 'not'>): string {
   const { field, value, list } = seen;
   const awaitsEnd = not || compare?.operator === '!=' || (value === true && compare?.value === 'false');

@@ -22,7 +22,10 @@ export interface Asked extends FenceWords {
   readonly isGuess: boolean;
 }
 
-/** Converts a text into the commands that are typed, and samples of what they printed. Options such as `save` belong to the last command. */
+/**
+ * Converts a text into the commands that are typed, and samples of what they printed. Options such as `save` belong to
+ * the last command.
+ */
 export function readCommands(asked: Asked, reading: Reading): readonly Block[] {
   const { on, text, at, firstLine, language, isGuess } = asked;
   const { problems } = reading;

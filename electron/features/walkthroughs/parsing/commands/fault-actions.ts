@@ -37,7 +37,10 @@ export function partitionOf(args: string[]): Action<'partition'> {
   return { verb: 'partition', partition: readPartition(positionals, options), ...network, ...readSeconds(options) };
 }
 
-/** The words after `quorate experiment $lab`. A walkthrough is one file, so it cannot name another. @throws LabError | TypeError */
+/**
+ * The words after `quorate experiment $lab`. A walkthrough is one file, so it cannot name another.
+ * @throws LabError | TypeError
+ */
 export function experimentOf(args: string[]): Action<'experiment'> | string {
   const { values, positionals } = parse(args, { seed: text, yes: { ...flag, short: 'y' } });
   const { seed } = values;

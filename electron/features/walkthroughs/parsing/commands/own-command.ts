@@ -11,7 +11,10 @@ import type { Reading } from '../reading.ts';
 import { variablesIn } from '../../variables.ts';
 import { neededRecipe } from '../../needed-recipe.ts';
 
-/** Converts one of Quorate's own commands, and checks it against the lab as it is at that point. Null if it has a mistake. */
+/**
+ * Converts one of Quorate's own commands, and checks it against the lab as it is at that point. Null if it has a
+ * mistake.
+ */
 export function readOwn(
   { text, fails }: Pick<CommandBlock, 'text' | 'fails'>,
   reading: Reading,

@@ -36,8 +36,8 @@ export type AskedAction =
 const labWord = '$lab';
 
 /**
- * Parses one of Quorate's own commands, e.g. `quorate kill $lab node-3`. Only `capture` and those that change the state of the lab are available.
- * Returns what is wrong with it as text.
+ * Parses one of Quorate's own commands, e.g. `quorate kill $lab node-3`. Only `capture` and those that change the state
+ * of the lab are available. Returns what is wrong with it as text.
  */
 export function readAction(line: string): AskedAction | string {
   const typed = shellWords(line.replaceAll('${lab}', labWord));

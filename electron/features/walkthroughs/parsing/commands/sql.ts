@@ -19,8 +19,8 @@ export const isSqlLanguage = (language: string, reading: Recipes): boolean =>
   language === 'sql' || allClients(reading).some(({ languages }) => languages.includes(language));
 
 /**
- * Whether a block is meant for a database and not for a shell. Some keywords are also commands, e.g. `set` and `truncate`, so in a fence of
- * another language they must be in capitals.
+ * Whether a block is meant for a database and not for a shell. Some keywords are also commands, e.g. `set` and
+ * `truncate`, so in a fence of another language they must be in capitals.
  */
 export function isSql(text: string, language: string, reading: Recipes): boolean {
   const start = text.replace(/^(?:\s*--.*\n)*\s*/, '');

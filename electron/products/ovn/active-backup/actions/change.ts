@@ -36,8 +36,9 @@ export const isBackup = (node: string, database: OvnDatabase): NodeCommand =>
   on(node, 'sh', '-c', `ovn-appctl -t ${control(database)} ovsdb-server/sync-status | grep -x 'state: backup'`);
 
 /**
- * Makes a backup replicate from a different source. In OVS 3.4 and later, `connect-active-ovsdb-server` and `ovn-ctl demote_ovnnb` have no effect on a
- * server that is already a backup. Setting its excluded tables again makes it connect to the new source, and it never accepts writes in between.
+ * Makes a backup replicate from a different source. In OVS 3.4 and later, `connect-active-ovsdb-server` and
+ * `ovn-ctl demote_ovnnb` have no effect on a server that is already a backup. Setting its excluded tables again makes
+ * it connect to the new source, and it never accepts writes in between.
  */
 export function repoint(view: LabView, node: string, database: OvnDatabase, source: Server): readonly NodeCommand[] {
   const exclude = replicaOn(databaseIn(view, database), node)?.sync?.exclude ?? [];
@@ -49,8 +50,8 @@ export function repoint(view: LabView, node: string, database: OvnDatabase, sour
 }
 
 /**
- * Makes a backup replicate from this source, or a server that was active until its writes were held (`keep-rows.ts`). Its rows are replaced as soon as
- * the source responds.
+ * Makes a backup replicate from this source, or a server that was active until its writes were held (`keep-rows.ts`).
+ * Its rows are replaced as soon as the source responds.
  */
 export function follow(view: LabView, node: string, database: OvnDatabase, source: Server): readonly NodeCommand[] {
   if (replicaOn(databaseIn(view, database), node)?.leads !== true) return repoint(view, node, database, source);
@@ -61,7 +62,10 @@ export function follow(view: LabView, node: string, database: OvnDatabase, sourc
   ];
 }
 
-/** The nodes from which a node's servers replicate now. Null for an active server, or if the source is not a node of the lab. */
+/**
+ * The nodes from which a node's servers replicate now. Null for an active server, or if the source is not a node of the
+ * lab.
+ */
 export function sourcesNow(asked: Pick<ActionRequest, 'subnets'>, view: LabView, node: string): Sources {
   const source = (database: OvnDatabase) => {
     const from = replicaOn(databaseIn(view, database), node)?.sync?.node ?? null;
@@ -71,7 +75,10 @@ export function sourcesNow(asked: Pick<ActionRequest, 'subnets'>, view: LabView,
   return { nb: nb ?? null, sb: sb ?? null };
 }
 
-/** Saves the roles of a node's servers for its next start. @param northd the active nodes, if northd runs on this node */
+/**
+ * Saves the roles of a node's servers for its next start.
+ * @param northd the active nodes, if northd runs on this node
+ */
 export function saveRoles(node: string, sources: Sources, northd: { nb: Server; sb: Server } | null): NodeCommand {
   return saveOptions(node, [
     ...serverOptions(sources),
@@ -114,7 +121,10 @@ export function moveNorthd(view: LabView, nb: Server, sb: Server): { stop: North
   return { stop, start: [startNorthd(nb.node, nb, sb)] };
 }
 
-/** The active node of each database after `changed` have become active on `place`. Null if a database has none, or more than one. */
+/**
+ * The active node of each database after `changed` have become active on `place`. Null if a database has none, or more
+ * than one.
+ */
 export function activeAfter(
   asked: Pick<ActionRequest, 'subnets'>,
   view: LabView,

@@ -72,8 +72,8 @@ export function holdWritesStep(servers: readonly Server[]): StepOf<'commands'> {
 }
 
 /**
- * For the side of a split that the user has chosen to give up. Its rows go into a file, because nothing tells which of the differences are its own
- * writes. The servers must refuse writes by now.
+ * For the side of a split that the user has chosen to give up. Its rows go into a file, because nothing tells which of
+ * the differences are its own writes. The servers must refuse writes by now.
  */
 export function saveRowsStep(servers: readonly Server[], keeper: string): Step {
   return procedureStep('save', `Save the rows that ${keeper} lacks`, async (operator) => {

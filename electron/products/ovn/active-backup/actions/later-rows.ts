@@ -16,8 +16,8 @@ export interface DatedCopy {
 const record = v.looseObject({ _date: v.number(), _comment: v.optional(v.string()) });
 
 /**
- * When each row was last inserted, changed or deleted, in milliseconds. Each transaction is a line of JSON with `_date`, and a compaction replaces
- * all earlier ones by one with a comment that says so (ovsdb(5), OVS 3.1 and 3.5).
+ * When each row was last inserted, changed or deleted, in milliseconds. Each transaction is a line of JSON with
+ * `_date`, and a compaction replaces all earlier ones by one with a comment that says so (ovsdb(5), OVS 3.1 and 3.5).
  */
 function readDates(log: string): { readonly written: ReadonlyMap<string, number>; readonly compacted: number } {
   const written = new Map<string, number>();
@@ -35,7 +35,10 @@ function readDates(log: string): { readonly written: ReadonlyMap<string, number>
   return { written, compacted };
 }
 
-/** The rows that differ because of a write on `old`: the other copy has not written them since. A row whose time a compaction has hidden counts. */
+/**
+ * The rows that differ because of a write on `old`: the other copy has not written them since. A row whose time a
+ * compaction has hidden counts.
+ */
 export function laterRows(old: DatedCopy, other: DatedCopy): readonly KnownRow[] {
   const [own, theirs] = [readDates(old.log), readDates(other.log)];
   return [...new Map([...other.rows, ...old.rows])].flatMap(([uuid, row]) => {
@@ -46,7 +49,10 @@ export function laterRows(old: DatedCopy, other: DatedCopy): readonly KnownRow[]
   });
 }
 
-/** Compares an old active server with the new one. What clients have changed or deleted on the new one since the promotion is no loss. */
+/**
+ * Compares an old active server with the new one. What clients have changed or deleted on the new one since the
+ * promotion is no loss.
+ */
 export const oldActiveCopies: Copies = {
   async lacks(operator, { database, source, keeper }) {
     const read = async (node: string): Promise<DatedCopy> => ({

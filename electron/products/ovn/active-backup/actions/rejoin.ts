@@ -128,7 +128,10 @@ function plan(asked: NodeActionRequest): readonly Step[] {
   ];
 }
 
-/** A line for the saved options, with which both servers start as backups of a source that does not exist. ovn-ctl joins `PROTO:ADDR:PORT`. */
+/**
+ * A line for the saved options, with which both servers start as backups of a source that does not exist. ovn-ctl joins
+ * `PROTO:ADDR:PORT`.
+ */
 const heldOptions = `OVN_CTL_OPTS="${databases
   .flatMap(({ id }) => [
     `--db-${id}-sync-from-proto=unix`,

@@ -56,7 +56,10 @@ export const repointAction = nodeAction({
   plan: (asked) => change(asked, false),
 });
 
-/** The action may be planned before its nodes exist, so only the form of the name is checked. @throws LabError 'input/unknown' with field `settings.source` */
+/**
+ * The action may be planned before its nodes exist, so only the form of the name is checked.
+ * @throws LabError 'input/unknown' with field `settings.source`
+ */
 function checkSource({ settings }: Pick<ActionRequest, 'settings'>): void {
   const name = String(settings[sourceParameter.key] ?? '').trim();
   const databases = ['nb', 'sb'].map((id) => ({ id, ...ovsdbSync }));
@@ -127,7 +130,10 @@ function change(asked: NodeActionRequest, demotes: boolean): readonly Step[] {
   ];
 }
 
-/** @throws LabError 'input/invalid' with field `node` if no server would be active: all would replicate from each other and lose their rows */
+/**
+ * @throws LabError 'input/invalid' with field `node` if no server would be active: all would replicate from each other
+ *   and lose their rows
+ */
 function refuseLast(view: LabView, node: string, which: readonly OvnDatabase[], source: string): void {
   const last = which.filter((database) => activeNodes(view, database).every((name) => name === node));
   if (last.length === 0) return;
@@ -138,7 +144,10 @@ function refuseLast(view: LabView, node: string, which: readonly OvnDatabase[], 
   );
 }
 
-/** @throws LabError 'input/invalid' with field `settings.source` if the source copies from this node: each would empty the other */
+/**
+ * @throws LabError 'input/invalid' with field `settings.source` if the source copies from this node: each would empty
+ *   the other
+ */
 function refuseCircle(view: LabView, node: string, which: readonly OvnDatabase[], source: string): void {
   for (const database of which) {
     const above = new Set([source]);

@@ -2,7 +2,8 @@ import { withFallback } from '../../../../lib/with-timeout.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 
 /**
- * Asks our MicroOVN daemon (resources/images/microovn/src/api.ts) with one HTTP/1.0 request, whose answer ends with the connection.
+ * Asks our MicroOVN daemon (resources/images/microovn/src/api.ts) with one HTTP/1.0 request, whose answer ends with the
+ * connection.
  * @param limit milliseconds
  * @returns the whole answer; null if there was none
  */

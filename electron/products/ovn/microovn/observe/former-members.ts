@@ -8,7 +8,10 @@ import { serversOn } from '../../../../core/recipes/database-health.ts';
 /** Milliseconds. A member that leaves by itself gives up its votes first, but they are seen at different times. */
 const delay = 2000;
 
-/** Adds the warnings about nodes that `microovn cluster remove --force` has removed, which leaves their servers in OVN's databases. */
+/**
+ * Adds the warnings about nodes that `microovn cluster remove --force` has removed, which leaves their servers in OVN's
+ * databases.
+ */
 export const withFormerMembers = (lab: string, watch: Watch): Watch => ({
   react: () => watch.react?.(),
   current: (lasts) => {

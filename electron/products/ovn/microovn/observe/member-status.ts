@@ -2,7 +2,10 @@ import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { askDaemon } from './control-socket.ts';
 
-/** Milliseconds. `answer`: time limit, which is long because the daemon asks every member first. `again`: until the next question. */
+/**
+ * Milliseconds. `answer`: time limit, which is long because the daemon asks every member first. `again`: until the next
+ * question.
+ */
 const limits = { answer: 15_000, again: 5000 };
 
 /** A member in the answer of `GET /core/1.0/cluster` of our MicroOVN daemon (resources/images/microovn/src/api.ts). */
@@ -18,8 +21,8 @@ export interface RespondingNode {
 }
 
 /**
- * The status of every member as in `microovn cluster list`, e.g. `ONLINE`. It is not in a database: a daemon asks all members for it. So it is
- * read after each change of the members, and every 5 s.
+ * The status of every member as in `microovn cluster list`, e.g. `ONLINE`. It is not in a database: a daemon asks all
+ * members for it. So it is read after each change of the members, and every 5 s.
  */
 export class MemberStatus {
   #statuses: ReadonlyMap<string, string> = new Map();
@@ -49,7 +52,10 @@ export class MemberStatus {
     return !this.#asking || this.#statuses.size > 0;
   }
 
-  /** Reads all statuses if the members have changed. @param members any text that changes with them; empty if nobody can be asked */
+  /**
+   * Reads all statuses if the members have changed.
+   * @param members any text that changes with them; empty if nobody can be asked
+   */
   members(members: string): void {
     this.#wanted = members;
     if (members !== this.#readFor && members !== '') void this.#ask();

@@ -14,7 +14,10 @@ const memberTables: TableRequests = {
   Member: { columns: ['name', 'address', 'role', 'services', 'planned'], sets: ['services', 'planned'] },
 };
 
-/** The members that our MicroOVN lists: from the table in its cluster database, with the status that a daemon gets by asking them all. */
+/**
+ * The members that our MicroOVN lists: from the table in its cluster database, with the status that a daemon gets by
+ * asking them all.
+ */
 export class MembersWatch implements Membership, Part {
   readonly #table: TablesWatch;
   readonly #status: MemberStatus;

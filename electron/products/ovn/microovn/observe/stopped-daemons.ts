@@ -5,7 +5,9 @@ import type { ObservedLab, SourceOptions, Watch } from '../../../../core/observe
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { wantedState } from '../../observe/daemons/daemon-link.ts';
 
-/** Milliseconds. `answer`: the time limit of a question. `again`: until the next one. `lasting`: a restart takes less. */
+/**
+ * Milliseconds. `answer`: the time limit of a question. `again`: until the next one. `lasting`: a restart takes less.
+ */
 const limits = { answer: 3000, again: 2000, lasting: 3000 };
 
 /** Adds a warning for each node whose MicroOVN daemon was stopped. Its databases go on, so nothing else shows that. */

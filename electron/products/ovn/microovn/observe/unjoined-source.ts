@@ -12,7 +12,10 @@ interface UnjoinedOptions extends SourceOptions {
   readonly hasServers: () => boolean;
 }
 
-/** Responds while the MicroOVN daemon of a node waits for a bootstrap or a join. Nothing else runs on the node until then. */
+/**
+ * Responds while the MicroOVN daemon of a node waits for a bootstrap or a join. Nothing else runs on the node until
+ * then.
+ */
 export class UnjoinedSource extends PolledSource {
   constructor(private readonly options: UnjoinedOptions) {
     super(options.now);

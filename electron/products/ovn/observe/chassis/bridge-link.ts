@@ -16,7 +16,10 @@ export interface Bridge {
   received(ports: readonly number[]): Promise<ReadonlyMap<number, number> | null>;
 }
 
-/** An OpenFlow connection to a bridge of a node, as `ovs-ofctl` makes it. It is opened again by the next call after it broke. */
+/**
+ * An OpenFlow connection to a bridge of a node, as `ovs-ofctl` makes it. It is opened again by the next call after it
+ * broke.
+ */
 export class BridgeLink implements Bridge {
   /** How the last call ended. `absent`: nobody listens. `silent`: no answer in time. */
   state: 'answers' | 'absent' | 'silent' | null = null;
@@ -38,7 +41,8 @@ export class BridgeLink implements Bridge {
   }
 
   async send(ports: readonly number[]): Promise<boolean> {
-    // A packet that matches a cached flow is counted up to half a second late. With another EtherType, all unassigned, it matches none.
+    // A packet that matches a cached flow is counted up to half a second late. With another EtherType, all unassigned,
+    // it matches none.
     const etherType = 0xf000 + (this.#etherType++ % 0xf00);
     return (await this.#call(messageType.packetOut, [packetOut(ports, etherType)])) !== null;
   }

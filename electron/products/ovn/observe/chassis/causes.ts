@@ -139,7 +139,9 @@ function setting(lab: string, { node, settings }: ChassisFacts, key: string, rig
   });
 }
 
-/** Null unless the node lacks the settings of its tunnels, or they end at another address than the one on their network. */
+/**
+ * Null unless the node lacks the settings of its tunnels, or they end at another address than the one on their network.
+ */
 export function encapAdvice({ lab, chassis }: ChassisContext, node: string): Advice | null {
   const one = chassis.find((each) => each.node === node);
   if (one?.settings == null || one.underlay === null) return null;
@@ -154,7 +156,10 @@ export function encapAdvice({ lab, chassis }: ChassisContext, node: string): Adv
 export const isOlderThanNorthd = ({ northdVersion }: ChassisContext, { version }: ChassisFacts): boolean =>
   isOlderRelease(version, northdVersion);
 
-/** The line by which a chassis with `ovn-match-northd-version` has said that it waits, since its last start and for this northd (ovn-controller(8)). */
+/**
+ * The line by which a chassis with `ovn-match-northd-version` has said that it waits, since its last start and for this
+ * northd (ovn-controller(8)).
+ */
 export function versionMismatch(
   { find, daemons, northdVersion }: ChassisContext,
   { node, settings }: ChassisFacts,

@@ -1,6 +1,6 @@
 /**
- * The few messages of OpenFlow 1.5 that test a tunnel (OpenFlow Switch Specification 1.5.1, chapter 7). ovn-controller speaks this version, so
- * every integration bridge accepts it.
+ * The few messages of OpenFlow 1.5 that test a tunnel (OpenFlow Switch Specification 1.5.1, chapter 7). ovn-controller
+ * speaks this version, so every integration bridge accepts it.
  */
 
 const version = 6;

@@ -23,7 +23,10 @@ const pace = { calm: 5000, fault: 1000, starting: 200 };
 /** A node counts as starting for this many checks. */
 const startingChecks = 25;
 
-/** The daemons of one chassis: whether ovs-vswitchd serves the integration bridge, and ovn-controller is connected to the Southbound. */
+/**
+ * The daemons of one chassis: whether ovs-vswitchd serves the integration bridge, and ovn-controller is connected to
+ * the Southbound.
+ */
 export class ChassisSource extends PolledSource {
   readonly bridge: BridgeLink;
   readonly #links: Readonly<Record<ChassisDaemon, DaemonLink>>;

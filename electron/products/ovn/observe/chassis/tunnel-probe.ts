@@ -38,21 +38,26 @@ interface Test {
 }
 
 /**
- * Milliseconds between two tests. `least`: of a working tunnel. `perTunnel`: of any two working tunnels, so that a large lab takes turns and costs
- * no more per second. `broken`: of one that is down or unknown; many of them take turns, too.
+ * Milliseconds between two tests. `least`: of a working tunnel. `perTunnel`: of any two working tunnels, so that a
+ * large lab takes turns and costs no more per second. `broken`: of one that is down or unknown; many of them take
+ * turns, too.
  */
 const rest = { least: 3000, perTunnel: 200, broken: 1000 };
-/** A tunnel is down after so many lost tests in so many milliseconds. The first packet to an address is always lost, to its ARP request. */
+/**
+ * A tunnel is down after so many lost tests in so many milliseconds. The first packet to an address is always lost, to
+ * its ARP request.
+ */
 const toleratedLoss = { tests: 8, ms: 2000 };
 /**
- * So many tunnels get their first test together, and each delays the next ones by `ms`. Every tunnel adds two entries to the kernel's ARP table,
- * which all containers share with their host, and which has room for 1024.
+ * So many tunnels get their first test together, and each delays the next ones by `ms`. Every tunnel adds two entries
+ * to the kernel's ARP table, which all containers share with their host, and which has room for 1024.
  */
 const newcomers = { most: 45, ms: 50 };
 
 /**
- * Tests tunnels with packets. Each end sends an empty frame into OVN's own tunnel port, and the port of the other end must count it. The frame
- * belongs to no logical switch, so it is dropped there. This needs no workload and changes no configuration.
+ * Tests tunnels with packets. Each end sends an empty frame into OVN's own tunnel port, and the port of the other end
+ * must count it. The frame belongs to no logical switch, so it is dropped there. This needs no workload and changes no
+ * configuration.
  */
 export class TunnelProbe {
   #tests = new Map<string, Test>();
@@ -147,7 +152,10 @@ export class TunnelProbe {
     return now + Math.max(rest.broken, broken.length * rest.perTunnel);
   }
 
-  /** If several tunnels of a node lose packets, its others do not wait for their turn, which takes minutes in a large lab. */
+  /**
+   * If several tunnels of a node lose packets, its others do not wait for their turn, which takes minutes in a large
+   * lab.
+   */
   #suspect(node: string, now: Millis): void {
     const own = [...this.#tests.values()].filter(({ tunnel }) => tunnel.ends.some((end) => end.node === node));
     if (own.filter(({ lost }) => lost > 0).length < 2) return;

@@ -3,7 +3,10 @@ import type { TunnelView } from '../../../../../shared/model/lab-network.ts';
 import { elements, stringMap, text, type Tables } from '../../../../../shared/ovsdb/rows.ts';
 import type { TableRequests } from '../ovsdb/monitors.ts';
 
-/** The followed tables of a node's Open_vSwitch database: OVN's settings, and its Geneve ports (ovs-vswitchd.conf.db(5)). */
+/**
+ * The followed tables of a node's Open_vSwitch database: OVN's settings, and its Geneve ports
+ * (ovs-vswitchd.conf.db(5)).
+ */
 export const switchTables: TableRequests = {
   Open_vSwitch: { columns: ['external_ids'] },
   Interface: {
@@ -41,7 +44,10 @@ export interface TunnelPair {
   readonly reports: readonly (TunnelEnd & { readonly by: string })[];
 }
 
-/** The ends of OVN's tunnels in a node's Open_vSwitch database. They take their key from the flow; a port with a fixed key is the user's own. */
+/**
+ * The ends of OVN's tunnels in a node's Open_vSwitch database. They take their key from the flow; a port with a fixed
+ * key is the user's own.
+ */
 export function readTunnelEnds(tables: Tables): readonly TunnelEnd[] {
   return [...tables.table('Interface').values()].flatMap((row) => {
     const options = stringMap(row['options']);

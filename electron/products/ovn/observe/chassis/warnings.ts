@@ -70,7 +70,10 @@ function delayOf({ is }: ChassisProblem): Parameters<IsDue>[1] {
   return is === 'silent' ? 'busy' : 'slow';
 }
 
-/** One warning for each node with a wrong address, or else that explains the most of these tunnels, since the cause is usually there. */
+/**
+ * One warning for each node with a wrong address, or else that explains the most of these tunnels, since the cause is
+ * usually there.
+ */
 function tunnelWarnings(picture: ChassisPicture, dead: readonly TunnelView[]): readonly Warning[] {
   const peers = new Map<string, string[]>();
   for (const { from, to } of dead) {

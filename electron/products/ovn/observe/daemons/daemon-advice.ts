@@ -40,7 +40,9 @@ export interface SilentDaemon {
   readonly quote: (patterns: readonly RegExp[]) => Quote | null;
 }
 
-/** A repair for a daemon that somebody has stopped or frozen. Nothing is known to help one that keeps ending, or hangs. */
+/**
+ * A repair for a daemon that somebody has stopped or frozen. Nothing is known to help one that keeps ending, or hangs.
+ */
 export function silenceAdvice({ lab, node, daemon, quote }: SilentDaemon, silence: Silence): Advice {
   const run = (lead: string, command: string) => advise(lab, lead, { do: 'type', node, command });
   const { program, service } = daemon;

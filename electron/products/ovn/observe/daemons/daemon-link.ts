@@ -18,15 +18,18 @@ export interface Daemon {
 }
 
 /**
- * Why a daemon gives no answer. `stopped`: it does not run, and nothing tries to start it. `failing`: it does not run, although runit starts
- * it. `frozen`: by SIGSTOP. `silent`: it runs, and may be busy.
+ * Why a daemon gives no answer. `stopped`: it does not run, and nothing tries to start it. `failing`: it does not run,
+ * although runit starts it. `frozen`: by SIGSTOP. `silent`: it runs, and may be busy.
  */
 export type Silence = 'stopped' | 'failing' | 'frozen' | 'silent';
 
 /** Milliseconds for an answer. */
 const limit = 3000;
 
-/** The state that runit wants for a service: `u` or `d`. Empty if it does not supervise it. @throws LabError 'source/silent' */
+/**
+ * The state that runit wants for a service: `u` or `d`. Empty if it does not supervise it.
+ * @throws LabError 'source/silent'
+ */
 export async function wantedState(sockets: NodeSockets, service: string, timeout: number): Promise<string> {
   const status = await readFile(sockets, `file:/etc/service/${service}/supervise/status`, timeout);
   return status?.toString('latin1').charAt(17) ?? '';
@@ -36,7 +39,10 @@ export async function wantedState(sockets: NodeSockets, service: string, timeout
 export class DaemonLink {
   /** The words of its command line. Empty until it was found. */
   words: readonly string[] = [];
-  /** It has responded, or somebody had killed it or stopped its service before the first look. Otherwise its first start may be still to come. */
+  /**
+   * It has responded, or somebody had killed it or stopped its service before the first look. Otherwise its first start
+   * may be still to come.
+   */
   hasRun = false;
   #session: JsonRpcSession | null = null;
   #version: string | null = null;

@@ -2,11 +2,14 @@ import type { Millis } from '../../../../../shared/model/observed.ts';
 import { Lasting } from '../../../../core/observers/lasting.ts';
 import type { ObservedLab } from '../../../../core/observers/observed-lab.ts';
 
-/** Milliseconds. `start`: a node gets this long to start its daemons. `firstLook`: a problem that shows this soon after the first answers is probably older. */
+/**
+ * Milliseconds. `start`: a node gets this long to start its daemons. `firstLook`: a problem that shows this soon after
+ * the first answers is probably older.
+ */
 const times = { start: 15_000, firstLook: 5000 };
 /**
- * Milliseconds that a problem must last. `found`: it was there at the first look, and `inspect` waits for it. `begun`: it was seen to begin, e.g.
- * in a run.
+ * Milliseconds that a problem must last. `found`: it was there at the first look, and `inspect` waits for it. `begun`:
+ * it was seen to begin, e.g. in a run.
  */
 const delays = {
   /** Only a person causes it. */
@@ -35,7 +38,8 @@ export interface TimedNode {
 
 /**
  * Reports that a problem of these nodes exists now.
- * @param isBacklog the key names work that is not done. If it is seen again, e.g. after an election has hidden it, it has lasted all the time
+ * @param isBacklog the key names work that is not done. If it is seen again, e.g. after an election has hidden it, it
+ *   has lasted all the time
  * @returns whether it has lasted long enough for a warning
  */
 export type IsDue = (
@@ -45,7 +49,10 @@ export type IsDue = (
   isBacklog?: boolean,
 ) => boolean;
 
-/** How long problems of daemons and tunnels have lasted. The time that they need depends on when they began, and on the age of their nodes. */
+/**
+ * How long problems of daemons and tunnels have lasted. The time that they need depends on when they began, and on the
+ * age of their nodes.
+ */
 export class FaultDelays {
   readonly #openedAt: Millis;
   readonly #lasting: Lasting;

@@ -7,10 +7,16 @@ import { ovsLogAt } from '../../logs.ts';
 
 /** Milliseconds between two readings of a log. */
 const pace = 5000;
-/** Milliseconds. An error counts if it is this near to the end of the log, so that an old one does not explain a new problem. */
+/**
+ * Milliseconds. An error counts if it is this near to the end of the log, so that an old one does not explain a new
+ * problem.
+ */
 const episode = 30_000;
 
-/** Finds a line in the log of a node. Null if there is none, or the log has not been read yet. @param patterns the best first */
+/**
+ * Finds a line in the log of a node. Null if there is none, or the log has not been read yet.
+ * @param patterns the best first
+ */
 export type FindQuote = (node: string, path: string, patterns: readonly RegExp[]) => Quote | null;
 
 interface Reading {

@@ -1,8 +1,9 @@
 import { stringMap, text, type Row } from '../../../../../shared/ovsdb/rows.ts';
 
 /**
- * The keys of `external_ids` that have the owner's name for a row: those that `ovn-nbctl show` prints after "aka", and for load balancers those
- * of Octavia's OVN provider and of ovn-kubernetes. They differ by table, since a port has `neutron:network_name` too.
+ * The keys of `external_ids` that have the owner's name for a row: those that `ovn-nbctl show` prints after "aka", and
+ * for load balancers those of Octavia's OVN provider and of ovn-kubernetes. They differ by table, since a port has
+ * `neutron:network_name` too.
  */
 const keys = {
   Logical_Switch: ['neutron:network_name'],

@@ -21,8 +21,8 @@ interface Reading {
 }
 
 /**
- * Turns the rows of both databases into the logical network. A lab is looked at several times per second and can have thousands of ports, so the
- * result stays the same object until something that it depends on changes.
+ * Turns the rows of both databases into the logical network. A lab is looked at several times per second and can have
+ * thousands of ports, so the result stays the same object until something that it depends on changes.
  */
 export class NetworkReader {
   #inputs: readonly unknown[] = [];

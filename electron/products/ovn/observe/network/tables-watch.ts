@@ -17,8 +17,9 @@ export interface ContentSource {
 }
 
 /**
- * Contents of one replicated database, followed on one node: the leader if possible, otherwise one that is connected to a majority, otherwise any
- * that responds. The last kind has no quorum and may be out of date, so `observed` then reports no answer. The node only changes if necessary.
+ * Contents of one replicated database, followed on one node: the leader if possible, otherwise one that is connected to
+ * a majority, otherwise any that responds. The last kind has no quorum and may be out of date, so `observed` then
+ * reports no answer. The node only changes if necessary.
  */
 export class TablesWatch {
   #tables = new Tables();

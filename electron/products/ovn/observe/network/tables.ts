@@ -6,7 +6,10 @@ const table = (columns: string, sets = '') => {
   return { columns: [...columns.split(' '), ...many], sets: many };
 };
 
-/** The followed tables of OVN_Northbound (ovn-nb(5)). Ports and ACLs come with all columns, since OVN 23.03 has no `peer` and `tier` in them. */
+/**
+ * The followed tables of OVN_Northbound (ovn-nb(5)). Ports and ACLs come with all columns, since OVN 23.03 has no
+ * `peer` and `tier` in them.
+ */
 export const northboundTables: TableRequests = {
   NB_Global: table('nb_cfg sb_cfg external_ids'),
   Logical_Switch: table('name other_config external_ids', 'ports acls load_balancer load_balancer_group'),

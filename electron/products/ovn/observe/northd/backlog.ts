@@ -38,7 +38,8 @@ function missingRow(northbound: Tables, southbound: Tables): Backlog | null {
     for (const id of references(row['ports'])) {
       const port = northbound.table('Logical_Switch_Port').get(id);
       const name = text(port?.['name']);
-      // northd skips on purpose a port whose name is taken, and can skip one with a type or a parent that lacks its counterpart.
+      // northd skips on purpose a port whose name is taken, and can skip one with a type or a parent that lacks its
+      // counterpart.
       const isPlain = text(port?.['type']) === '' && text(port?.['parent_name']) === '' && !routerPorts.has(name);
       if (port !== undefined && isPlain && !bound.has(name))
         return { key: id, words: `the port ${name} is missing there` };

@@ -6,8 +6,8 @@ import type { Backlog } from './backlog.ts';
 const times = { watch: 12_000, fresh: 7000 } as const;
 
 /**
- * Finds a northd whose transactions all fail, e.g. for lack of a table. It repeats them at once and logs each failure, so its log is only read at
- * the first look, after a change, and while that goes on.
+ * Finds a northd whose transactions all fail, e.g. for lack of a table. It repeats them at once and logs each failure,
+ * so its log is only read at the first look, after a change, and while that goes on.
  */
 export class FailedCommits {
   #revision: unknown = null;

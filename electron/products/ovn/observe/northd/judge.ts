@@ -165,7 +165,10 @@ function predictionsOf(working: readonly NorthdFacts[], databases: NorthdPicture
   });
 }
 
-/** A standby without the Northbound still asks for the lock. That is given out anew after the loss of its holder, or of the Southbound's leader. */
+/**
+ * A standby without the Northbound still asks for the lock. That is given out anew after the loss of its holder, or of
+ * the Southbound's leader.
+ */
 function lockRisks({ instances, databases }: NorthdPicture, faulty: readonly FaultyNorthd[]): readonly Prediction[] {
   const inRole = (role: NorthdStatus['role']) =>
     instances.flatMap(({ node, state }) =>

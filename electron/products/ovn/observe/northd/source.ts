@@ -11,7 +11,10 @@ export interface NorthdStatus {
   readonly remotes: Readonly<Record<'nb' | 'sb', readonly string[]>>;
 }
 
-/** Milliseconds between two checks: while it works or has long been absent, while it runs and does not work, and while a node is starting. */
+/**
+ * Milliseconds between two checks: while it works or has long been absent, while it runs and does not work, and while a
+ * node is starting.
+ */
 const pace = { calm: 3000, fault: 1000, starting: 250 };
 /** A node counts as starting for this many checks. */
 const startingChecks = 40;

@@ -15,7 +15,10 @@ export interface NorthdSetup {
   readonly run: string;
   /** Path of its log. */
   readonly log: string;
-  /** `runit`: on every node with a server. Otherwise only beside the active Northbound, where the user or the cluster manager starts it. */
+  /**
+   * `runit`: on every node with a server. Otherwise only beside the active Northbound, where the user or the cluster
+   * manager starts it.
+   */
   readonly startedBy: 'runit' | 'user' | 'manager';
   /** See `Daemon.start`. */
   readonly start?: string;
@@ -90,7 +93,10 @@ function adviceOf({ node, fault }: FaultyNorthd, { lab, setup, find, rightSettin
   }
 }
 
-/** northd logs each of hundreds of failed commits per second, but their reason only five times a minute, so that is often out of sight. */
+/**
+ * northd logs each of hundreds of failed commits per second, but their reason only five times a minute, so that is
+ * often out of sight.
+ */
 function stuckAdvice(quote: Quote | null, log: string): Advice {
   const more = `To find the error in its log: \`grep 'transaction error' ${log}\``;
   return { ...unknownCause(more), ...(quote === null ? {} : { quote }) };

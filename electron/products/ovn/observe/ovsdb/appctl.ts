@@ -1,7 +1,8 @@
 import type { OvnDatabase } from './database-server.ts';
 
 /**
- * A command for a database server as a user types it in the node, e.g. `ovn-appctl -t /var/run/ovn/ovnnb_db.ctl cluster/kick OVN_Northbound 44a2`.
+ * A command for a database server as a user types it in the node, e.g. `ovn-appctl -t /var/run/ovn/ovnnb_db.ctl
+ * cluster/kick OVN_Northbound 44a2`.
  */
 export function appctl(database: OvnDatabase, verb: string, ...rest: readonly string[]): string {
   return [control(database), verb, database.name, ...rest].join(' ');

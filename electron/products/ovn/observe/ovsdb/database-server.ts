@@ -16,9 +16,15 @@ export interface OvnDatabase extends DatabaseInfo {
   readonly socket: string;
   /** Path of its unixctl socket. */
   readonly ctl: string;
-  /** Path of the database file. It shows whether a server was stopped or never existed. Absent if this is known in another way. */
+  /**
+   * Path of the database file. It shows whether a server was stopped or never existed. Absent if this is known in
+   * another way.
+   */
   readonly file?: string;
-  /** Path of a file that exists until the server is started for the first time. Until then the database file is that of a future member. */
+  /**
+   * Path of a file that exists until the server is started for the first time. Until then the database file is that of
+   * a future member.
+   */
   readonly unstarted?: string;
   /** A path on the disk of the database file, if `file` is absent. */
   readonly disk?: string;
@@ -41,7 +47,10 @@ export interface ServerOptions {
   readonly pace: number;
   /** A new session begins, perhaps with a new process: earlier answers are out of date. */
   readonly onSession: () => void;
-  /** The first requests of a session. @throws LabError if there is no answer: then the session is closed, and another one opened */
+  /**
+   * The first requests of a session.
+   * @throws LabError if there is no answer: then the session is closed, and another one opened
+   */
   readonly begin: (monitors: Monitors) => Promise<void>;
   /** `begin` has succeeded. */
   readonly onBegun: () => void;
@@ -52,8 +61,9 @@ export interface ServerOptions {
 }
 
 /**
- * At worst a server hangs right after an answer. It is then counted for another `idle + limit` = 1.8 s, which leaves 0.2 s of the 2 s within which a
- * verdict must change. Answers on the unixctl socket count too: the leader of a Raft database is asked so often that it never gets an `echo`.
+ * At worst a server hangs right after an answer. It is then counted for another `idle + limit` = 1.8 s, which leaves
+ * 0.2 s of the 2 s within which a verdict must change. Answers on the unixctl socket count too: the leader of a Raft
+ * database is asked so often that it never gets an `echo`.
  */
 export const probe: Probe = { idle: 1000, limit: 800 };
 
@@ -61,8 +71,8 @@ export const probe: Probe = { idle: 1000, limit: 800 };
 export const firstAnswer = 10_000;
 
 /**
- * The ovsdb-server of one database on one node. Checks on its own socket whether it responds, and asks a question on its unixctl socket at a regular
- * pace and after each change.
+ * The ovsdb-server of one database on one node. Checks on its own socket whether it responds, and asks a question on
+ * its unixctl socket at a regular pace and after each change.
  */
 export class DatabaseServer {
   readonly #connection: OvsdbConnection;
@@ -138,7 +148,10 @@ export class DatabaseServer {
     return this.#asking;
   }
 
-  /** Asks now, or once more after an answer that is already awaited, because that answer may be older than the latest change. */
+  /**
+   * Asks now, or once more after an answer that is already awaited, because that answer may be older than the latest
+   * change.
+   */
   askAgain(): Promise<void> {
     if (this.#asking === null) return this.ask();
     this.#askingAgain ??= this.#asking.then(() => {
@@ -169,7 +182,8 @@ export class DatabaseServer {
     this.#monitors = null;
     onSession();
     try {
-      // Without this request a server closes the connections of its clients when it joins a cluster (ovsdb-server(7), `set_db_change_aware`).
+      // Without this request a server closes the connections of its clients when it joins a cluster (ovsdb-server(7),
+      // `set_db_change_aware`).
       await session.call('set_db_change_aware', [true], firstAnswer);
       await begin(monitors);
       this.#monitors = monitors;

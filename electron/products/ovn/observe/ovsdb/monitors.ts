@@ -13,7 +13,10 @@ export interface TableRequest {
 
 export type TableRequests = Readonly<Record<string, TableRequest>>;
 
-/** The monitors of one session, one per database. Only one instance may exist per session, because it takes all notifications. */
+/**
+ * The monitors of one session, one per database. Only one instance may exist per session, because it takes all
+ * notifications.
+ */
 export class Monitors {
   readonly #listeners = new Map<string, { readonly update: (updates: Json) => void; readonly end: () => void }>();
 
@@ -30,10 +33,11 @@ export class Monitors {
   }
 
   /**
-   * Follows tables until the session ends, or until `cancel`. Resolves to their contents, which are kept up to date. `onChange` is called after each
-   * update, possibly before the code that awaits this promise continues.
+   * Follows tables until the session ends, or until `cancel`. Resolves to their contents, which are kept up to date.
+   * `onChange` is called after each update, possibly before the code that awaits this promise continues.
    * @param timeout milliseconds
-   * @param onEnd the server has ended the monitor, because the database was converted or removed (ovsdb-server(7), 4.1.7)
+   * @param onEnd the server has ended the monitor, because the database was converted or removed (ovsdb-server(7),
+   *   4.1.7)
    * @throws LabError 'source/silent' | 'source/unreadable'
    */
   async follow(

@@ -35,8 +35,8 @@ const backoff = { first: 250, most: 4000 };
 const firstData = 3000;
 
 /**
- * A connection to an OVSDB or unixctl socket of a node, opened again whenever it breaks. It needs neither a published port nor a route, so it also
- * works while the node is cut off from its networks.
+ * A connection to an OVSDB or unixctl socket of a node, opened again whenever it breaks. It needs neither a published
+ * port nor a route, so it also works while the node is cut off from its networks.
  */
 export class OvsdbConnection {
   #session: JsonRpcSession | null = null;

@@ -9,7 +9,10 @@ import { readLoggedError, type LoggedError } from './server-log.ts';
 /** Milliseconds until the files are read again. */
 const pace = 2000;
 
-/** The files of a database server. They show whether a server that does not respond has a database, and why it cannot use it. */
+/**
+ * The files of a database server. They show whether a server that does not respond has a database, and why it cannot
+ * use it.
+ */
 export class ServerFiles {
   #hasDatabase: boolean | null = null;
   #isUnstarted = false;

@@ -4,7 +4,10 @@ import { quoteOf } from '../../../../core/recipes/causes.ts';
 
 /** Why an ovsdb-server does not work, as its log file says. */
 export interface LoggedError {
-  /** `write`: an entry could not be written. `sync`: it could not be synced. `open`: the database could not be opened, so the server does not start. */
+  /**
+   * `write`: an entry could not be written. `sync`: it could not be synced. `open`: the database could not be opened,
+   * so the server does not start.
+   */
   readonly of: 'write' | 'sync' | 'open';
   /** E.g. `No space left on device`. */
   readonly reason: string;
@@ -15,8 +18,8 @@ export const noSpace = 'No space left on device';
 
 const errors = [
   { of: 'write', line: /write failed \((.+?)\)/ },
-  // When a server joins or compacts, it closes its old file before the thread that syncs it has ended (ovsdb/log.c). That thread may then log
-  // one of these two errors, although the disk works.
+  // When a server joins or compacts, it closes its old file before the thread that syncs it has ended (ovsdb/log.c).
+  // That thread may then log one of these two errors, although the disk works.
   { of: 'sync', line: /fsync failed \((?!Invalid argument|Bad file descriptor)(.+?)\)/ },
   { of: 'open', line: /failed to open database '[^']*': (?:ovsdb error: )?(.+)/ },
 ] as const;
@@ -28,7 +31,8 @@ const errors = [
  */
 export function readLoggedError(log: readonly LogLine[]): LoggedError | null {
   const isStart = ({ text }: LogLine) => text.includes('|vlog|INFO|opened log file ');
-  // A process that has just started has not written anything yet, and is about to fail for the same reason as the one before.
+  // A process that has just started has not written anything yet, and is about to fail for the same reason as the one
+  // before.
   const written = log.slice(0, log.findLastIndex((line) => !isStart(line)) + 1);
   for (const line of written.slice(written.findLastIndex(isStart) + 1).toReversed()) {
     // A compaction writes everything to a new file.

@@ -2,7 +2,10 @@ import type { Row, Tables } from '../../../../../shared/ovsdb/rows.ts';
 import { references, text } from '../../../../../shared/ovsdb/rows.ts';
 import type { TableRequests } from './monitors.ts';
 
-/** The row of one database in the table `Database` of `_Server`, which every ovsdb-server has (ovsdb-server(7) section 3). */
+/**
+ * The row of one database in the table `Database` of `_Server`, which every ovsdb-server has (ovsdb-server(7) section
+ * 3).
+ */
 export interface ServerRow {
   /** `clustered`, `relay`, `standalone`. */
   readonly model: string;

@@ -7,7 +7,10 @@ export interface ClusterStatus {
   readonly clusterId: string | null;
   /** E.g. `tcp:172.28.31.12:6643`. */
   readonly address: string | null;
-  /** E.g. `cluster member`, `joining cluster`, `disconnected from the cluster (election timeout)`, or `failed` if it could not write. */
+  /**
+   * E.g. `cluster member`, `joining cluster`, `disconnected from the cluster (election timeout)`, or `failed` if it
+   * could not write.
+   */
   readonly status: string | null;
   /** `leader`, `follower`, `candidate`. */
   readonly role: string | null;
@@ -24,7 +27,10 @@ export interface ClusterStatus {
   /** Index of the last entry of its log. */
   readonly lastIndex: number | null;
   readonly notCommitted: number | null;
-  /** Tokens: `->03a5` is outgoing, `<-03a5` is incoming. Broken ones are in parentheses. `->0000` is a server that is not identified yet. */
+  /**
+   * Tokens: `->03a5` is outgoing, `<-03a5` is incoming. Broken ones are in parentheses. `->0000` is a server that is
+   * not identified yet.
+   */
   readonly connections: readonly string[];
   readonly servers: readonly ListedServer[];
 }
@@ -35,7 +41,10 @@ export interface ListedServer {
   readonly address: string;
   /** Index of the last entry that the server is known to have; only printed by a leader. */
   readonly matchIndex: number | null;
-  /** Milliseconds since its last message. Only meaningful on a leader, because followers do not send messages to each other. */
+  /**
+   * Milliseconds since its last message. Only meaningful on a leader, because followers do not send messages to each
+   * other.
+   */
   readonly lastMessage: number | null;
 }
 
@@ -48,8 +57,8 @@ const withoutTimes = (status: ClusterStatus): string =>
 const serverLine = /^ {4}([0-9a-f]{4}) \([0-9a-f]{4} at ([^)]+)\)(.*)/;
 
 /**
- * Reads the output of `cluster/status`. Its lines differ between releases and roles (a leader of OVS 3.5 has no `Last Election started`), so only the
- * first line and `Role:` are required.
+ * Reads the output of `cluster/status`. Its lines differ between releases and roles (a leader of OVS 3.5 has no
+ * `Last Election started`), so only the first line and `Role:` are required.
  * @throws LabError 'source/unreadable' if one of these is missing
  * @see https://github.com/openvswitch/ovs/blob/main/ovsdb/raft.c raft_unixctl_status
  */

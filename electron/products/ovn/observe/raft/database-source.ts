@@ -14,22 +14,25 @@ export interface SourceOptions extends Pick<ServerOptions, 'sockets' | 'node' | 
 }
 
 /**
- * `row`: the server pushed another role, or started or stopped responding. `status`: `cluster/status` has another role. `same`: only its times
- * differ. `facts`: anything else.
+ * `row`: the server pushed another role, or started or stopped responding. `status`: `cluster/status` has another role.
+ * `same`: only its times differ. `facts`: anything else.
  */
 export type SourceChange = 'row' | 'status' | 'facts' | 'same';
 
 const statusTimeout = 2000;
 /** Milliseconds after which a status is out of date. */
 const statusLife = 15_000;
-/** Milliseconds for which a change of role waits for `cluster/status`, which adds term and vote, before it is reported without. */
+/**
+ * Milliseconds for which a change of role waits for `cluster/status`, which adds term and vote, before it is reported
+ * without.
+ */
 const roleDelay = 150;
 /** Milliseconds: new entries in the log cause at most one question in this time. */
 const entryPace = 250;
 
 /**
- * One database on one node. The server pushes its `_Server` row. `cluster/status` adds more, and is read over the unixctl socket after each change of
- * role and at a regular pace.
+ * One database on one node. The server pushes its `_Server` row. `cluster/status` adds more, and is read over the
+ * unixctl socket after each change of role and at a regular pace.
  */
 export class DatabaseSource {
   readonly #server: DatabaseServer;
@@ -145,7 +148,10 @@ export class DatabaseSource {
     this.#server.setPace(pace);
   }
 
-  /** Reads `cluster/status`, once more if an answer is already awaited. Resolves after the answer or its time limit; never rejects. */
+  /**
+   * Reads `cluster/status`, once more if an answer is already awaited. Resolves after the answer or its time limit;
+   * never rejects.
+   */
   ask(): Promise<void> {
     return this.#server.askAgain();
   }

@@ -36,7 +36,10 @@ function watch(raft: FakeRaft, onChange = () => {}): DatabaseWatch {
   return made;
 }
 
-/** Breaks a healthy database. @returns the state afterwards, and the milliseconds until Quorate no longer says that it can lose a node */
+/**
+ * Breaks a healthy database.
+ * @returns the state afterwards, and the milliseconds until Quorate no longer says that it can lose a node
+ */
 async function timeUntilNoticed(breakIt: (raft: FakeRaft) => void, healthyFor: number) {
   // On a busy machine an answer takes this long.
   const raft = new FakeRaft(100);
@@ -83,7 +86,8 @@ test('a healthy database gets few questions, and none of them twice', async () =
   await vi.advanceTimersByTimeAsync(10_000);
   raft.requests.clear();
   await vi.advanceTimersByTimeAsync(60_000);
-  // Three servers for a minute: the leader is asked every 0.9 s, the others every 3 s. Only these need an echo in between.
+  // Three servers for a minute: the leader is asked every 0.9 s, the others every 3 s. Only these need an echo in
+  // between.
   const perMinute = Object.fromEntries(raft.requests);
   expect(perMinute['cluster/status']).toBeLessThanOrEqual(110);
   expect(perMinute['echo']).toBeLessThanOrEqual(90);

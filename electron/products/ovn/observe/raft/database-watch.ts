@@ -90,7 +90,9 @@ export class DatabaseWatch {
     return !this.#leaderView.isUnconfirmed && this.sources.every(({ files }) => !files.reading);
   }
 
-  /** Servers that vote again after their disk was full but would not survive a restart, and a leader whose disk is full. */
+  /**
+   * Servers that vote again after their disk was full but would not survive a restart, and a leader whose disk is full.
+   */
   warnings(): readonly Warning[] {
     const { database } = this;
     const { id, short } = database;
@@ -172,8 +174,8 @@ export class DatabaseWatch {
   }
 
   /**
-   * Followers do not push the name of their new leader. So all are asked at each change of a row, and often while a server has no leader or names a
-   * different one.
+   * Followers do not push the name of their new leader. So all are asked at each change of a row, and often while a
+   * server has no leader or names a different one.
    */
   #followElection(): void {
     const { now } = this.options;

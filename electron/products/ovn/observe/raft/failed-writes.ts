@@ -13,9 +13,9 @@ const pace = 2000;
 const isFailure = ({ text }: LogLine) => text.includes(': write failed (');
 
 /**
- * The line that says why the last write of a standalone ovsdb-server to its file failed. Null if it succeeded. The log has a line for
- * each failed write: `2026-12-21T01:23:55.802Z|00003|ovsdb_log|WARN|/var/lib/ovn/ovnnb_db.db: write failed (No space left on device)`. The file
- * has a date in each entry: `{"_date":1797816235754,…}`, in milliseconds.
+ * The line that says why the last write of a standalone ovsdb-server to its file failed. Null if it succeeded. The log
+ * has a line for each failed write: `2026-12-21T01:23:55.802Z|00003|ovsdb_log|WARN|/var/lib/ovn/ovnnb_db.db: write
+ * failed (No space left on device)`. The file has a date in each entry: `{"_date":1797816235754,…}`, in milliseconds.
  * @param log the end of its log
  * @param file the end of its database file
  */

@@ -68,7 +68,9 @@ function cannotSync({ node, database }: ServerProblems, { quote }: LoggedError):
   };
 }
 
-/** Only a file that is gone, or whose contents are damaged, is given up: a wrong permission or a lock leaves it intact. */
+/**
+ * Only a file that is gone, or whose contents are damaged, is given up: a wrong permission or a lock leaves it intact.
+ */
 function cannotStart({ node, database }: ServerProblems, { reason, quote }: LoggedError): Impairment {
   const message = `${database.short} does not start on ${node}`;
   const isMissing = /open failed \(No such file/.test(reason);
@@ -83,9 +85,9 @@ function cannotStart({ node, database }: ServerProblems, { reason, quote }: Logg
 }
 
 /**
- * How to repair a database file with a gap. Entries that a server could not write are still missing after space was freed, and a server does not open
- * such a file: `record 38 with index 32 skips past expected index 20`. But the running server has them in memory, and a compaction writes them all
- * to a new file.
+ * How to repair a database file with a gap. Entries that a server could not write are still missing after space was
+ * freed, and a server does not open such a file: `record 38 with index 32 skips past expected index 20`. But the
+ * running server has them in memory, and a compaction writes them all to a new file.
  */
 export function rewrite(first: string, node: string, database: OvnDatabase): AdviceWithRemedy {
   const command = appctl(database, 'ovsdb-server/compact');

@@ -4,16 +4,20 @@ import type { ClusterStatus, ListedServer } from './cluster-status.ts';
 /** What the leader reports about another server: no messages arrive from it, or its copy does not catch up. */
 export type FollowerProblem = 'unreachable' | 'behind';
 
-/** Milliseconds for which a problem must last: a leader that was busy has old messages from everybody, and replicating a write over a slow link takes seconds. */
+/**
+ * Milliseconds for which a problem must last: a leader that was busy has old messages from everybody, and replicating a
+ * write over a slow link takes seconds.
+ */
 const confirmed: Readonly<Record<FollowerProblem, Millis>> = { unreachable: 300, behind: 5000 };
 
 /**
  * Milliseconds between two questions to the leader: while all is well, and while a problem is new.
  *
- * At worst a follower falls silent right after a message. If it is already late by {@link lateAfter} at a question, the next one is asked at the
- * moment of {@link silentAfter}. If not, that moment has passed at the next one: 400 + 900 = 1.3 s with an election timer of 1 s. The problem is
- * confirmed 0.3 s later, after 1.6 s. This leaves 0.4 s of the 2 s within which a verdict must change. A longer election timer makes this longer, since
- * followers then send less often. A server that hangs is still noticed in time, by `probe` in `database-server.ts`.
+ * At worst a follower falls silent right after a message. If it is already late by {@link lateAfter} at a question, the
+ * next one is asked at the moment of {@link silentAfter}. If not, that moment has passed at the next one: 400 + 900 =
+ * 1.3 s with an election timer of 1 s. The problem is confirmed 0.3 s later, after 1.6 s. This leaves 0.4 s of the 2 s
+ * within which a verdict must change. A longer election timer makes this longer, since followers then send less often.
+ * A server that hangs is still noticed in time, by `probe` in `database-server.ts`.
  */
 const leaderPace = { calm: 900, doubt: 320 };
 
@@ -25,8 +29,9 @@ interface Reported {
 }
 
 /**
- * What the leader of a Raft database knows about the other servers. A server can respond on its own socket, describe itself as a healthy member,
- * and still be unable to vote for a single entry, e.g. because its disk is full or the network drops its packets.
+ * What the leader of a Raft database knows about the other servers. A server can respond on its own socket, describe
+ * itself as a healthy member, and still be unable to vote for a single entry, e.g. because its disk is full or the
+ * network drops its packets.
  */
 export class LeaderView {
   #leadership = '';
@@ -74,7 +79,8 @@ export class LeaderView {
   }
 
   /**
-   * Whether the leader receives nothing from a server, and the server has not answered Quorate since this was first reported.
+   * Whether the leader receives nothing from a server, and the server has not answered Quorate since this was first
+   * reported.
    * @param answeredAt when it last answered Quorate
    */
   isMissing(serverId: string, answeredAt: Millis): boolean {

@@ -13,8 +13,8 @@ export interface PeerConnection {
 const established = '01';
 
 /**
- * The established TCP connections of the process in that pid file, without those of other programs that use the same server. Null if they could not
- * be read in time, or at all (no such process, or another user's).
+ * The established TCP connections of the process in that pid file, without those of other programs that use the same
+ * server. Null if they could not be read in time, or at all (no such process, or another user's).
  * @param timeout milliseconds
  */
 export function connectionsOf(
@@ -32,8 +32,8 @@ export function connectionsOf(
 }
 
 /**
- * Reads lines `LOCAL REMOTE STATE` from `/proc/net/tcp`. They are hexadecimal, with addresses in host order: `0B07E70A:19F1` is 10.231.7.11 port
- * 6641.
+ * Reads lines `LOCAL REMOTE STATE` from `/proc/net/tcp`. They are hexadecimal, with addresses in host order:
+ * `0B07E70A:19F1` is 10.231.7.11 port 6641.
  */
 export function readConnections(text: string): readonly PeerConnection[] {
   return text.split('\n').flatMap((line) => {

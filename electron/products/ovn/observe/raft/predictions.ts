@@ -3,8 +3,8 @@ import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { setsOf, withFollowersApart } from '../../../../core/observers/followers-apart.ts';
 
 /**
- * Adds what follows if the disk of the leader is full. It still leads and commits, until the last block of its file is full, too. Then it
- * steps down, and the others need a majority without it.
+ * Adds what follows if the disk of the leader is full. It still leads and commits, until the last block of its file is
+ * full, too. Then it steps down, and the others need a majority without it.
  */
 export function withFullLeader(database: DatabaseView, node: string): DatabaseView {
   const { voting, needed } = quorumOf(database);

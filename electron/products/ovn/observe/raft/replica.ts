@@ -34,8 +34,8 @@ export interface ReplicaFacts {
 }
 
 /**
- * Combines these facts. If the server does not respond, the replica has the last known values, `answers` is false, and `kind` is the reason: `frozen`
- * or `gone` from the engine, `stopped` from the node, otherwise `unknown`.
+ * Combines these facts. If the server does not respond, the replica has the last known values, `answers` is false, and
+ * `kind` is the reason: `frozen` or `gone` from the engine, `stopped` from the node, otherwise `unknown`.
  */
 export function replicaOf(facts: ReplicaFacts): Replica {
   const { node, row, status, answers } = facts;
@@ -85,8 +85,9 @@ export function replicaOf(facts: ReplicaFacts): Replica {
 }
 
 /**
- * The role as the software prints it. If the row of `_Server` contradicts the status, the row is newer. The server of a stand-by member is a `relay`
- * in OVSDB's terms; it is called stand-by here too, so that every screen uses the same word.
+ * The role as the software prints it. If the row of `_Server` contradicts the status, the row is newer. The server of a
+ * stand-by member is a `relay` in OVSDB's terms; it is called stand-by here too, so that every screen uses the same
+ * word.
  */
 function roleOf({ row, status, answers, left, memberRole }: ReplicaFacts): string | null {
   if (row === null || left) return answers || memberRole === null ? null : memberRole;

@@ -11,9 +11,10 @@ import { appctl } from '../ovsdb/appctl.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
 
 /**
- * Milliseconds that a problem must last. `broken`: after a restart the other servers need a moment to connect again. `leftover`: a node that is
- * removed disappears shortly before its vote. `kicked`: MicroOVN lets a voter that was replaced while it was away join its own database again.
- * `unlisted`: the leader's list is read a moment after a new server has joined.
+ * Milliseconds that a problem must last. `broken`: after a restart the other servers need a moment to connect again.
+ * `leftover`: a node that is removed disappears shortly before its vote. `kicked`: MicroOVN lets a voter that was
+ * replaced while it was away join its own database again. `unlisted`: the leader's list is read a moment after a new
+ * server has joined.
  */
 const delays = { broken: 5000, leftover: 2000, kicked: 30_000, unlisted: 3000 };
 
@@ -56,7 +57,10 @@ function leftovers({ database, server }: DatabaseFacts, { leader }: Quorum, last
     }));
 }
 
-/** Servers that are not in the list of the leader any more, but still run: with their old database, or after they have closed it. */
+/**
+ * Servers that are not in the list of the leader any more, but still run: with their old database, or after they have
+ * closed it.
+ */
 function kicked({ lab, database, isMember }: DatabaseFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
   const { id, short, replicas } = database;
   const servers = replicas.find(({ node }) => node === quorum.leader)?.servers ?? [];

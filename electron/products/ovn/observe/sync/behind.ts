@@ -1,7 +1,9 @@
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { KnownRow, Rows } from './rows.ts';
 
-/** Milliseconds that a row must differ before it counts, because two servers do not send their changes at the same time. */
+/**
+ * Milliseconds that a row must differ before it counts, because two servers do not send their changes at the same time.
+ */
 const settle = 300;
 /** Milliseconds after which a row that still differs means that the copy does not keep up. */
 const catchUp = 3000;
@@ -25,7 +27,9 @@ export function difference(source: Rows, copy: Rows, exclude: readonly string[] 
   };
 }
 
-/** Measures how many rows a backup is behind. A row counts after it has been missing or different for {@link settle} ms. */
+/**
+ * Measures how many rows a backup is behind. A row counts after it has been missing or different for {@link settle} ms.
+ */
 export class Behind {
   #since = new Map<string, Millis>();
 
@@ -52,7 +56,10 @@ export class Behind {
   }
 }
 
-/** Rows in words, e.g. `2 rows: Logical_Switch sw-a, Port_Group pg`. Rows with a name come first. @param most how many are listed */
+/**
+ * Rows in words, e.g. `2 rows: Logical_Switch sw-a, Port_Group pg`. Rows with a name come first.
+ * @param most how many are listed
+ */
 export function rowWords(rows: readonly KnownRow[], most = 3): string {
   const named = rows.toSorted((a, b) => Number(b.name !== '') - Number(a.name !== '')).slice(0, most);
   const words = named.map(({ table, name }) => (name === '' ? table : `${table} ${name}`));

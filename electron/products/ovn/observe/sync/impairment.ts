@@ -45,7 +45,9 @@ export function syncImpairment({ node, leads, sync, cut }: Replica, facts: CopyF
   };
 }
 
-/** Why clients cannot write although one copy is active: it cannot write either, or does not respond. Null if they can. */
+/**
+ * Why clients cannot write although one copy is active: it cannot write either, or does not respond. Null if they can.
+ */
 export function syncOutage(replicas: readonly Replica[], now: Millis): Outage | null {
   const active = replicas.filter(({ answers, leads }) => answers && leads === true);
   const [first] = active;

@@ -15,8 +15,9 @@ export interface SyncFacts {
 }
 
 /**
- * Combines what is known about one copy. If its server does not respond, the replica has the last known values, `answers` is false, and `kind` is the
- * reason. A node that never had a server has no copy: this is known, so `answers` is true.
+ * Combines what is known about one copy. If its server does not respond, the replica has the last known values,
+ * `answers` is false, and `kind` is the reason. A node that never had a server has no copy: this is known, so `answers`
+ * is true.
  */
 export function syncReplica(facts: {
   readonly node: WatchedNode;

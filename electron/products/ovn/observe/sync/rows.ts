@@ -7,7 +7,10 @@ import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
 import { OvsdbConnection } from '../ovsdb/ovsdb-connection.ts';
 
-/** What is needed to compare a row in two copies. Replication keeps the UUIDs (replication.c), so they identify a row in both. */
+/**
+ * What is needed to compare a row in two copies. Replication keeps the UUIDs (replication.c), so they identify a row in
+ * both.
+ */
 export interface KnownRow {
   readonly table: string;
   /** Empty if the row has no name. */
@@ -22,8 +25,8 @@ export type Rows = ReadonlyMap<string, KnownRow>;
 const timeout = 10_000;
 
 /**
- * Hashes of all rows of one database on one node. A `monitor` (RFC 7047) keeps them up to date: it transfers the contents once, and then every row
- * that changes.
+ * Hashes of all rows of one database on one node. A `monitor` (RFC 7047) keeps them up to date: it transfers the
+ * contents once, and then every row that changes.
  */
 export class SyncRows {
   readonly #connection: OvsdbConnection;
@@ -92,7 +95,10 @@ export class SyncRows {
   }
 }
 
-/** The request for all columns of all tables, except the ephemeral ones. @param schema the answer of `get_schema` (RFC 7047 section 3.2) */
+/**
+ * The request for all columns of all tables, except the ephemeral ones.
+ * @param schema the answer of `get_schema` (RFC 7047 section 3.2)
+ */
 export function monitorRequest(schema: Json): Record<string, { readonly columns: readonly string[] }[]> {
   const { tables } = schema as unknown as {
     tables: Record<string, { columns: Record<string, { ephemeral?: boolean }> }>;

@@ -13,7 +13,10 @@ const database = {
   ctl: '/run/nb.ctl',
 } as const;
 
-/** A server that answers at once: as OVSDB does on its database socket, and with this `sync-status` on its control socket. */
+/**
+ * A server that answers at once: as OVSDB does on its database socket, and with this `sync-status` on its control
+ * socket.
+ */
 function server(status = 'state: active\n') {
   const asked: string[] = [];
   const open = (path: string): NodeSocket => {

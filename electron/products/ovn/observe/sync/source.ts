@@ -11,20 +11,24 @@ export interface SyncSourceOptions extends Pick<ServerOptions, 'sockets' | 'node
   readonly onChange: (what: 'role' | 'same') => void;
 }
 
-/** Milliseconds between two questions. This is less than `probe.idle`, so that no server needs an `echo` in addition. */
+/**
+ * Milliseconds between two questions. This is less than `probe.idle`, so that no server needs an `echo` in addition.
+ */
 export const calmPace = 900;
 const statusTimeout = 2000;
 /** Milliseconds after which a status is out of date. */
 const statusLife = 15_000;
 /**
- * Milliseconds for which an established connection is not checked again if the status stays the same and `ask` is not called. A check takes 10 ms
- * of processor time in the node, a hundred times as much as a question to the server, because the kernel goes through the table of all its sockets.
+ * Milliseconds for which an established connection is not checked again if the status stays the same and `ask` is not
+ * called. A check takes 10 ms of processor time in the node, a hundred times as much as a question to the server,
+ * because the kernel goes through the table of all its sockets.
  */
 const connectionLife = 5000;
 
 /**
- * One database of an active-backup pair on one node: whether its server responds, its `sync-status`, and whether its process has a connection to the
- * source in that status. The server pushes none of this, so it is read at a regular pace.
+ * One database of an active-backup pair on one node: whether its server responds, its `sync-status`, and whether its
+ * process has a connection to the source in that status. The server pushes none of this, so it is read at a regular
+ * pace.
  */
 export class SyncSource {
   readonly #server: DatabaseServer;
@@ -120,7 +124,10 @@ export class SyncSource {
     this.#server.setPace(pace);
   }
 
-  /** Reads status and connection now, because something has changed. Resolves after the answer or its time limit; never rejects. */
+  /**
+   * Reads status and connection now, because something has changed. Resolves after the answer or its time limit; never
+   * rejects.
+   */
   ask(): Promise<void> {
     this.#connectionsAt = null;
     return this.#server.ask();

@@ -7,8 +7,8 @@ interface Copies {
 }
 
 /**
- * How several active copies of a database differ: rows that exist on only one node, rows that are missing on one, and rows with different contents,
- * e.g. `Only on node-1: 1 row: Logical_Switch a.` Null while a copy is unknown.
+ * How several active copies of a database differ: rows that exist on only one node, rows that are missing on one, and
+ * rows with different contents, e.g. `Only on node-1: 1 row: Logical_Switch a.` Null while a copy is unknown.
  */
 export function splitWords(copies: Copies, nodes: readonly string[]): string | null {
   const pairs = nodes.flatMap((a, index) =>

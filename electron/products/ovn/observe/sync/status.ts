@@ -6,9 +6,15 @@ export interface SyncStatus {
   readonly state: 'active' | 'backup';
   /** The source as printed, e.g. `tcp:172.28.31.11:6641`; null for an active server. */
   readonly from: string | null;
-  /** The line about the source as printed, e.g. `replicating: tcp:…`, `connecting: tcp:…`, `not connected to tcp:…`; null for an active server. */
+  /**
+   * The line about the source as printed, e.g. `replicating: tcp:…`, `connecting: tcp:…`, `not connected to tcp:…`;
+   * null for an active server.
+   */
   readonly line: string | null;
-  /** The line begins with `replicating`. This is still the case long after the source died, so it does not prove anything. */
+  /**
+   * The line begins with `replicating`. This is still the case long after the source died, so it does not prove
+   * anything.
+   */
   readonly replicating: boolean;
   /** Tables that are not replicated, e.g. `OVN_Northbound:Address_Set`. Only printed with `replicating`. */
   readonly exclude: readonly string[];
@@ -17,7 +23,8 @@ export interface SyncStatus {
 const sourceLine = /^(?:replicating: |connecting: |not connected to |Replication to \()([^\s,)]+)/;
 
 /**
- * Reads the output of `sync-status`. The order of the lines differs: `database:` is the last one in OVS 3.1, and the first one in 3.5.
+ * Reads the output of `sync-status`. The order of the lines differs: `database:` is the last one in OVS 3.1, and the
+ * first one in 3.5.
  * @throws LabError 'source/unreadable' without a line `state:`
  * @see https://github.com/openvswitch/ovs/blob/main/ovsdb/replication.c replication_status
  */

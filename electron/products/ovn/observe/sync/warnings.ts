@@ -10,7 +10,10 @@ import { unknownCause } from '../../../../core/recipes/causes.ts';
 import { splitWords } from './split-words.ts';
 import type { RowDifference } from './behind.ts';
 
-/** Milliseconds that a problem must last. After a promotion the servers report their roles one by one, and a backup needs a moment to connect. */
+/**
+ * Milliseconds that a problem must last. After a promotion the servers report their roles one by one, and a backup
+ * needs a moment to connect.
+ */
 const delays = { role: 500, connection: 2000, stopped: 2000, silent: 3000 };
 /** Milliseconds that the first comparison of the rows in a split may take. */
 const firstComparison = 5000;
@@ -28,7 +31,10 @@ export interface SyncFacts {
   readonly subjects: readonly SyncSubject[];
 }
 
-/** Warnings about databases without votes: several active copies, none, and backups that replicate nothing, even if they report that they do. */
+/**
+ * Warnings about databases without votes: several active copies, none, and backups that replicate nothing, even if they
+ * report that they do.
+ */
 export function syncWarnings({ lab, subjects }: SyncFacts, lasts: Lasts): readonly Warning[] {
   return subjects.flatMap((subject) => {
     const database = subject.view();
@@ -107,7 +113,9 @@ function activeHangs(lab: string, database: DatabaseView, node: string): readonl
   return [{ code: 'database/active-silent', message, ...advice, node, database: id }];
 }
 
-/** How to get an active copy: the server that was active has all rows, and of the backups the one that lacked fewest. */
+/**
+ * How to get an active copy: the server that was active has all rows, and of the backups the one that lacked fewest.
+ */
 function activation(
   lab: string,
   { promotedBy, replicas }: DatabaseView,

@@ -29,7 +29,10 @@ export interface SyncWatchOptions {
   readonly onConfirm: () => void;
 }
 
-/** Milliseconds between two questions to each server: while all is well, for `hurryFor` after a problem started, and later. */
+/**
+ * Milliseconds between two questions to each server: while all is well, for `hurryFor` after a problem started, and
+ * later.
+ */
 const pace = { calm: calmPace, news: 100, stalled: 500 };
 const hurryFor = 30_000;
 /** Milliseconds for which changes are collected, to compare them together. */
@@ -37,7 +40,10 @@ const comparePace = 150;
 /** The same before the first comparison, because somebody may wait for it. */
 const firstCompare = 10;
 
-/** One database over all nodes that is replicated by `--sync-from`: which copy is active, what each backup replicates, and how far it is behind. */
+/**
+ * One database over all nodes that is replicated by `--sync-from`: which copy is active, what each backup replicates,
+ * and how far it is behind.
+ */
 export class SyncWatch {
   readonly #sources: NodeSources<SyncSource>;
   readonly #contents: NodeSources<SyncRows & { readonly asking: boolean }>;
@@ -87,7 +93,9 @@ export class SyncWatch {
     return this.#sources.all;
   }
 
-  /** The servers whose rows may be shown. A backup that cannot write calls itself active, but its rows are out of date. */
+  /**
+   * The servers whose rows may be shown. A backup that cannot write calls itself active, but its rows are out of date.
+   */
   get readable(): readonly SyncSource[] {
     const active = this.view().replicas.filter(({ answers, leads }) => answers && leads === true);
     const stuck = active.filter(({ impaired }) => impaired !== undefined).map(({ node }) => node);
@@ -188,7 +196,10 @@ export class SyncWatch {
     });
   }
 
-  /** Measures how far each backup is behind its source, or behind the only active copy if the source is a virtual address. */
+  /**
+   * Measures how far each backup is behind its source, or behind the only active copy if the source is a virtual
+   * address.
+   */
   #compare(): void {
     const { replicas } = this.view();
     const { leader } = quorumOf(this.view());

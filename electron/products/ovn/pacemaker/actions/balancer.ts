@@ -117,7 +117,10 @@ function tellsChecks(view: LabView, nodes: readonly string[]): string {
   return `${listed(up)} are UP, and ${promoted.length === 0 ? 'none' : listed(promoted)} is promoted: ${checks}`;
 }
 
-/** Null if the last check of every server only connected (`L4OK`, `L4CON`, `L4TOUT`), and no server is about to go down (`UP 1/2`). */
+/**
+ * Null if the last check of every server only connected (`L4OK`, `L4CON`, `L4TOUT`), and no server is about to go down
+ * (`UP 1/2`).
+ */
 function unchecked(view: LabView, nodes: readonly string[]): string | null {
   const other = nodes.filter(
     (node) => !checkOf(view, node).startsWith('L4') || serverIn(view, node)?.parts?.['status']?.startsWith('UP 1/'),
@@ -131,7 +134,10 @@ function unanswered(view: LabView): string | null {
   return checkOf(view, node) === 'L7OK' ? null : `${node}: ${factOf(view, node)}`;
 }
 
-/** Writes a value to the Northbound six times, then removes it on the active server. The address is passed as an argument, not as part of the script. */
+/**
+ * Writes a value to the Northbound six times, then removes it on the active server. The address is passed as an
+ * argument, not as part of the script.
+ */
 function sixWrites(asked: ActionRequest): readonly NodeCommand[] {
   const { nb } = remotes(masterIp(subnetsOf(asked), settingsOf(asked.request)), settingsOf(asked.request));
   const loop =

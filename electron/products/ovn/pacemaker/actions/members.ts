@@ -20,7 +20,10 @@ export function memberOf({ node }: NodeActionRequest): string {
   return node;
 }
 
-/** A node on which commands for the whole cluster can run. @throws LabError 'node/not-running' if there is none, 'source/silent' if that is unknown */
+/**
+ * A node on which commands for the whole cluster can run.
+ * @throws LabError 'node/not-running' if there is none, 'source/silent' if that is unknown
+ */
 export function controlNode(lab: ActionRequest, but = ''): string {
   return peerOf(lab, configuredOf(lab), but);
 }

@@ -9,7 +9,9 @@ import { memberOf, nodeWords, settled, statusOf, controlNode } from './members.t
 import { compareSteps } from '../keep-rows.ts';
 import { returnSteps } from '../takeover.ts';
 
-/** Maintenance of a node. In standby it stays a member and votes. If its cluster is stopped, it leaves the membership. */
+/**
+ * Maintenance of a node. In standby it stays a member and votes. If its cluster is stopped, it leaves the membership.
+ */
 export const nodeActions: readonly RecipeAction[] = [
   nodeAction({
     info: {

@@ -8,7 +8,9 @@ import { missingPromotion } from '../health.ts';
 import { settingsOf } from '../settings.ts';
 import { portOf } from '../../workloads/demo-ports.ts';
 
-/** Corosync is told to expect one vote (corosync-quorumtool(8)), and pcs takes the lost nodes out of its configuration. */
+/**
+ * Corosync is told to expect one vote (corosync-quorumtool(8)), and pcs takes the lost nodes out of its configuration.
+ */
 export const recover = recoverQuorum({
   byFiles: ['nb'],
   madeAgain: ['corosync', 'sb'],

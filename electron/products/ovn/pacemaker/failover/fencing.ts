@@ -17,8 +17,8 @@ const needHelp = ['meatware', 'suicide', 'ssh', 'external/ssh'];
 const statusLimit = '--timeout=8';
 
 /**
- * A simulation assumes that fencing succeeds. This asks the fencers of the remaining nodes for the devices that can fence the target,
- * and for their status, with `stonith_admin` of Pacemaker 2.1. Nothing is fenced.
+ * A simulation assumes that fencing succeeds. This asks the fencers of the remaining nodes for the devices that can
+ * fence the target, and for their status, with `stonith_admin` of Pacemaker 2.1. Nothing is fenced.
  * @returns null if a device works, or all devices of a level of the fencing topology
  */
 export async function unfenced(

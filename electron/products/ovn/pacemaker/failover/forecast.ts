@@ -9,8 +9,8 @@ export interface Obstacle {
   /** What Pacemaker would do, to follow "Pacemaker would", e.g. `promote no server`. */
   readonly would: string;
   /**
-   * With all of these, the same simulation works, and with one less it does not. Empty if nothing has to be changed, because a server
-   * only has to start. Null if the cause is not known.
+   * With all of these, the same simulation works, and with one less it does not. Empty if nothing has to be changed,
+   * because a server only has to start. Null if the cause is not known.
    */
   readonly repairs: readonly Repair[] | null;
   /** What Pacemaker says about it. */
@@ -53,7 +53,10 @@ export interface ForecastOptions {
 /** With more differences than these, the search for a cause would keep a node busy for too long. */
 const mostRepairs = 24;
 
-/** Asks `crm_simulate` what would happen without each node, and what is in the way. @throws LabError if Pacemaker's tools fail */
+/**
+ * Asks `crm_simulate` what would happen without each node, and what is in the way.
+ * @throws LabError if Pacemaker's tools fail
+ */
 export async function forecastOf({ ask, node, mon, resource }: ForecastOptions): Promise<Forecast> {
   const { stdout: cib } = await answerTo(ask, { label: 'cib', words: ['cibadmin', '--query', '--local'] });
   const online = mon.nodes.filter((one) => one.online).map(({ name }) => name);
@@ -101,7 +104,10 @@ export async function forecastOf({ ask, node, mon, resource }: ForecastOptions):
   return { ...known, active, stuck: null, losses, passedOver };
 }
 
-/** Takes everything back in a copy of the CIB, then leaves out each repair without which the outcome is still as it should be. */
+/**
+ * Takes everything back in a copy of the CIB, then leaves out each repair without which the outcome is still as it
+ * should be.
+ */
 async function causeOf(
   scheduler: Scheduler,
   without: readonly string[],

@@ -27,7 +27,10 @@ export interface ClusterState {
   readonly mon: CrmMon;
 }
 
-/** Keeps a forecast for the present state of a cluster. It only simulates when the configuration or the state has changed. */
+/**
+ * Keeps a forecast for the present state of a cluster. It only simulates when the configuration or the state has
+ * changed.
+ */
 export class Forecaster implements Part {
   /** It can be for a state that has just ended. Null before the first one, and if the last attempt failed. */
   forecast: Forecast | null = null;

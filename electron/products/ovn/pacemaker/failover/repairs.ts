@@ -34,8 +34,8 @@ const usual = [
 ];
 
 /**
- * Everything that somebody has added to a whole `<cib>` (xml/pacemaker-3.9.rng). This does not know what stands in the way of a failover:
- * a simulation with each repair shows that. The commands are those of pcs 0.11.
+ * Everything that somebody has added to a whole `<cib>` (xml/pacemaker-3.9.rng). This does not know what stands in the
+ * way of a failover: a simulation with each repair shows that. The commands are those of pcs 0.11.
  * @param addresses the resources that have to run beside the promoted server
  */
 export function repairsIn(cib: Element, addresses: readonly string[]): readonly CibRepair[] {
@@ -211,7 +211,9 @@ function constraints(configuration: Element | null, addresses: readonly string[]
   return [...added, ...missing];
 }
 
-/** Removes the constraints that moves and bans of a resource have left. The action only clears those of the databases. */
+/**
+ * Removes the constraints that moves and bans of a resource have left. The action only clears those of the databases.
+ */
 export const clearing = (resource: string): Pick<Repair, 'command' | 'remedy'> => ({
   command: `pcs resource clear ${resource}`,
   ...(resource === clone ? { remedy: actionRemedy('clear') } : {}),

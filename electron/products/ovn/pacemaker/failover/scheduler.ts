@@ -61,7 +61,9 @@ export class Scheduler {
     return this.#simulate(`without ${nodes.join(' ')}`, this.options.cib, nodes);
   }
 
-  /** The same after some of the {@link repairs}, and after the servers that can start then have reported their scores. */
+  /**
+   * The same after some of the {@link repairs}, and after the servers that can start then have reported their scores.
+   */
   repaired(nodes: readonly string[], repairs: readonly Repair[]): Promise<Outcome> {
     const commands = repairs.map(({ command }) => command);
     const cib = this.#parse();

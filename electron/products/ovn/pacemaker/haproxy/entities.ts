@@ -4,8 +4,8 @@ import type { WatchedServer } from './balancer-source.ts';
 import { balancerProblemOf, type Backend, type BalancerFacts } from './facts.ts';
 
 /**
- * The balancer's backends as entities of the lab. A backend is on each node that gets its traffic, which are all servers that are UP. While the
- * balancer does not respond, it is on no node.
+ * The balancer's backends as entities of the lab. A backend is on each node that gets its traffic, which are all
+ * servers that are UP. While the balancer does not respond, it is on no node.
  */
 export function backendEntities(facts: BalancerFacts, backends: readonly Backend[]): readonly EntityView[] {
   const condition = balancerProblemOf(facts);

@@ -94,8 +94,8 @@ function joined(kept: EntitiesView | null, balancer: Observed, own: EntitiesView
 }
 
 /**
- * Why clients cannot write to a database through the balancer, though one copy is active. Null if HAProxy sends all of them to that copy, and if
- * its state is unknown: that has a warning of its own.
+ * Why clients cannot write to a database through the balancer, though one copy is active. Null if HAProxy sends all of
+ * them to that copy, and if its state is unknown: that has a warning of its own.
  * @param active node with the active copy; null if there is none
  */
 export function balancerOutage(facts: BalancerFacts, { name, short }: Backend, active: string | null): Outage | null {

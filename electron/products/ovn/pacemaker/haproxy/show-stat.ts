@@ -8,7 +8,10 @@ export interface ServerStat {
   readonly status: string;
   /** Whether it gets new connections: its status begins with `UP`, or is `no check`. */
   readonly up: boolean;
-  /** Result of the last check, e.g. `L7OK`, `L7TOUT`, `L4CON`, without the `* ` of a running check; null before the first check. */
+  /**
+   * Result of the last check, e.g. `L7OK`, `L7TOUT`, `L4CON`, without the `* ` of a running check; null before the
+   * first check.
+   */
   readonly check: string | null;
   /** Seconds since it went up or down; null if the column is missing. */
   readonly lastChange: number | null;
@@ -27,9 +30,9 @@ export interface BackendStat {
 /**
  * Parses the output of `show stat` on HAProxy's stats socket, or of `/stats;csv`, which is the same: the CSV of the
  * "HAProxy Management Guide" 2.6, section 9.1 ("CSV format"). Columns are found by the names in the first line,
- * `# pxname,svname,…`, as that section recommends. Each line is a FRONTEND, a server or a BACKEND (`svname`), and values
- * with a comma are quoted. `test/fixtures/ha/show-stat.csv` has an example from HAProxy 2.6.12. Backends without servers
- * are left out.
+ * `# pxname,svname,…`, as that section recommends. Each line is a FRONTEND, a server or a BACKEND (`svname`), and
+ * values with a comma are quoted. `test/fixtures/ha/show-stat.csv` has an example from HAProxy 2.6.12. Backends without
+ * servers are left out.
  * @throws LabError 'source/unreadable' without that first line
  */
 export function readShowStat(text: string): readonly BackendStat[] {

@@ -6,9 +6,9 @@ import { statsSocket, type WatchedServer } from './balancer-source.ts';
 import { balancerProblemOf, type Backend, type BalancerFacts } from './facts.ts';
 
 /**
- * Milliseconds for which each state must last before it is reported. HAProxy marks a server as DOWN after two failed checks, and as UP after one
- * good check. A check without a response takes 2 s. So during a failover, the old server can be UP beside the new one for up to 5 s. When HAProxy
- * starts, all servers are UP.
+ * Milliseconds for which each state must last before it is reported. HAProxy marks a server as DOWN after two failed
+ * checks, and as UP after one good check. A check without a response takes 2 s. So during a failover, the old server
+ * can be UP beside the new one for up to 5 s. When HAProxy starts, all servers are UP.
  */
 const delays = { noServer: 500, differs: 4000, several: 6000 };
 

@@ -4,8 +4,9 @@ import { unknownCause } from '../../../../core/recipes/causes.ts';
 import { bestReport, type NodeReport } from './node-reports.ts';
 
 /**
- * Marks the replicas on nodes that respond, but that Pacemaker does not count as online. Such a node keeps its vote as long as Corosync
- * has it as a member (votequorum(5)). About nodes that are stopped or disconnected, the engine knows better what is wrong.
+ * Marks the replicas on nodes that respond, but that Pacemaker does not count as online. Such a node keeps its vote as
+ * long as Corosync has it as a member (votequorum(5)). About nodes that are stopped or disconnected, the engine knows
+ * better what is wrong.
  */
 export function withAbsent(database: DatabaseView, reports: readonly NodeReport[]): DatabaseView {
   const best = bestReport(reports)?.opinion;

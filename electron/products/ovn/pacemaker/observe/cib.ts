@@ -12,7 +12,10 @@ export interface Constraint {
   readonly ties?: 'afterPromotion' | 'colocated';
   /** Created by `pcs resource move-with-constraint` or `ban`. It stays until `pcs resource clear`. */
   readonly leftByMove: boolean;
-  /** Only for a location. `on` says whether it holds for a node, and is missing for a rule that depends on more than names. */
+  /**
+   * Only for a location. `on` says whether it holds for a node, and is missing for a rule that depends on more than
+   * names.
+   */
   readonly location?: { readonly score: number; readonly on?: (node: string) => boolean };
 }
 

@@ -11,8 +11,8 @@ import { certificateOf } from '../tls.ts';
 import type { Observations } from '../../../../core/observers/observer.ts';
 
 /**
- * Adds to a watch what clients get at the only address that they know: the virtual one, or that of the load balancer. It wraps all other
- * watches, so that nothing is tried during an outage that one of them explains.
+ * Adds to a watch what clients get at the only address that they know: the virtual one, or that of the load balancer.
+ * It wraps all other watches, so that nothing is tried during an outage that one of them explains.
  */
 export function watchClients(lab: ObservedLab, behind: OpenWatch): Watch {
   const observe = lab.nest(behind);
@@ -48,8 +48,8 @@ export function watchClients(lab: ObservedLab, behind: OpenWatch): Watch {
 }
 
 /**
- * Marks the warnings about what a run has yet to start, so that they are not shown while it runs. A new cluster has no quorum, then no
- * promoted server, then no address. The chassis of a node is started last, when all of that works.
+ * Marks the warnings about what a run has yet to start, so that they are not shown while it runs. A new cluster has no
+ * quorum, then no promoted server, then no address. The chassis of a node is started last, when all of that works.
  */
 export function whileForming({
   warnings,

@@ -27,8 +27,8 @@ export interface Quorumtool {
 }
 
 /**
- * `corosync-quorumtool -s` of Corosync 3.1 (tools/corosync-quorumtool.c): lines `Key: value`, then a table. Its exit code only says whether
- * there is quorum, not whether the tool worked.
+ * `corosync-quorumtool -s` of Corosync 3.1 (tools/corosync-quorumtool.c): lines `Key: value`, then a table. Its exit
+ * code only says whether there is quorum, not whether the tool worked.
  * @throws LabError 'source/unreadable'
  */
 export function readQuorumtool(text: string): Quorumtool {
@@ -99,7 +99,10 @@ export interface ConfiguredNode {
   readonly name: string;
 }
 
-/** The nodes in `corosync.conf`(5): the sections `node { … }` of its `nodelist`, each with `nodeid` and `name`, as pcs writes them. */
+/**
+ * The nodes in `corosync.conf`(5): the sections `node { … }` of its `nodelist`, each with `nodeid` and `name`, as pcs
+ * writes them.
+ */
 export function readConfiguredNodes(text: string): readonly ConfiguredNode[] {
   return [...text.matchAll(/^\s*node \{([^}]*)\}/gm)].flatMap(([, section = '']) => {
     const field = (key: string) => new RegExp(`^\\s*${key}:\\s*(\\S+)\\s*$`, 'm').exec(section)?.[1];

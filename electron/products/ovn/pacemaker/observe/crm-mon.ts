@@ -38,7 +38,10 @@ export interface History {
   readonly node: string;
   readonly resource: string;
   readonly failCount: number;
-  /** It failed as often as its `migration-threshold` allows, so it cannot run on this node until the failures are cleaned up. */
+  /**
+   * It failed as often as its `migration-threshold` allows, so it cannot run on this node until the failures are
+   * cleaned up.
+   */
   readonly blocked: boolean;
   /** Time, as printed. Null if it is not known. */
   readonly lastFailure: string | null;
@@ -78,8 +81,8 @@ export interface CrmMon {
 }
 
 /**
- * `crm_mon -1 --inactive --output-as=xml` of Pacemaker 2.1 (xml/api/crm_mon-2.25.rng): <pacemaker-result> with <summary>, <nodes>,
- * <resources>, <node_attributes>, <node_history>, <failures>.
+ * `crm_mon -1 --inactive --output-as=xml` of Pacemaker 2.1 (xml/api/crm_mon-2.25.rng): <pacemaker-result> with
+ * <summary>, <nodes>, <resources>, <node_attributes>, <node_history>, <failures>.
  * @throws LabError 'source/unreadable'
  */
 export function readCrmMon(text: string): CrmMon {
@@ -153,7 +156,10 @@ function readInstance(element: Element): Instance {
   };
 }
 
-/** The status that the text output of crm_mon has for these attributes (lib/pengine/pe_output.c of 2.1, `node_text_status`). */
+/**
+ * The status that the text output of crm_mon has for these attributes (lib/pengine/pe_output.c of 2.1,
+ * `node_text_status`).
+ */
 function statusOf(node: Element): string {
   const online = isTrue(node, 'online');
   const pending = isTrue(node, 'pending');

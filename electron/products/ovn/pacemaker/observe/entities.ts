@@ -73,8 +73,8 @@ export function readEntities(
 }
 
 /**
- * The resources in the configuration on disk, for when Pacemaker responds on no node. If it does not run at all, they are stopped. If it runs
- * but does not respond, their state is unknown.
+ * The resources in the configuration on disk, for when Pacemaker responds on no node. If it does not run at all, they
+ * are stopped. If it runs but does not respond, their state is unknown.
  */
 function storedEntities(all: readonly NodeReport[]): readonly EntityView[] {
   const isSilent = silentNodes(all).length > 0;
@@ -96,7 +96,10 @@ function storedEntities(all: readonly NodeReport[]): readonly EntityView[] {
   }));
 }
 
-/** All constraints on a resource and its clone, in one line. Its parts name the resources that it waits for, and is kept with. */
+/**
+ * All constraints on a resource and its clone, in one line. Its parts name the resources that it waits for, and is kept
+ * with.
+ */
 function constraintsOf(cib: Cib | null | undefined, names: readonly (string | null | undefined)[]): readonly Fact[] {
   const own = (cib?.constraints ?? []).filter(({ resources }) => resources.some((id) => names.includes(id)));
   const tied = own.flatMap(({ ties, resources: [first = '', second = ''] }) => {

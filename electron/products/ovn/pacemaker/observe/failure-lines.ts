@@ -10,8 +10,9 @@ import { resourceOf, type Failure } from './crm-mon.ts';
 const searchLimit = 10_000;
 
 /**
- * The line in Pacemaker's log for each failed action. The log is searched once for each: the recovery writes so much that the line is soon
- * far from its end. The agent's own output is no cause, because OVN's agent also prints errors when it succeeds.
+ * The line in Pacemaker's log for each failed action. The log is searched once for each: the recovery writes so much
+ * that the line is soon far from its end. The agent's own output is no cause, because OVN's agent also prints errors
+ * when it succeeds.
  */
 export class FailureLines implements Part {
   /** Undefined while it is searched, null if there is none. */
@@ -62,8 +63,9 @@ export class FailureLines implements Part {
 const keyOf = ({ node, key, call, at }: Failure): string => `${node} ${key} ${call} ${at}`;
 
 /**
- * The last of these lines that is about a failure. The controller of Pacemaker 2.1 logs `Result of monitor operation for ovndb_servers on
- * node-2: not running | … call=22 key=ovndb_servers_monitor_15000 rc=7`. A recurring action has the same call each time.
+ * The last of these lines that is about a failure. The controller of Pacemaker 2.1 logs `Result of monitor operation
+ * for ovndb_servers on node-2: not running | … call=22 key=ovndb_servers_monitor_15000 rc=7`. A recurring action has
+ * the same call each time.
  */
 export function failureLine({ node, key, call }: Failure, results: string, now: number): Quote | null {
   const line = readLines(results, pacemakerLog, { node, before: null, changedAt: now }).findLast(

@@ -140,7 +140,8 @@ describe('the membership', () => {
     const view = membershipView(all, null);
     expect(view.replicas[0]?.servers).toEqual([1, 2, 3].map((k) => ({ id: `${k}`, address: `p${k}`, node: `p${k}` })));
     expect(quorumOf(view)).toMatchObject({ state: 'unknown', leader: null });
-    // A running Corosync counts more than the configuration of a node that was stopped before the others changed theirs.
+    // A running Corosync counts more than the configuration of a node that was stopped before the others changed
+    // theirs.
     const four = [...halted.configured, { id: '4', name: 'p4' }];
     const later = three({ p3: { opinion: { ...none, configured: four } } });
     expect(membershipView(later, null).replicas[0]?.servers.map(({ id }) => id)).toEqual(['1', '2', '3']);

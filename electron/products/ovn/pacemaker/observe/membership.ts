@@ -34,8 +34,8 @@ export interface MembershipFacts {
 }
 
 /**
- * The partition of each node, as that node sees it. Corosync has no leader. The node shown as leader is Pacemaker's designated controller (DC),
- * if the node itself says that it is the DC.
+ * The partition of each node, as that node sees it. Corosync has no leader. The node shown as leader is Pacemaker's
+ * designated controller (DC), if the node itself says that it is the DC.
  */
 export function membershipView(all: readonly MembershipFacts[], leaderlessSince: Millis | null): DatabaseView {
   const servers = knownServers(all);
@@ -43,9 +43,11 @@ export function membershipView(all: readonly MembershipFacts[], leaderlessSince:
   const responding = all.filter(({ answers, opinion }) => answers && opinion?.corosync != null);
   const best = responding.find(({ opinion }) => opinion?.corosync?.quorate) ?? responding[0];
   const needed = best?.opinion?.corosync?.needed;
-  // Only Pacemaker knows the DC. If it runs but responds on no node, the DC is unknown. That does not mean that there is an election.
+  // Only Pacemaker knows the DC. If it runs but responds on no node, the DC is unknown. That does not mean that there
+  // is an election.
   const noDc = !all.some(({ answers, opinion }) => answers && opinion?.pacemaker != null);
-  // If too few nodes respond to us, but Corosync on one of them has quorum, then its members are there and only respond late.
+  // If too few nodes respond to us, but Corosync on one of them has quorum, then its members are there and only respond
+  // late.
   const present =
     best?.opinion?.corosync?.quorate === true && responding.length < (needed ?? 0) ? best.opinion.corosync.members : [];
   // Neither is there one if the others name a DC whose own tools are slow or hang.
@@ -67,15 +69,18 @@ export function membershipView(all: readonly MembershipFacts[], leaderlessSince:
   };
 }
 
-/** Under these policies, Pacemaker keeps the databases running without a quorum (`no-quorum-policy` in pacemaker-schedulerd(7)). */
+/**
+ * Under these policies, Pacemaker keeps the databases running without a quorum (`no-quorum-policy` in
+ * pacemaker-schedulerd(7)).
+ */
 function withoutQuorum(policy: string | undefined): Pick<DatabaseView, 'withoutQuorum'> {
   if (policy === 'ignore') return { withoutQuorum: 'continues' };
   return policy === 'freeze' ? { withoutQuorum: 'freezes' } : {};
 }
 
 /**
- * All configured nodes, running or not. corosync-cfgtool only lists IDs, so the names come from the other tools. If Corosync runs nowhere, the
- * list is read from corosync.conf on the nodes that respond.
+ * All configured nodes, running or not. corosync-cfgtool only lists IDs, so the names come from the other tools. If
+ * Corosync runs nowhere, the list is read from corosync.conf on the nodes that respond.
  */
 function knownServers(all: readonly MembershipFacts[]): readonly KnownServer[] {
   const names = new Map<string, string>();
@@ -128,7 +133,8 @@ function replicaOf(facts: MembershipFacts, servers: readonly KnownServer[]): Rep
         .filter(({ id }) => id !== own?.id)
         .map(({ id, state }) => (state === 'connected' ? `->${id}` : `(->${id})`)),
     ),
-    // Empty if other nodes list this node but it has no configuration itself: pcs was interrupted between writing the files.
+    // Empty if other nodes list this node but it has no configuration itself: pcs was interrupted between writing the
+    // files.
     servers: corosync === null && (!belongs || opinion?.configured.length === 0) ? [] : servers,
     source: 'corosync-quorumtool, corosync-cfgtool and crm_mon',
     observedAt: facts.lastAnswerAt,

@@ -22,8 +22,8 @@ export interface ReportedRole {
 }
 
 /**
- * The report that counts for the whole cluster: from a node that responds, preferably in the partition with quorum, then connected, then the
- * DC. Null if Pacemaker responds on no node.
+ * The report that counts for the whole cluster: from a node that responds, preferably in the partition with quorum,
+ * then connected, then the DC. Null if Pacemaker responds on no node.
  */
 export function bestReport<T extends NodeReport>(all: readonly T[]): T | null {
   const rank = ({ node, cut, opinion }: T) =>
@@ -32,7 +32,10 @@ export function bestReport<T extends NodeReport>(all: readonly T[]): T | null {
   return usable.toSorted((a, b) => rank(a) - rank(b))[0] ?? null;
 }
 
-/** Nodes on which Pacemaker runs but does not respond. If it responds on any node, that is enough to know the cluster, and only the DC counts. */
+/**
+ * Nodes on which Pacemaker runs but does not respond. If it responds on any node, that is enough to know the cluster,
+ * and only the DC counts.
+ */
 export function silentNodes(all: readonly NodeReport[]): readonly string[] {
   const best = bestReport(all);
   return all
@@ -42,8 +45,8 @@ export function silentNodes(all: readonly NodeReport[]): readonly string[] {
 }
 
 /**
- * Where each resource runs. Every node that responds is the source for its own resources, because after a network failure both sides can have
- * a promoted server. The best report is the source for all other nodes.
+ * Where each resource runs. Every node that responds is the source for its own resources, because after a network
+ * failure both sides can have a promoted server. The best report is the source for all other nodes.
  */
 export function reportedRoles(all: readonly NodeReport[]): readonly ReportedRole[] {
   const best = bestReport(all);

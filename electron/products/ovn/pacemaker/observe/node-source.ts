@@ -21,13 +21,21 @@ const pace = {
   /** How long an answer waits for its reasons before it is shown without them. */
   reasons: 500,
 };
-/** Milliseconds that a plan waits for an answer that is late or incomplete. After that, it is made without the answer. */
+/**
+ * Milliseconds that a plan waits for an answer that is late or incomplete. After that, it is made without the answer.
+ */
 const lateLimit = 15_000;
-/** Milliseconds from one question to the next after a change: twice as long as the last question took, but within these limits. */
+/**
+ * Milliseconds from one question to the next after a change: twice as long as the last question took, but within these
+ * limits.
+ */
 const gap = { times: 2, least: 250, most: 750 };
 
 export interface NodeSourceOptions extends SourceOptions {
-  /** The node reports a different membership. The others should then be asked too, because a node that hangs reports nothing. */
+  /**
+   * The node reports a different membership. The others should then be asked too, because a node that hangs reports
+   * nothing.
+   */
   readonly onMembers: () => void;
   /** See `ObservedLab.confirmed`. */
   readonly onConfirm: () => void;
@@ -37,9 +45,9 @@ export interface NodeSourceOptions extends SourceOptions {
 const socket = '/run/cluster-state.sock';
 
 /**
- * One node's view of its cluster. `crm_mon` does not report changes, so `cluster-watch` in the node does: it sends a line when something may
- * have changed. The node is then asked, and also from time to time. The node with the best report is also asked why resources run where they
- * do, after each change.
+ * One node's view of its cluster. `crm_mon` does not report changes, so `cluster-watch` in the node does: it sends a
+ * line when something may have changed. The node is then asked, and also from time to time. The node with the best
+ * report is also asked why resources run where they do, after each change.
  */
 export class NodeSource extends PolledSource {
   #opinion: Opinion | null = null;
@@ -88,7 +96,10 @@ export class NodeSource extends PolledSource {
     return this.answers && this.#explains && this.#opinion?.pacemaker != null && !this.#isExplained();
   }
 
-  /** The node did not respond completely, but may still do so. It is asked repeatedly, and plans wait up to a time limit. */
+  /**
+   * The node did not respond completely, but may still do so. It is asked repeatedly, and plans wait up to a time
+   * limit.
+   */
   get late(): boolean {
     return this.open && this.#lateSince !== null && performance.now() - this.#lateSince < lateLimit;
   }

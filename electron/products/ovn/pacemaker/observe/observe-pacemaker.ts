@@ -192,14 +192,18 @@ class PacemakerWatch implements Watch {
   }
 }
 
-/** Whether the node is disconnected from Corosync's network. If the address of its link is unknown, any disconnected network counts. */
+/**
+ * Whether the node is disconnected from Corosync's network. If the address of its link is unknown, any disconnected
+ * network counts.
+ */
 function isCut(node: FoundNode, link: string | undefined): boolean {
   const detached = detachedAddresses(node);
   return link === undefined ? detached.length > 0 : detached.includes(link);
 }
 
 /**
- * Why clients cannot write though a copy is active: they only know the virtual IP address, and it is not on the active node. Null if it is.
+ * Why clients cannot write though a copy is active: they only know the virtual IP address, and it is not on the active
+ * node. Null if it is.
  * @param addresses the resources with that address; empty if they are not known
  */
 export function addressOutage(database: DatabaseView, addresses: readonly EntityView[]): Outage | null {

@@ -25,7 +25,10 @@ export interface Opinion {
   readonly corosync: Quorumtool | null;
   readonly links: Cfgtool | null;
   readonly pacemaker: CrmMon | null;
-  /** Daemons that do not run, according to the node. A daemon that is neither here nor in `silent` responded, or it is unknown whether it runs. */
+  /**
+   * Daemons that do not run, according to the node. A daemon that is neither here nor in `silent` responded, or it is
+   * unknown whether it runs.
+   */
   readonly stopped: readonly ClusterDaemon[];
   /** Daemons that run but did not respond, because they are starting or hang, or because the machine is busy. */
   readonly silent: readonly ClusterDaemon[];
@@ -62,8 +65,9 @@ export function readOpinion(report: string): Opinion {
 const timedOut: readonly (number | undefined)[] = [124, 137];
 
 /**
- * Which daemons do not run, and which run but do not respond. `cluster-state` only asks daemons that run. In older node images it always asks:
- * a refused connection then says nothing about Corosync. For Pacemaker it means "does not respond" if Corosync runs, which is started first.
+ * Which daemons do not run, and which run but do not respond. `cluster-state` only asks daemons that run. In older node
+ * images it always asks: a refused connection then says nothing about Corosync. For Pacemaker it means "does not
+ * respond" if Corosync runs, which is started first.
  */
 function silentDaemons(
   parts: ReadonlyMap<string, Part>,
@@ -95,7 +99,10 @@ function readAddresses(text: string): readonly string[] {
   return [...text.matchAll(/ inet ([0-9.]+)/g)].map(([, address = '']) => address);
 }
 
-/** The files that keep runit from starting a service, e.g. `/etc/service/ovn-controller/down`. OVN's services remove theirs on their first start. */
+/**
+ * The files that keep runit from starting a service, e.g. `/etc/service/ovn-controller/down`. OVN's services remove
+ * theirs on their first start.
+ */
 function readUnstarted(text: string): readonly string[] {
   return [...text.matchAll(/^\/etc\/service\/([^/]+)\/down$/gm)].map(([, service = '']) => service);
 }
@@ -120,8 +127,8 @@ interface Part {
 }
 
 /**
- * The parts of a report from `cluster-state` in the node image, by name. Each is a line `=== NAME`, the output, and `=== end CODE`. A part
- * without an end is left out, because the node stopped while writing it.
+ * The parts of a report from `cluster-state` in the node image, by name. Each is a line `=== NAME`, the output, and
+ * `=== end CODE`. A part without an end is left out, because the node stopped while writing it.
  */
 export function readParts(report: string): ReadonlyMap<string, Part> {
   const parts = new Map<string, Part>();

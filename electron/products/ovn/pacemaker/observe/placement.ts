@@ -3,7 +3,8 @@ import type { CrmMon } from './crm-mon.ts';
 import { valueOf, type Scores } from './scores.ts';
 
 /**
- * Why a resource runs where it does: scores, constraints and earlier failures in one sentence. Null if there is no score for it.
+ * Why a resource runs where it does: scores, constraints and earlier failures in one sentence. Null if there is no
+ * score for it.
  * @param where the node on which it runs, or is promoted if it can be
  */
 export function placementReason(

@@ -29,7 +29,10 @@ const advising = (warning: Warning, command: string, remedy?: Remedy): WarningWi
   commands: [command],
 });
 
-/** `pcs resource create … promotable … meta notify=true` sets it on the primitive: the status looks fine, but nothing is replicated. */
+/**
+ * `pcs resource create … promotable … meta notify=true` sets it on the primitive: the status looks fine, but nothing is
+ * replicated.
+ */
 function ineffectiveNotify({ reasons, resource }: WarningFacts): readonly WarningWithCommands[] {
   const configured = reasons?.cib?.resources.find(({ id }) => id === resource);
   if (configured === undefined || configured.clone === null || configured.notify === 'clone') return [];

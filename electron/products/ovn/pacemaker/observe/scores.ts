@@ -16,8 +16,8 @@ export interface Score {
 }
 
 /**
- * `crm_simulate -sL --output-as=xml` of Pacemaker 2.1: <allocations> with <promotion_score> and <node_weight>. The final weights of a
- * resource are those of the function `pcmk__primitive_assign`.
+ * `crm_simulate -sL --output-as=xml` of Pacemaker 2.1: <allocations> with <promotion_score> and <node_weight>. The
+ * final weights of a resource are those of the function `pcmk__primitive_assign`.
  * @throws LabError 'source/unreadable'
  */
 export function readScores(text: string): Scores {

@@ -10,7 +10,10 @@ import { bestReport, reportedRoles, silentNodes } from './node-reports.ts';
 import { resourceWarnings } from './resource-warnings.ts';
 import type { WarningFacts } from './warning-facts.ts';
 
-/** Milliseconds that a problem must last before it is shown. A failover promotes, moves the address and notifies the others step by step. */
+/**
+ * Milliseconds that a problem must last before it is shown. A failover promotes, moves the address and notifies the
+ * others step by step.
+ */
 const delays = { differ: 6000, outsider: 5000, silent: 5000, address: 3000 };
 
 /** All warnings about the cluster. */
@@ -38,7 +41,10 @@ function failover({ reports, outlook, databases }: WarningFacts, others: readonl
   return failoverWarnings(outlook, { database: databases[0]?.id ?? '', others }, lasts);
 }
 
-/** Servers whose role differs from what Pacemaker says, and backups that replicate nothing. Pacemaker itself notices neither. */
+/**
+ * Servers whose role differs from what Pacemaker says, and backups that replicate nothing. Pacemaker itself notices
+ * neither.
+ */
 function differing({ roles, reports, resource, reasons }: WarningFacts, lasts: Lasts): readonly Warning[] {
   const reported = reportedRoles(reports).filter((one) => one.resource === resource);
   const clone = reasons?.cib?.resources.find(({ id }) => id === resource)?.clone ?? resource;
@@ -66,7 +72,10 @@ function differing({ roles, reports, resource, reasons }: WarningFacts, lasts: L
   });
 }
 
-/** Clients only know this address. A refresh only helps if Pacemaker believes that it runs; otherwise the forecast has the cause. */
+/**
+ * Clients only know this address. A refresh only helps if Pacemaker believes that it runs; otherwise the forecast has
+ * the cause.
+ */
 function nowhere({ addresses, reports, databases }: WarningFacts, lasts: Lasts): readonly Warning[] {
   if (bestReport(reports) === null) return [];
   return addresses
@@ -102,7 +111,10 @@ function outsiders({ running, reports }: WarningFacts, lasts: Lasts): readonly W
     }));
 }
 
-/** Why nodes that respond do not take part, once for each. The databases have warnings of their own about other impairments. */
+/**
+ * Why nodes that respond do not take part, once for each. The databases have warnings of their own about other
+ * impairments.
+ */
 function absent({ corosync, databases }: WarningFacts): readonly Warning[] {
   const all = [corosync, ...databases].flatMap(impairments).filter(({ code }) => code === 'replica/offline');
   return all.filter(({ message }, index) => all.findIndex((one) => one.message === message) === index);

@@ -32,7 +32,10 @@ export const descendants = (parent: Element | null, name: string): readonly Elem
 /** The value of an attribute, or `''` if it is missing. */
 export const attribute = (element: Element | null, name: string): string => element?.getAttribute(name) ?? '';
 
-/** Whether Pacemaker reads this value of the configuration as true. Case does not matter (lib/common/strings.c, `crm_str_to_boolean`). */
+/**
+ * Whether Pacemaker reads this value of the configuration as true. Case does not matter (lib/common/strings.c,
+ * `crm_str_to_boolean`).
+ */
 export const isTrueValue = (value: string): boolean => ['true', 'on', 'yes', 'y', '1'].includes(value.toLowerCase());
 
 /** Whether an attribute is `true`. Pacemaker's tools print no other word for it. */

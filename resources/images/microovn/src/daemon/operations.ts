@@ -120,7 +120,10 @@ export function centralAddresses(snapshot: Snapshot): readonly string[] {
     .map((member) => bareAddress(member.address));
 }
 
-/** The addresses for OVN's clients. Members that are still joining count, so that clients need not start again when they are done. */
+/**
+ * The addresses for OVN's clients. Members that are still joining count, so that clients need not start again when they
+ * are done.
+ */
 export function announcedAddresses(snapshot: Snapshot): readonly string[] {
   const members = snapshot.members.map((member) => ({ ...member, services: [...member.services, ...member.planned] }));
   return centralAddresses({ ...snapshot, members });

@@ -158,7 +158,8 @@ export class OvnServices {
   }
 
   /**
-   * @param withBridge also creates br-int. If ovn-controller has to create it, its first connection fails and costs a second
+   * @param withBridge also creates br-int. If ovn-controller has to create it, its first connection fails and costs a
+   *   second
    */
   async #settings(withBridge: boolean): Promise<void> {
     const datapath = process.env['QUORATE_DATAPATH'] ?? 'netdev';

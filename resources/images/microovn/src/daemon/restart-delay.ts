@@ -1,4 +1,7 @@
-/** Milliseconds. runsv sleeps for a second if a service ends less than a second after its start (runit 2.1.2). The rest is a margin. */
+/**
+ * Milliseconds. runsv sleeps for a second if a service ends less than a second after its start (runit 2.1.2). The rest
+ * is a margin.
+ */
 const minimumRun = 1020;
 
 /** The TAI64 label of 1970, as runit writes it. */

@@ -40,8 +40,8 @@ export async function start(...names: readonly Unit[]): Promise<void> {
 const dueRestarts = new Set<Unit>();
 
 /**
- * Restarts a unit if it is running. One that has just started keeps running for the rest of its first second, since it would otherwise be down for a
- * whole one. This does not wait for that.
+ * Restarts a unit if it is running. One that has just started keeps running for the rest of its first second, since it
+ * would otherwise be down for a whole one. This does not wait for that.
  */
 export async function restart(name: Unit): Promise<void> {
   if (dueRestarts.has(name)) return;

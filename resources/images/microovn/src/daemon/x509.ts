@@ -36,8 +36,8 @@ export interface CertificateRequest {
 const attribute = { O: '2.5.4.10', OU: '2.5.4.11', CN: '2.5.4.3' } as const;
 
 /**
- * Creates an ECDSA P-256 key and its certificate (RFC 5280). `node:crypto` cannot create certificates, and an `openssl` process takes 20 ms for
- * each. With MicroOVN's P-384, every signature of a handshake would take ten times as long.
+ * Creates an ECDSA P-256 key and its certificate (RFC 5280). `node:crypto` cannot create certificates, and an `openssl`
+ * process takes 20 ms for each. With MicroOVN's P-384, every signature of a handshake would take ten times as long.
  * @throws Error if OVN's TLS does not support the issuer's type of key
  */
 export function issueCertificate(request: CertificateRequest): KeyPair {

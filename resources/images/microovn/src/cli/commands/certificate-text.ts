@@ -30,7 +30,10 @@ function expirationLine(expires: number | null): string {
   return `expiration date: ${goTime(expires)}\n`;
 }
 
-/** The output of `certificates list -f json`: one object on one line, without a newline at the end. The dates are those of the text. */
+/**
+ * The output of `certificates list -f json`: one object on one line, without a newline at the end. The dates are those
+ * of the text.
+ */
 export function certificatesJson({ ca, services }: Certificates): string {
   const entries = certificateTitles.map(({ name }) => {
     const service = services[name];

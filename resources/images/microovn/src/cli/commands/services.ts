@@ -100,7 +100,10 @@ function checkConfig(service: string, pairs: readonly string[]): void {
   if (service !== 'bgp' && keys.size > 0) throw new CommandError(`service '${service}' does not accpet extra config`);
 }
 
-/** MicroOVN's warnings about the number of members with `central`. Empty if the number is good, or 0. With `-v` they are longer. */
+/**
+ * MicroOVN's warnings about the number of members with `central`. Empty if the number is good, or 0. With `-v` they are
+ * longer.
+ */
 function centralWarnings(centrals: number, verbose: boolean): readonly string[] {
   if (centrals === 0) return [];
   const even = verbose
