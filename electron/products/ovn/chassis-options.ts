@@ -6,37 +6,40 @@ import { parsed } from '../../lib/state/state-file.ts';
 import type { Operator, StepOf } from '../../core/steps/step.ts';
 import { auxiliaryRole } from '../../engines/labels.ts';
 
-/** The keys of ovn-controller(8) that the join sets, or that name a node's own addresses, bridges and role. */
-const ownKeys = /^ovn-(remote|nb|encap-ip.*|bridge.*|cms-options|chassis-.*|is-interconn)$/;
+/**
+ * Keys of ovn-controller(8) that are never copied: those that joining sets, and those that name a node's own addresses,
+ * bridges and role.
+ */
+const nodeSpecificKeys = /^ovn-(remote|nb|encap-ip.*|bridge.*|cms-options|chassis-.*|is-interconn)$/;
 
-const table = v.object({
+const externalIdsSchema = v.object({
   data: v.tuple([v.tuple([v.tuple([v.literal('map'), v.array(v.tuple([v.string(), v.string()]))])])]),
 });
 
 /**
- * Gives a new chassis the options on which the running ones agree, e.g. `ovn-remote-probe-interval`. They are in each
- * node's own database.
- * @param prefix of OVN's programs, e.g. `microovn.`
+ * A step that copies to a new chassis the ovn-controller options on which all running chassis agree, e.g.
+ * `ovn-remote-probe-interval`. These options are not replicated: each node has them in its local Open vSwitch database.
+ * @param prefix the prefix of OVN's program names, e.g. `microovn.`
  */
 export function chassisOptionsStep({ found }: Pick<LabNow, 'found'>, node: string, prefix = ''): StepOf<'procedure'> {
-  const vsctl = (name: string, ...words: readonly string[]) => on(name, `${prefix}ovs-vsctl`, '--timeout=20', ...words);
+  const vsctl = (name: string, ...args: readonly string[]) => on(name, `${prefix}ovs-vsctl`, '--timeout=20', ...args);
   const peers = found.nodes.filter(
     (one) => one.state === 'running' && one.node !== node && auxiliaryRole(one.labels) === null,
   );
-  const optionsOf = async (operator: Operator, peer: string) => {
+  const readOptions = async (operator: Operator, peer: string) => {
     const { stdout } = await operator.attempt(
       vsctl(peer, '--format=json', '--columns=external_ids', 'list', 'open_vswitch'),
     );
-    const read = v.safeParse(table, parsed(stdout));
+    const read = v.safeParse(externalIdsSchema, parsed(stdout));
     return new Map(read.success ? read.output.data[0][0][1] : []);
   };
   return procedureStep(`options:${node}`, `Give ${node} the options of the other chassis`, async (operator) => {
-    const all = await Promise.all(peers.map((peer) => optionsOf(operator, peer.node)));
-    const [first, ...others] = all.filter((options) => options.has('ovn-remote'));
+    const optionsByPeer = await Promise.all(peers.map((peer) => readOptions(operator, peer.node)));
+    const [first, ...others] = optionsByPeer.filter((options) => options.has('ovn-remote'));
     if (first === undefined) return 'No other chassis has responded.';
     const shared = [...first].filter(
       ([key, value]) =>
-        key.startsWith('ovn-') && !ownKeys.test(key) && others.every((other) => other.get(key) === value),
+        key.startsWith('ovn-') && !nodeSpecificKeys.test(key) && others.every((other) => other.get(key) === value),
     );
     if (shared.length === 0) return 'They have none in common.';
     await operator.run(

@@ -4,8 +4,8 @@ import type { Tls } from './client/test-client.ts';
 const titles = { nb: 'OVN Northbound', sb: 'OVN Southbound' } as const;
 
 /**
- * `ovn-nbctl` or `ovn-sbctl` on the user's computer.
- * @param tls the files of a client on `$node`; null for plain TCP
+ * Describes how to connect to a lab's database with `ovn-nbctl` or `ovn-sbctl` from the user's computer.
+ * @param tls the paths of a client's key and certificates on `$node`; null for plain TCP
  */
 export function ovnConnection(database: 'nb' | 'sb', port: Connection['port'], tls: Tls | null): Connection {
   const client = `ovn-${database}ctl --db`;
@@ -21,7 +21,10 @@ export function ovnConnection(database: 'nb' | 'sb', port: Connection['port'], t
   return { title: titles[database], port, commands };
 }
 
-/** The same for each value of the setting that chooses between `tcp` and `ssl`. */
+/**
+ * Returns a plain TCP and a TLS connection to a database. Each applies only if the lab setting `setting` is `tcp` or
+ * `ssl`, respectively.
+ */
 export const byProtocol = (
   database: 'nb' | 'sb',
   port: Connection['port'],

@@ -1,7 +1,10 @@
 import { LabError } from '../../../shared/errors.ts';
 import { hasMachines, type LabRequest, type Parameter } from '../../../shared/model/request.ts';
 
-/** Where Open vSwitch forwards packets. */
+/**
+ * The lab setting that selects the datapath of Open vSwitch, i.e. whether packets are forwarded in userspace or in the
+ * kernel.
+ */
 export const datapathParameter: Parameter = {
   key: 'datapath',
   title: 'Where packets are forwarded',
@@ -17,15 +20,24 @@ export const datapathParameter: Parameter = {
 /** `datapath_type` of a bridge (ovs-vswitchd.conf.db(5)): `system` is the kernel's. */
 export type DatapathType = 'netdev' | 'system';
 
-/** Labs of earlier versions have no such setting. */
+/**
+ * Returns the datapath type of a lab. Labs without the setting, which earlier versions created, use the userspace
+ * datapath.
+ */
 export const datapathOf = ({ settings }: Pick<LabRequest, 'settings'>): DatapathType =>
   settings['datapath'] === 'kernel' ? 'system' : 'netdev';
 
-/** Tells the services of a node to use the kernel's datapath. */
+/**
+ * Returns the environment variables that tell a node's services to use the kernel datapath. Empty for the userspace
+ * datapath.
+ */
 export const datapathEnvironment = (request: Pick<LabRequest, 'settings'>): Readonly<Record<string, string>> =>
   datapathOf(request) === 'system' ? { QUORATE_DATAPATH: 'system' } : {};
 
-/** @throws LabError 'input/invalid' if the nodes have no kernel of their own for the datapath */
+/**
+ * Checks that a lab which requests the kernel datapath runs on virtual machines.
+ * @throws LabError 'input/invalid' if the nodes are containers, which have no kernel of their own
+ */
 export function checkDatapath(request: LabRequest): void {
   if (datapathOf(request) === 'netdev' || hasMachines(request)) return;
   throw new LabError(

@@ -1,6 +1,6 @@
 import type { Disk } from '../../core/recipes/disk.ts';
 
-/** The disk of a node whose OVSDB servers have their files in these folders. */
+/** Declares the folders in which a node's OVSDB servers store their database files, as the node's `Disk`. */
 export const ovsdbDisk = (...folders: readonly string[]): Disk => ({
   parts: [{ folders, user: null, writtenBy: 'ovsdb-server' }],
 });

@@ -1,6 +1,9 @@
 import type { Step } from '../../core/steps/step.ts';
 
-/** For a node that still runs when its chassis is deleted. */
+/**
+ * A step that kills a running node before its chassis is deleted from the Southbound, so that its ovn-controller cannot
+ * register it again.
+ */
 export const endChassisStep = (node: string): Step => ({
   kind: 'power-cut',
   id: `end:${node}`,

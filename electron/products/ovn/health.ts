@@ -3,8 +3,8 @@ import { missingLeader, missingVoteRemoval } from '../../core/recipes/database-h
 import { portOf } from './workloads/demo-ports.ts';
 
 /**
- * Null if all these nodes have a connected server of the database, and one leads. Otherwise what is missing, e.g.
- * `OVN NB on node-2: joining cluster`.
+ * A wait condition: each of `nodes` has a connected server of the clustered database `id`, and one server is the
+ * leader. Returns null if that holds, otherwise what is missing, e.g. `OVN NB on node-2: joining cluster`.
  */
 export function missingReplicas(view: LabView, id: string, nodes: readonly string[]): string | null {
   const database = view.databases.find((one) => one.id === id);
@@ -17,14 +17,20 @@ export function missingReplicas(view: LabView, id: string, nodes: readonly strin
   return missingLeader(database);
 }
 
-/** Null if the Southbound lists a chassis for each of these nodes. */
+/**
+ * A wait condition: the Southbound lists a chassis for each of `nodes`. Returns null if it does, otherwise a text that
+ * names the missing ones.
+ */
 export function missingChassis(view: LabView, nodes: readonly string[]): string | null {
   const names = new Set(view.logical.chassis.flatMap(({ name, hostname }) => [name, hostname]));
   const missing = nodes.filter((node) => !names.has(node));
   return missing.length === 0 ? null : `no chassis yet: ${missing.join(', ')}`;
 }
 
-/** Null if the workload port of each node is bound to it. */
+/**
+ * A wait condition: the demo workload port of each of `nodes` is bound to that node. Returns null if so, otherwise a
+ * text that names the unbound ports.
+ */
 export function missingPorts(view: LabView, nodes: readonly string[]): string | null {
   const missing = nodes
     .map((node) => ({ node, port: portOf(node) }))
@@ -33,14 +39,14 @@ export function missingPorts(view: LabView, nodes: readonly string[]): string | 
 }
 
 /**
- * Null if the node was removed everywhere: from the members, from all databases, and from the list of chassis. Every
- * database needs a leader, too.
+ * A wait condition: the node has been removed from the members, from all databases and from the list of chassis, and
+ * every database has a leader. Returns null if that holds, otherwise what remains to be done.
  */
 export function missingRemoval(view: LabView, node: string): string | null {
   if (view.members.some(({ name }) => name === node)) return `${node} is still a member`;
-  const counted = missingVoteRemoval(view, node);
-  if (counted !== null) return counted;
-  // The list of chassis is empty or old if the Southbound does not respond.
+  const remainingVote = missingVoteRemoval(view, node);
+  if (remainingVote !== null) return remainingVote;
+  // While the Southbound is unresponsive, the list of chassis is empty or stale and proves nothing.
   if (!view.logical.sb.answers) return `OVN SB is not responding yet`;
   const registered = view.logical.chassis.some((chassis) => chassis.name === node);
   return registered ? `the chassis of ${node} is still registered` : null;

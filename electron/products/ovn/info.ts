@@ -7,10 +7,10 @@ import type { Lab } from '../../core/recipes/lab.ts';
 import { datapathEnvironment } from './datapath.ts';
 import { ovsdbRaft } from './traits.ts';
 
-/** What OVN is for. */
+/** One sentence on what OVN does, shown for every OVN recipe. */
 export const ovnPurpose = 'OVN builds virtual switches and routers across many hosts.';
 
-/** OVN's two replicated databases. */
+/** The Northbound database as a Raft cluster. It holds the logical network that clients configure. */
 export const northbound = {
   id: 'nb',
   title: 'OVN Northbound',
@@ -18,6 +18,7 @@ export const northbound = {
   ...ovsdbRaft,
   ports: { peers: 6643, clients: 6641 },
 } as const;
+/** The Southbound database as a Raft cluster. It holds the logical flows, chassis and port bindings. */
 export const southbound = {
   id: 'sb',
   title: 'OVN Southbound',
@@ -26,25 +27,27 @@ export const southbound = {
   ports: { peers: 6644, clients: 6642 },
 } as const;
 
-/** The paths of Debian's packages of OVN and Open vSwitch. */
+/**
+ * Where the observer finds OVN's sockets, files and logs in a node that uses Debian's packages of OVN and Open vSwitch.
+ */
 export const ovnSources: OvnSources = {
   databases: [
-    { ...northbound, name: 'OVN_Northbound', ...pathsOf('nb') },
-    { ...southbound, name: 'OVN_Southbound', ...pathsOf('sb') },
+    { ...northbound, name: 'OVN_Northbound', ...buildDatabasePaths('nb') },
+    { ...southbound, name: 'OVN_Southbound', ...buildDatabasePaths('sb') },
   ],
   northd: { run: '/var/run/ovn', log: '/var/log/ovn/ovn-northd.log', startedBy: 'runit' },
   chassis: {
-    controller: daemonOf('ovn', 'ovn-controller'),
-    vswitchd: daemonOf('openvswitch', 'ovs-vswitchd'),
-    database: daemonOf('openvswitch', 'ovsdb-server', 'ovs-db'),
+    controller: buildDaemonPaths('ovn', 'ovn-controller'),
+    vswitchd: buildDaemonPaths('openvswitch', 'ovs-vswitchd'),
+    database: buildDaemonPaths('openvswitch', 'ovsdb-server', 'ovs-db'),
   },
 };
 
-function daemonOf(folder: string, program: string, service = program) {
+function buildDaemonPaths(folder: string, program: string, service = program) {
   return { program, service, run: `/var/run/${folder}`, log: `/var/log/${folder}/${program}.log` };
 }
 
-function pathsOf(id: 'nb' | 'sb') {
+function buildDatabasePaths(id: 'nb' | 'sb') {
   return {
     socket: `/var/run/ovn/ovn${id}_db.sock`,
     ctl: `/var/run/ovn/ovn${id}_db.ctl`,
@@ -55,7 +58,7 @@ function pathsOf(id: 'nb' | 'sb') {
   };
 }
 
-/** Whether a lab is deployed with workloads that use its network. */
+/** The lab setting that deploys demo workloads, which use the lab's logical network. */
 export const demoParameter: Parameter = {
   key: 'demo',
   title: 'Demo workloads',
@@ -64,7 +67,7 @@ export const demoParameter: Parameter = {
   default: true,
 };
 
-/** Whether `ip netns` works in the nodes. */
+/** The lab setting that makes `ip netns` work in the nodes. */
 export const namespacesParameter: Parameter = {
   key: 'namespaces',
   title: 'Network namespaces',
@@ -92,11 +95,13 @@ export const ovnNetworks = [
   { role: 'underlay', title: 'Underlay', internal: true },
 ] as const;
 type OvnNetwork = (typeof ovnNetworks)[number]['role'];
+/** A lab with OVN's management and underlay networks. */
 export type OvnLab = Lab<OvnNetwork>;
 export type OvnSubnets = Subnets<OvnNetwork>;
+/** A node's name and number, and its addresses on the management and underlay networks. */
 export type OvnPlace = NodeAddresses<OvnNetwork>;
 
-/** A node with OVN, with the fewest privileges that work. */
+/** Declares the container of an OVN node, with the fewest privileges that work. */
 export function ovnNode(
   request: Pick<LabRequest, 'settings'>,
   image: string,

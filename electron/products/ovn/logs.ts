@@ -2,8 +2,8 @@ import { basename } from 'node:path/posix';
 import type { LogFile, LogFormat } from '../../core/recipes/log-file.ts';
 
 /**
- * `2026-12-26T03:10:36.614Z|00012|raft|INFO|term 2: elected leader`: the default pattern of Open vSwitch 3
- * (lib/vlog.h).
+ * The default log format of Open vSwitch 3 (lib/vlog.h), e.g. `2026-12-26T03:10:36.614Z|00012|raft|INFO|term 2: elected
+ * leader`.
  */
 export const ovsFormat: LogFormat = {
   time: /^([\dT:.-]+Z)\|/,
@@ -11,17 +11,17 @@ export const ovsFormat: LogFormat = {
   levels: { dbg: 'debug', warn: 'warning', err: 'error', emer: 'error' },
 };
 
-/** Logs of Open vSwitch's programs in one folder, by the names of their files. */
+/** Declares log files in Open vSwitch's format that are in one folder. @param names the file names without `.log` */
 export const ovsLogs = (folder: string, names: readonly string[]): readonly LogFile[] =>
   names.map((name) => ovsLogAt(`${folder}/${name}.log`));
 
-/** The same for one file. */
+/** Declares one log file in Open vSwitch's format. */
 export const ovsLogAt = (path: string): LogFile => ({ name: basename(path, '.log'), path, format: ovsFormat });
 
-/** The logs of OVN's databases and of northd, where Debian has them. */
+/** The logs of OVN's database servers and of northd, at Debian's paths. */
 export const centralLogs = ovsLogs('/var/log/ovn', ['ovsdb-server-nb', 'ovsdb-server-sb', 'ovn-northd']);
 
-/** The same for nodes that are a chassis, too. */
+/** The logs of a node that runs the databases and northd and is also a chassis. */
 export const ovnLogs: readonly LogFile[] = [
   ...centralLogs,
   ...ovsLogs('/var/log/ovn', ['ovn-controller']),

@@ -12,31 +12,40 @@ import type { KnownRow, Rows } from './observe/sync/rows.ts';
 import { on } from '../../core/recipes/commands.ts';
 import { watchRow } from './watch-row.ts';
 
-/** One of OVN's databases, in a recipe where backups copy an active server. */
+/**
+ * Identifies one of OVN's databases in an active-backup recipe: `id` is `nb` or `sb`, and `short` is its name in
+ * messages.
+ */
 export interface Database {
   readonly id: string;
   readonly short: string;
 }
 
-/** Compares row by row, since OVSDB has no positions. */
+/**
+ * Finds the writes that one replica of an active-backup OVSDB has and another lacks, so that guards can warn before
+ * data is lost. It compares row by row, because OVSDB has no log positions.
+ */
 export const ovsdbCopies: Copies = {
   lacks: (operator, { database, source, keeper }) => {
-    const keeps = replicaOn(database, keeper);
-    const active = tallyOf(database).leaders.filter((node) => node === source || !isCutFrom(keeps, node));
-    const isSource = keeps?.leads === false && active.join() === source;
+    const survivorReplica = replicaOn(database, keeper);
+    const active = tallyOf(database).leaders.filter((node) => node === source || !isCutFrom(survivorReplica, node));
+    const isSource = survivorReplica?.leads === false && active.join() === source;
     if (!isSource) return onlyOn(operator, database, source, keeper);
     return notCopied(operator, database, source, keeper, {
-      timeout: inSync(database).includes(keeps) ? catchUp.limit : 0,
+      timeout: inSync(database).includes(survivorReplica) ? catchUp.limit : 0,
     });
   },
 };
 
-/** Milliseconds for which rows can be on their way to a backup. `held`: after its source has closed all connections. */
+/**
+ * How long to wait for rows that are still being replicated to a backup. `heldMs` applies after its source has closed
+ * all client connections.
+ */
 export const catchUp = { limit: 5000, held: 500 } as const;
 
 /**
- * Prints all rows in the format of a database file. `ovsdb-server` can start from it, and `ovsdb-client restore` reads
- * it.
+ * Returns the arguments of a command that prints all rows in the format of a database file. `ovsdb-server` can start
+ * from that output, and `ovsdb-client restore` reads it.
  */
 export const backupWords = ({ id }: Database, socket = `/var/run/ovn/ovn${id}_db.sock`): readonly string[] => [
   'ovsdb-client',
@@ -49,8 +58,8 @@ const transaction = v.record(v.string(), v.unknown());
 const table = v.record(v.string(), v.record(v.string(), v.unknown()));
 
 /**
- * Reads the output of `ovsdb-client backup`: a header and a line of JSON for the schema, then the same for all rows,
- * without ephemeral columns (ovsdb(5), OVS 3.1 and 3.5).
+ * Parses the output of `ovsdb-client backup` into rows by UUID. The output has a header and a line of JSON for the
+ * schema, then a header and a line of JSON for all rows, without ephemeral columns (ovsdb(5), OVS 3.1 and 3.5).
  * @throws LabError 'source/unreadable'
  */
 export function readBackup(text: string): Rows {
@@ -61,9 +70,9 @@ export function readBackup(text: string): Rows {
       if (name.startsWith('_')) continue;
       for (const [uuid, row] of Object.entries(v.parse(table, content))) {
         const columns = Object.entries(row).filter(([column]) => !column.startsWith('_'));
-        const known = [row['name'], row['logical_port']].find((one) => typeof one === 'string');
+        const rowName = [row['name'], row['logical_port']].find((one) => typeof one === 'string');
         const digest = JSON.stringify(columns.toSorted(([a], [b]) => (a < b ? -1 : 1)));
-        rows.set(uuid, { table: name, name: known ?? '', digest });
+        rows.set(uuid, { table: name, name: rowName ?? '', digest });
       }
     }
   } catch (cause) {
@@ -72,16 +81,16 @@ export function readBackup(text: string): Rows {
   return rows;
 }
 
-/** All rows that the server of a node has. @throws LabError 'command/*' | 'source/unreadable' */
+/** Reads all rows of a database from the server on a node. @throws LabError 'command/*' | 'source/unreadable' */
 export async function rowsOn(operator: Operator, node: string, database: Database, socket?: string): Promise<Rows> {
   return readBackup(await operator.read(on(node, ...backupWords(database, socket))));
 }
 
 /**
- * The writes of an active server that a backup lacks, as a sentence without its full stop. Null if there are none. Rows
- * that clients change meanwhile do not count, because they are on their way.
- * @param timeout milliseconds in which the backup can still get the others
- * @param socket of the active server, if that is not the usual one
+ * Describes the writes of an active server that its backup lacks, as a sentence without a full stop, or returns null if
+ * there are none. Rows that clients change during the comparison do not count, because they are still being replicated.
+ * @param timeoutMs how long to wait for the backup to receive the missing rows
+ * @param socket the socket of the active server, if that is not the default one
  * @throws LabError 'command/*' | 'source/unreadable'
  */
 export async function notCopied(
@@ -92,29 +101,33 @@ export async function notCopied(
   { timeout = 0, socket }: { readonly timeout?: number; readonly socket?: string } = {},
 ): Promise<string | null> {
   const before = await rowsOn(operator, active, database, socket);
-  const copy = await rowsOn(operator, backup, database);
-  if (Object.values(difference(before, copy)).flat().length === 0) return null;
+  const backupRows = await rowsOn(operator, backup, database);
+  if (Object.values(difference(before, backupRows)).flat().length === 0) return null;
   const after = await rowsOn(operator, active, database, socket);
   const differs = (rows: Rows, uuid: string) => rows.get(uuid)?.digest !== after.get(uuid)?.digest;
-  let open = [...new Map([...copy, ...after])].filter(([uuid]) => !differs(before, uuid) && differs(copy, uuid));
+  let pendingRows = [...new Map([...backupRows, ...after])].filter(
+    ([uuid]) => !differs(before, uuid) && differs(backupRows, uuid),
+  );
   const deadline = Date.now() + timeout;
-  // A row that has come and gone between the two readings is still on the backup, so that is read again, too.
-  for (let [first] = open; first !== undefined; [first] = open) {
+  // Wait for the pending rows one by one. The backup is reread each time, because its first reading can contain a row
+  // that was created and deleted between the two readings of the active server.
+  for (let [first] = pendingRows; first !== undefined; [first] = pendingRows) {
     const [uuid, { table }] = first;
-    const left = deadline - Date.now();
-    const changes = left > 0 ? await watchRow(operator, backup, database, { table, uuid }) : null;
-    const now = await rowsOn(operator, backup, database);
-    open = open.filter(([one]) => differs(now, one));
-    if (changes === null) break;
-    if (differs(now, uuid)) await changes(left);
+    const remainingMs = deadline - Date.now();
+    const waitForChange = remainingMs > 0 ? await watchRow(operator, backup, database, { table, uuid }) : null;
+    const currentBackupRows = await rowsOn(operator, backup, database);
+    pendingRows = pendingRows.filter(([one]) => differs(currentBackupRows, one));
+    if (waitForChange === null) break;
+    if (differs(currentBackupRows, uuid)) await waitForChange(remainingMs);
   }
-  const rows = open.map(([, row]) => row);
+  const rows = pendingRows.map(([, row]) => row);
   return rows.length === 0 ? null : `${database.short} on ${backup} lacks writes of ${active} to ${rowWords(rows)}`;
 }
 
 /**
- * What one copy has and another lacks, if neither follows the other. OVSDB has no positions in a log. So rows with
- * different contents, and deleted ones, only count if the copy's file was written later, or if that is not known.
+ * Describes the writes that `node` has and `other` lacks, for two replicas of which neither replicates from the other.
+ * Returns null if there are none. OVSDB has no log positions, so changed and deleted rows only count if the file on
+ * `node` was written later, or if the order is unknown.
  * @throws LabError 'command/*' | 'source/unreadable'
  */
 export async function onlyOn(
@@ -127,17 +140,19 @@ export async function onlyOn(
     withoutTestRows(await rowsOn(operator, node, database)),
     withoutTestRows(await rowsOn(operator, other, database)),
   );
-  const unclear = [...changed, ...surplus];
-  const [own, theirs] =
-    unclear.length === 0
+  const ambiguousRows = [...changed, ...surplus];
+  const [nodeWrittenAt, otherWrittenAt] =
+    ambiguousRows.length === 0
       ? [0, 0]
-      : [await writtenAt(operator, database, node), await writtenAt(operator, database, other)];
-  const isNewer = own === null || theirs === null || own > theirs;
-  const rows = [...missing, ...(isNewer ? unclear : [])];
+      : [await readLastWriteTime(operator, database, node), await readLastWriteTime(operator, database, other)];
+  const isNewer = nodeWrittenAt === null || otherWrittenAt === null || nodeWrittenAt > otherWrittenAt;
+  const rows = [...missing, ...(isNewer ? ambiguousRows : [])];
   return rows.length === 0 ? null : `${database.short} on ${other} lacks writes of ${node} to ${rowWords(rows)}`;
 }
 
-/** The rows of {@link readBackup} without those of drills and experiments, whose loss costs the user nothing. */
+/**
+ * Removes the rows that the test clients of drills and experiments wrote, because losing those costs the user nothing.
+ */
 export const withoutTestRows = (rows: Rows): Rows =>
   new Map(
     [...rows].filter(
@@ -146,18 +161,19 @@ export const withoutTestRows = (rows: Rows): Rows =>
   );
 
 /**
- * Lines of a database file that change more than rows of test clients: another table, or a row of `DNS` that is not
- * deleted and not theirs.
+ * Matches the lines of a database file that record a user's write: a change to any table but `DNS`, or a `DNS` row that
+ * is neither deleted nor a test client's.
  */
-const ownRecord = String.raw`"(?!DNS")[A-Z]\w*":\{|^(?!.*"quorate-canary").*-[0-9a-f]{12}":\{`;
+const userRecordPattern = String.raw`"(?!DNS")[A-Z]\w*":\{|^(?!.*"quorate-canary").*-[0-9a-f]{12}":\{`;
 
 /**
- * When the last transaction was written, in ms. Those of test clients do not count: a copy on which one keeps writing
- * would always seem the newer. Null if a compaction has rewritten the file since (ovsdb(5): its record has such a
+ * Returns when the last transaction was written to the node's database file, in milliseconds since the epoch.
+ * Transactions of test clients are ignored, because a replica on which one keeps writing would always seem newer.
+ * Returns null if there is none, or if a compaction has rewritten the file since (ovsdb(5): its record has such a
  * comment).
  */
-async function writtenAt(operator: Operator, { id }: Database, node: string): Promise<number | null> {
+async function readLastWriteTime(operator: Operator, { id }: Database, node: string): Promise<number | null> {
   const script = `grep -P "$1" "$0" | tail -n 1 | grep -v '"_comment":"compact' | grep -oP '"_date":\\K\\d+' || true`;
-  const printed = await operator.run(on(node, 'sh', '-c', script, `/var/lib/ovn/ovn${id}_db.db`, ownRecord));
+  const printed = await operator.run(on(node, 'sh', '-c', script, `/var/lib/ovn/ovn${id}_db.db`, userRecordPattern));
   return printed === '' ? null : Number(printed);
 }

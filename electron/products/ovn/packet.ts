@@ -5,81 +5,89 @@ import { installed, portOf, waitForPort } from './workloads/demo-ports.ts';
 import { withQuickArp } from './workloads/quick-arp.ts';
 import type { OvnLab, OvnPlace } from './info.ts';
 
-/** Seconds for a packet to arrive. It takes milliseconds, but a busy machine installs its flows late. */
-const limit = 30;
+/** How long to wait for a packet. Delivery takes milliseconds, but a busy machine installs its flows late. */
+const packetTimeoutSeconds = 30;
 
 /**
- * Data of a ping that makes a packet of 1500 bytes. A workload splits it at its MTU, so the ping fails if a full packet
- * does not fit the tunnel.
+ * The ping payload size that makes a packet of 1500 bytes. A workload fragments it at its MTU, so the ping fails if a
+ * full-size packet does not fit the tunnel.
  */
-const fullSize = ['-s', '1472'] as const;
+const fullSizeArgs = ['-s', '1472'] as const;
 
 /**
- * The last step of a deploy: a packet through a tunnel of each node. Empty for one node, which has no tunnel.
+ * Plans the last step of a deploy, which sends a packet through a tunnel of each node. Returns no step for a single
+ * node, which has no tunnel.
  * @param demo whether the nodes have workload ports
- * @param health the step that waited for the lab. If what it waited for is lost again, that explains a missing packet
- *   best.
+ * @param health the step that waited for the lab to be healthy. If its condition is unmet again, that is reported as
+ *   the reason for a missing packet.
  */
 export function packetSteps(
   lab: OvnLab,
-  places: readonly OvnPlace[],
+  nodes: readonly OvnPlace[],
   demo: boolean,
   health: StepOf<'wait'>,
 ): readonly Step[] {
-  const [first, ...others] = places;
+  const [first, ...others] = nodes;
   if (first === undefined || others.length === 0) return [];
   if (demo && lab.view === null) return [pingStep(lab.request.name, first, others)];
   const script = others.flatMap((other) => probeCommands(first, other));
-  const step = probeStep('Send a packet through the tunnels', places, script);
+  const step = probeStep('Send a packet through the tunnels', nodes, script);
   return [{ ...step, unmet: (view) => health.unmet(view) ?? step.unmet(view) }];
 }
 
-/** What `ping` and `ovs-vsctl` print at their time limits. */
-const timedOut = /100% packet loss|Alarm clock/;
+/** Matches what `ping` and `ovs-vsctl` print when they time out. */
+const timeoutPattern = /100% packet loss|Alarm clock/;
 
 /**
- * The step `health`, and {@link packetSteps} beside it. On a slow machine the lab can form later than the ping waits,
- * so the ping gets a second try.
+ * Runs the step `health` and {@link packetSteps} concurrently. On a slow machine the lab can take longer to form than
+ * the ping waits, so a ping that times out is retried.
  */
 export function healthAndPacketSteps(
   lab: OvnLab,
-  places: readonly OvnPlace[],
+  nodes: readonly OvnPlace[],
   demo: boolean,
   health: StepOf<'wait'>,
 ): readonly Step[] {
-  const again = (_command: NodeCommand, output: string) => (timedOut.test(output) ? health.script : null);
-  const packets = packetSteps(lab, places, demo, health);
+  const again = (_command: NodeCommand, output: string) => (timeoutPattern.test(output) ? health.script : null);
+  const packets = packetSteps(lab, nodes, demo, health);
   return together([health, ...packets.map((step) => (step.kind === 'commands' ? { ...step, again } : step))]);
 }
 
-/** The last step when a node is added: a packet between it and `peer`, or any other chassis. */
+/**
+ * The last step of adding a node: waits until a packet has crossed a tunnel between it and any other chassis. The
+ * equivalent script uses `peer`.
+ */
 export function joinedPacketStep(place: OvnPlace, peer: OvnPlace): StepOf<'wait'> {
   return probeStep(`Send a packet through a tunnel of ${place.node}`, [place], probeCommands(peer, place));
 }
 
 function pingStep(lab: string, from: OvnPlace, others: readonly OvnPlace[]): Step {
   const port = portOf(from.node);
-  const seconds = Math.max(limit, others.length * 3);
-  // Open vSwitch drops the first packet in each direction while it looks up the other end, so ping repeats quickly.
+  const timeoutSeconds = Math.max(packetTimeoutSeconds, others.length * 3);
+  // Open vSwitch drops the first packet in each direction while it resolves the tunnel's other end, so ping repeats at
+  // a short interval.
   const ping = ({ number }: OvnPlace) =>
     on(
       from.node,
       'ping',
       '-q',
-      ...fullSize,
+      ...fullSizeArgs,
       '-c',
       '1',
       '-i',
       '0.02',
       '-w',
-      String(seconds),
+      String(timeoutSeconds),
       '-I',
       port,
       `10.0.0.${number}`,
     );
-  const chain = [waitForPort(from.node, seconds), ...withQuickArp(from.node, port, seconds, others.map(ping))];
+  const chain = [
+    waitForPort(from.node, timeoutSeconds),
+    ...withQuickArp(from.node, port, timeoutSeconds, others.map(ping)),
+  ];
   return commandsStep('packet', 'Ping through the tunnels', [chain], {
-    timeout: (2 * seconds + 10) * 1000,
+    timeout: (2 * timeoutSeconds + 10) * 1000,
     explain: (_output, { node, words }) => {
       if (words.at(-1) === installed)
         return { message: `ovn-controller on ${node} did not install the flows of ${portOf(node)}.` };
@@ -94,22 +102,25 @@ function pingStep(lab: string, from: OvnPlace, others: readonly OvnPlace[]): Ste
 }
 
 /**
- * Waits until the observer's own packets cross a tunnel of each node. A ping would not do in a lab that has been in
- * use: its user may have added ACLs or moved the workload ports, and a failure undoes the run.
+ * A step that waits until the observer's probe packets cross a tunnel of each node. A ping is unsuitable in a lab that
+ * has been in use: the user may have added ACLs or moved the workload ports, and a failure would roll back the run.
  */
-function probeStep(title: string, places: readonly OvnPlace[], script: readonly NodeCommand[]): StepOf<'wait'> {
+function probeStep(title: string, nodes: readonly OvnPlace[], script: readonly NodeCommand[]): StepOf<'wait'> {
   return {
     kind: 'wait',
     id: 'packet',
     title,
-    timeout: Math.max(2 * limit, places.length * 3) * 1000,
-    unmet: (view) => places.map(({ node }) => missingPacket(view, node)).find((words) => words !== null) ?? null,
+    timeout: Math.max(2 * packetTimeoutSeconds, nodes.length * 3) * 1000,
+    unmet: (view) => nodes.map(({ node }) => describeMissingPacket(view, node)).find((words) => words !== null) ?? null,
     script,
   };
 }
 
-/** Null if packets cross a tunnel of this node, or if there is no other chassis that could answer. */
-function missingPacket(view: LabView, node: string): string | null {
+/**
+ * Returns null if packets cross a tunnel of this node, or if no other chassis could respond. Otherwise returns a text
+ * that says which packet is missing.
+ */
+function describeMissingPacket(view: LabView, node: string): string | null {
   if (view.tunnels.some(({ from, to, state }) => state === 'up' && (from === node || to === node))) return null;
   const chassis = new Set(view.logical.chassis.flatMap(({ name, hostname }) => [name, hostname]));
   const peers = view.nodes.filter(
@@ -120,12 +131,15 @@ function missingPacket(view: LabView, node: string): string | null {
   return `no packet has crossed the tunnel between ${node} and ${names}`;
 }
 
-/** The same by hand: one end sends an empty frame into the tunnel, and the other end has counted it. */
+/**
+ * Returns the manual equivalent of the observer's probe: one end sends an empty frame into the tunnel, and the other
+ * end waits until it has counted it.
+ */
 function probeCommands(from: OvnPlace, to: OvnPlace): readonly NodeCommand[] {
   const withPort = (place: OvnPlace, peer: OvnPlace, then: string) => {
     const find = `ovs-vsctl --bare --columns=ofport find interface options:remote_ip=${peer.address.underlay} "ofport>0"`;
     const wait = `until port=$(${find} | grep .); do sleep 0.1; done`;
-    return on(place.node, 'timeout', String(limit), 'sh', '-ec', `${wait}; ${then}`);
+    return on(place.node, 'timeout', String(packetTimeoutSeconds), 'sh', '-ec', `${wait}; ${then}`);
   };
   const send = 'ovs-ofctl packet-out br-int controller output:$port ffffffffffff02000000000088b5';
   return [

@@ -1,12 +1,15 @@
 import { raftWords, type Ports, type Replication } from '../../../shared/model/database.ts';
 
-/** A clustered OVSDB (ovsdb(7)). Its spread is `ELECTION_RANGE_MSEC` in ovsdb/raft.c. */
+/**
+ * The replication protocol of a clustered OVSDB (ovsdb(7)). `electionSpread`, the random part of the election timeout
+ * in milliseconds, is `ELECTION_RANGE_MSEC` in ovsdb/raft.c.
+ */
 export const ovsdbRaft: Replication = {
   protocol: 'ovsdb-raft',
   traits: { decides: 'majority', label: 'ovsdb raft', words: raftWords, listsVoters: true, electionSpread: 1000 },
 };
 
-/** An active OVSDB server and its backups (ovsdb(7)). */
+/** The replication protocol of an active OVSDB server and its backups (ovsdb(7)). */
 export const ovsdbSync: Replication = {
   protocol: 'ovsdb-sync',
   traits: {
@@ -17,10 +20,16 @@ export const ovsdbSync: Replication = {
   },
 };
 
-/** A backup connects to its source as a client. */
+/**
+ * The ports of an active-backup database. Peers and clients share one port, because a backup connects to its source as
+ * a client.
+ */
 export const syncPorts = (port: number): Ports => ({ peers: port, clients: port });
 
-/** The membership of a Pacemaker cluster. It is no database, but it has votes. */
+/**
+ * The membership protocol of a Pacemaker cluster. Corosync is not a database, but it is modelled as one because its
+ * nodes vote and need a quorum.
+ */
 export const corosync: Replication = {
   protocol: 'corosync',
   traits: {

@@ -1,6 +1,6 @@
 import type { WarningCodes } from '../../../shared/model/warning-codes.ts';
 
-/** The warnings of labs whose nodes are chassis. */
+/** The warning codes, each with its explanation, of labs whose nodes are OVN chassis. */
 export const chassisWarnings: WarningCodes = {
   'chassis/not-working': 'ovn-controller or Open vSwitch does not work on a node, or changes do not reach it.',
   'port/unbound': 'The workload port of a member is not connected.',
@@ -15,7 +15,7 @@ const northdWarnings: WarningCodes = {
     'ovn-northd on a node is stopped, paused, frozen or not connected, or does not pass on changes.',
 };
 
-/** The warnings of clustered databases. */
+/** The warning codes of labs with clustered (Raft) OVN databases. */
 export const raftWarnings: WarningCodes = {
   ...northdWarnings,
   'client/few-addresses': 'The clients on a node know too few servers to survive a loss that the database survives.',
@@ -23,7 +23,7 @@ export const raftWarnings: WarningCodes = {
   'replica/lost-entries': 'A database file is incomplete because the disk was full. Its server cannot start again.',
 };
 
-/** The warnings of active-backup databases. */
+/** The warning codes of labs with active-backup OVN databases. */
 export const syncWarnings: WarningCodes = {
   'database/active-silent': 'The active server does not respond, although its node runs.',
   ...northdWarnings,

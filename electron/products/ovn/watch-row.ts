@@ -3,12 +3,12 @@ import { LabError } from '../../../shared/errors.ts';
 import { on } from '../../core/recipes/commands.ts';
 import type { Operator } from '../../core/steps/step.ts';
 
-const selected = v.pipe(v.string(), v.parseJson(), v.tuple([v.object({ rows: v.array(v.unknown()) })]));
+const selectResultSchema = v.pipe(v.string(), v.parseJson(), v.tuple([v.object({ rows: v.array(v.unknown()) })]));
 
 /**
- * Notes the version that a row has on a server now, or that it is missing.
- * @returns a function that waits up to so many milliseconds until that has changed. The server does the waiting (RFC
- *   7047, 5.2.6)
+ * Records the current version of a row on a node's OVSDB server, or that the row is missing.
+ * @returns a function that waits until the row has changed, for at most the given number of milliseconds. The server
+ *   does the waiting (the `wait` operation of RFC 7047, 5.2.6)
  * @throws LabError 'command/*' | 'source/unreadable'
  */
 export async function watchRow(
@@ -25,7 +25,7 @@ export async function watchRow(
     );
   };
   const printed = await transact({ op: 'select' });
-  const read = v.safeParse(selected, printed);
+  const read = v.safeParse(selectResultSchema, printed);
   if (!read.success)
     throw new LabError('source/unreadable', `A row of ${table} on ${node} cannot be read.`, { detail: printed });
   return (timeout) => transact({ op: 'wait', until: '!=', rows: read.output[0].rows, timeout });

@@ -31,15 +31,17 @@ const statusColumns: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * The same for the server of a node. northd derives the Southbound from it.
+ * Returns {@link computeNorthboundDigest} for the server on a node. The Southbound is left out, because northd derives
+ * it from the Northbound.
  * @throws LabError 'command/*' | 'source/unreadable'
  */
-const digestOf = async (operator: Operator, node: string): Promise<string> =>
+const readDigest = async (operator: Operator, node: string): Promise<string> =>
   digestOfRows(await rowsOn(operator, node, { id: 'nb', short: 'OVN NB' }));
 
 /**
- * Clients know all servers, and backups refuse their writes. A drill promotes a backup with the commands of an
- * operator.
+ * Tells drills how to write to, kill and fail over the Northbound of the active-backup recipe. The test client knows
+ * all servers, and backups refuse its writes. Nothing fails over automatically, so a drill promotes a backup with the
+ * commands that an administrator would run.
  */
 export const canary: ClientSpec = {
   database: 'nb',
@@ -52,88 +54,92 @@ export const canary: ClientSpec = {
     follow: (node, keeper, leads) =>
       leads ? { action: 'mend', node: keeper } : { action: 'repoint', node, settings: { source: keeper } },
     replaceCopies: ['mend', 'demote'],
-    digest: digestOf,
+    digest: readDigest,
     holdWrites: (node) => holdWrites({ node, database: databases[0] }),
   },
-  heir: (drill) => promotionOf(drill)?.successor ?? null,
+  heir: (drill) => planPromotion(drill)?.successor ?? null,
   promote: (drill) => {
-    const found = promotionOf(drill);
-    return found === null ? [] : takeOver(drill, found);
+    const promotion = planPromotion(drill);
+    return promotion === null ? [] : buildPromotionCommands(drill, promotion);
   },
-  rejoin: (drill, typed) => {
-    const found = promotionOf(drill);
-    return found === null ? [] : follow(drill, found, typed);
+  rejoin: (drill, executed) => {
+    const promotion = planPromotion(drill);
+    return promotion === null ? [] : buildRejoinCommands(drill, promotion, executed);
   },
 };
 
 interface Promotion {
   readonly successor: string;
-  /** Databases that it takes over. */
+  /** The databases that the successor takes over. */
   readonly which: readonly OvnDatabase[];
 }
 
 /**
- * The backup that takes over the databases for which the lost node was active. Null if it was active for none, or if no
- * backup is in sync. If only the Northbound server was killed, the Southbound stays on its node.
+ * Plans which backup takes over the databases for which the lost node was active. Returns null if it was active for
+ * none, or if no backup is in sync. If only the Northbound server was killed, the Southbound stays on its node.
  */
-function promotionOf({ view, target, fault }: DrillRequest): Promotion | null {
+function planPromotion({ view, target, fault }: DrillRequest): Promotion | null {
   const which = databases.filter(
     (database) => activeNodes(view, database).join() === target && (fault !== 'process' || database.id === 'nb'),
   );
-  const [candidates = [], ...others] = which.map((database) => following(view, database));
+  const [candidates = [], ...others] = which.map((database) => listCompleteBackups(view, database));
   const successor = candidates.find((node) => others.every((nodes) => nodes.includes(node)));
   return successor === undefined ? null : { successor, which };
 }
 
 /**
- * Where northd runs after the promotion, and the options with which each node keeps its role.
- * @param source null if the node is active
+ * Describes the lab after the promotion: the successor's addresses, the servers to which its northd connects (null if
+ * northd does not move), and a function that builds the command which saves a node's roles. That function takes the
+ * node's source, or null for the active node.
  */
-function afterwards(drill: DrillRequest, { successor, which }: Promotion) {
-  const there = placeFor(drill, successor);
-  const active = activeAfter(drill, drill.view, which, there);
+function describeStateAfterPromotion(drill: DrillRequest, { successor, which }: Promotion) {
+  const successorServer = placeFor(drill, successor);
+  const active = activeAfter(drill, drill.view, which, successorServer);
   const northd = active?.nb.node === successor ? active : null;
   const roles = (node: string, source: Server | null) => {
     const changed = Object.fromEntries(which.map(({ id }) => [id, source]));
     return saveRoles(node, { ...sourcesNow(drill, drill.view, node), ...changed }, source === null ? northd : null);
   };
-  return { there, northd, roles };
+  return { there: successorServer, northd, roles };
 }
 
-function takeOver(drill: DrillRequest, { successor, which }: Promotion): readonly NodeCommand[] {
+function buildPromotionCommands(drill: DrillRequest, { successor, which }: Promotion): readonly NodeCommand[] {
   const { view, nodes, target: lost, fault } = drill;
-  const { there, northd, roles } = afterwards(drill, { successor, which });
-  // Commands cannot run on a node that is not available.
+  const { there: successorServer, northd, roles } = describeStateAfterPromotion(drill, { successor, which });
+  // Skip nodes that are unreachable, since commands cannot run on them.
   const others = nodes.filter((node) => node !== successor && node !== lost && reaches(view, node));
   return [
     ...which.map((database) => promote(successor, database)),
-    ...others.flatMap((node) => which.flatMap((database) => repoint(view, node, database, there))),
+    ...others.flatMap((node) => which.flatMap((database) => repoint(view, node, database, successorServer))),
     ...(northd === null
       ? []
       : [...(fault === 'process' ? [stopNorthd(lost)] : []), startNorthd(successor, northd.nb, northd.sb)]),
     roles(successor, null),
-    ...others.map((node) => roles(node, there)),
-    // The node itself is still running, so the role in which its server starts next can be set now.
-    ...(fault === 'process' ? [roles(lost, there)] : []),
+    ...others.map((node) => roles(node, successorServer)),
+    // If only the server process was killed, its node still runs, so the role for the server's next start can be saved
+    // at once.
+    ...(fault === 'process' ? [roles(lost, successorServer)] : []),
   ];
 }
 
 /**
- * Makes the lost node a backup for the databases that were promoted, and repeats the commands that an interrupted
- * promotion left out.
+ * Returns the commands that make the lost node a backup of the promoted databases, followed by those that an
+ * interrupted promotion left out.
+ * @param executed the commands that the drill has already run
  */
-function follow(
+function buildRejoinCommands(
   drill: DrillRequest,
   { successor, which }: Promotion,
-  typed: readonly NodeCommand[],
+  executed: readonly NodeCommand[],
 ): readonly NodeCommand[] {
   const { target: lost, fault } = drill;
-  const done = new Set(typed.map((command) => JSON.stringify(command)));
+  const done = new Set(executed.map((command) => JSON.stringify(command)));
   const isDone = (command: NodeCommand) => done.has(JSON.stringify(command));
   const promoted = which.filter((database) => isDone(promote(successor, database)));
-  const { there, northd, roles } = afterwards(drill, { successor, which: promoted });
-  // If its options were already changed, its server started as a backup.
-  if (promoted.length === 0 || (fault === 'process' && isDone(roles(lost, there)))) return [];
+  const { there: successorServer, northd, roles } = describeStateAfterPromotion(drill, { successor, which: promoted });
+  // If the lost node's options were already changed, its server has started as a backup, and nothing remains to be
+  // done.
+  if (promoted.length === 0 || (fault === 'process' && isDone(roles(lost, successorServer)))) return [];
   const onSuccessor = [
     ...(northd === null ? [] : [startNorthd(successor, northd.nb, northd.sb)]),
     roles(successor, null),
@@ -144,20 +150,26 @@ function follow(
       ? []
       : [on(lost, 'wait-for', ...promoted.map(control), ...(northd === null ? [] : [northdPid]))]),
     ...(northd === null ? [] : [stopNorthd(lost)]),
-    ...promoted.flatMap((database) => followSource(drill.view, lost, database, there)),
-    roles(lost, there),
+    ...promoted.flatMap((database) => followSource(drill.view, lost, database, successorServer)),
+    roles(lost, successorServer),
     ...onSuccessor.filter((command) => !isDone(command)),
   ];
 }
 
-/** Backups with all rows. Promoting one that excludes tables would empty these everywhere. */
-function following(view: LabView, { id }: OvnDatabase): readonly string[] {
+/**
+ * Lists the backups that replicate all tables. Promoting one that excludes tables would empty those tables on every
+ * node.
+ */
+function listCompleteBackups(view: LabView, { id }: OvnDatabase): readonly string[] {
   const database = view.databases.find((one) => one.id === id);
   const copiesAll = (node: string) => database?.replicas.find((one) => one.node === node)?.sync?.exclude.length === 0;
   return database === undefined ? [] : followers(database).filter(copiesAll);
 }
 
-/** A digest of what clients have written to the Northbound, apart from the test client. @param rows of `readBackup` */
+/**
+ * Returns a hash of what clients other than the test client have written to the Northbound.
+ * @param rows the result of `parseOvsdbBackup`
+ */
 export function digestOfRows(rows: Rows): string {
   const lines = [...withoutTestRows(rows)].map(([uuid, { table, digest }]) => {
     const columns = JSON.parse(digest) as readonly (readonly [string, unknown])[];

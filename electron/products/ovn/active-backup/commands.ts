@@ -3,42 +3,45 @@ import type { NodeAddresses } from '../../../core/recipes/lab-objects.ts';
 import { on } from '../../../core/recipes/commands.ts';
 import { logicalPorts } from '../workloads/demo-ports.ts';
 
-/** Clients, servers and replication use the same network. */
+/** The only network of an active-backup lab, which clients, servers and replication share. */
 export const networks = [{ role: 'mgmt', title: 'Management', internal: false }] as const;
+/** A node of an active-backup lab, with its address. */
 export type Server = NodeAddresses<'mgmt'>;
 
 /** One of OVN's two databases, with the names and ports of ovn-ctl(8). */
 export interface OvnDatabase {
   readonly id: 'nb' | 'sb';
   readonly short: 'OVN NB' | 'OVN SB';
-  /** Name inside OVSDB. */
+  /** The database's name in its OVSDB schema. */
   readonly name: 'OVN_Northbound' | 'OVN_Southbound';
   readonly port: number;
 }
 
+/** The Northbound and the Southbound, in this order. */
 export const databases: readonly [OvnDatabase, OvnDatabase] = [
   { id: 'nb', short: 'OVN NB', name: 'OVN_Northbound', port: 6641 },
   { id: 'sb', short: 'OVN SB', name: 'OVN_Southbound', port: 6642 },
 ];
 
-/** Its path in Debian. */
+/** The path of OVN's start script `ovn-ctl` in Debian. */
 export const ovnCtl = '/usr/share/ovn/scripts/ovn-ctl';
 
 export const northdPid = '/var/run/ovn/ovn-northd.pid';
 
+/** Returns the path of the control socket of a database's server, for `ovn-appctl -t`. */
 export const control = ({ id }: OvnDatabase) => `/var/run/ovn/ovn${id}_db.ctl`;
 
-/** E.g. `tcp:172.28.31.12:6641`. */
+/** Formats the OVSDB remote of a database on a server, e.g. `tcp:172.28.31.12:6641`. */
 export const remoteOf = ({ port }: OvnDatabase, { address }: Server) => `tcp:${address.mgmt}:${port}`;
 
-/** A command for one server, e.g. `ovsdb-server/sync-status`. */
-export const appctl = (node: string, database: OvnDatabase, verb: string, ...rest: string[]) =>
-  on(node, 'ovn-appctl', '-t', control(database), `ovsdb-server/${verb}`, ...rest);
+/** Builds an `ovn-appctl` command for one database server, e.g. `ovsdb-server/sync-status`. */
+export const appctl = (node: string, database: OvnDatabase, verb: string, ...args: string[]) =>
+  on(node, 'ovn-appctl', '-t', control(database), `ovsdb-server/${verb}`, ...args);
 
-/** Servers listen on every address with plain TCP, as in OVN's documentation. */
+/** The options of `ovn-ctl` that make the servers listen on every address with plain TCP, as in OVN's documentation. */
 export const insecure = databases.map(({ id }) => `--db-${id}-create-insecure-remote=yes`);
 
-/** The source from which each of a node's two servers replicates. Null if it is active. */
+/** The source from which each of a node's two servers replicates, or null for a server that is active. */
 export type Sources = Readonly<Record<'nb' | 'sb', Server | null>>;
 
 /** Options of `ovn-ctl` that start a node's servers in these roles. */
@@ -51,8 +54,8 @@ export function serverOptions(sources: Sources): readonly string[] {
 }
 
 /**
- * Options with which northd connects to the active servers. Its default priority of -10 needs a privilege that the
- * nodes do not have.
+ * Returns the options of `ovn-ctl` with which northd connects to the active servers. The priority is set to 0, because
+ * the default of -10 needs a privilege that the nodes do not have.
  */
 export function northdOptions(nb: Server, sb: Server): readonly string[] {
   const [north, south] = databases;
@@ -64,12 +67,14 @@ export function northdOptions(nb: Server, sb: Server): readonly string[] {
   ];
 }
 
-/** Debian's units read the options of `ovn-ctl` from it. */
+/** The file from which Debian's units read the options of `ovn-ctl`. */
 export const optionsFile = '/etc/default/ovn-central';
 
 export const databaseFile = ({ id }: { readonly id: string }) => `/var/lib/ovn/ovn${id}_db.db`;
 
-/** Keeps the file of a stopped server, which gives up its rows if it starts as a backup. */
+/**
+ * Builds a command that backs up the file of a stopped server. The server discards its rows if it starts as a backup.
+ */
 export const keepFile = (node: string, database: OvnDatabase) =>
   on(node, 'cp', '--backup=numbered', databaseFile(database), `/var/lib/ovn/ovn${database.id}_db.backup`);
 
@@ -78,12 +83,13 @@ export function saveOptions(node: string, options: readonly string[]): NodeComma
   return { ...on(node, 'tee', optionsFile), stdin: [`OVN_CTL_OPTS="${options.join(' ')}"`] };
 }
 
+/** Builds a command that starts both database servers of a node in the roles that `sources` gives them. */
 export const startServers = (node: string, sources: Sources) =>
   on(node, ovnCtl, ...serverOptions(sources), 'start_ovsdb');
 
 /**
- * Starts the servers of a node that do not run, with the options in its file. As in Debian's units, the shell splits
- * them.
+ * Builds a command that starts a node's stopped servers with the options saved in its options file. As in Debian's
+ * units, the shell splits the options.
  */
 export const startWithSavedOptions = (node: string) =>
   on(node, 'sh', '-c', `. /etc/default/ovn-central && ${ovnCtl} $OVN_CTL_OPTS start_ovsdb`);
@@ -94,14 +100,15 @@ export const startNorthd = (node: string, nb: Server, sb: Server) =>
 export const stopNorthd = (node: string) => on(node, ovnCtl, '--ovn-manage-ovsdb=no', 'stop_northd');
 
 /**
- * Returns when the first program of a node (`central` in its image) has started all that it starts, and only sleeps.
+ * Builds a command that waits until a node's entry point (`central` in its image) has started all its services and only
+ * sleeps.
  */
 export const awaitStart = (node: string) =>
   on(node, 'sh', '-c', 'until pgrep -fx "sleep infinity" >/dev/null; do sleep 0.1; done');
 
 /**
- * Creates the logical switch ls0 with a port for each of these nodes, unless they exist. Returns when northd has
- * processed them.
+ * Builds a command that creates the logical switch ls0 with a port for each node, unless they exist, and waits until
+ * northd has processed them.
  */
 export const logicalSwitch = (node: string, places: readonly Server[]): NodeCommand =>
   on(node, 'ovn-nbctl', '--timeout=20', '--wait=sb', ...logicalPorts(places));

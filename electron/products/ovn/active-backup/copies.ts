@@ -4,15 +4,18 @@ import { isHeld, nowhere } from '../observe/sync/held.ts';
 import { ovsdbCopies } from '../ovsdb-copies.ts';
 import { databaseFile, optionsFile } from './commands.ts';
 
-/** Compares rows, and reads the files of servers that are down. */
+/**
+ * Compares the replicas of the active-backup recipe, so that guards can warn before data is lost. It compares running
+ * servers row by row, and inspects the files of servers that are down.
+ */
 export const activeBackupCopies: Copies = {
   ...ovsdbCopies,
   compares: 'servers',
-  hasNothingOwn: async (operator, database, own, primary) => {
-    const { node, answers, leads } = own;
-    // A backup has nothing that the active server has not given it, unless it is an old active one that waits for its
-    // comparison.
-    if (answers && leads !== null) return primary !== undefined && !leads && !isHeld(own);
+  hasNothingOwn: async (operator, database, replica, primary) => {
+    const { node, answers, leads } = replica;
+    // A backup only has rows that it received from the active server. The exception is a former active server that is
+    // held, i.e. kept from replicating until its rows have been compared.
+    if (answers && leads !== null) return primary !== undefined && !leads && !isHeld(replica);
     const options = await fileIfReadable(operator, node, optionsFile);
     const wasBackup =
       leads !== true && options?.includes(`--db-${database.id}-sync-from-addr=`) === true && !options.includes(nowhere);

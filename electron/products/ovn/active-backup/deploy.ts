@@ -22,54 +22,66 @@ import {
 import { healthStep } from './health-step.ts';
 import { activeNodes, databaseIn, places as placesOf } from './server-state.ts';
 
-/** A node without privileges. */
+/** Declares the container of an active-backup node, which needs no privileges. */
 export const nodeKind = (image: string): NodeKind => ({ image, networks, needs: [], pids: 256 });
 
 /** The active node of each database. */
 export type Active = Readonly<Record<'nb' | 'sb', Server>>;
 
-/** Sets up the lab, or finishes an incomplete one. Nodes whose servers respond are not changed. */
+/**
+ * Plans the deploy of an active-backup lab, or the completion of an interrupted one. Nodes whose servers respond are
+ * not changed.
+ */
 export function deploySteps(lab: Lab): readonly Step[] {
   const { request, subnets, image } = lab;
   const places = placesOf(requestedNodes(request, lab.found), subnets);
-  const active = activeFor(places, lab);
-  const lacking = places.filter((place) => lacks(place, lab));
-  const northd = northdRuns(lab, active.nb);
-  const chains = lacking.map((place) => [
-    ...saveStopped(place, active, lab),
+  const active = chooseActiveNodes(places, lab);
+  const unstartedNodes = places.filter((place) => needsServerStart(place, lab));
+  const hasNorthd = isNorthdRunning(lab, active.nb);
+  const chains = unstartedNodes.map((place) => [
+    ...backUpStoppedServers(place, active, lab),
     ...formChain(place, active),
     ...(place === active.nb ? northdChain(active, places, request.settings['demo'] === true) : []),
     ...(isSource(place, active) ? [keep(place, active)] : []),
   ]);
-  const alone = lacking.includes(active.nb) || northd ? [] : [northdChain(active, places, false)];
+  const northdOnlyChains = unstartedNodes.includes(active.nb) || hasNorthd ? [] : [northdChain(active, places, false)];
   return [
     ...imageAndNetworkSteps(request, subnets, 'ovn-active-backup', nodeKind(image)),
     nodesStep(request, places, nodeKind(image), active.nb.node),
-    commandsStep('form', `Start the servers with ${active.nb.node} as the active one`, [...chains, ...alone], {
-      asNodesStart: true,
-    }),
+    commandsStep(
+      'form',
+      `Start the servers with ${active.nb.node} as the active one`,
+      [...chains, ...northdOnlyChains],
+      {
+        asNodesStart: true,
+      },
+    ),
     healthStep(places),
   ];
 }
 
 /**
- * Starts the servers of one node in their roles, and saves these roles for the next start of the node. A backup waits
- * for its source first. For a node that is active for both databases, the options are saved last, when northd runs.
+ * Returns the commands that start one node's servers in their roles and save these roles for the node's next start. A
+ * backup first waits for its source. For a node that is active for both databases, the caller saves the options later,
+ * once northd runs.
  */
 export function formChain(place: Server, active: Active): readonly NodeCommand[] {
-  const sources = sourcesOf(place, active);
+  const sources = getSources(place, active);
   const waits = databases.flatMap(({ id, port }) => {
     const source = sources[id];
     return source === null ? [] : [on(place.node, 'await-server', source.address.mgmt, String(port))];
   });
   const start = startServers(place.node, sources);
-  // A backup can save its options while it waits for its source. If it connected too early, it would only try again a
-  // second later.
+  // A backup saves its options and then waits for its source. If it connected too early, it would only retry a second
+  // later.
   return waits.length === 0 ? [start] : [keep(place, active), ...waits.slice(-1), start];
 }
 
-/** A stopped server that starts as a backup gives up its rows. It can have been active, so its file is kept. */
-function saveStopped(place: Server, active: Active, { view }: LabNow): readonly NodeCommand[] {
+/**
+ * Returns the commands that back up the files of a node's stopped servers. Such a server may have been active, and
+ * discards its rows when it starts as a backup.
+ */
+function backUpStoppedServers(place: Server, active: Active, { view }: LabNow): readonly NodeCommand[] {
   return databases
     .filter(
       (database) =>
@@ -78,21 +90,24 @@ function saveStopped(place: Server, active: Active, { view }: LabNow): readonly 
     .map((database) => keepFile(place.node, database));
 }
 
-/** Both servers of the node are active. */
+/** Whether both servers of the node are active. */
 const isSource = (place: Server, active: Active) =>
-  Object.values(sourcesOf(place, active)).every((one) => one === null);
+  Object.values(getSources(place, active)).every((one) => one === null);
 
-/** From which nodes the servers of this node replicate. */
-function sourcesOf(place: Server, active: Active): Sources {
+/** Returns the node from which each server of this node replicates. */
+function getSources(place: Server, active: Active): Sources {
   const source = ({ id }: OvnDatabase) => (active[id].node === place.node ? null : active[id]);
   const [nb, sb] = databases.map(source);
   return { nb: nb ?? null, sb: sb ?? null };
 }
 
-/** Saves the options of a node. northd runs on the node with the active Northbound. */
+/**
+ * Builds the command that saves a node's `ovn-ctl` options for its next start. They include northd's on the node with
+ * the active Northbound.
+ */
 export function keep(place: Server, active: Active): NodeCommand {
   const northd = place.node === active.nb.node ? northdOptions(active.nb, active.sb) : [];
-  return saveOptions(place.node, [...serverOptions(sourcesOf(place, active)), ...northd]);
+  return saveOptions(place.node, [...serverOptions(getSources(place, active)), ...northd]);
 }
 
 function northdChain(active: Active, places: readonly Server[], demo: boolean): readonly NodeCommand[] {
@@ -101,14 +116,15 @@ function northdChain(active: Active, places: readonly Server[], demo: boolean): 
 }
 
 /**
- * The node that is active now, or else the first one.
- * @throws LabError 'input/invalid' if somebody must first decide which rows to keep: in a split, or if several servers
- *   are stopped
+ * Chooses the active node of each database: the one that is active, else the only stopped server that has the rows,
+ * else the first node.
+ * @throws LabError 'input/invalid' if the user must first decide which rows to keep: in a split brain, or if several
+ *   servers are stopped
  */
-function activeFor(places: readonly Server[], { view }: LabNow): Active {
+function chooseActiveNodes(places: readonly Server[], { view }: LabNow): Active {
   const [first] = places;
   if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
-  const of = (database: OvnDatabase) => {
+  const chooseActiveNode = (database: OvnDatabase) => {
     const [node, other] = activeNodes(view, database);
     if (other !== undefined) {
       throw new LabError('input/invalid', `${database.short} is split.`, {
@@ -119,20 +135,22 @@ function activeFor(places: readonly Server[], { view }: LabNow): Active {
     const replicas = places.flatMap((place) => replicaOn(databaseIn(view, database), place.node) ?? []);
     const withRows = replicas.filter(({ kind }) => kind === 'stopped' || kind === 'standby');
     const stopped = withRows.filter(({ kind }) => kind === 'stopped').map((one) => one.node);
-    const [last, second] = stopped;
-    // Any other choice would empty the server that has the rows, by making it a backup.
-    const isClear =
-      second === undefined && withRows.every((one) => (one.kind === 'stopped' ? one.node : one.sync?.node) === last);
-    if (node === undefined && withRows.length > 0 && !(last !== undefined && isClear)) {
+    const [stoppedNode, secondStoppedNode] = stopped;
+    // Without an active server, the choice is only safe if one server is stopped and all backups replicate from it. Any
+    // other choice would empty the server that has the rows, by making it a backup.
+    const isUnambiguous =
+      secondStoppedNode === undefined &&
+      withRows.every((one) => (one.kind === 'stopped' ? one.node : one.sync?.node) === stoppedNode);
+    if (node === undefined && withRows.length > 0 && !(stoppedNode !== undefined && isUnambiguous)) {
       const where = stopped.length === 0 ? '' : `: stopped on ${listed(stopped)}`;
       throw new LabError('input/invalid', `${database.short} has no active copy${where}.`, {
         field: 'lab',
         fix: 'Start or promote the servers of the node whose rows you want to keep, then finish the lab.',
       });
     }
-    return places.find((place) => place.node === (node ?? last)) ?? first;
+    return places.find((place) => place.node === (node ?? stoppedNode)) ?? first;
   };
-  const [nb = first, sb = first] = databases.map(of);
+  const [nb = first, sb = first] = databases.map(chooseActiveNode);
   return { nb, sb };
 }
 
@@ -140,7 +158,7 @@ function activeFor(places: readonly Server[], { view }: LabNow): Active {
  * Whether the servers of a node must still be started.
  * @throws LabError 'source/silent' if a server may be running but does not respond, because it must not be set up again
  */
-function lacks({ node }: Server, { found, view }: LabNow): boolean {
+function needsServerStart({ node }: Server, { found, view }: LabNow): boolean {
   const ran = found.nodes.some((one) => one.node === node && one.state !== 'created');
   if (!ran || view === null) return true;
   return databases.some((database) => {
@@ -153,6 +171,6 @@ function lacks({ node }: Server, { found, view }: LabNow): boolean {
   });
 }
 
-function northdRuns({ view }: LabNow, { node }: Server): boolean {
+function isNorthdRunning({ view }: LabNow, { node }: Server): boolean {
   return view?.nodes.some(({ name, services }) => name === node && services.includes('northd')) === true;
 }

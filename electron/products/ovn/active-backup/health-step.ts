@@ -7,7 +7,8 @@ import { roleWords } from './server-state.ts';
 import { appctl, databases, type Server } from './commands.ts';
 
 /**
- * What is missing until one of these nodes is active for a database and all others have its rows. Null if nothing is.
+ * A wait condition: one of `nodes` is active for the database `id`, and all others have its rows. Returns null if that
+ * holds, otherwise what is missing.
  */
 export function missingRoles(view: LabView, id: string, nodes: readonly string[]): string | null {
   const database = view.databases.find((one) => one.id === id);
@@ -15,7 +16,7 @@ export function missingRoles(view: LabView, id: string, nodes: readonly string[]
   return missingActive(database, nodes, roleWords(database), (node) => missingBackup(database, node));
 }
 
-/** Why a backup does not have all rows of its source yet. Null if it has. */
+/** Describes why a backup does not have all rows of its source yet, or returns null if it has them. */
 export function missingBackup(database: DatabaseView, node: string): string | null {
   const isCompared = replicaOn(database, node)?.sync?.behind !== null;
   return (
@@ -23,8 +24,10 @@ export function missingBackup(database: DatabaseView, node: string): string | nu
   );
 }
 
-/** Null if northd runs on the node with the active Northbound. */
-function unmetNorthd(view: LabView): string | null {
+/**
+ * Returns null if northd runs on the node with the active Northbound, otherwise a text that says where it is missing.
+ */
+function describeMissingNorthd(view: LabView): string | null {
   const north = view.databases.find(({ id }) => id === 'nb');
   const active = north === undefined ? null : quorumOf(north).leader;
   const runs = view.nodes.some(({ name, services }) => name === active && services.includes('northd'));
@@ -39,12 +42,12 @@ export function healthStep(places: readonly Server[]): StepOf<'wait'> {
     id: 'health',
     title: 'Wait until one server is active and the others have its rows',
     timeout: 60_000,
-    unmet: (view) => missingRoles(view, 'nb', nodes) ?? missingRoles(view, 'sb', nodes) ?? unmetNorthd(view),
+    unmet: (view) => missingRoles(view, 'nb', nodes) ?? missingRoles(view, 'sb', nodes) ?? describeMissingNorthd(view),
     script: nodes.flatMap(statusOf),
   };
 }
 
-/** The status of a node's servers, as they report it. */
+/** Returns the commands that print the replication status of both servers of a node. */
 export function statusOf(node: string): readonly NodeCommand[] {
   return databases.map((database) => appctl(node, database, 'sync-status'));
 }

@@ -68,37 +68,37 @@ const info: Omit<RecipeInfo, 'actions'> = {
   hasNetwork: true,
 };
 
-const run = '/var/run/ovn';
-const data = '/var/lib/ovn';
+const runFolder = '/var/run/ovn';
+const dataFolder = '/var/lib/ovn';
 
 const sources: OvnSources = {
   databases: [
     {
       ...northbound,
       name: 'OVN_Northbound',
-      socket: `${run}/ovnnb_db.sock`,
-      ctl: `${run}/ovnnb_db.ctl`,
-      file: `${data}/ovnnb_db.db`,
+      socket: `${runFolder}/ovnnb_db.sock`,
+      ctl: `${runFolder}/ovnnb_db.ctl`,
+      file: `${dataFolder}/ovnnb_db.db`,
       log: '/var/log/ovn/ovsdb-server-nb.log',
     },
     {
       ...southbound,
       name: 'OVN_Southbound',
-      socket: `${run}/ovnsb_db.sock`,
-      ctl: `${run}/ovnsb_db.ctl`,
-      file: `${data}/ovnsb_db.db`,
+      socket: `${runFolder}/ovnsb_db.sock`,
+      ctl: `${runFolder}/ovnsb_db.ctl`,
+      file: `${dataFolder}/ovnsb_db.db`,
       log: '/var/log/ovn/ovsdb-server-sb.log',
     },
   ],
   chassis: null,
   sync: {},
   clients: { tlsOf: () => null, listens: 'by option' },
-  northd: { run, log: '/var/log/ovn/ovn-northd.log', startedBy: 'user' },
+  northd: { run: runFolder, log: '/var/log/ovn/ovn-northd.log', startedBy: 'user' },
 };
 
 /**
- * One active ovsdb-server and its backups, without a cluster manager. Somebody has to promote backups and repair splits
- * by hand.
+ * The recipe `ovn-active-backup`: one active ovsdb-server per database and its backups, without a failover manager. The
+ * user promotes backups and repairs split brains by hand.
  */
 export const ovnActiveBackup = defineRecipe({
   info,

@@ -15,7 +15,7 @@ import { healthStep } from './health-step.ts';
 import { activeNodes, activeOf, places as placesOf, viewOf } from './server-state.ts';
 import type { Leaving } from '../../../core/recipes/lab.ts';
 
-/** A new node becomes another backup. */
+/** Plans the addition of a node to an active-backup lab. Its servers start as backups of the active ones. */
 export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
   const active = activePlaces(viewOf(lab), subnets);
@@ -27,7 +27,7 @@ export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] 
       `Start the servers of ${node} as backups`,
       added.map((place) => formChain(place, active)),
     ),
-    // Another backup that is broken does not make the join fail.
+    // Wait only for the new node, so that another, broken backup does not make the join fail.
     healthStep(added),
   ];
 }
@@ -35,8 +35,9 @@ export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] 
 type Removal = Lab & Leaving;
 
 /**
- * Removing a backup needs no preparation, because nothing counts it.
- * @throws LabError 'input/invalid' with field `node` for the last node and for the active one
+ * Plans the removal of a node. A backup has no vote and no other server lists it, so the only preparation is a check
+ * that no write is lost.
+ * @throws LabError 'input/invalid' with field `node` for the last node, and for the only active server of a database
  */
 export function removeSteps(lab: Removal): readonly Step[] {
   const { node } = lab;
@@ -47,22 +48,26 @@ export function removeSteps(lab: Removal): readonly Step[] {
       fix: `Destroy ${view.name} instead.`,
     });
   }
-  const held = databases.filter((database) => activeNodes(view, database).includes(node));
-  const alone = held.filter((database) => activeNodes(view, database).length === 1);
-  if (alone.length > 0) {
-    throw new LabError('input/invalid', `${node} is active for ${listed(alone.map(({ short }) => short))}.`, {
-      field: 'node',
-      fix: 'Promote another node first.',
-    });
+  const activeDatabases = databases.filter((database) => activeNodes(view, database).includes(node));
+  const solelyActiveDatabases = activeDatabases.filter((database) => activeNodes(view, database).length === 1);
+  if (solelyActiveDatabases.length > 0) {
+    throw new LabError(
+      'input/invalid',
+      `${node} is active for ${listed(solelyActiveDatabases.map(({ short }) => short))}.`,
+      {
+        field: 'node',
+        fix: 'Promote another node first.',
+      },
+    );
   }
   return [
-    ...keepWrites(lab, view),
+    ...planWriteLossGuard(lab, view),
     { kind: 'remove-nodes', id: `remove:${node}`, title: `Remove ${node}`, timeout: 60_000, nodes: [node] },
   ];
 }
 
-/** Makes sure that another node has every write of this one. */
-function keepWrites(lab: Removal, view: LabView): readonly Step[] {
+/** Returns the guard steps that check that another node has every write of the node to remove. */
+function planWriteLossGuard(lab: Removal, view: LabView): readonly Step[] {
   const { node, found } = lab;
   if (found.nodes.some((one) => one.node === node && one.state === 'created')) return [];
   const changes = view.databases.map((database) => ({ does: 'erase', database, node }) as const);
@@ -73,7 +78,10 @@ function keepWrites(lab: Removal, view: LabView): readonly Step[] {
   });
 }
 
-/** @throws LabError 'input/invalid' if a database has no active copy, or more than one */
+/**
+ * Returns the addresses of the node that is active for each database.
+ * @throws LabError 'input/invalid' if a database has no active server, or more than one
+ */
 export function activePlaces(view: LabView, subnets: Subnets): Active {
   const [nb, sb] = placesOf(
     databases.map((database) => activeOf(view, database)),

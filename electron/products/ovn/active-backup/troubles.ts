@@ -5,7 +5,10 @@ import { pausedNorthd } from '../troubles/daemons.ts';
 import { control, debian, fillDisk, removeRemote, signal, writeMuch, type OvnLayout } from '../troubles/layout.ts';
 import { verdictTroubles } from './verdict-troubles.ts';
 
-/** Where its nodes have OVN. */
+/**
+ * The paths of OVN in the nodes of the active-backup recipe, and the commands that stop and start the Northbound
+ * server.
+ */
 export const layout: OvnLayout = {
   ...debian,
   remote: 'ptcp:6641:0.0.0.0',
@@ -13,20 +16,20 @@ export const layout: OvnLayout = {
   start: '. /etc/default/ovn-central && ovn-ctl $OVN_CTL_OPTS start_nb_ovsdb',
 };
 
-const northd = 'ovn-ctl --ovn-manage-ovsdb=no --ovn-northd-priority=0';
+const northdCtl = 'ovn-ctl --ovn-manage-ovsdb=no --ovn-northd-priority=0';
 
-/** One command on the active node, after which no change takes effect. */
-const onActive = (name: string, title: string, run: string, says: Says): Trouble => ({
+/** Declares a trouble that runs one command on the active node, after which clients' changes do not take effect. */
+const activeNodeTrouble = (name: string, title: string, run: string, diagnosis: Says): Trouble => ({
   name,
   title,
   stage: [{ on: 'leader', run }],
-  says: { about: 'leader', ...says },
+  says: { about: 'leader', ...diagnosis },
   expect: 'no-writes',
   leavesNoTrace: true,
 });
 
 const activeTroubles: readonly Trouble[] = [
-  onActive('active-killed', 'The active server was killed', signal(layout, 'KILL'), {}),
+  activeNodeTrouble('active-killed', 'The active server was killed', signal(layout, 'KILL'), {}),
   {
     name: 'active-hangs',
     title: 'The active server hangs',
@@ -34,28 +37,35 @@ const activeTroubles: readonly Trouble[] = [
     says: { about: 'leader', code: 'database/active-silent' },
   },
   {
-    ...onActive('active-without-remote', 'The active server does not listen for clients', removeRemote(layout), {
-      code: 'client/unreachable',
-      texts: ['add-remote'],
-    }),
+    ...activeNodeTrouble(
+      'active-without-remote',
+      'The active server does not listen for clients',
+      removeRemote(layout),
+      {
+        code: 'client/unreachable',
+        texts: ['add-remote'],
+      },
+    ),
     challenge: {
       level: 'easy',
       report: 'Clients on other machines find no server that takes a write.',
       look: `Compare what the servers listen on: \`${control(layout)} ovsdb-server/list-remotes\``,
     },
   },
-  onActive('northd-killed', 'northd was killed', `pkill -KILL -F ${layout.run}/ovn-northd.pid`, {
+  activeNodeTrouble('northd-killed', 'northd was killed', `pkill -KILL -F ${layout.run}/ovn-northd.pid`, {
     code: 'northd/absent',
     texts: ['start-northd'],
   }),
   {
-    ...onActive('northd-paused', 'northd is paused', 'ovn-appctl -t ovn-northd pause', { texts: ['is paused'] }),
+    ...activeNodeTrouble('northd-paused', 'northd is paused', 'ovn-appctl -t ovn-northd pause', {
+      texts: ['is paused'],
+    }),
     challenge: { ...pausedNorthd, report: 'New switches are stored, but never take effect.' },
   },
-  onActive(
+  activeNodeTrouble(
     'northd-misdirected',
     'northd writes to a backup',
-    `${northd} stop_northd && ${northd} --ovn-northd-sb-db="tcp:$followerAddress:6642" start_northd`,
+    `${northdCtl} stop_northd && ${northdCtl} --ovn-northd-sb-db="tcp:$followerAddress:6642" start_northd`,
     { code: 'northd/not-working', texts: ['lacks the address', 'start-northd'] },
   ),
 ];
@@ -108,7 +118,10 @@ ${control(layout)} ovsdb-server/set-sync-exclude-tables ''`,
   },
 ];
 
-/** For `quorate recipe test`. */
+/**
+ * The troubles (staged faults, each with the diagnosis that Quorate must give) of the active-backup recipe, for
+ * `quorate recipe test`.
+ */
 export const troubles: RecipeTroubles = {
   client: activeBackupClient(layout.run),
   troubles: [

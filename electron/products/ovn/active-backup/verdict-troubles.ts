@@ -8,26 +8,30 @@ import {
 import { control, debian, signal } from '../troubles/layout.ts';
 import { nodeLosses } from '../../../core/recipes/troubles/common.ts';
 
-const promote = `${control(debian)} ovsdb-server/disconnect-active-ovsdb-server
+const promoteScript = `${control(debian)} ovsdb-server/disconnect-active-ovsdb-server
 ${control(debian, 'sb')} ovsdb-server/disconnect-active-ovsdb-server
 ovn-ctl --ovn-manage-ovsdb=no --ovn-northd-priority=0 start_northd`;
 
 const isolateActive = cutLinks('leader', 'followers');
-const split: readonly Move[] = [
+const splitBrainSteps: readonly Move[] = [
   isolateActive,
   { on: 'follower', do: 'promote', reports: 'is beyond the cut and still active' },
 ];
 const noWrites = { headline: 'Clients cannot write', expect: 'no-writes' } as const;
 
-/** Lost backups and partitions, and what a promotion does then. */
+/**
+ * Troubles that check the headline of an active-backup lab after lost backups and partitions, and the effect of a
+ * promotion in those states.
+ */
 export const verdictTroubles: readonly Trouble[] = [
   ...nodeLosses.map(([act, state]) =>
     marginTrouble({
       name: `backup-node-${state}`,
       title: `A backup's node is ${state}`,
       stage: [{ on: 'follower', act }],
-      margin: afterPromotion(promote, 1, 'lost'),
-      // Its server still responds, and says so after some seconds.
+      margin: afterPromotion(promoteScript, 1, 'lost'),
+      // The server of a cut node still responds to the observer, and reports after a few seconds that it has lost its
+      // source.
       also: act === 'cut' ? ['replica/not-in-sync'] : [],
     }),
   ),
@@ -41,7 +45,7 @@ export const verdictTroubles: readonly Trouble[] = [
   exactTrouble({
     name: 'promoted-beyond-cut',
     title: 'A backup was promoted while the active server is isolated',
-    stage: split,
+    stage: splitBrainSteps,
     headline: 'are split',
     expect: 'split',
     warnings: ['database/split', 'link/cut'],
@@ -54,7 +58,7 @@ export const verdictTroubles: readonly Trouble[] = [
     name: 'split-repaired',
     title: 'Both sides of a split took writes, and the split was ended',
     stage: [
-      ...split,
+      ...splitBrainSteps,
       { on: 'leader', run: 'ovn-nbctl --timeout=20 --wait=sb ls-add old-side' },
       { on: 'follower', run: 'ovn-nbctl --timeout=20 --wait=sb ls-add new-side' },
       { on: 'all', remedy: 'heal' },

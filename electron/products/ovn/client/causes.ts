@@ -7,33 +7,43 @@ import type { OvnDatabase } from '../observe/ovsdb/database-server.ts';
 import type { Listeners } from './listeners.ts';
 import type { Tls } from './test-client.ts';
 
-/** How clients connect in the labs of a recipe, and what repairs that. */
+/**
+ * Describes how clients connect to the OVSDB servers in the labs of a recipe. The observer uses it to probe the servers
+ * and to suggest repairs.
+ */
 export interface OvsdbClients {
-  /** The files of a client on this node. Null for plain TCP. */
+  /** Returns the paths of the TLS files of a client on this node, or null for plain TCP. */
   tlsOf(node: string): Tls | null;
-  /** Path of the certificate of a server, if that is not the one of its node's clients. */
+  /**
+   * Returns the path of a server's certificate. Omitted if servers use the same certificate as the clients on their
+   * node.
+   */
   serverCertificate?(database: 'nb' | 'sb'): string;
-  /** The clients on a node use the addresses in `external_ids:ovn-nb` of its Open vSwitch. */
+  /** Set if the clients on a node use the addresses in `external_ids:ovn-nb` of its Open vSwitch. */
   readonly usesOvnNb?: true;
-  /** Where the servers get the address that they listen on. Missing if a cluster manager decides that. */
+  /**
+   * Whether the servers get their listen address from a command-line option or from the table `Connection`. Omitted if
+   * a cluster manager decides it.
+   */
   readonly listens?: 'by option' | 'by table';
-  /** Gives a node a new certificate, for the server of a database or for its clients. */
+  /** Returns the remedy that gives a node a new certificate, for the server of a database or for its clients. */
   renew?(node: string, owner: OvnDatabase['id'] | 'client'): Remedy;
 }
 
 /** A server that a client could not use. */
 export interface FailedServer {
-  /** Name of the lab, for commands. */
+  /** The name of the lab, for suggested commands. */
   readonly lab: string;
   readonly node: string;
-  /** E.g. `ssl:172.28.31.11:6641`. */
+  /** The server's address, e.g. `ssl:172.28.31.11:6641`. */
   readonly address: string;
   readonly database: OvnDatabase;
   readonly clients: OvsdbClients;
 }
 
 /**
- * The patterns have the words of OpenSSL, and those of BoringSSL in the desktop app.
+ * Lists the certificate errors that a client can get, each with its advice. The patterns match the messages of OpenSSL,
+ * and those of BoringSSL in the desktop app.
  * @param from the node of the client
  */
 export function certificateCauses({ lab, node, database, clients }: FailedServer, from: string): readonly KnownCause[] {
@@ -56,7 +66,10 @@ export function certificateCauses({ lab, node, database, clients }: FailedServer
   ];
 }
 
-/** The repair if the server's own settings explain the client's error; otherwise null, e.g. for a firewall. */
+/**
+ * Suggests a repair if the server's own listener settings explain a client's error: a read-only connection, or no
+ * remote on the port. Returns null for other causes, e.g. a firewall.
+ */
 export function listenerAdvice(
   server: FailedServer,
   error: string,
@@ -65,31 +78,37 @@ export function listenerAdvice(
   const { lab, node, address, database, clients } = server;
   const [protocol, , port] = address.split(':');
   const isOnPort = (remote: string) => remote.split(':')[1] === port;
-  const run = (lead: string, command: string) => advise(lab, lead, { do: 'type', node, command });
+  const adviseCommand = (lead: string, command: string) => advise(lab, lead, { do: 'type', node, command });
   const usesTable = remotes.some((remote) => remote.startsWith('db:'));
   const row = connections.find(({ target }) => isOnPort(target));
   if (error.includes('read only mode')) {
-    // Without Raft, a backup says the same.
+    // A backup in an active-backup lab gives the same error, so without Raft the row itself must be read-only.
     if (!usesTable || row === undefined || !(row.readOnly || hasVotes(database))) return null;
     const cause = `The server has opened ${row.target} read-only.`;
-    const target = otherSpelling(row.target);
+    const target = respellWildcardTarget(row.target);
     if (target === null)
       return { fix: `${cause} Set read_only=false in the table Connection, and restart the servers.` };
     const change = shellLine(['set', 'Connection', row.uuid, 'read_only=false', `target="${target}"`]);
-    return run(`${cause} It only applies a change together with a new target`, `${localCtl(database)} ${change}`);
+    return adviseCommand(
+      `${cause} It only applies a change together with a new target`,
+      `${localCtl(database)} ${change}`,
+    );
   }
   if (clients.listens === undefined || remotes.some(isOnPort) || (usesTable && row !== undefined)) return null;
   const lead = `The server has no remote on port ${port}. Add it`;
-  const add = (remote: string) => run(lead, `${control(database)} ovsdb-server/add-remote ${remote}`);
+  const add = (remote: string) => adviseCommand(lead, `${control(database)} ovsdb-server/add-remote ${remote}`);
   if (clients.listens === 'by option') return add(`p${protocol}:${port}:0.0.0.0`);
   if (!usesTable) return add(`db:${database.name},${database.id.toUpperCase()}_Global,connections`);
-  // The command replaces all rows.
+  // `set-connection` replaces all rows, so the existing targets are repeated.
   const targets = [...connections.map(({ target }) => target), `p${protocol}:${port}`];
-  return run(lead, `${localCtl(database)} set-connection ${shellLine(targets)}`);
+  return adviseCommand(lead, `${localCtl(database)} set-connection ${shellLine(targets)}`);
 }
 
-/** Another target that listens on all addresses, too. Null for one with a particular address. */
-function otherSpelling(target: string): string | null {
+/**
+ * Returns a different spelling of a target that listens on all addresses, e.g. `ptcp:6641:0.0.0.0` for `ptcp:6641`.
+ * Returns null for a target with a specific address.
+ */
+function respellWildcardTarget(target: string): string | null {
   const [, start, wildcard] = /^(\w+:\d+)(:0\.0\.0\.0|:\[::\])?$/.exec(target) ?? [];
   return start === undefined ? null : wildcard === undefined ? `${start}:0.0.0.0` : start;
 }

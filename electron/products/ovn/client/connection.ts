@@ -14,10 +14,14 @@ import { readServerRow, serverRowRequest } from '../observe/ovsdb/server-row.ts'
 import * as rows from './rows.ts';
 import { withArrivalTimes, type TimedStream } from './timed-stream.ts';
 
-/** The database that the test client writes to (ovn-nb(5)). */
+/** The name of the database that the test client writes to (ovn-nb(5)). */
 export const schema = 'OVN_Northbound';
 
-/** A test client's connection to a Northbound server. @param address for messages */
+/**
+ * Opens a test client's connection to a Northbound server over `stream`. The client writes, reads and cleans up its
+ * series (numbered writes) through it.
+ * @param address the server's address, for messages
+ */
 export function connectOvsdb(
   address: string,
   stream: TimedStream,
@@ -26,7 +30,7 @@ export function connectOvsdb(
 ): Connection {
   const session = new JsonRpcSession(address, withArrivalTimes(stream, events.arrived), nodeTimers);
   session.onClose(events.ended);
-  void followRole(session, events, timeouts.greeting);
+  void monitorRole(session, events, timeouts.greeting);
   const transact = async (...operations: readonly Json[]) =>
     rows.resultsOf(await session.call('transact', [schema, ...operations], timeouts.request));
   return {
@@ -47,16 +51,23 @@ export function connectOvsdb(
   };
 }
 
-/** Reads from the server's `_Server` table whether it leads, like OVN's clients. */
-async function followRole(session: JsonRpcSession, events: ConnectionEvents, greeting: number): Promise<void> {
+/**
+ * Monitors the server's `_Server` database, as OVN's clients do, and reports whether the server is the leader, a
+ * follower or standalone.
+ */
+async function monitorRole(
+  session: JsonRpcSession,
+  events: ConnectionEvents,
+  greetingTimeoutMs: number,
+): Promise<void> {
   const changed = (tables: Tables) => {
     const row = readServerRow(tables);
     if (row === null) events.serves(null);
     else events.serves(row.model !== 'clustered' ? 'standalone' : row.leads ? 'leader' : 'follower');
   };
   try {
-    await session.call('set_db_change_aware', [true], greeting);
-    changed(await new Monitors(session).follow('_Server', serverRowRequest(schema), changed, greeting));
+    await session.call('set_db_change_aware', [true], greetingTimeoutMs);
+    changed(await new Monitors(session).follow('_Server', serverRowRequest(schema), changed, greetingTimeoutMs));
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     session.close();

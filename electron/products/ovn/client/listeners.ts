@@ -6,30 +6,32 @@ import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import type { OvnDatabase } from '../observe/ovsdb/database-server.ts';
 import { resultsOf, rowsIn } from './rows.ts';
 
-/** Where a server is told to listen. */
+/** The addresses on which an OVSDB server is configured to listen. */
 export interface Listeners {
   /**
-   * As `ovsdb-server/list-remotes` prints them, e.g. `ptcp:6641:0.0.0.0`, or `db:OVN_Northbound,NB_Global,connections`
-   * for the table.
+   * The remotes as `ovsdb-server/list-remotes` prints them, e.g. `ptcp:6641:0.0.0.0`, or
+   * `db:OVN_Northbound,NB_Global,connections` if they come from the table.
    */
   readonly remotes: readonly string[];
   /** The rows of the table `Connection`. */
   readonly connections: readonly { readonly uuid: string; readonly target: string; readonly readOnly: boolean }[];
 }
 
-/** Milliseconds. */
-const limit = 1000;
+const requestTimeoutMs = 1000;
 
-/** Asks a server on its own node. @returns null if it does not respond */
+/**
+ * Queries a server's listener settings through the Unix sockets on its own node.
+ * @returns null if the server does not respond
+ */
 export async function readListeners(sockets: NodeSockets, database: OvnDatabase): Promise<Listeners | null> {
-  const ask = async (socket: string, method: string, params: Json) => {
+  const request = async (socket: string, method: string, params: Json) => {
     const session = new JsonRpcSession(socket, sockets.open(socket), nodeTimers);
-    return session.call(method, params, limit * sockets.timeoutFactor).finally(() => session.close());
+    return session.call(method, params, requestTimeoutMs * sockets.timeoutFactor).finally(() => session.close());
   };
   try {
     const [remotes, selected] = await Promise.all([
-      ask(database.ctl, 'ovsdb-server/list-remotes', []),
-      ask(database.socket, 'transact', [database.name, { op: 'select', table: 'Connection', where: [] }]),
+      request(database.ctl, 'ovsdb-server/list-remotes', []),
+      request(database.socket, 'transact', [database.name, { op: 'select', table: 'Connection', where: [] }]),
     ]);
     const rows: readonly Row[] = rowsIn(resultsOf(selected)[0]);
     return {

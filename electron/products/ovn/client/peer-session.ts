@@ -9,36 +9,37 @@ import { readFile } from '../../../engines/nodes/read-file.ts';
 import type { Tls } from './test-client.ts';
 import { withoutPath } from '../../../engines/nodes/byte-stream.ts';
 
+/** One JSON-RPC request from a client on one node to an OVSDB server on another. */
 export interface PeerRequest {
-  /** Those of the client's node. */
+  /** The sockets of the node from which the client connects. */
   readonly sockets: NodeSockets;
-  /** E.g. `ssl:172.28.31.11:6641`. */
+  /** The server's address, e.g. `ssl:172.28.31.11:6641`. */
   readonly address: string;
-  /** The client's files, for an address with `ssl:`. */
+  /** The paths of the client's TLS files, for an address with `ssl:`. */
   readonly tls: Tls | null;
   readonly method: string;
   readonly params: Json;
-  /** Milliseconds. Connecting may take half of them. */
+  /** The timeout in milliseconds. Connecting may take half of it. */
   readonly timeout: number;
 }
 
 /**
- * Sends one request on a new connection from a node to a server. TLS is spoken by this process, with the node's files:
- * that starts no program in the node, and tells why a handshake failed.
- * @throws LabError 'source/unreadable' if the server or the handshake refuses, 'source/silent' if there is no answer
+ * Sends one request on a new connection from a node to an OVSDB server. This process does the TLS handshake itself,
+ * with the node's files: that starts no program in the node, and reveals why a handshake failed.
+ * @throws LabError 'source/unreadable' if the server or the handshake refuses, 'source/silent' if there is no response
  */
 export async function askPeer(request: PeerRequest): Promise<Json> {
-  const { sockets, address, tls, method, params, timeout } = request;
-  const context = tls !== null && address.startsWith('ssl:') ? await contextOf(sockets, tls, timeout) : null;
-  const plain = sockets.stream(`peer:${address.replace(/^ssl:/, 'tcp:')} ${Math.ceil(timeout / 2000)}`);
-  const stream = context === null ? plain : secured(plain, context);
-  const broken = new Promise<never>((_, reject) => {
-    // With TLS 1.3, a server refuses a certificate after the client's handshake, and its alert can be lost when it
-    // hangs up.
+  const { sockets, address, tls, method, params, timeout: timeoutMs } = request;
+  const context = tls !== null && address.startsWith('ssl:') ? await loadSecureContext(sockets, tls, timeoutMs) : null;
+  const plain = sockets.stream(`peer:${address.replace(/^ssl:/, 'tcp:')} ${Math.ceil(timeoutMs / 2000)}`);
+  const stream = context === null ? plain : wrapInTls(plain, context);
+  const connectionFailure = new Promise<never>((_, reject) => {
+    // With TLS 1.3, a server rejects a certificate after the client's handshake has finished, and its alert can be lost
+    // when it closes the connection. So any failure after the handshake counts as a refusal.
     let isSecured = false;
     stream.once('secureConnect', () => (isSecured = true));
     const fail = (error: LabError) => reject(isSecured ? new LabError('source/unreadable', error.message) : error);
-    for (const one of new Set([plain, stream])) one.on('error', (error) => fail(failureOf(error)));
+    for (const one of new Set([plain, stream])) one.on('error', (error) => fail(toLabError(error)));
     stream.on('end', () => fail(new LabError('source/silent', 'Connection closed by peer')));
   });
   const session = new JsonRpcSession(
@@ -52,9 +53,9 @@ export async function askPeer(request: PeerRequest): Promise<Json> {
     nodeTimers,
   );
   try {
-    const answer = await Promise.race([broken, session.call(method, params, timeout)]);
-    hangUp(plain, stream, timeout);
-    return answer;
+    const response = await Promise.race([connectionFailure, session.call(method, params, timeoutMs)]);
+    closeGracefully(plain, stream, timeoutMs);
+    return response;
   } catch (error) {
     stream.destroy();
     plain.destroy();
@@ -64,27 +65,30 @@ export async function askPeer(request: PeerRequest): Promise<Json> {
   }
 }
 
-/** The server logs a warning unless TLS is shut down by both sides. */
-function hangUp(plain: Duplex, stream: Duplex, timeout: number): void {
+/** Closes the connection gracefully, because the server logs a warning unless both sides shut TLS down. */
+function closeGracefully(plain: Duplex, stream: Duplex, timeoutMs: number): void {
   if (stream === plain) return void plain.destroy();
-  const stop = nodeTimers.after(timeout, () => plain.destroy());
+  const stop = nodeTimers.after(timeoutMs, () => plain.destroy());
   plain.once('close', stop);
   stream.end();
 }
 
-/** Like OVSDB's clients, it checks who has signed the server's certificate, but not its name. */
-function secured(socket: Duplex, secureContext: SecureContext): Duplex {
+/**
+ * Wraps a socket in TLS. Like OVSDB's clients, it verifies who signed the server's certificate, but not the name in it.
+ */
+function wrapInTls(socket: Duplex, secureContext: SecureContext): Duplex {
   const stream = connect({ socket, secureContext, rejectUnauthorized: false, checkServerIdentity: () => undefined });
   stream.once('secureConnect', () => {
     const code = String(stream.authorizationError);
-    // The clock of a remote host can be ahead of this one, and its certificates are seconds old.
+    // A certificate that is not yet valid is accepted: a remote host's clock can be ahead of this machine's, and its
+    // certificates may be only seconds old.
     if (stream.authorized || code === 'CERT_NOT_YET_VALID') return;
     stream.destroy(new LabError('source/unreadable', `certificate verify failed: ${code}`));
   });
   return stream;
 }
 
-function failureOf(error: Error & { readonly reason?: string }): LabError {
+function toLabError(error: Error & { readonly reason?: string }): LabError {
   if (!(error instanceof LabError))
     return new LabError(
       error.reason === undefined ? 'source/silent' : 'source/unreadable',
@@ -93,26 +97,29 @@ function failureOf(error: Error & { readonly reason?: string }): LabError {
   return withoutPath(error);
 }
 
-/** Loading a key takes longer than a handshake. */
+/** The last TLS context of each node, cached because loading a key takes longer than a handshake. */
 const contexts = new WeakMap<NodeSockets, { readonly digest: string; readonly context: SecureContext }>();
 
-/** The files are read each time, as by every new `ovn-nbctl`. */
-async function contextOf(sockets: NodeSockets, tls: Tls, timeout: number): Promise<SecureContext> {
+/**
+ * Returns the TLS context for a node's files. They are read on each call, as every new `ovn-nbctl` would, and the
+ * cached context is reused if they are unchanged.
+ */
+async function loadSecureContext(sockets: NodeSockets, tls: Tls, timeoutMs: number): Promise<SecureContext> {
   const read = async (path: string) => {
-    const contents = await readFile(sockets, `file:${path}`, timeout);
+    const contents = await readFile(sockets, `file:${path}`, timeoutMs);
     if (contents === null) throw new LabError('source/unreadable', `${path}: No such file or directory`);
     return contents;
   };
   const [cert, key, ca] = await Promise.all([read(tls.certificate), read(tls.key), read(tls.authority)]);
   const digest = createHash('sha256').update(cert).update(key).update(ca).digest('hex');
-  const known = contexts.get(sockets);
-  if (known?.digest === digest) return known.context;
+  const cached = contexts.get(sockets);
+  if (cached?.digest === digest) return cached.context;
   try {
     const context = createSecureContext({ cert, key, ca });
     contexts.set(sockets, { digest, context });
     return context;
   } catch (cause) {
     if (!(cause instanceof Error)) throw cause;
-    throw new LabError('source/unreadable', `${tls.certificate}: ${failureOf(cause).message}`, { cause });
+    throw new LabError('source/unreadable', `${tls.certificate}: ${toLabError(cause).message}`, { cause });
   }
 }

@@ -21,59 +21,66 @@ import type { Tls } from './test-client.ts';
 
 const ports = { nb: 6641, sb: 6642 } as const;
 /**
- * Milliseconds for which a success over TLS holds: with the leader of each database, with the others, and for one
- * client's certificate.
+ * How long a successful TLS probe stays valid before it is repeated: for the leader of each database (`nb`, `sb`), for
+ * the other servers, and for one client's certificate.
  */
-const rests = { nb: 9000, sb: 19_000, follower: 59_000, client: 600_000 } as const;
+const successValidityMs = { nb: 9000, sb: 19_000, follower: 59_000, client: 600_000 } as const;
 
-/** The keys in `external_ids` of Open vSwitch that have the addresses of each database. */
+/** The keys in `external_ids` of Open vSwitch that hold the server addresses of each database. */
 export const remoteKeys = { nb: 'ovn-nb', sb: 'ovn-remote' } as const;
 
-/** The command that sets a key in `external_ids` of a node's Open vSwitch. */
+/** Formats the shell command that sets a key in `external_ids` of a node's Open vSwitch. */
 export const settingLine = (key: string, value: string): string =>
   shellLine(['ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${key}=${value}`]);
 
-/** The command that sets one of {@link remoteKeys} on a node. */
+/** Formats the shell command that sets one of {@link remoteKeys} on a node. */
 export const setRemotesLine = (id: keyof typeof remoteKeys, remotes: string): string =>
   settingLine(remoteKeys[id], `"${remotes}"`);
 
-/** A row that clients may insert. Every chassis may add to `MAC_Binding`, also with role-based access control. */
-const probed = {
+/**
+ * The table into which the probe inserts, for each database. Every chassis may add to `MAC_Binding`, even with
+ * role-based access control.
+ */
+const probeTables = {
   nb: { schema: 'OVN_Northbound', table: 'DNS' },
   sb: { schema: 'OVN_Southbound', table: 'MAC_Binding' },
 } as const;
 
+/** The OVSDB-specific settings of one probe of a server. */
 export interface OvsdbAttempt {
-  readonly database: keyof typeof probed;
-  /** The files of the client in its node. Null for plain TCP. */
+  readonly database: keyof typeof probeTables;
+  /** The paths of the client's TLS files in its node, or null for plain TCP. */
   readonly tls: Tls | null;
-  /** A backup refuses every write, so it is only asked for the empty transaction. */
+  /** Whether the server is a backup. A backup refuses every write, so it is only sent an empty transaction. */
   readonly isBackup: boolean;
 }
 
 /**
- * Spares attempts over TLS. One takes 30 times the processor time of a question on an open socket, which an idle lab
- * must not spend every few seconds for each of its servers.
+ * Rate-limits probes over TLS by remembering their last success. A handshake takes 30 times the processor time of a
+ * request on an open socket, which an idle lab must not spend every few seconds for each server.
  */
 export class Handshakes {
-  readonly #worked = new Map<string, { readonly at: Millis; readonly state: string }>();
+  readonly #lastSuccess = new Map<string, { readonly at: Millis; readonly state: string }>();
 
   constructor(private readonly now: () => Millis) {}
 
   /**
-   * Runs an attempt, unless the last one to this server has worked within `rest` milliseconds, and in the same `state`.
-   * @param state everything that is cheap to see and could change the result
+   * Runs an attempt, unless the last one to this server succeeded within `validityMs` and in the same `state`.
+   * @param state a fingerprint of everything that is cheap to read and could change the result
    */
-  async run(server: string, state: string, rest: number, attempt: () => Promise<void>): Promise<void> {
-    const last = this.#worked.get(server);
-    if (last?.state === state && this.now() - last.at < rest) return;
-    this.#worked.delete(server);
+  async run(server: string, state: string, validityMs: number, attempt: () => Promise<void>): Promise<void> {
+    const last = this.#lastSuccess.get(server);
+    if (last?.state === state && this.now() - last.at < validityMs) return;
+    this.#lastSuccess.delete(server);
     await attempt();
-    this.#worked.set(server, { at: this.now(), state });
+    this.#lastSuccess.set(server, { at: this.now(), state });
   }
 }
 
-/** The usual address of a server for its clients, e.g. `tcp:172.28.31.11:6641`. Null if there is no such node. */
+/**
+ * Returns the default address at which clients reach a node's server, e.g. `tcp:172.28.31.11:6641`, or null if there is
+ * no such node.
+ */
 export function clientAddress(
   { nodes }: ObservedLab,
   clients: OvsdbClients,
@@ -84,7 +91,10 @@ export function clientAddress(
   return host === null ? null : `${clients.tlsOf(node) === null ? 'tcp' : 'ssl'}:${host}:${ports[id]}`;
 }
 
-/** The addresses of all servers, as in `ovn-remote`. Null if clients do not use the servers' own addresses. */
+/**
+ * Formats the addresses of all servers of a database as a list like that in `ovn-remote`. Returns null if clients do
+ * not use the servers' own addresses.
+ */
 export function allRemotes(lab: ObservedLab, clients: OvsdbClients | undefined, database: DatabaseView): string | null {
   if (clients === undefined) return null;
   const remoteOf = (node: string) => clientAddress(lab, clients, database.id === 'sb' ? 'sb' : 'nb', node) ?? [];
@@ -92,23 +102,27 @@ export function allRemotes(lab: ObservedLab, clients: OvsdbClients | undefined, 
 }
 
 /**
- * Asks the servers of the Northbound or the Southbound as their clients do, for `probeClients`. It uses OVN's usual
- * port on the management network; replace `addressOf` if clients use another address.
- * @param remotesOf the setting of a node that {@link remoteKeys} names, if its clients go by that
+ * Creates the probe with which `probeClients` checks that clients can use the servers of the Northbound or the
+ * Southbound, and explains failures. It uses OVN's default port on the management network; override `addressOf` if
+ * clients use another address.
+ * @param getRemotes returns the setting of a node that {@link remoteKeys} names, if the node's clients use it
  */
 export function ovsdbProbe(
   lab: ObservedLab,
   database: OvnDatabase,
   clients: OvsdbClients,
-  remotesOf: (node: string) => string | undefined = () => undefined,
+  getRemotes: (node: string) => string | undefined = () => undefined,
 ): ClientProbe {
   const id = database.id === 'sb' ? 'sb' : 'nb';
-  /** Causes that the server's settings showed when an attempt failed. */
-  const found = new WeakMap<LabError, Advice>();
+  /** The advice derived from a server's listener settings when an attempt failed, by the attempt's error. */
+  const adviceByError = new WeakMap<LabError, Advice>();
   const { name } = lab.request;
-  const handshakes = new Handshakes(lab.now);
-  /** The server that takes the writes is tried often enough without a look at its settings. */
-  const stateOf = async ({ node, address, writes }: Target) => {
+  const throttle = new Handshakes(lab.now);
+  /**
+   * Returns the fingerprint for `TlsProbeThrottle`. The server that accepts writes is probed often enough that its
+   * settings need not be read.
+   */
+  const readFingerprint = async ({ node, address, writes }: Target) => {
     const { id: nodeId = '', since } = lab.nodes.named(node) ?? {};
     const sockets = lab.sockets(nodeId);
     const certificate = clients.serverCertificate?.(id) ?? clients.tlsOf(node)?.certificate ?? '';
@@ -120,7 +134,7 @@ export function ovsdbProbe(
   const addressOf = (node: string) => clientAddress(lab, clients, id, node);
   return {
     addressOf: ({ node }) => addressOf(node),
-    configured: (from, { address }) => otherRemote(remotesOf(from), address),
+    configured: (from, { address }) => otherRemote(getRemotes(from), address),
     hasOwnLogin: clients.serverCertificate !== undefined,
     sharesLogins: id === 'sb',
     attempt: async (attempt) => {
@@ -131,12 +145,12 @@ export function ovsdbProbe(
         if (!address.startsWith('ssl:') || attempt.only !== undefined) await run();
         else if (own !== undefined) {
           const certificate = await readCertificate(sockets, clients.tlsOf(own)?.certificate ?? '');
-          await handshakes.run(`${own} to ${node}`, certificate ?? '', rests.client, run);
+          await throttle.run(`${own} to ${node}`, certificate ?? '', successValidityMs.client, run);
         } else
-          await handshakes.run(
+          await throttle.run(
             `${node} from ${from}`,
-            await stateOf(attempt),
-            writes ? rests[id] : rests.follower,
+            await readFingerprint(attempt),
+            writes ? successValidityMs[id] : successValidityMs.follower,
             run,
           );
       } catch (error) {
@@ -146,23 +160,23 @@ export function ovsdbProbe(
         const listeners = server === undefined ? null : await readListeners(lab.sockets(server.id), database);
         const facts = { lab: name, node, address, database, clients };
         const advice = listeners === null ? null : listenerAdvice(facts, error.message, listeners);
-        if (advice !== null) found.set(error, advice);
+        if (advice !== null) adviceByError.set(error, advice);
         throw error;
       }
     },
     explain: ({ node, address, error, quote, only }) => {
       if (only === undefined)
         return (
-          found.get(error) ??
+          adviceByError.get(error) ??
           explain(quote, certificateCauses({ lab: name, node, address, database, clients }, quote.node))
         );
       const client = only.includes(quote.node) ? quote.node : (only[0] ?? quote.node);
-      const right = (remotesOf(client) ?? '').replaceAll(
+      const correctedRemotes = (getRemotes(client) ?? '').replaceAll(
         /(?:tcp|ssl):([\d.]+):\d+/g,
         (remote, host: string) => addressOf(lab.nodes.at(host) ?? '') ?? remote,
       );
       const key = remoteKeys[id];
-      const command = setRemotesLine(id, right);
+      const command = setRemotesLine(id, correctedRemotes);
       const cause = `${key} on ${listed(only)} has ${address}, but the server listens for clients on ${addressOf(node)}.`;
       return advise(name, `${cause} Set it${only.length > 1 ? ' on each' : ''}`, { do: 'type', node: client, command });
     },
@@ -170,18 +184,21 @@ export function ovsdbProbe(
 }
 
 /**
- * The entry of a list of remotes that has the host of the usual one, but another protocol or port. None if the list
- * also has the usual one.
+ * Finds the entry in a list of remotes that has the same host as `defaultRemote`, but another protocol or port. Finds
+ * nothing if the list also contains `defaultRemote` itself.
  */
-export function otherRemote(list: string | undefined, usual: string): string | undefined {
+export function otherRemote(list: string | undefined, defaultRemote: string): string | undefined {
   const remotes = list?.split(/[, ]+/) ?? [];
-  const host = usual.split(':')[1];
-  return remotes.includes(usual)
+  const host = defaultRemote.split(':')[1];
+  return remotes.includes(defaultRemote)
     ? undefined
     : remotes.find((remote) => /^(?:tcp|ssl):([\d.]+):\d+$/.exec(remote)?.[1] === host);
 }
 
-/** Null if it cannot be read. The attempt then tells what that means for clients. */
+/**
+ * Reads a certificate from a node, or returns null if it cannot be read. The attempt itself then shows what that means
+ * for clients.
+ */
 async function readCertificate(sockets: NodeSockets, path: string): Promise<string | null> {
   try {
     return (await readFile(sockets, `file:${path}`, 1000 * sockets.timeoutFactor))?.toString() ?? null;
@@ -192,17 +209,25 @@ async function readCertificate(sockets: NodeSockets, path: string): Promise<stri
 }
 
 /**
- * A transaction with an insert and `abort` (RFC 7047, 5.2.8). The server checks the insert like any other, and then
- * drops it. That reaches neither the Raft log nor the server's own, and a follower does it without its leader.
+ * Tests whether a server would accept a write, with a transaction of an insert and `abort` (RFC 7047, 5.2.8). The
+ * server checks the insert like any other, and then drops it. It reaches neither the Raft log nor the server's log, and
+ * a follower handles it without its leader.
  * @throws LabError as `ClientProbe.attempt` describes
  */
 export async function attemptOvsdb(attempt: Attempt, { database, tls, isBackup }: OvsdbAttempt): Promise<void> {
   const { sockets, address, timeout } = attempt;
-  const { schema, table } = probed[database];
+  const { schema, table } = probeTables[database];
   const operations: readonly Json[] = isBackup ? [] : [{ op: 'insert', table, row: {} }, { op: 'abort' }];
-  const answer = await askPeer({ sockets, address, tls, timeout, method: 'transact', params: [schema, ...operations] });
+  const response = await askPeer({
+    sockets,
+    address,
+    tls,
+    timeout,
+    method: 'transact',
+    params: [schema, ...operations],
+  });
   try {
-    resultsOf(answer);
+    resultsOf(response);
   } catch (error) {
     if (!(error instanceof LabError) || error.detail !== 'aborted') throw error;
   }

@@ -3,15 +3,15 @@ import { stringMap } from '../../../../shared/ovsdb/rows.ts';
 import type { Json } from '../../../../shared/ovsdb/session.ts';
 
 /**
- * The canary's rows are in table `DNS` of OVN_Northbound (ovn-nb(5)), and are found by their `external_ids`.
- * It is a root table, so its rows stay even if nothing refers to them. northd only passes on rows that a logical
- * switch refers to, so nothing reaches the Southbound database or a chassis. Also, none of the product's lists shows
- * this table.
+ * The table of OVN_Northbound (ovn-nb(5)) in which the canary, Quorate's test client, writes its rows. They are found
+ * by their `external_ids`. `DNS` is a root table, so its rows stay even if nothing refers to them. northd only passes
+ * on rows that a logical switch refers to, so nothing reaches the Southbound database or a chassis. Also, none of the
+ * product's lists shows this table.
  */
 const table = 'DNS';
 const key = 'quorate-canary';
 
-const ids = (series: string, n: string): Json => [
+const buildExternalIds = (series: string, n: string): Json => [
   'map',
   [
     [key, series],
@@ -19,44 +19,56 @@ const ids = (series: string, n: string): Json => [
   ],
 ];
 const mark = 'mark';
-const having = (...entries: readonly (readonly [string, string])[]): Json => [
+const whereIdsInclude = (...entries: readonly (readonly [string, string])[]): Json => [
   ['external_ids', 'includes', ['map', entries]],
 ];
 
-export const insertMark = (series: string): Json => ({ op: 'insert', table, row: { external_ids: ids(series, mark) } });
+/**
+ * Builds the operation that inserts the marker row of a series. Writes of the series only succeed while that row
+ * exists.
+ */
+export const insertMark = (series: string): Json => ({
+  op: 'insert',
+  table,
+  row: { external_ids: buildExternalIds(series, mark) },
+});
 
-/** One write. Refused with `timed out` if the mark does not exist. */
+/**
+ * Builds the operations of write number `n` of a series. The server refuses them with `timed out` if the series' marker
+ * row does not exist.
+ */
 export const writeRow = (series: string, n: number): readonly Json[] => [
   {
     op: 'wait',
     table,
     timeout: 0,
-    where: having([key, series], ['n', mark]),
+    where: whereIdsInclude([key, series], ['n', mark]),
     columns: ['external_ids'],
     until: '!=',
     rows: [],
   },
-  { op: 'insert', table, row: { external_ids: ids(series, String(n)) } },
+  { op: 'insert', table, row: { external_ids: buildExternalIds(series, String(n)) } },
 ];
 
-/** Finds the row of a write. */
+/** Builds the operation that selects the row of one write. */
 export const seekRow = (series: string, n: number): Json => ({
   op: 'select',
   table,
-  where: having([key, series], ['n', String(n)]),
+  where: whereIdsInclude([key, series], ['n', String(n)]),
   columns: ['_uuid'],
 });
 
 export const selectAll = (): Json => ({ op: 'select', table, where: [], columns: ['external_ids'] });
 
-export const deleteRows = (series: string): Json => ({ op: 'delete', table, where: having([key, series]) });
+/** Builds the operation that deletes all rows of a series, including its marker. */
+export const deleteRows = (series: string): Json => ({ op: 'delete', table, where: whereIdsInclude([key, series]) });
 
-/** The rows of a `select`. */
+/** Returns the rows in the result of a `select`. */
 export function rowsIn(result: Json | undefined): readonly { readonly external_ids?: Json }[] {
   return (result as { rows?: readonly { external_ids?: Json }[] } | undefined)?.rows ?? [];
 }
 
-/** The series and number of each of the canary's rows. @param result of {@link selectAll} */
+/** Returns the series and number of each canary row. @param result the result of {@link selectCanaryTable} */
 export const recordsIn = (result: Json | undefined) =>
   rowsIn(result).flatMap((row) => {
     const entries = stringMap(row.external_ids);
@@ -69,11 +81,11 @@ export const isCanaryRow = (inTable: string, row: { readonly external_ids?: unkn
   inTable === table && stringMap(row.external_ids as Json | undefined).has(key);
 
 /**
- * The results of a transaction (RFC 7047 section 4.1.3).
- * @throws LabError 'source/unreadable' with the server's message if it refused one
+ * Returns the results of a transaction's operations (RFC 7047 section 4.1.3).
+ * @throws LabError 'source/unreadable' with the server's message if it refused an operation
  */
-export function resultsOf(answer: Json): readonly Json[] {
-  const results = Array.isArray(answer) ? (answer as readonly Json[]) : [];
+export function resultsOf(response: Json): readonly Json[] {
+  const results = Array.isArray(response) ? (response as readonly Json[]) : [];
   for (const result of results) {
     const { error, details } = (result ?? {}) as { error?: Json; details?: Json };
     if (typeof error !== 'string') continue;
@@ -84,7 +96,7 @@ export function resultsOf(answer: Json): readonly Json[] {
   return results;
 }
 
-/** Whether a write failed because the server does not have the mark. */
+/** Whether a write failed because the server does not have the series' marker row. */
 export function isMarkMissing(error: unknown): boolean {
   return error instanceof LabError && error.detail === 'timed out';
 }

@@ -3,7 +3,7 @@ import { timeoutsOf, type ClientNode, type Remote, type TestClient } from '../..
 import { connectOvsdb, schema } from './connection.ts';
 import { deleteRows } from './rows.ts';
 
-/** Absolute paths in a node. */
+/** The absolute paths, in a node, of a client's certificate, private key and CA certificate. */
 export interface Tls {
   readonly certificate: string;
   readonly key: string;
@@ -11,17 +11,17 @@ export interface Tls {
 }
 
 /**
- * A client of the Northbound database.
- * @param tls the client's files in its node; null for plain TCP
- * @param where `address`: the one address that clients know; without it they know all servers. `socket`: the server's
- *   path in its node
+ * Creates the test client with which drills and experiments write to the Northbound database from a node.
+ * @param tls the paths of the client's TLS files in its node; null for plain TCP
+ * @param endpoints `address` is the only address that clients know; by default they know all servers. `socket` is the
+ *   path of the server's Unix socket in its node
  */
 export function northboundClient(
   from: ClientNode,
   tls: Tls | null,
-  where: { readonly address?: string; readonly socket?: string } = {},
+  endpoints: { readonly address?: string; readonly socket?: string } = {},
 ): TestClient {
-  const { address, socket = '/var/run/ovn/ovnnb_db.sock' } = where;
+  const { address, socket = '/var/run/ovn/ovnnb_db.sock' } = endpoints;
   const local = { address: `unix:${socket}`, node: from.node };
   const { sockets, subnets, nodes } = from;
   const transport = tls === null ? 'tcp' : 'ssl';
@@ -30,17 +30,18 @@ export function northboundClient(
       ? nodes.map((node) => ({ address: `${transport}:${placeOf(node, subnets).address['mgmt']}:6641`, node }))
       : [{ address, node: null }];
   const files = tls === null ? '' : ` ${tls.certificate} ${tls.key} ${tls.authority}`;
-  const pathOf = (remote: Remote) => (remote === local ? socket : `peer:${remote.address}${files}`);
+  const getSocketPath = (remote: Remote) => (remote === local ? socket : `peer:${remote.address}${files}`);
   return {
     remotes,
     local,
-    connect: (remote, events) => connectOvsdb(remote.address, sockets.open(pathOf(remote)), events, timeoutsOf(from)),
+    connect: (remote, events) =>
+      connectOvsdb(remote.address, sockets.open(getSocketPath(remote)), events, timeoutsOf(from)),
     cleanUpIfKilled: (series) => {
       const request = { id: 'clean-up', method: 'transact', params: [schema, ...series.map(deleteRows)] };
-      // A deletion is answered with a count, and an error has details (RFC 7047, 5.2.5 and 3.1).
+      // The response to a deletion contains a count, and an error contains details (RFC 7047, 5.2.5 and 3.1).
       sockets.leave({
         text: JSON.stringify(request),
-        paths: remotes.map(pathOf),
+        paths: remotes.map(getSocketPath),
         done: '"count":',
         refused: '"details"',
       });

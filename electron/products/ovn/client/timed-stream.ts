@@ -1,24 +1,28 @@
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { TextStream } from '../../../../shared/ovsdb/session.ts';
 
-/** A stream that can know when its text arrived at the node. This process can read it later than that. */
+/**
+ * A text stream that may report when each chunk arrived at the node, which can be earlier than when this process reads
+ * it.
+ */
 export interface TimedStream extends TextStream {
-  /** @param listener `at` is null or missing if the time is unknown */
+  /** @param listener called for each chunk, with its arrival time in `at`, which is null or missing if unknown */
   onText(listener: (text: string, at?: Millis | null) => void): void;
 }
 
 /**
- * Wraps a stream so that `onTime` is called before each piece of text. If several pieces arrive at once, they
- * are passed on in separate turns of the event loop, so that code which awaits one of them still sees its time.
+ * Wraps a stream so that `onTime` is called with the arrival time before each chunk of text is delivered. Chunks that
+ * arrive together are delivered in separate turns of the event loop, so that code which awaits one of them still sees
+ * that chunk's time.
  */
 export function withArrivalTimes(stream: TimedStream, onTime: (at: Millis | null) => void): TextStream {
-  const held: (() => void)[] = [];
-  let isPassing = false;
-  const pass = () => {
-    const next = held.shift();
-    isPassing = next !== undefined;
+  const pendingDeliveries: (() => void)[] = [];
+  let isDraining = false;
+  const deliverNext = () => {
+    const next = pendingDeliveries.shift();
+    isDraining = next !== undefined;
     next?.();
-    if (isPassing) setImmediate(pass);
+    if (isDraining) setImmediate(deliverNext);
   };
   return {
     write: (text) => stream.write(text),
@@ -30,13 +34,13 @@ export function withArrivalTimes(stream: TimedStream, onTime: (at: Millis | null
           listener(text);
         };
         if (at === null || at === undefined) return deliver();
-        held.push(deliver);
-        if (!isPassing) pass();
+        pendingDeliveries.push(deliver);
+        if (!isDraining) deliverNext();
       }),
-    // Delivers everything that arrived before the end.
+    // Deliver all queued chunks before reporting that the stream has closed.
     onClose: (listener) =>
       stream.onClose((reason) => {
-        for (const deliver of held.splice(0)) deliver();
+        for (const deliver of pendingDeliveries.splice(0)) deliver();
         listener(reason);
       }),
   };

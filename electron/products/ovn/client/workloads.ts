@@ -4,23 +4,26 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import type { GatewayView, LogicalPortView } from '../../../../shared/model/logical-view.ts';
 import type { PingEndpoints, Workloads } from '../../../core/recipes/workloads.ts';
 
-/** Drills ping between logical ports, and wait until the Southbound names another chassis for each gateway. */
+/**
+ * Tells drills how to measure the effect of a fault on OVN's data plane: they ping between logical ports, and wait
+ * until the Southbound names another chassis for each gateway of the broken node.
+ */
 export const workloads: Workloads = {
-  targets: { gateway: needMovingGateway },
+  targets: { gateway: assertGatewayCanMove },
   ping: choosePingEndpoints,
   movesFrom: (view, broken) =>
-    gatewaysOn(view, broken).map(({ port }) => ({
+    listMovableGateways(view, broken).map(({ port }) => ({
       kind: 'gateway',
       name: port,
       nodeIn: ({ logical }) => logical.gateways?.find((one) => one.port === port)?.node,
     })),
 };
 
-/** The gateways on a node that another chassis can take over. */
-const gatewaysOn = ({ logical }: LabView, node: string): readonly GatewayView[] =>
+/** Lists the gateways that are active on a node and that another chassis can take over. */
+const listMovableGateways = ({ logical }: LabView, node: string): readonly GatewayView[] =>
   logical.gateways?.filter((one) => one.node === node && one.standby.length > 0) ?? [];
 
-function needMovingGateway({ logical }: LabView, fault: Fault): void {
+function assertGatewayCanMove({ logical }: LabView, fault: Fault): void {
   const refuse = (message: string, field: string) => new LabError('input/invalid', message, { field });
   if (fault === 'process') throw refuse('A gateway does not move when only a database server is killed.', 'fault');
   if (logical.gateways?.some(({ node, standby }) => node !== null && standby.length > 0) !== true)
@@ -28,24 +31,27 @@ function needMovingGateway({ logical }: LabView, fault: Fault): void {
 }
 
 /**
- * Chooses the ports to ping between: on both sides of a gateway of the broken node, otherwise on one switch. Both are
- * on running nodes other than the broken one.
- * @param first the node to ping from, if it has a port
+ * Chooses the two ports to ping between: on both sides of a gateway of the broken node if possible, otherwise on one
+ * switch. Both are on running nodes other than the broken one. Returns null if there is no such pair.
+ * @param target the broken node
+ * @param preferredNode the node to ping from, if it has a port
  */
-function choosePingEndpoints(view: LabView, target: string, first: string): PingEndpoints | null {
+function choosePingEndpoints(view: LabView, target: string, preferredNode: string): PingEndpoints | null {
   const { logical, nodes } = view;
-  const runs = (name: string | null) =>
+  const isUsableNode = (name: string | null) =>
     name !== target && nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
   const ports = logical.ports
-    .filter((port) => port.type === '' && port.up === true && runs(port.node) && addressOf(port) !== undefined)
+    .filter(
+      (port) => port.type === '' && port.up === true && isUsableNode(port.node) && findIpv4Address(port) !== undefined,
+    )
     // `ping` needs an interface with the name of the port.
     .filter(({ name }) => /^\w[\w.-]{0,14}$/.test(name))
-    .toSorted((a, b) => Number(b.node === first) - Number(a.node === first));
-  const routerOf = (port: string | undefined) => logical.ports.find(({ name }) => name === port)?.parent;
+    .toSorted((a, b) => Number(b.node === preferredNode) - Number(a.node === preferredNode));
+  const findRouter = (port: string | undefined) => logical.ports.find(({ name }) => name === port)?.parent;
   const links = logical.ports.filter(({ type }) => type === 'router');
-  const throughGateways = gatewaysOn(view, target).flatMap(({ port }) => {
+  const throughGateways = listMovableGateways(view, target).flatMap(({ port }) => {
     const outside = links.find(({ peer }) => peer === port)?.parent;
-    const inside = links.filter(({ peer }) => peer !== port && routerOf(peer) === routerOf(port));
+    const inside = links.filter(({ peer }) => peer !== port && findRouter(peer) === findRouter(port));
     return inside.map(({ parent }) => [parent, outside]);
   });
   for (const [one, other] of [...throughGateways, ...ports.map(({ parent }) => [parent, parent])])
@@ -54,10 +60,11 @@ function choosePingEndpoints(view: LabView, target: string, first: string): Ping
       if (to !== undefined)
         return {
           from: { port: from.name, node: from.node ?? '' },
-          to: { port: to.name, address: addressOf(to) ?? '' },
+          to: { port: to.name, address: findIpv4Address(to) ?? '' },
         };
     }
   return null;
 }
 
-const addressOf = ({ addresses }: LogicalPortView) => / (\d+\.\d+\.\d+\.\d+)(?: |$)/.exec(addresses[0] ?? '')?.[1];
+const findIpv4Address = ({ addresses }: LogicalPortView) =>
+  / (\d+\.\d+\.\d+\.\d+)(?: |$)/.exec(addresses[0] ?? '')?.[1];

@@ -3,13 +3,16 @@ import type { Json } from '../../../../shared/ovsdb/session.ts';
 import { referencesOf, type Schema } from './schema.ts';
 import { recordText } from './records.ts';
 
-/** All rows of a database, which can be edited. */
+/**
+ * An editable in-memory copy of an OVSDB database: its schema and all rows. It is used to adapt a user's Northbound
+ * file before it is loaded into a lab.
+ */
 export class Contents {
   readonly #tables = new Map<string, Map<string, Row>>();
 
   constructor(public schema: Schema) {}
 
-  /** By UUID. */
+  /** Returns the mutable map of a table's rows by UUID. */
   rows(table: string): Map<string, Row> {
     const rows = this.#tables.get(table) ?? new Map<string, Row>();
     this.#tables.set(table, rows);
@@ -21,23 +24,23 @@ export class Contents {
     return [...this.#tables].filter(([, rows]) => rows.size > 0).map(([name]) => name);
   }
 
-  /** @returns how many rows were removed */
-  remove(table: string, which: (row: Row) => boolean = () => true): number {
+  /** Removes the rows of a table that match, by default all. @returns how many rows were removed */
+  remove(table: string, matches: (row: Row) => boolean = () => true): number {
     const rows = this.rows(table);
     const before = rows.size;
-    for (const [uuid, row] of rows) if (which(row)) rows.delete(uuid);
+    for (const [uuid, row] of rows) if (matches(row)) rows.delete(uuid);
     return before - rows.size;
   }
 
-  /** Replaces each row of a table. */
+  /** Replaces each row of a table with the result of `change`. */
   edit(table: string, change: (row: Row) => Row): void {
     const rows = this.rows(table);
     for (const [uuid, row] of rows) rows.set(uuid, change(row));
   }
 
   /**
-   * Changes the schema as `ovsdb-tool convert` does: tables and columns that the new one lacks are dropped.
-   * @returns the names of those that had values, e.g. `QoS` or `ACL.tier`
+   * Changes the schema as `ovsdb-tool convert` does: tables and columns that the new schema lacks are dropped.
+   * @returns the names of the dropped tables and columns that had values, e.g. `QoS` or `ACL.tier`
    */
   convert(schema: Schema): readonly string[] {
     const dropped = new Set<string>();
@@ -64,27 +67,30 @@ export class Contents {
       for (const [column, target] of referencesOf(table)) {
         const exists = (reference: Json) => Array.isArray(reference) && this.rows(target).has(String(reference[1]));
         this.edit(name, (row) => {
-          const all = elements(row[column]);
-          return all.every(exists) ? row : { ...row, [column]: ['set', all.filter(exists)] };
+          const referenceList = elements(row[column]);
+          return referenceList.every(exists) ? row : { ...row, [column]: ['set', referenceList.filter(exists)] };
         });
       }
     }
   }
 
-  /** A standalone file in the form of `ovsdb-client backup`: the schema, and one transaction with all rows. */
+  /**
+   * Serialises the contents as a standalone database file in the format of `ovsdb-client backup`: the schema, and one
+   * transaction with all rows.
+   */
   toFile(): string {
     const tables = this.tables.map((table) => [table, Object.fromEntries(this.rows(table))] as const);
     return recordText(this.schema) + recordText({ ...Object.fromEntries(tables), _date: Date.now() });
   }
 }
 
-/** A backup also lists the columns that were never set. */
+/** Whether a value is its column's default. A backup also lists the columns that were never set. */
 const isDefault = (value: Json | undefined): boolean =>
   Array.isArray(value)
     ? Array.isArray(value[1]) && value[1].length === 0
     : value === '' || value === 0 || value === false;
 
-/** A row in which these columns have their default values. */
+/** Returns the row without these columns, which resets them to their default values. */
 export const without = (row: Row, columns: readonly string[]): Row =>
   columns.some((column) => column in row)
     ? Object.fromEntries(Object.entries(row).filter(([column]) => !columns.includes(column)))

@@ -7,8 +7,11 @@ import { largestOutput } from '../../../core/steps/step.ts';
 import type { DataFile } from './read-northbound.ts';
 import { howToBackUp } from './records.ts';
 
-/** Links the Northbound to `$work/file`. A folder, such as `/var/lib/ovn`, has it beside other files. */
-const findNorthbound = `
+/**
+ * A shell script that links the Northbound database file to `$work/file`. If the user gave a folder, such as
+ * `/var/lib/ovn`, the script finds the Northbound among its files.
+ */
+const findNorthboundScript = `
 refuse() { echo "fix $2"; echo "$1" >&2; exit 1; }
 file=$1
 if [ -d "$1" ]; then
@@ -21,15 +24,15 @@ fi
 ln -s "$file" "$work/file"`;
 
 /**
- * Reads the unpacked file of the user back from the workspace. The backend needs all rows at once, to remove those with
- * addresses of the real site.
+ * Reads the user's unpacked Northbound file back from the workspace on the node. The backend needs all rows in memory,
+ * to remove those with addresses of the user's real site.
  * @throws LabError 'input/invalid'
  */
 export async function fetchFile(
   { workspace, operator, signal }: DataServer,
   name: string,
 ): Promise<DataFile & { readonly description: DataDescription }> {
-  const printed = await operator.attempt(on(workspace.node, ...workspace.scriptCommand('run', findNorthbound)));
+  const printed = await operator.attempt(on(workspace.node, ...workspace.scriptCommand('run', findNorthboundScript)));
   const description = descriptionOrRefusal(printed, name, workspace.node);
   return { name, description, content: await buffer(workspace.read('cat "$work/file"', signal)) };
 }

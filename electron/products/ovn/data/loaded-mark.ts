@@ -1,21 +1,21 @@
 import { stringMap, type Row } from '../../../../shared/ovsdb/rows.ts';
 
 /**
- * A key in `external_ids` of NB_Global, set by the transaction that loads a file. The user's network can have names of
- * the demo, such as `ls0`, and would otherwise look like a deploy that has ended early.
+ * A key in `external_ids` of NB_Global, set by the transaction that loads a user's file into the Northbound. The user's
+ * network can use names of the demo, such as `ls0`, and without this marker would look like an interrupted deploy.
  */
-const key = 'quorate-loaded';
+const markerKey = 'quorate-loaded';
 
-/** Whether a file has replaced the Northbound with this row of NB_Global. */
-export const isLoaded = (global: Row | undefined): boolean => stringMap(global?.['external_ids']).has(key);
+/** Whether this row of NB_Global shows that the Northbound was loaded from a user's file. */
+export const isLoaded = (global: Row | undefined): boolean => stringMap(global?.['external_ids']).has(markerKey);
 
-/** The row of NB_Global without the mark. */
+/** Returns the row of NB_Global without the marker. */
 export const unmarked = (global: Row): Row => withIds(global, []);
 
-/** The row of NB_Global with the mark. */
-export const marked = (global: Row): Row => withIds(global, [[key, 'true']]);
+/** Returns the row of NB_Global with the marker. */
+export const marked = (global: Row): Row => withIds(global, [[markerKey, 'true']]);
 
 function withIds(global: Row, added: readonly (readonly [string, string])[]): Row {
-  const others = [...stringMap(global['external_ids'])].filter(([one]) => one !== key);
+  const others = [...stringMap(global['external_ids'])].filter(([one]) => one !== markerKey);
   return { ...global, external_ids: ['map', [...others, ...added]] };
 }

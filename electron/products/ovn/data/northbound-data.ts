@@ -23,26 +23,27 @@ import { replaceSiteSettings } from './site-settings.ts';
 import { countsOf, memoryToLoad } from './size.ts';
 import { dropUnsupportedRows } from './unsupported-rows.ts';
 
-/** Where the recipes differ. */
-interface Setup {
-  /** MiB that a node uses without a network. */
+/** The settings for saving and loading data that differ between OVN recipes. */
+interface NorthboundDataOptions {
+  /** The memory that a node uses with an empty Northbound. */
   readonly idleMiB: number;
   readonly socket?: string;
   readonly prefix?: Prefix;
 }
 
-/** Seconds for the transaction, and again for ovn-northd. */
-const limit = 300;
+/** The timeout of the restore transaction, and separately of the wait for ovn-northd. */
+const timeoutSeconds = 300;
 
 /**
- * `ovsdb-client restore` cannot read a pipe. The file has no name, so it is gone with the command, whatever ends that.
+ * Builds a shell script that runs `argv` with standard input spooled to a temporary file, because
+ * `ovsdb-client restore` cannot read a pipe. The file is unlinked at once, so it disappears however the command exits.
  * Its size is checked because the input also ends if Quorate is killed, and a backup without its second record would
- * empty the database. The command comes first, since screens cut off long lines.
+ * empty the database. The command comes first in the script, since screens truncate long lines.
  */
-export const fromInput = (words: readonly string[], bytes: number) =>
-  `load() { exec ${shellLine(words)}; }; f=$(mktemp) && exec 3>"$f" 4<"$f" && rm "$f" && cat >&3 && test "$(stat -Lc %s /dev/fd/4)" = ${bytes} && load <&4`;
+export const fromInput = (argv: readonly string[], bytes: number) =>
+  `load() { exec ${shellLine(argv)}; }; f=$(mktemp) && exec 3>"$f" 4<"$f" && rm "$f" && cat >&3 && test "$(stat -Lc %s /dev/fd/4)" = ${bytes} && load <&4`;
 
-const notPassedOn = {
+const northdTimeoutExplanation = {
   message: 'ovn-northd has not confirmed that the Southbound has the new network.',
   fix: "Look at the lab's headline. If a Raft database keeps electing, its servers are too busy for their election timer: use a lab with `--set electionTimer=16000`.",
 };
@@ -51,23 +52,34 @@ const procedure = (id: string, title: string, run: StepOf<'procedure'>['run']): 
   kind: 'procedure',
   id,
   title,
-  timeout: limit * 1000,
+  timeout: timeoutSeconds * 1000,
   run,
 });
 
-/** A restore gives every row a new UUID, also the one of NB_Global. */
-const identityOf = (backup: string) => [...readOwnBackup(backup).rows('NB_Global').keys()].join();
+/**
+ * Returns the UUID of NB_Global in a backup. It changes with every restore, because a restore gives every row a new
+ * UUID.
+ */
+const getGlobalUuid = (backup: string) => [...readOwnBackup(backup).rows('NB_Global').keys()].join();
 
-/** Saves and loads the Northbound with `ovsdb-client backup` and `restore`. A restore is one transaction. */
-export function northboundData({ idleMiB, socket = '/var/run/ovn/ovnnb_db.sock', prefix = '' }: Setup): RecipeData {
+/**
+ * Implements saving and loading a lab's data for OVN recipes, with `ovsdb-client backup` and `restore` of the
+ * Northbound. A restore is a single transaction.
+ */
+export function northboundData({
+  idleMiB,
+  socket = '/var/run/ovn/ovnnb_db.sock',
+  prefix = '',
+}: NorthboundDataOptions): RecipeData {
   const backup = (node: string, operator: Operator) => operator.read(on(node, ...backupWords(northbound, socket)));
-  const present = async ({ workspace, operator }: DataServer) => readOwnBackup(await backup(workspace.node, operator));
+  const readCurrentContents = async ({ workspace, operator }: DataServer) =>
+    readOwnBackup(await backup(workspace.node, operator));
 
   function restore(node: string, name: string, text: string): NodeCommand {
-    // A server that has lost the lead meanwhile passes the transaction on.
-    const words = [`${prefix}ovsdb-client`, '--no-leader-only', 'restore', `unix:${socket}`];
+    // With `--no-leader-only`, a server that has meanwhile lost its leadership forwards the transaction.
+    const argv = [`${prefix}ovsdb-client`, '--no-leader-only', 'restore', `unix:${socket}`];
     return {
-      ...oneLoadAtATime(on(node, 'sh', '-c', fromInput(words, Buffer.byteLength(text)))),
+      ...oneLoadAtATime(on(node, 'sh', '-c', fromInput(argv, Buffer.byteLength(text)))),
       input: { name, text },
     };
   }
@@ -77,25 +89,25 @@ export function northboundData({ idleMiB, socket = '/var/run/ovn/ovnnb_db.sock',
       'sync',
       'Wait until ovn-northd has updated the Southbound',
       [[on(node, `${prefix}ovn-nbctl`, `--db=unix:${socket}`, '--no-leader-only', '--wait=sb', 'sync')]],
-      { timeout: limit * 1000, busy: hasNoLeader, explain: () => notPassedOn },
+      { timeout: timeoutSeconds * 1000, busy: hasNoLeader, explain: () => northdTimeoutExplanation },
     );
 
-  function steps(context: LoadContext, loaded: Contents): DataLoad {
+  function planLoad(context: LoadContext, loaded: Contents): DataLoad {
     const node = context.writer;
-    let before: string | null = null;
+    let previousBackup: string | null = null;
     const replace = procedure('restore', "Replace the Northbound, and keep the lab's settings", async (operator) => {
-      before = await backup(node, operator);
-      await context.earlierData.write([Buffer.from(before)]);
+      previousBackup = await backup(node, operator);
+      await context.earlierData.write([Buffer.from(previousBackup)]);
       await context.noteSwitch(true);
       await operator.run(restore(node, 'northbound-for-lab.db', loaded.toFile()));
       return countWords(countsOf(loaded));
     });
     const undo = (writer: string) =>
       procedure(rollbackStepId, 'Put the earlier Northbound back', async (operator) => {
-        if (before === null || identityOf(before) === identityOf(await backup(writer, operator)))
+        if (previousBackup === null || getGlobalUuid(previousBackup) === getGlobalUuid(await backup(writer, operator)))
           return 'it was not replaced';
-        await operator.run(restore(writer, 'earlier-northbound.db', before));
-        return countWords(countsOf(readOwnBackup(before)));
+        await operator.run(restore(writer, 'earlier-northbound.db', previousBackup));
+        return countWords(countsOf(readOwnBackup(previousBackup)));
       });
     return { prepare: [], replace: [replace], confirm: [sync(node)], rollBack: (writer) => [undo(writer)] };
   }
@@ -104,13 +116,13 @@ export function northboundData({ idleMiB, socket = '/var/run/ovn/ovnnb_db.sock',
     database: northbound.id,
     accepts: ['archives'],
     save: async (server) => {
-      const contents = await present(server);
+      const contents = await readCurrentContents(server);
       const format = `standalone database, schema ${contents.schema.version}`;
       return { format, has: countsOf(contents), leftOut: [], notes: [], content: [Buffer.from(contents.toFile())] };
     },
     check: async (server, { name }) => {
       const file = await fetchFile(server, name);
-      const lab = await present(server);
+      const lab = await readCurrentContents(server);
       const { contents, format, leftOut } = fitInto(lab, file);
       const description = {
         ...file.description,
@@ -120,22 +132,26 @@ export function northboundData({ idleMiB, socket = '/var/run/ovn/ovnnb_db.sock',
         leftOut: [...leftOut, ...file.description.leftOut],
         memoryMiB: idleMiB + memoryToLoad(contents, lab),
       };
-      return { description, plan: (context) => steps(context, contents) };
+      return { description, plan: (context) => planLoad(context, contents) };
     },
   };
 }
 
-/** What a lab with these contents gets of a file. @throws LabError 'input/invalid' */
+/**
+ * Adapts a user's file to a lab: converts it to the lab's schema, and replaces the real site's settings with the lab's.
+ * Returns the contents to load, a description of the file's format, and what was left out.
+ * @throws LabError 'input/invalid'
+ */
 export function fitInto(
   lab: Contents,
   file: DataFile,
 ): { readonly contents: Contents; readonly format: string; readonly leftOut: readonly LeftOut[] } {
-  const own = lab.schema.version;
+  const labVersion = lab.schema.version;
   const contents = readUserFile(file);
   const { version } = contents.schema;
   const kind = isClustered(file.content) ? 'clustered' : 'standalone';
-  const format = `${kind} database, schema ${version}${version === own ? '' : `, converted to ${own}`}`;
+  const format = `${kind} database, schema ${version}${version === labVersion ? '' : `, converted to ${labVersion}`}`;
   const dropped = [...contents.convert(lab.schema), ...dropUnsupportedRows(contents)].map(shown);
-  const unknown = dropped.length === 0 ? [] : [{ what: listed(dropped), why: `Not in the schema ${own}.` }];
+  const unknown = dropped.length === 0 ? [] : [{ what: listed(dropped), why: `Not in the schema ${labVersion}.` }];
   return { contents, format, leftOut: [...replaceSiteSettings(contents, lab), ...unknown] };
 }

@@ -7,7 +7,7 @@ import { schemaShape, setsOf } from './schema.ts';
 const object = v.record(v.string(), v.unknown());
 const changedRows = v.record(v.string(), v.nullable(object));
 
-/** A new schema, a transaction, or both. */
+/** The data of a log entry: a new schema, a transaction, or both. */
 const entryData = v.tuple([v.nullable(schemaShape), v.nullable(object)]);
 type Entry = v.InferOutput<typeof entryData>;
 
@@ -23,18 +23,20 @@ const raftRecord = v.object({
 });
 
 /**
- * Replays a standalone or clustered database file, or a backup (ovsdb(5), up to Open vSwitch 3.5). Of a clustered file
- * it takes every entry of the log, as `ovsdb-tool cluster-to-standalone` does.
+ * Parses a standalone or clustered OVSDB database file, or a backup, by replaying its transactions (ovsdb(5), up to
+ * Open vSwitch 3.5). In a clustered file every entry of the Raft log is applied, as `ovsdb-tool cluster-to-standalone`
+ * does.
  * @throws UnreadableFile
  */
 export function readDatabase(file: Buffer): Contents {
   let contents: Contents | null = null;
   try {
     for (const [schema, transaction] of isClustered(file) ? raftEntries(file) : standaloneEntries(file)) {
-      // Since Open vSwitch 3.2, a conversion does not repeat the rows.
+      // Since Open vSwitch 3.2, the entry of a schema conversion does not repeat the rows, so the existing ones are
+      // converted.
       if (schema !== null && transaction === null && contents !== null) contents.convert(schema);
       else if (schema !== null) contents = new Contents(schema);
-      if (transaction !== null && contents !== null) apply(contents, transaction);
+      if (transaction !== null && contents !== null) applyTransaction(contents, transaction);
     }
   } catch (error) {
     if (!v.isValiError(error)) throw error;
@@ -58,14 +60,17 @@ function* standaloneEntries(file: Buffer): Generator<Entry> {
 const raftEntries = (file: Buffer): readonly Entry[] =>
   raftLog(file).flatMap(({ data }) => (data === undefined ? [] : [data]));
 
-/** One entry of a Raft log. Those of elections and of changes of the servers have no data. */
+/** One entry of a Raft log. Entries for elections and membership changes have no data. */
 export interface RaftEntry {
   readonly term: number;
   readonly index: number;
   readonly data: Entry | undefined;
 }
 
-/** The log of a clustered file. The first entry is its snapshot. @throws UnreadableFile, ValiError */
+/**
+ * Parses the Raft log of a clustered database file. The first entry is its snapshot.
+ * @throws UnreadableFile, ValiError
+ */
 export function raftLog(file: Buffer): readonly RaftEntry[] {
   const [first, ...records] = recordsOf(file);
   const { prev_index: start, prev_term: firstTerm, prev_data: snapshot } = v.parse(raftHeader, first);
@@ -75,14 +80,15 @@ export function raftLog(file: Buffer): readonly RaftEntry[] {
     if (index === undefined) continue;
     if (index <= start || index > start + log.length)
       throw new UnreadableFile(`is damaged: entry ${index} of its Raft log is out of order`, howToBackUp);
-    // A new leader has overwritten what an earlier one could not commit.
+    // An entry with an existing index truncates the log: a new leader has overwritten what an earlier one could not
+    // commit.
     log.length = index - start;
     log.push({ term, index, data });
   }
   return log;
 }
 
-function apply(contents: Contents, transaction: Readonly<Record<string, unknown>>): void {
+function applyTransaction(contents: Contents, transaction: Readonly<Record<string, unknown>>): void {
   for (const [name, changes] of Object.entries(transaction)) {
     if (name.startsWith('_')) continue;
     const table = Object.hasOwn(contents.schema.tables, name) ? contents.schema.tables[name] : undefined;

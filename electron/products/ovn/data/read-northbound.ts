@@ -6,22 +6,22 @@ import { unmarked } from './loaded-mark.ts';
 import { readDatabase } from './read-database.ts';
 import { howToBackUp, UnreadableFile } from './records.ts';
 
-/** A file of the user. */
+/** A database file that the user wants to load into a lab. */
 export interface DataFile {
-  /** For messages. */
+  /** The file's name, for messages. */
   readonly name: string;
   readonly content: Buffer;
 }
 
 /**
- * The rows of a user's Northbound, without what Quorate and its test clients have written.
- * @throws LabError 'input/invalid' for any other file
+ * Parses a user's Northbound file, and removes what Quorate and its test clients have written.
+ * @throws LabError 'input/invalid' if the file is damaged or is not a Northbound
  */
 export function readUserFile({ name, content }: DataFile): Contents {
   try {
     const contents = readDatabase(content);
-    refuseOther(contents);
-    return withoutOurs(contents);
+    assertIsNorthbound(contents);
+    return removeQuorateRows(contents);
   } catch (cause) {
     if (!(cause instanceof UnreadableFile)) throw cause;
     const fix = cause.fix === undefined ? {} : { fix: cause.fix };
@@ -29,23 +29,27 @@ export function readUserFile({ name, content }: DataFile): Contents {
   }
 }
 
-/** The same for what `ovsdb-client backup` has printed in a node. @throws LabError 'source/unreadable' */
+/**
+ * Parses what `ovsdb-client backup` has printed in a node of the lab, and removes what Quorate and its test clients
+ * have written.
+ * @throws LabError 'source/unreadable'
+ */
 export function readOwnBackup(printed: string): Contents {
   try {
-    return withoutOurs(readDatabase(Buffer.from(printed)));
+    return removeQuorateRows(readDatabase(Buffer.from(printed)));
   } catch (cause) {
     if (!(cause instanceof UnreadableFile)) throw cause;
     throw new LabError('source/unreadable', `The output of \`ovsdb-client backup\` ${cause.message}.`, { cause });
   }
 }
 
-function withoutOurs(contents: Contents): Contents {
+function removeQuorateRows(contents: Contents): Contents {
   contents.edit('NB_Global', unmarked);
   for (const table of contents.tables) contents.remove(table, (row) => isCanaryRow(table, row));
   return contents;
 }
 
-function refuseOther({ schema: { name }, tables }: Contents): void {
+function assertIsNorthbound({ schema: { name }, tables }: Contents): void {
   if (name === 'OVN_Southbound')
     throw new UnreadableFile(
       'is a Southbound database',
@@ -53,6 +57,6 @@ function refuseOther({ schema: { name }, tables }: Contents): void {
     );
   if (name !== 'OVN_Northbound')
     throw new UnreadableFile(`is the database ${shown(name)}, not OVN_Northbound`, howToBackUp);
-  // A backup that was cut after its first record looks like this.
+  // A backup that was truncated after its first record has a schema but no rows.
   if (tables.length === 0) throw new UnreadableFile('has a schema but no rows, so it may be truncated', howToBackUp);
 }

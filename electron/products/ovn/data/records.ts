@@ -1,6 +1,9 @@
 import { createHash } from 'node:crypto';
 
-/** Why a file cannot be read, as the end of a sentence that begins with its name, e.g. `is truncated: …`. */
+/**
+ * The error for an OVSDB database file that cannot be parsed. Its message completes a sentence that begins with the
+ * file's name, e.g. `is truncated: …`.
+ */
 export class UnreadableFile extends Error {
   constructor(
     message: string,
@@ -11,50 +14,50 @@ export class UnreadableFile extends Error {
 }
 
 const header = /^OVSDB (JSON|CLUSTER) (\d{1,15}) ([0-9a-f]{40})$/;
-/** Bytes. No header is longer. */
-const headerLimit = 128;
+/** The maximum length of a record header. */
+const maxHeaderBytes = 128;
 
-/** How to get a good file. */
+/** The advice shown with a damaged file: how to get a valid one. */
 export const howToBackUp =
   'Make a backup on the real site: `ovsdb-client backup unix:/var/run/ovn/ovnnb_db.sock > nb.db`';
 
 const sha1 = (bytes: Uint8Array | string) => createHash('sha1').update(bytes).digest('hex');
 
-/** Whether a file is that of a Raft server. */
+/** Whether a database file belongs to a clustered (Raft) server. */
 export const isClustered = (file: Buffer): boolean => file.toString('latin1', 0, 14) === 'OVSDB CLUSTER ';
 
 /**
- * The records of a database file, each with the line `OVSDB JSON LENGTH SHA1` or `OVSDB CLUSTER LENGTH SHA1` before its
- * JSON (ovsdb(5)). OVSDB itself drops a bad record and all later ones, which would load an older network without a
- * word.
+ * Yields the parsed records of a database file. Each has the line `OVSDB JSON LENGTH SHA1` or
+ * `OVSDB CLUSTER LENGTH SHA1` before its JSON (ovsdb(5)). A bad record is an error here. OVSDB itself drops it and all
+ * later ones, which would silently load an older state of the network.
  * @throws UnreadableFile
  */
 export function* recordsOf(file: Buffer): Generator<unknown> {
   if (file.length === 0) throw new UnreadableFile('is empty', howToBackUp);
   if (!isClustered(file) && file.toString('latin1', 0, 11) !== 'OVSDB JSON ')
     throw new UnreadableFile('is not an OVSDB database file or backup', howToBackUp);
-  for (let at = 0, number = 1; at < file.length; number++) {
-    const bad = (how: string, why: string) =>
-      new UnreadableFile(`is ${how}: record ${number}, at byte ${at}, ${why}`, howToBackUp);
-    const lineEnd = file.subarray(at, at + headerLimit).indexOf('\n');
-    if (lineEnd === -1 && file.length - at < headerLimit) throw bad('truncated', 'ends in its header');
-    const [, , length, hash] = header.exec(file.toString('latin1', at, at + Math.max(lineEnd, 0))) ?? [];
-    if (length === undefined) throw bad('damaged', 'has no valid header');
-    const body = file.subarray(at + lineEnd + 1, at + lineEnd + 1 + Number(length));
-    if (body.length < Number(length)) throw bad('truncated', `has ${body.length} of its ${length} bytes`);
-    if (sha1(body) !== hash) throw bad('damaged', 'does not match its checksum');
+  for (let offset = 0, number = 1; offset < file.length; number++) {
+    const recordError = (how: string, why: string) =>
+      new UnreadableFile(`is ${how}: record ${number}, at byte ${offset}, ${why}`, howToBackUp);
+    const lineEnd = file.subarray(offset, offset + maxHeaderBytes).indexOf('\n');
+    if (lineEnd === -1 && file.length - offset < maxHeaderBytes) throw recordError('truncated', 'ends in its header');
+    const [, , length, hash] = header.exec(file.toString('latin1', offset, offset + Math.max(lineEnd, 0))) ?? [];
+    if (length === undefined) throw recordError('damaged', 'has no valid header');
+    const body = file.subarray(offset + lineEnd + 1, offset + lineEnd + 1 + Number(length));
+    if (body.length < Number(length)) throw recordError('truncated', `has ${body.length} of its ${length} bytes`);
+    if (sha1(body) !== hash) throw recordError('damaged', 'does not match its checksum');
     let record: unknown;
     try {
       record = JSON.parse(body.toString());
     } catch {
-      throw bad('damaged', 'is not JSON');
+      throw recordError('damaged', 'is not JSON');
     }
     yield record;
-    at += lineEnd + 1 + body.length;
+    offset += lineEnd + 1 + body.length;
   }
 }
 
-/** One record of a standalone file. */
+/** Serialises one record of a standalone database file, with its header. */
 export function recordText(record: unknown): string {
   const body = `${JSON.stringify(record)}\n`;
   return `OVSDB JSON ${Buffer.byteLength(body)} ${sha1(body)}\n${body}`;

@@ -12,13 +12,13 @@ interface SiteTable {
   readonly table: string;
   readonly words: readonly [one: string, many: string];
   readonly why: string;
-  /** Without it, all rows. */
+  /** Selects the rows to remove. By default, all rows are removed. */
   readonly which?: (row: Row) => boolean;
 }
 
 /**
- * The tables of ovn-nb(5), schema 7.11.0, whose rows set up the site, or make a chassis send packets by itself to an
- * address in them.
+ * The tables of ovn-nb(5), schema 7.11.0, that are not loaded: their rows configure the real site's servers, or make a
+ * chassis send packets to an address of the real site on its own initiative.
  */
 const siteTables: readonly SiteTable[] = [
   { table: 'Connection', words: ['listener', 'listeners'], why: keepsOwn },
@@ -46,16 +46,16 @@ const siteTables: readonly SiteTable[] = [
 ];
 
 /**
- * The options of NB_Global that decide what happens to a packet. They belong to the network, and without them a trace
- * would differ from the real site.
+ * The options of NB_Global that decide what happens to a packet. They are taken from the user's file, because without
+ * them a trace would differ from the real site.
  */
 const networkOptions = ['default_acl_drop', 'use_ct_inv_match', 'ignore_lsp_down', 'install_ls_lb_from_router'];
-/** ovn-northd writes these itself. */
+/** The options of NB_Global that ovn-northd writes itself. They are not reported as left out. */
 const generatedOptions = ['mac_prefix', 'svc_monitor_mac', 'max_tunid', 'northd_internal_version'];
 
 /**
- * Removes from a user's Northbound what belongs to the real site, and puts in the lab's own settings. Both have the
- * lab's schema.
+ * Removes from a user's Northbound what belongs to the real site that it came from, and inserts the lab's own settings.
+ * Both arguments have the lab's schema, and `file` is changed in place. Returns what was left out.
  */
 export function replaceSiteSettings(file: Contents, lab: Contents): readonly LeftOut[] {
   const tables = siteTables.flatMap(({ table, words, why, which }) => {
@@ -64,7 +64,7 @@ export function replaceSiteSettings(file: Contents, lab: Contents): readonly Lef
   });
   const leftOut = [...tables, ...replaceGlobal(file, lab), ...removeDynamicRouting(file)];
   removeKeys(file, 'Logical_Switch', 'other_config', (key) => key === 'dhcp_relay_port');
-  // These say what the chassis of the real site have bound. ovn-northd sets them again.
+  // These columns report what the real site's chassis have bound. ovn-northd sets them again.
   file.edit('Logical_Switch_Port', (row) => without(row, ['up']));
   file.edit('Logical_Router_Port', (row) => without(row, ['status']));
   for (const table of ['Connection', 'SSL']) for (const [uuid, row] of lab.rows(table)) file.rows(table).set(uuid, row);
@@ -72,28 +72,33 @@ export function replaceSiteSettings(file: Contents, lab: Contents): readonly Lef
   return leftOut;
 }
 
+/**
+ * Replaces the file's NB_Global row with the lab's, except for the options that belong to the network. Returns what was
+ * left out.
+ */
 function replaceGlobal(file: Contents, lab: Contents): readonly LeftOut[] {
-  const [[fileId, theirs] = [null, {} as Row]] = file.rows('NB_Global');
-  const [[labId, own] = [fileId, {} as Row]] = lab.rows('NB_Global');
-  const [theirOptions, ownOptions] = [stringMap(theirs['options']), stringMap(own['options'])];
-  // With another prefix, ovn-northd would give these ports new MAC addresses.
+  const [[fileId, fileGlobal] = [null, {} as Row]] = file.rows('NB_Global');
+  const [[labId, labGlobal] = [fileId, {} as Row]] = lab.rows('NB_Global');
+  const [fileOptions, labOptions] = [stringMap(fileGlobal['options']), stringMap(labGlobal['options'])];
+  // If ports have dynamic addresses, the file's `mac_prefix` is kept. With another prefix, ovn-northd would give them
+  // new MAC addresses.
   const isDynamic = [...file.rows('Logical_Switch_Port').values()].some((row) => text(row['dynamic_addresses']) !== '');
-  const isTaken = (key: string) => networkOptions.includes(key) || (key === 'mac_prefix' && isDynamic);
+  const isTakenFromFile = (key: string) => networkOptions.includes(key) || (key === 'mac_prefix' && isDynamic);
   const options = [
-    ...[...ownOptions].filter(([key]) => !isTaken(key)),
-    ...[...theirOptions].filter(([key]) => isTaken(key)),
+    ...[...labOptions].filter(([key]) => !isTakenFromFile(key)),
+    ...[...fileOptions].filter(([key]) => isTakenFromFile(key)),
   ];
   file.remove('NB_Global');
-  if (labId !== null) file.rows('NB_Global').set(labId, marked({ ...own, options: ['map', options] }));
+  if (labId !== null) file.rows('NB_Global').set(labId, marked({ ...labGlobal, options: ['map', options] }));
 
   const differing = (column: string) =>
-    [...stringMap(theirs[column])]
-      .filter(([key, value]) => stringMap(own[column]).get(key) !== value)
+    [...stringMap(fileGlobal[column])]
+      .filter(([key, value]) => stringMap(labGlobal[column]).get(key) !== value)
       .map(([key]) => key);
   const names = [
-    ...['name', 'ipsec'].filter((column) => Boolean(theirs[column]) && theirs[column] !== own[column]),
+    ...['name', 'ipsec'].filter((column) => Boolean(fileGlobal[column]) && fileGlobal[column] !== labGlobal[column]),
     ...differing('options')
-      .filter((key) => !isTaken(key) && !generatedOptions.includes(key))
+      .filter((key) => !isTakenFromFile(key) && !generatedOptions.includes(key))
       .map((key) => `options:${shown(key)}`),
     ...(differing('external_ids').length === 0 ? [] : ['external_ids']),
   ];
@@ -109,14 +114,14 @@ function removeDynamicRouting(file: Contents): readonly LeftOut[] {
   return count === 0 ? [] : [{ what, why: 'A node would add VRFs and routes to its own kernel.' }];
 }
 
-/** @returns how many keys of this map column were removed */
-function removeKeys(file: Contents, table: string, column: string, which: (key: string) => boolean): number {
+/** Removes the matching keys from a map column in every row of a table. @returns how many keys were removed */
+function removeKeys(file: Contents, table: string, column: string, matches: (key: string) => boolean): number {
   let count = 0;
   file.edit(table, (row) => {
-    const all = [...stringMap(row[column])];
-    const kept = all.filter(([key]) => !which(key));
-    count += all.length - kept.length;
-    return kept.length === all.length ? row : { ...row, [column]: ['map', kept] };
+    const entries = [...stringMap(row[column])];
+    const kept = entries.filter(([key]) => !matches(key));
+    count += entries.length - kept.length;
+    return kept.length === entries.length ? row : { ...row, [column]: ['map', kept] };
   });
   return count;
 }

@@ -3,8 +3,8 @@ import { stringMap } from '../../../../shared/ovsdb/rows.ts';
 import { plural } from '../../../../shared/text/sentences.ts';
 import type { Contents } from './contents.ts';
 
-/** The tables that users know their network by. */
-const counted: readonly (readonly [table: string, one: string, many: string])[] = [
+/** The tables by which users recognise their network, each with the singular and plural of its rows. */
+const mainTables: readonly (readonly [table: string, one: string, many: string])[] = [
   ['Logical_Switch', 'switch', 'switches'],
   ['Logical_Switch_Port', 'switch port', 'switch ports'],
   ['Logical_Router', 'router', 'routers'],
@@ -15,19 +15,25 @@ const counted: readonly (readonly [table: string, one: string, many: string])[] 
   ['Load_Balancer', 'load balancer', 'load balancers'],
 ];
 
-/** The main objects of a Northbound. If it has none of these, its other rows. */
+/**
+ * Counts the main objects of a Northbound, for summaries such as `3 switches`. If it has none of them, counts its other
+ * rows.
+ */
 export function countsOf(contents: Contents): readonly DataCount[] {
   const others = contents.tables
     .filter((table) => !['NB_Global', 'Connection', 'SSL'].includes(table))
     .map((table) => [table, `row of ${table}`, `rows of ${table}`] as const);
-  const main = counted.filter(([table]) => contents.rows(table).size > 0);
+  const main = mainTables.filter(([table]) => contents.rows(table).size > 0);
   return (main.length > 0 ? main : others).map(([kind, one, many]) => {
     const count = contents.rows(kind).size;
     return { kind, count, text: `${count.toLocaleString('en')} ${plural(count, one, many)}` };
   });
 }
 
-/** KiB that a row costs in the node of the leaders and ovn-northd, mostly through its logical flows. */
+/**
+ * The memory that a row of each table costs on the node with the leaders and ovn-northd, mostly through its logical
+ * flows.
+ */
 const rowKiB: Readonly<Record<string, number>> = {
   Logical_Switch: 60,
   Logical_Switch_Port: 125,
@@ -39,17 +45,18 @@ const rowKiB: Readonly<Record<string, number>> = {
 const otherRowKiB = 10;
 const vipKiB = 100;
 /**
- * How many times its size as JSON a row takes in all programs that hold it. This matters for large sets of addresses.
+ * The memory that a row takes in all programs that hold it, as a multiple of its size as JSON. This matters for large
+ * address sets.
  */
 const textFactor = 40;
 
 /**
- * MiB at which a network costs twice the sum of its rows, because the flows of routers and groups grow with the number
- * of ports.
+ * The sum of row costs at which a network takes twice that sum. Growth is superlinear, because the flows of routers and
+ * groups grow with the number of ports.
  */
-const doublesAt = 8000;
-/** The part of the old network that is still in memory while the new one arrives. */
-const overlap = 0.45;
+const doublingPointMiB = 8000;
+/** The fraction of the old network that is still in memory while the new one is loaded. */
+const overlapFraction = 0.45;
 
 /**
  * An estimate of the MiB that a load adds to an idle node at its peak. It is fitted to stay a little above what OVN
@@ -65,9 +72,9 @@ const overlap = 0.45;
  * | a cloud of 6,000 ports | 1,610 |
  */
 export const memoryToLoad = (loaded: Contents, replaced: Contents): number =>
-  Math.ceil(memoryOf(loaded) + overlap * memoryOf(replaced));
+  Math.ceil(estimateMemoryMiB(loaded) + overlapFraction * estimateMemoryMiB(replaced));
 
-function memoryOf(contents: Contents): number {
+function estimateMemoryMiB(contents: Contents): number {
   let kiB = 0;
   for (const table of contents.tables)
     for (const row of contents.rows(table).values())
@@ -76,5 +83,5 @@ function memoryOf(contents: Contents): number {
         stringMap(row['vips']).size * vipKiB +
         (JSON.stringify(row).length * textFactor) / 1024;
   const miB = kiB / 1024;
-  return miB * (1 + miB / doublesAt);
+  return miB * (1 + miB / doublingPointMiB);
 }

@@ -20,6 +20,7 @@ export function dropUnsupportedRows(contents: Contents): readonly string[] {
   return dropped;
 }
 
+/** Whether a value satisfies the size limit and the constraints of its column's type. */
 function fitsColumn(value: Json | undefined, type: ColumnType): boolean {
   if (value === undefined || typeof type === 'string') return true;
   const { key, value: valueType, max = 1 } = type;
@@ -30,6 +31,7 @@ function fitsColumn(value: Json | undefined, type: ColumnType): boolean {
   return (max === 'unlimited' || items.length <= max) && items.every(fits);
 }
 
+/** Whether a single key or value satisfies the enumeration or integer range of its type. */
 function fitsBase(atom: Json | undefined, type: BaseType | undefined): boolean {
   if (atom === undefined || typeof type !== 'object') return true;
   const { minInteger = -Infinity, maxInteger = Infinity } = type;

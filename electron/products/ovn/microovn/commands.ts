@@ -26,24 +26,28 @@ export const ovnDatabases = [
   { id: 'sb', name: 'OVN_Southbound', ctl: `${common}/run/ovn/ovnsb_db.ctl`, raftPort: 6644 },
 ] as const;
 
-/** `microovn cluster add NAME`. Stores the token that it prints, for {@link joinMember}. */
+/**
+ * Builds `microovn cluster add NAME`, to run on the member `peer`. The token that it prints is captured for
+ * {@link buildJoinCommand}.
+ */
 export function addMember(peer: string, node: string): NodeCommand {
   return {
     node: peer,
     words: ['microovn', 'cluster', 'add', node],
-    capture: { name: tokenOf(node), secret: true },
+    capture: { name: getTokenName(node), secret: true },
   };
 }
 
+/** Builds `microovn cluster join`, with the token that {@link buildAddMemberCommand} captured for this node. */
 export function joinMember(node: string): NodeCommand {
-  return { node, words: ['microovn', 'cluster', 'join', { captured: tokenOf(node) }] };
+  return { node, words: ['microovn', 'cluster', 'join', { captured: getTokenName(node) }] };
 }
 
-const tokenOf = (node: string) => `token:${node}`;
+const getTokenName = (node: string) => `token:${node}`;
 
 /**
- * Deletes the token of an interrupted run. MicroOVN has no command for this, and refuses a second token for the same
- * name while the first one is valid.
+ * Builds a command that deletes the token left by an interrupted run. MicroOVN has no command for this, and refuses a
+ * second token for the same name while the first one is valid.
  */
 export function revokeToken(peer: string, node: string): NodeCommand {
   const transaction = [clusterDatabase.name, { op: 'delete', table: 'Token', where: [['name', '==', node]] }];
@@ -51,40 +55,43 @@ export function revokeToken(peer: string, node: string): NodeCommand {
 }
 
 /**
- * Sets the MTU of the integration bridge. Creates the bridge first, since nodes with older images may not have it yet.
- * @param demo also adds the port `vmK` of node-K
+ * Builds a command that sets the MTU of the integration bridge. It creates the bridge first, since nodes with older
+ * images may not have it yet.
+ * @param demo whether to also add the workload port `vmK` of node-K
  */
 export function integrationBridge(place: OvnPlace, datapath: DatapathType, demo: boolean): NodeCommand {
-  const bridge = words(`--may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`);
+  const bridge = splitArgs(`--may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`);
   return mtuCommand(place.node, 'microovn.ovs-vsctl', [...bridge, ...(demo ? workloadPort(place) : []), '--']);
 }
 
-/** Creates the logical switch ls0 with the ports of these nodes, if they do not exist. */
+/** Builds a command that creates the logical switch ls0 with the ports of these nodes, if they do not exist. */
 export const logicalSwitch = (peer: string, places: readonly OvnPlace[]): NodeCommand =>
   on(peer, 'microovn.ovn-nbctl', '--timeout=20', ...logicalPorts(places));
 
-const words = (line: string) => line.split(' ');
+const splitArgs = (line: string) => line.split(' ');
 
 /**
- * Removes the servers of a node from OVN's databases, including old ones that were replaced but are still listed.
- * @param leaves the current server leaves by itself
+ * Builds the `cluster/kick` commands that remove a node's servers from OVN's databases, including old servers that were
+ * replaced but are still listed.
+ * @param leavesByItself whether the node's current server leaves by itself, so that only the old ones are kicked
  */
-export function kick(view: LabView, node: string, leaves: boolean): readonly NodeCommand[] {
+export function kick(view: LabView, node: string, leavesByItself: boolean): readonly NodeCommand[] {
   return ovnDatabases.flatMap(({ id, ctl, name }) => {
     const database = view.databases.find((one) => one.id === id);
     if (database === undefined) return [];
     const { leader, voting } = quorumOf(database);
-    const by = [...(leader === null ? [] : [leader]), ...voting].find((one) => one !== node);
-    if (by === undefined) return [];
-    return serversOn(database, node, leaves ? 'old' : 'all').map((server) =>
-      on(by, 'microovn.ovn-appctl', '-t', ctl, 'cluster/kick', name, server),
+    const executingNode = [...(leader === null ? [] : [leader]), ...voting].find((one) => one !== node);
+    if (executingNode === undefined) return [];
+    return serversOn(database, node, leavesByItself ? 'old' : 'all').map((server) =>
+      on(executingNode, 'microovn.ovn-appctl', '-t', ctl, 'cluster/kick', name, server),
     );
   });
 }
 
 /**
- * Removes replaced servers from the cluster database, on whichever node they were. A removal can take the vote of
- * another member too, and such a server would then leave the database without a majority.
+ * Builds the commands that remove replaced servers from MicroOVN's cluster database, whichever node they were on.
+ * Removing a member can also take away another member's vote, and a replaced server that still counts would then leave
+ * the database without a majority.
  */
 export function kickReplaced(view: LabView): readonly NodeCommand[] {
   const database = view.databases.find(({ id }) => id === clusterDatabase.id);

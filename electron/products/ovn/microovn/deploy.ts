@@ -22,10 +22,10 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 
 type CommandsStep = StepOf<'commands'>;
 
-/** The settings of a request, with their types. */
+/** Returns the settings of a MicroOVN lab as typed values. `electionTimer` is in milliseconds. */
 export function readSettings({ settings }: LabRequest): { form: boolean; electionTimer: number; demo: boolean } {
   return {
-    // Labs of earlier versions have no such setting.
+    // Labs created by earlier versions have no such setting, and count as formed.
     form: settings['form'] !== false,
     electionTimer: Number(settings['electionTimer']),
     demo: settings['demo'] === true,
@@ -33,48 +33,49 @@ export function readSettings({ settings }: LabRequest): { form: boolean; electio
 }
 
 /**
- * The steps of MicroOVN's multi-node tutorial: bootstrap on node-1, a token for each other node, and a join on each.
- * In an incomplete lab, existing members are not changed.
+ * Plans the deploy of a MicroOVN lab, following MicroOVN's multi-node tutorial: bootstrap on node-1, a token for each
+ * other node, and a join on each. When an incomplete lab is finished, existing members are not changed.
  */
 export function deploySteps(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
   const { form, demo } = readSettings(request);
   const places = requestedNodes(request, lab.found).map((node) => placeOf(node, subnets));
   const kind = nodeKind(request, image);
-  const ground = [
+  const infrastructureSteps = [
     ...imageAndNetworkSteps(request, subnets, 'microovn', kind),
     nodesStep(request, places, kind),
     readyStep(places),
   ];
-  if (!form) return ground;
+  if (!form) return infrastructureSteps;
   const members = membersOf(lab);
   const first = places.find(({ node }) => members.has(node)) ?? places[0];
   if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const joining = places.filter(({ node }) => node !== first.node && !members.has(node));
-  // The first three members get `central` and the votes, so the others wait for them.
-  const free = Math.max(0, 3 - Math.max(1, members.size));
-  const waves = [joining.slice(0, free), joining.slice(free)];
+  // The first three members get the service `central` and the votes, so the others join in a second wave.
+  const freeVoterSlots = Math.max(0, 3 - Math.max(1, members.size));
+  const waves = [joining.slice(0, freeVoterSlots), joining.slice(freeVoterSlots)];
   const tokens = joining.map(({ node }) => tokenStep(first.node, node, members.size > 0));
-  // A new cluster gets its ports first, so that ovn-northd works during the joins. An existing one may have no quorum
-  // until they end.
+  // A new cluster gets its ports first, so that ovn-northd processes them during the joins. An existing cluster may
+  // have no quorum until the joins are done.
   const ports = switchSteps(request, first.node, places);
-  const [early, late] = members.size === 0 ? [ports, []] : [[], ports];
+  const [portStepsBeforeJoins, portStepsAfterJoins] = members.size === 0 ? [ports, []] : [[], ports];
   const health = healthStep(places, demo);
   return [
-    ...ground,
+    ...infrastructureSteps,
     ...(members.has(first.node) ? [] : [bootstrapStep(first.node)]),
     ...(members.size === 0 ? [] : joining.flatMap(({ node }) => resetSteps(lab.view, node))),
-    ...together([...tokens, ...early]),
+    ...together([...tokens, ...portStepsBeforeJoins]),
     ...waves.flatMap((wave) => together(wave.map(({ node }) => joinStep(node)))),
-    ...together([...late, workloadStep(request, places)]),
+    ...together([...portStepsAfterJoins, workloadStep(request, places)]),
     ...healthAndPacketSteps(lab, places, demo, health),
     ...exampleSteps(lab, 'microovn.', places),
   ];
 }
 
 /**
- * A node that was removed by force keeps its old state, and its votes in OVN's databases. Those votes prove that its
- * data is this cluster's own, and MicroOVN moves it to a backup folder.
+ * Plans the reset of a node that was removed by force, before it joins again. Such a node keeps its old state, and its
+ * votes in OVN's databases. Those votes prove that its data belongs to this cluster, and MicroOVN moves it to a backup
+ * folder.
  */
 function resetSteps(view: LabView | null, node: string): readonly Step[] {
   const kicks = view === null ? [] : kick(view, node, false);
@@ -84,7 +85,7 @@ function resetSteps(view: LabView | null, node: string): readonly Step[] {
   return [commandsStep(`reset:${node}`, title, [[...kicks, reset, waitReady(node)]], { timeout: 120_000, explain })];
 }
 
-/** Waits for the daemons, which run before there is a cluster. */
+/** A step that waits for the MicroOVN daemons of these nodes, which run even before there is a cluster. */
 export function readyStep(places: readonly Pick<OvnPlace, 'node'>[]): Step {
   const names = places.length === 1 ? `:${places[0]?.node}` : '';
   const chains = places.map(({ node }) => [waitReady(node)]);
@@ -95,7 +96,10 @@ export function readyStep(places: readonly Pick<OvnPlace, 'node'>[]): Step {
   });
 }
 
-/** Runs while the other nodes still start, so it has to wait for its own daemon. */
+/**
+ * A step that bootstraps the cluster. It runs while the other nodes are still starting, so it waits for its own node's
+ * daemon.
+ */
 function bootstrapStep(node: string): Step {
   const chain = [waitReady(node), on(node, 'microovn', 'cluster', 'bootstrap')];
   return commandsStep('bootstrap', `Bootstrap on ${node}`, [chain], { timeout: 180_000, beside: true, explain });
@@ -103,7 +107,10 @@ function bootstrapStep(node: string): Step {
 
 const waitReady = (node: string): NodeCommand => on(node, 'microovn', 'waitready', '--timeout', '60');
 
-/** @param retry an earlier token for this name may still exist */
+/**
+ * A step that creates a join token for `node` on the member `peer`.
+ * @param retry whether an earlier token for this name may still exist
+ */
 export function tokenStep(peer: string, node: string, retry: boolean): CommandsStep {
   const chain = [...(retry ? [revokeToken(peer, node)] : []), addMember(peer, node)];
   return commandsStep(`add:${node}`, `Create a token for ${node}`, [chain], { timeout: 120_000, explain });
@@ -136,7 +143,10 @@ export function workloadStep(request: LabRequest, places: readonly OvnPlace[]): 
   return commandsStep(`${id}${suffix}`, title, chains, { timeout: 90_000, explain });
 }
 
-/** MicroOVN's daemon reads the election timer for new databases from its environment. */
+/**
+ * Declares the container of a MicroOVN node. MicroOVN's daemon reads the election timer for new databases from its
+ * environment.
+ */
 export function nodeKind(request: LabRequest, image: string): NodeKind {
   return ovnNode(request, image, {
     MICROOVN_ELECTION_TIMER: String(readSettings(request).electionTimer),
@@ -144,15 +154,16 @@ export function nodeKind(request: LabRequest, image: string): NodeKind {
 }
 
 /**
- * The members in the cluster's own list. If all nodes are running and none has ever responded, there are none, because
- * nothing listens on a node before it is a member. If this is wrong, `cluster bootstrap` fails by itself. A node that
- * died during its join does not count: it leaves the cluster when it starts again, before its daemon is ready.
+ * Returns the names of the members in the cluster's own list. If all nodes are running and none has ever responded,
+ * there are no members, because nothing listens on a node before it is a member. If that conclusion is wrong,
+ * `cluster bootstrap` fails by itself. A node that died during its join does not count: it leaves the cluster when it
+ * starts again, before its daemon is ready.
  * @throws LabError 'source/silent' if a node that has run before does not respond, since it may be a member
  */
 export function membersOf({ found, view }: LabNow): ReadonlySet<string> {
-  const ran = found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node);
-  const silent = view?.nodes
-    .filter(({ name, answers }) => ran.includes(name) && !answers.answers)
+  const startedNodes = found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node);
+  const unresponsive = view?.nodes
+    .filter(({ name, answers }) => startedNodes.includes(name) && !answers.answers)
     .map(({ name }) => name);
   const hasJoined = (node: string) =>
     view?.databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind !== 'none'));
@@ -160,12 +171,12 @@ export function membersOf({ found, view }: LabNow): ReadonlySet<string> {
     ({ name, state, answers }) =>
       state === 'running' && (answers.observedAt === null || (answers.answers && !hasJoined(name))),
   );
-  if (silent !== undefined && silent.length > 0 && view?.members.length === 0 && isUnformed !== true) {
+  if (unresponsive !== undefined && unresponsive.length > 0 && view?.members.length === 0 && isUnformed !== true) {
     throw new LabError(
       'source/silent',
-      `${silent.join(', ')} did not respond, so it is unknown whether there is a cluster.`,
+      `${unresponsive.join(', ')} did not respond, so it is unknown whether there is a cluster.`,
       {
-        fix: `Restart ${silent.join(', ')}, then finish the lab.`,
+        fix: `Restart ${unresponsive.join(', ')}, then finish the lab.`,
       },
     );
   }

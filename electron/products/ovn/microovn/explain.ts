@@ -1,8 +1,9 @@
 import type { Explanation, NodeCommand } from '../../../core/steps/step.ts';
 
 /**
- * Explains error messages of MicroOVN that are hard to understand. They come from microcluster, which prints the same
- * `CoreTokenRecord not found` for a used, an unknown and a deleted token.
+ * Translates a hard-to-understand error of a MicroOVN command into an explanation with a fix, or returns null for an
+ * unknown error. The messages come from microcluster, which prints the same `CoreTokenRecord not found` for a used, an
+ * unknown and a deleted token.
  */
 export function explain(output: string, { node }: NodeCommand): Explanation | null {
   const known: readonly (readonly [RegExp, Explanation])[] = [

@@ -18,18 +18,18 @@ export function healthStep(places: readonly OvnPlace[], demo: boolean): StepOf<'
     title: 'Wait until every member has its role and every database its replicas',
     timeout: 90_000,
     unmet: (view) =>
-      unmetMembers(view, nodes) ??
-      missingReplicas(view, 'cluster', withRole(view, 'voter')) ??
-      unmetCentral(view, nodes) ??
+      describeMissingMembers(view, nodes) ??
+      missingReplicas(view, 'cluster', listMembersWithRole(view, 'voter')) ??
+      describeMissingCentral(view, nodes) ??
       missingChassis(view, nodes) ??
       (demo ? missingPorts(view, nodes) : null),
-    script: nodes.flatMap((node) => waitFor(node, demo)),
+    script: nodes.flatMap((node) => buildWaitCommands(node, demo)),
   };
 }
 
 /**
  * Waits until a new member has its role, its own servers are connected and its chassis exists. Problems of other
- * members do not matter, since undoing the join would not repair them.
+ * members are ignored, since rolling back the join would not repair them.
  */
 export function joinedStep(node: string, demo: boolean): Step {
   return {
@@ -40,25 +40,25 @@ export function joinedStep(node: string, demo: boolean): Step {
     timeout: 90_000,
     unmet: (view) =>
       missingJoin(view, node, 'ONLINE') ??
-      unmetServers(view, node) ??
+      describeMissingServers(view, node) ??
       missingChassis(view, [node]) ??
       (demo ? missingPorts(view, [node]) : null),
-    script: waitFor(node, demo),
+    script: buildWaitCommands(node, demo),
   };
 }
 
-const waitFor = (node: string, demo: boolean): readonly NodeCommand[] => [
+const buildWaitCommands = (node: string, demo: boolean): readonly NodeCommand[] => [
   on(node, 'microovn', 'waitready', '--timeout', '60'),
   on(node, 'microovn.ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
   ...(demo ? [waitForPort(node)] : []),
 ];
 
 /**
- * Null if the databases on this member are connected: the cluster database if it is a voter, and OVN's databases if it
- * has the service `central`.
+ * Returns null if the database servers on this member are connected, otherwise what is missing. A voter has the cluster
+ * database, and a member with the service `central` has OVN's databases.
  */
-function unmetServers(view: LabView, node: string): string | null {
-  const votes = withRole(view, 'voter').includes(node);
+function describeMissingServers(view: LabView, node: string): string | null {
+  const votes = listMembersWithRole(view, 'voter').includes(node);
   const central = view.nodes.some(({ name, services }) => name === node && services.includes('central'));
   return (
     (votes ? missingReplicas(view, 'cluster', [node]) : null) ??
@@ -67,30 +67,37 @@ function unmetServers(view: LabView, node: string): string | null {
 }
 
 /**
- * Null if exactly these nodes are members with their final roles, and all are ONLINE. One or two members have one
- * voter. From three members on, there are three voters, then up to three stand-bys, then spares.
+ * Returns null if exactly these nodes are members with their final roles and all are ONLINE, otherwise what is missing.
+ * One or two members have one voter. From three members on, there are three voters, then up to three stand-bys, then
+ * spares.
  */
-function unmetMembers(view: LabView, nodes: readonly string[]): string | null {
+function describeMissingMembers(view: LabView, nodes: readonly string[]): string | null {
   const membership = missingMembership(view, nodes);
   if (membership !== null) return membership;
   const pending = view.members.filter(({ role }) => role === 'PENDING').map(({ name }) => name);
   if (pending.length > 0) return `PENDING: ${pending.join(', ')}`;
   const voters = nodes.length >= 3 ? 3 : 1;
   const standbys = Math.min(Math.max(nodes.length - 3, 0), 3);
-  const has = { voter: withRole(view, 'voter').length, 'stand-by': withRole(view, 'stand-by').length };
-  if (has.voter !== voters) return `${has.voter} of ${voters} voters`;
-  if (has['stand-by'] !== standbys) return `${has['stand-by']} of ${standbys} stand-bys`;
+  const counts = {
+    voter: listMembersWithRole(view, 'voter').length,
+    'stand-by': listMembersWithRole(view, 'stand-by').length,
+  };
+  if (counts.voter !== voters) return `${counts.voter} of ${voters} voters`;
+  if (counts['stand-by'] !== standbys) return `${counts['stand-by']} of ${standbys} stand-bys`;
   return missingStatus(view, 'ONLINE');
 }
 
-function withRole(view: LabView, role: string): readonly string[] {
+function listMembersWithRole(view: LabView, role: string): readonly string[] {
   return view.members.filter((member) => member.role === role).map(({ name }) => name);
 }
 
-/** OVN's databases are on the members with the service `central`, of which there are up to three. */
-function unmetCentral(view: LabView, nodes: readonly string[]): string | null {
+/**
+ * Returns null if OVN's databases are healthy on all members with the service `central`, of which there are up to
+ * three. Otherwise returns what is missing.
+ */
+function describeMissingCentral(view: LabView, nodes: readonly string[]): string | null {
   const central = view.nodes.filter(({ services }) => services.includes('central')).map(({ name }) => name);
-  const wanted = Math.min(nodes.length, 3);
-  if (central.length < Math.min(wanted, 1)) return 'no member has the service central yet';
+  const expectedCount = Math.min(nodes.length, 3);
+  if (central.length < Math.min(expectedCount, 1)) return 'no member has the service central yet';
   return missingReplicas(view, 'nb', central) ?? missingReplicas(view, 'sb', central);
 }

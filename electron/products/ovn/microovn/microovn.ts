@@ -96,26 +96,30 @@ const info: Omit<RecipeInfo, 'actions'> = {
 
 const logFolder = '/var/snap/microovn/common/logs';
 
-/** A log for each service. That of the daemon has no levels (`resources/images/microovn/src/daemon/log.ts`). */
+/** The log files, one per service. The daemon's log has no levels (`resources/images/microovn/src/daemon/log.ts`). */
 const logs: readonly LogFile[] = [
   { name: 'daemon', path: `${logFolder}/daemon.log`, format: { time: /^([\dT:.-]+Z) / } },
   ...ovsLogs(logFolder, ['ovn-ovsdb-server-nb', 'ovn-ovsdb-server-sb', 'ovn-northd', 'chassis']),
   ...ovsLogs(logFolder, ['switch', 'switch-database', 'cluster']),
 ];
 
-/** The files of an ovsdb-server. @param base of the names of its sockets @param log name of its log */
-const server = (base: string, log: string) => ({
+/**
+ * Returns the paths of one ovsdb-server.
+ * @param base the path of its sockets below `run`, without the extension
+ * @param log the name of its log and its service
+ */
+const buildServerPaths = (base: string, log: string) => ({
   socket: `${common}/run/${base}.sock`,
   ctl: `${common}/run/${base}.ctl`,
   log: `${common}/logs/${log}.log`,
   appctl: 'microovn.ovn-appctl',
-  // The daemon starts its own database.
+  // The cluster database has no service of its own, because the MicroOVN daemon starts it.
   ...(log === 'cluster' ? {} : { service: { name: log, start: `snap start microovn.${log}` } }),
 });
 
-const northboundServer = server('ovn/ovnnb_db', 'ovn-ovsdb-server-nb');
+const northboundServer = buildServerPaths('ovn/ovnnb_db', 'ovn-ovsdb-server-nb');
 
-const daemon = (program: string, folder: string, service: string, unit = service) => ({
+const buildDaemonPaths = (program: string, folder: string, service: string, unit = service) => ({
   program,
   service,
   start: `snap start microovn.${unit}`,
@@ -125,7 +129,7 @@ const daemon = (program: string, folder: string, service: string, unit = service
 
 const sources: OvnSources = {
   databases: [
-    { ...cluster, name: 'MicroOVN', ...server('cluster/db', 'cluster'), disk: `${common}/state` },
+    { ...cluster, name: 'MicroOVN', ...buildServerPaths('cluster/db', 'cluster'), disk: `${common}/state` },
     {
       ...northbound,
       name: 'OVN_Northbound',
@@ -135,7 +139,7 @@ const sources: OvnSources = {
     {
       ...southbound,
       name: 'OVN_Southbound',
-      ...server('ovn/ovnsb_db', 'ovn-ovsdb-server-sb'),
+      ...buildServerPaths('ovn/ovnsb_db', 'ovn-ovsdb-server-sb'),
       disk: `${common}/data/central/db/ovnsb_db.db`,
     },
   ],
@@ -158,13 +162,16 @@ const sources: OvnSources = {
     start: 'snap start microovn.ovn-northd',
   },
   chassis: {
-    controller: daemon('ovn-controller', 'ovn', 'chassis'),
-    vswitchd: daemon('ovs-vswitchd', 'switch', 'switch'),
-    database: daemon('ovsdb-server', 'switch', 'switch-database', 'switch'),
+    controller: buildDaemonPaths('ovn-controller', 'ovn', 'chassis'),
+    vswitchd: buildDaemonPaths('ovs-vswitchd', 'switch', 'switch'),
+    database: buildDaemonPaths('ovsdb-server', 'switch', 'switch-database', 'switch'),
   },
 };
 
-/** A client has the addresses of all servers, and writes to the leader, with the certificate of its own node. */
+/**
+ * The test client of drills and experiments. It knows the addresses of all servers, and writes to the leader with the
+ * certificate of its own node.
+ */
 const canary: ClientSpec = {
   database: northbound.id,
   settingsNow: ({ electionTimer }) => (electionTimer === null ? {} : { electionTimer }),
@@ -173,7 +180,7 @@ const canary: ClientSpec = {
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', `${common}/run/ovn/ovnnb_db.pid`] }),
 };
 
-/** MicroOVN, set up and changed with its own commands. */
+/** The recipe `microovn`: a MicroOVN cluster that is set up and resized with MicroOVN's own commands. */
 export const microovn = defineRecipe({
   info,
   image: 'microovn',
@@ -191,7 +198,7 @@ export const microovn = defineRecipe({
   formsCluster: (request) => readSettings(request).form,
   addMember: addSteps,
   removeMember: removeSteps,
-  // The command `microovn` runs for as long as a bootstrap or a join.
+  // A `microovn` process runs for the whole of a bootstrap or a join, so the node is idle when none is left.
   waitUntilIdle: untilEnded('microovn', 90),
   actions: [addWorkload('microovn.'), recover],
   disk: ovsdbDisk(`${common}/data/central/db`, `${common}/state/database`),

@@ -9,26 +9,34 @@ import { common, ovnDatabases } from './commands.ts';
 import { readSettings } from './deploy.ts';
 import { portOf } from '../workloads/demo-ports.ts';
 
-const fileOf = (id: string) =>
+const getDatabaseFile = (id: string) =>
   id === 'cluster' ? `${common}/state/database/microovn.db` : `${common}/data/central/db/ovn${id}_db.db`;
 
 const servers = ['cluster', ...ovnDatabases.map(({ id }) => `ovn-ovsdb-server-${id}`)];
 
-/** Its own list of members only says who is there, and the lost ones are removed from it anyway. */
+/**
+ * The action that recovers a MicroOVN lab from a lost quorum: it turns each database on one surviving node into a new
+ * single-server cluster, and removes the lost members. MicroOVN's own cluster database is not checked for lost writes,
+ * because it only lists the members, and the lost ones are removed from it anyway.
+ */
 export const recover = recoverQuorum({
   byFiles: [],
   madeAgain: ['cluster'],
-  copies: () => fileCopies(fileOf),
+  copies: () => fileCopies(getDatabaseFile),
   steps: ({ node, view, found, request, gaveUp }, lost) => {
-    const without = view?.databases.find((database) => replicaOn(database, node)?.votes === false);
-    if (without !== undefined && gaveUp === undefined)
-      throw new LabError('input/invalid', `${node} has no vote in ${without.short}, and so no copy of its own.`, {
-        field: 'node',
-        fix: 'Choose a voter.',
-      });
-    const staying = found.nodes.filter((one) => one.state === 'running' && !lost.includes(one.node));
-    const client = (program: string, ...words: readonly string[]) =>
-      on(node, `microovn.ovn-${program}`, '--timeout=20', '--if-exists', ...words);
+    const databaseWithoutVote = view?.databases.find((database) => replicaOn(database, node)?.votes === false);
+    if (databaseWithoutVote !== undefined && gaveUp === undefined)
+      throw new LabError(
+        'input/invalid',
+        `${node} has no vote in ${databaseWithoutVote.short}, and so no copy of its own.`,
+        {
+          field: 'node',
+          fix: 'Choose a voter.',
+        },
+      );
+    const survivors = found.nodes.filter((one) => one.state === 'running' && !lost.includes(one.node));
+    const client = (program: string, ...args: readonly string[]) =>
+      on(node, `microovn.ovn-${program}`, '--timeout=20', '--if-exists', ...args);
     return [
       commandsStep('stop', `Stop the daemon and the servers of ${node}`, [stopServers(node, ['daemon', ...servers])], {
         undo: [on(node, 'sv', 'up', ...servers, 'daemon')],
@@ -37,7 +45,7 @@ export const recover = recoverQuorum({
       commandsStep(
         'recover',
         'Make a new cluster of each database',
-        ['cluster', 'nb', 'sb'].map((id) => newCluster(view, node, id, fileOf(id))),
+        ['cluster', 'nb', 'sb'].map((id) => newCluster(view, node, id, getDatabaseFile(id))),
         {
           note: "MicroOVN has no command for this. Its own database is OVSDB only in Quorate's re-creation, and dqlite in the snap.",
         },
@@ -61,7 +69,7 @@ export const recover = recoverQuorum({
       commandsStep(
         'clients',
         'Connect the daemons to the new clusters',
-        staying.map(({ node: name }) => [on(name, 'sv', 'kill', 'ovn-northd', 'chassis')]),
+        survivors.map(({ node: name }) => [on(name, 'sv', 'kill', 'ovn-northd', 'chassis')]),
         { note: 'They remember the id of the old cluster. A killed ovn-controller leaves its flows in place.' },
       ),
       commandsStep(

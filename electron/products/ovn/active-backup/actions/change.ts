@@ -24,21 +24,27 @@ import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
 import { placeFor } from './guards.ts';
 import { beyondCut } from '../../../../core/recipes/across-cuts.ts';
 
-/** Makes a server stop replicating and accept writes. It also forgets its source for the next start (ovn-ctl(8)). */
+/**
+ * Builds the command that makes a server stop replicating and accept writes. The server also forgets its source for the
+ * next start (ovn-ctl(8)).
+ */
 export const promote = (node: string, { id }: OvnDatabase): NodeCommand => on(node, ovnCtl, `promote_ovn${id}`);
 
-/** Makes an active server replicate. Rows that only it has are lost as soon as its source responds. */
+/**
+ * Builds the command that makes an active server replicate from `source`. Rows that only this server has are lost as
+ * soon as the source responds.
+ */
 export const demote = (node: string, { id }: OvnDatabase, source: Server): NodeCommand =>
   on(node, ovnCtl, `--db-${id}-sync-from-addr=${source.address.mgmt}`, `demote_ovn${id}`);
 
-/** Succeeds if the server is a backup. */
+/** Builds a command that succeeds if the server is a backup. */
 export const isBackup = (node: string, database: OvnDatabase): NodeCommand =>
   on(node, 'sh', '-c', `ovn-appctl -t ${control(database)} ovsdb-server/sync-status | grep -x 'state: backup'`);
 
 /**
- * Makes a backup replicate from a different source. In OVS 3.4 and later, `connect-active-ovsdb-server` and
- * `ovn-ctl demote_ovnnb` have no effect on a server that is already a backup. Setting its excluded tables again makes
- * it connect to the new source, and it never accepts writes in between.
+ * Builds the commands that make a backup replicate from a different source. In OVS 3.4 and later,
+ * `connect-active-ovsdb-server` and `ovn-ctl demote_ovnnb` have no effect on a server that is already a backup. Setting
+ * its excluded tables again makes it connect to the new source, and it never accepts writes in between.
  */
 export function repoint(view: LabView, node: string, database: OvnDatabase, source: Server): readonly NodeCommand[] {
   const exclude = replicaOn(databaseIn(view, database), node)?.sync?.exclude ?? [];
@@ -50,34 +56,35 @@ export function repoint(view: LabView, node: string, database: OvnDatabase, sour
 }
 
 /**
- * Makes a backup replicate from this source, or a server that was active until its writes were held (`keep-rows.ts`).
- * Its rows are replaced as soon as the source responds.
+ * Builds the commands that make a server replicate from `source`. The server is a backup, or was active until
+ * `holdWrites` made it read-only. Its rows are replaced as soon as the source responds.
  */
 export function follow(view: LabView, node: string, database: OvnDatabase, source: Server): readonly NodeCommand[] {
   if (replicaOn(databaseIn(view, database), node)?.leads !== true) return repoint(view, node, database, source);
   return [
     demote(node, database, source),
-    // It is a backup already, see `repoint`.
+    // Holding its writes has already made it a backup, so it only reconnects when its excluded tables are set (see
+    // `buildRepointCommands`).
     appctl(node, database, 'set-sync-exclude-tables', ''),
   ];
 }
 
 /**
- * The nodes from which a node's servers replicate now. Null for an active server, or if the source is not a node of the
- * lab.
+ * Returns the nodes from which a node's servers currently replicate. An entry is null for an active server, or if the
+ * source is not a node of the lab.
  */
-export function sourcesNow(asked: Pick<ActionRequest, 'subnets'>, view: LabView, node: string): Sources {
+export function sourcesNow(request: Pick<ActionRequest, 'subnets'>, view: LabView, node: string): Sources {
   const source = (database: OvnDatabase) => {
     const from = replicaOn(databaseIn(view, database), node)?.sync?.node ?? null;
-    return from === null ? null : placeFor(asked, from);
+    return from === null ? null : placeFor(request, from);
   };
   const [nb, sb] = databases.map(source);
   return { nb: nb ?? null, sb: sb ?? null };
 }
 
 /**
- * Saves the roles of a node's servers for its next start.
- * @param northd the active nodes, if northd runs on this node
+ * Builds the command that saves the roles of a node's servers for its next start.
+ * @param northd the active nodes, if northd runs on this node; otherwise null
  */
 export function saveRoles(node: string, sources: Sources, northd: { nb: Server; sb: Server } | null): NodeCommand {
   return saveOptions(node, [
@@ -89,20 +96,26 @@ export function saveRoles(node: string, sources: Sources, northd: { nb: Server; 
 /** A node on which northd has to stop. */
 export interface NorthdNode {
   readonly node: string;
-  /** False if it was not seen yet: a node that is starting starts it after its servers. */
+  /**
+   * Whether northd was observed on the node. If not, the node may still be starting, and starts northd after its
+   * servers.
+   */
   readonly isSeen: boolean;
 }
 
-/** The running nodes that have northd, or may be about to start it. */
-function northdNodes(view: LabView, keeper: string): readonly NorthdNode[] {
+/** Lists the running nodes that have northd, or may be about to start it because they are active for the Northbound. */
+function listNorthdNodes(view: LabView, activeNode: string): readonly NorthdNode[] {
   const active = databases.flatMap((database) => (database.id === 'nb' ? activeNodes(view, database) : []));
   return view.nodes
     .filter(({ state }) => state === 'running')
     .map(({ name, services }) => ({ node: name, isSeen: services.includes('northd') }))
-    .filter(({ node, isSeen }) => isSeen || (node !== keeper && active.includes(node)));
+    .filter(({ node, isSeen }) => isSeen || (node !== activeNode && active.includes(node)));
 }
 
-/** Stops northd, and starts it again where it was if the action fails. */
+/**
+ * Returns a step that stops northd on these nodes, or no step if there are none. If the action fails, the rollback
+ * starts northd again where it ran.
+ */
 export function stopNorthdStep(nodes: readonly NorthdNode[]): readonly Step[] {
   if (nodes.length === 0) return [];
   const start = `${ovnCtl} --ovn-manage-ovsdb=no $OVN_CTL_OPTS start_northd`;
@@ -114,28 +127,31 @@ export function stopNorthdStep(nodes: readonly NorthdNode[]): readonly Step[] {
   return [commandsStep('stop-northd', 'Stop northd during the change', [stop], { undo, undoAtOnce: true })];
 }
 
-/** Starts northd on the node with the active Northbound, and stops it everywhere else on this side of a cut. */
+/**
+ * Plans moving northd to the node with the active Northbound. Returns the nodes on that node's side of any partition on
+ * which northd has to stop, and the commands that start it.
+ */
 export function moveNorthd(view: LabView, nb: Server, sb: Server): { stop: NorthdNode[]; start: NodeCommand[] } {
-  const far = beyondCut(view, nb.node);
-  const stop = northdNodes(view, nb.node).filter(({ node }) => !far.includes(node));
+  const partitionedNodes = beyondCut(view, nb.node);
+  const stop = listNorthdNodes(view, nb.node).filter(({ node }) => !partitionedNodes.includes(node));
   return { stop, start: [startNorthd(nb.node, nb, sb)] };
 }
 
 /**
- * The active node of each database after `changed` have become active on `place`. Null if a database has none, or more
- * than one.
+ * Predicts the active node of each database after those in `changed` have become active on `place`. Returns null if a
+ * database would have no active node, or more than one.
  */
 export function activeAfter(
-  asked: Pick<ActionRequest, 'subnets'>,
+  request: Pick<ActionRequest, 'subnets'>,
   view: LabView,
   changed: readonly OvnDatabase[],
   place: Server,
 ): { readonly nb: Server; readonly sb: Server } | null {
-  const of = (database: OvnDatabase) => {
+  const findActiveNode = (database: OvnDatabase) => {
     if (changed.includes(database)) return place;
     const [node, other] = activeNodes(view, database);
-    return node === undefined || other !== undefined ? null : placeFor(asked, node);
+    return node === undefined || other !== undefined ? null : placeFor(request, node);
   };
-  const [nb, sb] = databases.map(of);
+  const [nb, sb] = databases.map(findActiveNode);
   return nb && sb ? { nb, sb } : null;
 }

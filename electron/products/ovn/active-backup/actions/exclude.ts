@@ -8,10 +8,15 @@ import { activeNodes, databaseIn } from '../server-state.ts';
 import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
 import { answering } from './guards.ts';
 
-/** The table with which the action shows the effect, because no other table refers to its rows. */
-const shown = 'Address_Set';
+/**
+ * The table with which the action demonstrates an exclusion. It is suitable because no other table refers to its rows.
+ */
+const demoTable = 'Address_Set';
 
-/** Tables that a backup does not copy. */
+/**
+ * The action `exclude`: sets the Northbound tables that a backup does not replicate, and can demonstrate the effect
+ * with a test row.
+ */
 export const excludeAction = nodeAction({
   info: {
     id: 'exclude',
@@ -24,7 +29,7 @@ export const excludeAction = nodeAction({
         title: 'Tables',
         help: 'Separated by commas, e.g. OVN_Northbound:Address_Set,OVN_Northbound:Meter.',
         type: 'text',
-        default: `OVN_Northbound:${shown}`,
+        default: `OVN_Northbound:${demoTable}`,
         max: 400,
       },
       {
@@ -36,27 +41,27 @@ export const excludeAction = nodeAction({
       },
     ],
   },
-  check: (asked) => void tablesFrom(asked),
+  check: (request) => void parseTables(request),
   plan,
 });
 
-function plan(asked: NodeActionRequest): readonly Step[] {
-  const { node } = asked;
+function plan(request: NodeActionRequest): readonly Step[] {
+  const { node } = request;
   const north = databases.filter(({ id }) => id === 'nb');
   const [database] = north;
   if (database === undefined) return [];
-  const view = answering(asked, node, north);
+  const view = answering(request, node, north);
   if (replicaOn(databaseIn(view, database), node)?.leads === true) {
     throw new LabError('input/invalid', `${node} is active, so it does not replicate.`, {
       field: 'node',
       fix: 'Choose a backup.',
     });
   }
-  const tables = tablesFrom(asked);
+  const tables = parseTables(request);
   const [active] = activeNodes(view, database);
-  const out = tables.includes(`OVN_Northbound:${shown}`);
-  const shows = out && asked.settings['show'] === true && active !== undefined;
-  const list = ['ovn-nbctl', '--no-leader-only', '--columns=name,addresses', 'list', shown];
+  const excludesDemoTable = tables.includes(`OVN_Northbound:${demoTable}`);
+  const showsEffect = excludesDemoTable && request.settings['show'] === true && active !== undefined;
+  const listArgv = ['ovn-nbctl', '--no-leader-only', '--columns=name,addresses', 'list', demoTable];
   const name = `shown_on_${node.replace('-', '_')}`;
   return [
     commandsStep(
@@ -69,12 +74,12 @@ function plan(asked: NodeActionRequest): readonly Step[] {
         ],
       ],
     ),
-    ...(shows
+    ...(showsEffect
       ? [
-          commandsStep('write', `Write an ${shown} on ${active}`, [
+          commandsStep('write', `Write an ${demoTable} on ${active}`, [
             [
-              on(active, 'ovn-nbctl', '--if-exists', 'destroy', shown, name),
-              on(active, 'ovn-nbctl', 'create', shown, `name=${name}`, 'addresses=192.0.2.1'),
+              on(active, 'ovn-nbctl', '--if-exists', 'destroy', demoTable, name),
+              on(active, 'ovn-nbctl', 'create', demoTable, `name=${name}`, 'addresses=192.0.2.1'),
             ],
           ]),
         ]
@@ -85,33 +90,38 @@ function plan(asked: NodeActionRequest): readonly Step[] {
       title: `Wait until ${node} confirms this`,
       node,
       timeout: 20_000,
-      unmet: (seen) => {
-        const now = replicaOn(databaseIn(seen, database), node)?.sync?.exclude ?? [];
-        const same = now.toSorted().join() === tables.toSorted().join();
-        return same ? null : `${node} excludes ${now.join(', ') || 'nothing'}`;
+      unmet: (latestView) => {
+        const excluded = replicaOn(databaseIn(latestView, database), node)?.sync?.exclude ?? [];
+        const same = excluded.toSorted().join() === tables.toSorted().join();
+        return same ? null : `${node} excludes ${excluded.join(', ') || 'nothing'}`;
       },
       script: [appctl(node, database, 'get-sync-exclude-tables')],
     },
-    ...(out || active === undefined
+    ...(excludesDemoTable || active === undefined
       ? []
       : [
-          commandsStep('tidy', `Remove the ${shown} from the earlier flow`, [
-            [on(active, 'ovn-nbctl', '--if-exists', 'destroy', shown, name)],
+          commandsStep('tidy', `Remove the ${demoTable} from the earlier flow`, [
+            [on(active, 'ovn-nbctl', '--if-exists', 'destroy', demoTable, name)],
           ]),
         ]),
-    ...(shows ? [commandsStep('compare', `List ${shown} on both`, [[on(active, ...list), on(node, ...list)]])] : []),
+    ...(showsEffect
+      ? [commandsStep('compare', `List ${demoTable} on both`, [[on(active, ...listArgv), on(node, ...listArgv)]])]
+      : []),
   ];
 }
 
-/** @throws LabError 'input/invalid' with field `settings.tables` */
-function tablesFrom({ settings }: Pick<ActionRequest, 'settings'>): readonly string[] {
+/**
+ * Parses the setting `tables` into a list without duplicates.
+ * @throws LabError 'input/invalid' with field `settings.tables`
+ */
+function parseTables({ settings }: Pick<ActionRequest, 'settings'>): readonly string[] {
   const tables = String(settings['tables'] ?? '')
     .split(',')
     .map((table) => table.trim())
     .filter((table) => table !== '');
-  const odd = tables.find((table) => !/^OVN_Northbound:[A-Za-z_]+$/.test(table));
-  if (odd === undefined) return [...new Set(tables)];
-  throw new LabError('input/invalid', `"${odd.slice(0, 40)}" is not a table of OVN NB.`, {
+  const invalidTable = tables.find((table) => !/^OVN_Northbound:[A-Za-z_]+$/.test(table));
+  if (invalidTable === undefined) return [...new Set(tables)];
+  throw new LabError('input/invalid', `"${invalidTable.slice(0, 40)}" is not a table of OVN NB.`, {
     field: 'settings.tables',
     fix: 'Write OVN_Northbound:TABLE, e.g. OVN_Northbound:Address_Set.',
   });

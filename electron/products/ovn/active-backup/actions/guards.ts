@@ -7,7 +7,7 @@ import { databaseIn, places, viewOf } from '../server-state.ts';
 import { responds } from '../../../../core/recipes/promote-by-hand.ts';
 import { nodeInSetting } from '../../../../core/recipes/node-in-setting.ts';
 
-/** The databases that an action changes. */
+/** The parameter with which an action is limited to one of the two databases. */
 export const databaseParameter: Parameter = {
   key: 'database',
   title: 'Database',
@@ -21,37 +21,40 @@ export const databaseParameter: Parameter = {
   ],
 };
 
+/** Returns the databases that the action's setting `database` selects. */
 export function chosen({ settings }: Pick<ActionRequest, 'settings'>): readonly OvnDatabase[] {
-  const asked = settings['database'] ?? 'both';
-  return databases.filter(({ id }) => asked === 'both' || asked === id);
+  const selection = settings['database'] ?? 'both';
+  return databases.filter(({ id }) => selection === 'both' || selection === id);
 }
 
-export function placeFor(asked: Pick<ActionRequest, 'subnets'>, node: string): Server {
-  const [place] = places([node], asked.subnets);
+/** Returns the addresses of one node. */
+export function placeFor(request: Pick<ActionRequest, 'subnets'>, node: string): Server {
+  const [place] = places([node], request.subnets);
   if (place === undefined) throw new LabError('internal', 'The node has no address.');
   return place;
 }
 
 /**
- * Another node by its name or role, from a setting.
+ * Resolves the setting `key`, a node's name or role, to a node other than `node`.
  * @throws LabError 'input/unknown' | 'input/invalid' with field `settings.KEY`
  */
-export function otherNode(asked: ActionRequest, key: string, node: string): string {
+export function otherNode(request: ActionRequest, key: string, node: string): string {
   const field = `settings.${key}`;
-  const name = nodeInSetting(asked, key, [node]);
+  const name = nodeInSetting(request, key, [node]);
   if (name === node) throw new LabError('input/invalid', `${node} cannot follow itself.`, { field });
   return name;
 }
 
 /**
- * The view of the lab, if the servers of a node respond, so that they can execute commands.
+ * Checks that a node's servers of the given databases respond, so that they can execute commands, and returns the lab's
+ * view.
  * @throws LabError 'node/not-running' with field `node` if they do not
  */
-export function answering(asked: ActionRequest, node: string, which: readonly OvnDatabase[]): LabView {
-  const view = viewOf(asked);
-  const silent = which.filter((database) => !responds(databaseIn(view, database), node));
-  if (silent.length === 0) return view;
-  const servers = silent.map(({ short }) => short).join(' and ');
+export function answering(request: ActionRequest, node: string, requiredDatabases: readonly OvnDatabase[]): LabView {
+  const view = viewOf(request);
+  const unresponsive = requiredDatabases.filter((database) => !responds(databaseIn(view, database), node));
+  if (unresponsive.length === 0) return view;
+  const servers = unresponsive.map(({ short }) => short).join(' and ');
   throw new LabError('node/not-running', `${servers} on ${node} does not respond.`, {
     field: 'node',
     fix: `Start the servers of ${node}.`,

@@ -6,7 +6,7 @@ import { demoteAction, repointAction } from './roles.ts';
 import { startNorthdAction, startServersAction, statusAction } from './servers.ts';
 import { repairSplitAction, restartAloneAction, startActiveAction } from './split.ts';
 
-/** In the order shown. */
+/** The actions of the active-backup recipe, in the order in which they are shown. */
 export const actions: readonly RecipeAction[] = [
   promoteAction,
   rejoinAction,

@@ -20,34 +20,38 @@ export interface Server {
 }
 
 /**
- * Refuses to let servers copy from `keeper` if that erases writes.
- * @param replaced the servers whose rows will be replaced, or deleted
+ * A guard step for actions that let servers replicate from `survivor`. It refuses if that would erase writes, unless
+ * the user has consented.
+ * @param replaced the servers whose rows will be replaced or deleted
  */
 export function compareStep(
   id: string,
   view: LabView,
   replaced: readonly Server[],
-  keeper: string,
+  survivor: string,
   consent: Consent,
 ): Step {
-  const far = beyondCut(view, keeper);
+  const partitionedNodes = beyondCut(view, survivor);
   const changes = replaced.flatMap(({ node, database }): readonly Change[] => {
-    const active = activeNodes(view, database).filter((one) => !far.includes(one) || one === node);
-    const seen = databaseIn(view, database);
-    // A backup has nothing that the active server has not given it.
-    const isBackup = active.length > 0 && !active.includes(node) && !isHeld(replicaOn(seen, node));
-    if (seen === undefined || isBackup) return [];
-    return [{ does: 'replace', database: seen, source: node, keeper }];
+    const active = activeNodes(view, database).filter((one) => !partitionedNodes.includes(one) || one === node);
+    const databaseView = databaseIn(view, database);
+    // A backup only has rows that it received from the active server, so it needs no comparison.
+    const isBackup = active.length > 0 && !active.includes(node) && !isHeld(replicaOn(databaseView, node));
+    if (databaseView === undefined || isBackup) return [];
+    return [{ does: 'replace', database: databaseView, source: node, keeper: survivor }];
   });
   const others = listed([...new Set(replaced.map(({ node }) => node))]);
-  const instead = `Let ${keeper} replicate everything first, or promote the node that has the rows.`;
-  return procedureStep(id, `Check that ${keeper} has every write`, async (operator) => {
+  const instead = `Let ${survivor} replicate everything first, or promote the node that has the rows.`;
+  return procedureStep(id, `Check that ${survivor} has every write`, async (operator) => {
     const lost = await guard(operator, { changes, copies: ovsdbCopies, consent, instead });
-    return lost ?? `${keeper} lacks no write of ${others}.`;
+    return lost ?? `${survivor} lacks no write of ${others}.`;
   });
 }
 
-/** Makes an active server refuse writes, and accept them again. It keeps its rows, and still serves its backups. */
+/**
+ * Returns the commands that make an active server refuse writes (`hold`) and accept them again (`release`). A held
+ * server is a backup of a source that does not exist: it keeps its rows, and still serves its own backups.
+ */
 export const holdWrites = ({ node, database }: Server) => ({
   hold: [
     appctl(node, database, 'set-active-ovsdb-server', `unix:${nowhere}`),
@@ -56,7 +60,7 @@ export const holdWrites = ({ node, database }: Server) => ({
   release: [appctl(node, database, 'disconnect-active-ovsdb-server')],
 });
 
-/** {@link holdWrites} as a step, so that no write is acknowledged after the last comparison. */
+/** A step that runs {@link holdWrites} on these servers, so that no write is acknowledged after the last comparison. */
 export function holdWritesStep(servers: readonly Server[]): StepOf<'commands'> {
   return commandsStep(
     'hold',
@@ -72,16 +76,17 @@ export function holdWritesStep(servers: readonly Server[]): StepOf<'commands'> {
 }
 
 /**
- * For the side of a split that the user has chosen to give up. Its rows go into a file, because nothing tells which of
- * the differences are its own writes. The servers must refuse writes by now.
+ * A step for the side of a split brain that the user has chosen to discard. If a server has rows that `survivor` lacks,
+ * all its rows are saved to a file, because nothing shows which differences are its own writes. The servers must
+ * already refuse writes.
  */
-export function saveRowsStep(servers: readonly Server[], keeper: string): Step {
-  return procedureStep('save', `Save the rows that ${keeper} lacks`, async (operator) => {
+export function saveRowsStep(servers: readonly Server[], survivor: string): Step {
+  return procedureStep('save', `Save the rows that ${survivor} lacks`, async (operator) => {
     const sentences: string[] = [];
     const time = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
     for (const { node, database } of servers) {
-      const own = await rowsOn(operator, node, database);
-      const { missing, changed } = difference(own, await rowsOn(operator, keeper, database));
+      const serverRows = await rowsOn(operator, node, database);
+      const { missing, changed } = difference(serverRows, await rowsOn(operator, survivor, database));
       if (missing.length + changed.length === 0) continue;
       const file = `/var/lib/ovn/ovn${database.id}_db.${time}.backup`;
       await operator.run(on(node, 'sh', '-c', `${backupWords(database).join(' ')} >${file}`));
@@ -89,6 +94,6 @@ export function saveRowsStep(servers: readonly Server[], keeper: string): Step {
         `${database.short} on ${node} gives up ${rowWords([...missing, ...changed])}. They are kept in ${file}.`,
       );
     }
-    return sentences.join(' ') || `${keeper} has every row.`;
+    return sentences.join(' ') || `${survivor} has every row.`;
   });
 }

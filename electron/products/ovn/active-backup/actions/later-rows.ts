@@ -6,20 +6,21 @@ import type { KnownRow, Rows } from '../../observe/sync/rows.ts';
 import { rowsOn, withoutTestRows } from '../../ovsdb-copies.ts';
 import { databaseFile } from '../commands.ts';
 
-/** A copy, and when its rows were written. */
+/** The rows of one replica, with the database file that shows when each was written. */
 export interface DatedCopy {
   readonly rows: Rows;
-  /** The text of its file. */
+  /** The contents of the database file, which is a log of transactions. */
   readonly log: string;
 }
 
 const record = v.looseObject({ _date: v.number(), _comment: v.optional(v.string()) });
 
 /**
- * When each row was last inserted, changed or deleted, in milliseconds. Each transaction is a line of JSON with
- * `_date`, and a compaction replaces all earlier ones by one with a comment that says so (ovsdb(5), OVS 3.1 and 3.5).
+ * Parses a database file for the time at which each row was last inserted, changed or deleted, and the time of the last
+ * compaction, in milliseconds since the epoch. Each transaction is a line of JSON with `_date`. A compaction replaces
+ * all earlier ones by a single one, whose comment marks it (ovsdb(5), OVS 3.1 and 3.5).
  */
-function readDates(log: string): { readonly written: ReadonlyMap<string, number>; readonly compacted: number } {
+function parseWriteTimes(log: string): { readonly written: ReadonlyMap<string, number>; readonly compacted: number } {
   const written = new Map<string, number>();
   let compacted = -Infinity;
   // The last line can be incomplete, if the server is writing it.
@@ -36,22 +37,22 @@ function readDates(log: string): { readonly written: ReadonlyMap<string, number>
 }
 
 /**
- * The rows that differ because of a write on `old`: the other copy has not written them since. A row whose time a
- * compaction has hidden counts.
+ * Returns the rows that differ between two replicas because of a write on `old`, i.e. that `other` has not written
+ * since. A row whose write time was erased by a compaction is dated to that compaction.
  */
 export function laterRows(old: DatedCopy, other: DatedCopy): readonly KnownRow[] {
-  const [own, theirs] = [readDates(old.log), readDates(other.log)];
+  const [oldDates, otherDates] = [parseWriteTimes(old.log), parseWriteTimes(other.log)];
   return [...new Map([...other.rows, ...old.rows])].flatMap(([uuid, row]) => {
     if (old.rows.get(uuid)?.digest === other.rows.get(uuid)?.digest) return [];
-    const at = own.written.get(uuid) ?? own.compacted;
-    const isUntouched = at === -Infinity && !old.rows.has(uuid);
-    return isUntouched || (theirs.written.get(uuid) ?? -Infinity) > at ? [] : [row];
+    const writtenAt = oldDates.written.get(uuid) ?? oldDates.compacted;
+    const isUntouched = writtenAt === -Infinity && !old.rows.has(uuid);
+    return isUntouched || (otherDates.written.get(uuid) ?? -Infinity) > writtenAt ? [] : [row];
   });
 }
 
 /**
- * Compares an old active server with the new one. What clients have changed or deleted on the new one since the
- * promotion is no loss.
+ * Finds the writes of a former active server that the new active server lacks. Rows that clients have changed or
+ * deleted on the new one since the promotion do not count as lost.
  */
 export const oldActiveCopies: Copies = {
   async lacks(operator, { database, source, keeper }) {

@@ -19,7 +19,10 @@ import { activeAfter, isBackup, saveRoles, moveNorthd, promote, follow, sourcesN
 import { compareStep, holdWritesStep, type Server } from './keep-rows.ts';
 import { beyondCut, leaveSteps, refuseAlone } from '../../../../core/recipes/across-cuts.ts';
 
-/** Makes a backup active by hand. Nothing does it automatically. */
+/**
+ * The action `promote`: a manual failover or switchover to a backup. The active-backup recipe has no automatic
+ * failover.
+ */
 export const promoteAction = nodeAction({
   info: {
     id: 'promote',
@@ -45,31 +48,42 @@ export const promoteAction = nodeAction({
   plan,
 });
 
-function plan(asked: NodeActionRequest): readonly Step[] {
-  const { node } = asked;
-  const wanted = chosen(asked);
-  const view = answering(asked, node, wanted);
-  const which = wanted.filter((database) => replicaOn(databaseIn(view, database), node)?.leads !== true);
-  const [first] = which;
+/**
+ * Plans the promotion: check that no write is lost, stop northd, kill hung active servers, make responding ones
+ * read-only and check again, promote, repoint the other servers, and start northd. Servers on the other side of a
+ * partition are not changed.
+ */
+function plan(request: NodeActionRequest): readonly Step[] {
+  const { node } = request;
+  const selectedDatabases = chosen(request);
+  const view = answering(request, node, selectedDatabases);
+  const promotedDatabases = selectedDatabases.filter(
+    (database) => replicaOn(databaseIn(view, database), node)?.leads !== true,
+  );
+  const [first] = promotedDatabases;
   if (first === undefined) {
-    const titles = listed(wanted.map(({ short }) => short));
+    const titles = listed(selectedDatabases.map(({ short }) => short));
     throw new LabError('input/invalid', `${node} is already active for ${titles}.`, {
       field: 'node',
       fix: 'If a backup does not follow it, change its source. If northd does not run, start it.',
     });
   }
-  const place = placeFor(asked, node);
-  const withOthers = asked.settings['others'] === true;
-  if (withOthers) for (const one of which) refuseAlone(view.name, databaseIn(view, one), node);
-  const beyond = beyondCut(view, node);
-  const responding = withOthers ? followers(view, node, which) : [];
-  const replaced = responding.filter((one) => !beyond.includes(one.node));
-  const far = responding.filter((one) => beyond.includes(one.node));
-  // One that has lost its source, too, may be the better choice.
-  const compared = [...replaced, ...far.filter((one) => hasLostSource(view, one))];
-  const hung = withOthers ? hungServers(view, which).filter((one) => !beyond.includes(one.node)) : [];
-  const farNodes = [...new Set(far.map((one) => one.node))];
-  const farActive = farNodes.filter((name) => which.some((one) => activeNodes(view, one).includes(name)));
+  const place = placeFor(request, node);
+  const withOthers = request.settings['others'] === true;
+  if (withOthers) for (const one of promotedDatabases) refuseAlone(view.name, databaseIn(view, one), node);
+  const partitionedNodes = beyondCut(view, node);
+  const responding = withOthers ? listRespondingServers(view, node, promotedDatabases) : [];
+  const replaced = responding.filter((one) => !partitionedNodes.includes(one.node));
+  const partitionedServers = responding.filter((one) => partitionedNodes.includes(one.node));
+  // A partitioned server that has also lost its source is compared too, because it may be the better candidate.
+  const compared = [...replaced, ...partitionedServers.filter((one) => hasLostSource(view, one))];
+  const hung = withOthers
+    ? listHungServers(view, promotedDatabases).filter((one) => !partitionedNodes.includes(one.node))
+    : [];
+  const partitionedServerNodes = [...new Set(partitionedServers.map((one) => one.node))];
+  const partitionedActiveNodes = partitionedServerNodes.filter((name) =>
+    promotedDatabases.some((one) => activeNodes(view, one).includes(name)),
+  );
   const others = [...new Set(replaced.map((one) => one.node))];
   const isCut = (one: Server) => replicaOn(databaseIn(view, one.database), one.node)?.cut === true;
   if (isCut({ node, database: first }) && !replaced.every(isCut))
@@ -77,37 +91,44 @@ function plan(asked: NodeActionRequest): readonly Step[] {
       field: 'node',
       fix: `Reconnect ${node} first.`,
     });
-  const active = activeAfter(asked, view, which, place);
+  const active = activeAfter(request, view, promotedDatabases, place);
   const northd = active === null ? null : moveNorthd(view, active.nb, active.sb);
-  const now = sourcesNow(asked, view, node);
-  const own = { ...now, ...Object.fromEntries(which.map(({ id }) => [id, null])) };
-  const runsHere = active !== null && active.nb.node === node;
-  const held = replaced.filter((one) => replicaOn(databaseIn(view, one.database), one.node)?.leads === true);
-  const consent = consentTo('promote', asked, wanted.length === 1 ? { database: first.id } : {});
+  const currentSources = sourcesNow(request, view, node);
+  const promotedSources = { ...currentSources, ...Object.fromEntries(promotedDatabases.map(({ id }) => [id, null])) };
+  const hostsNorthd = active !== null && active.nb.node === node;
+  const serversToHold = replaced.filter((one) => replicaOn(databaseIn(view, one.database), one.node)?.leads === true);
+  const consent = consentTo('promote', request, selectedDatabases.length === 1 ? { database: first.id } : {});
   return [
-    ...leaveSteps(node, farNodes, farActive),
+    ...leaveSteps(node, partitionedServerNodes, partitionedActiveNodes),
     ...(compared.length === 0 ? [] : [compareStep('compare', view, compared, node, consent)]),
     ...stopNorthdStep(northd?.stop ?? []),
     ...fenceSteps(hung),
-    ...(held.length === 0 ? [] : [holdWritesStep(held), compareStep('compare-again', view, held, node, consent)]),
+    ...(serversToHold.length === 0
+      ? []
+      : [holdWritesStep(serversToHold), compareStep('compare-again', view, serversToHold, node, consent)]),
     commandsStep(
       'promote',
       `Make ${node} active`,
-      [[...which.map((database) => promote(node, database)), saveRoles(node, own, runsHere ? active : null)]],
+      [
+        [
+          ...promotedDatabases.map((database) => promote(node, database)),
+          saveRoles(node, promotedSources, hostsNorthd ? active : null),
+        ],
+      ],
       { noWayBack: { hadNoEffect: isBackup(node, first), mustFinish: true } },
     ),
     commandsStep(
       'follow',
       `Let ${listed(others)} replicate from ${node}`,
       others.map((other) => {
-        const sources = sourcesNow(asked, view, other);
-        // A stopped server keeps its saved role, and with it its rows: it was not compared.
-        const own = replaced.filter((one) => one.node === other);
-        const after = { ...sources, ...Object.fromEntries(own.map(({ database }) => [database.id, place])) };
-        const stays = active !== null && active.nb.node === other;
+        const sources = sourcesNow(request, view, other);
+        // A stopped server was not compared, so it keeps its saved role, and with it its rows.
+        const serversOfNode = replaced.filter((one) => one.node === other);
+        const after = { ...sources, ...Object.fromEntries(serversOfNode.map(({ database }) => [database.id, place])) };
+        const keepsNorthd = active !== null && active.nb.node === other;
         return [
           ...replaced.flatMap((one) => (one.node === other ? follow(view, other, one.database, place) : [])),
-          saveRoles(other, after, stays ? active : null),
+          saveRoles(other, after, keepsNorthd ? active : null),
         ];
       }),
     ),
@@ -118,17 +139,21 @@ function plan(asked: NodeActionRequest): readonly Step[] {
       title: `Wait until ${node} is active and the others have all its rows`,
       node,
       timeout: 30_000,
-      unmet: (seen: LabView) => unmet(seen, node, which, replaced),
-      tells: (seen: LabView) => tell(seen, node, which, farActive),
+      unmet: (latestView: LabView) => describeUnfinishedPromotion(latestView, node, promotedDatabases, replaced),
+      tells: (latestView: LabView) => describeOutcome(latestView, node, promotedDatabases, partitionedActiveNodes),
       script: [...statusOf(node), ...others.flatMap(statusOf)],
     } as const,
   ].filter((step) => step.kind !== 'commands' || step.chains.length > 0);
 }
 
-/** The servers of other nodes that respond. Commands reach them even if their network is disconnected. */
-function followers(view: LabView, node: string, which: readonly OvnDatabase[]): readonly Server[] {
+/** Lists the responding servers of all other nodes. Commands reach them even if their network is disconnected. */
+function listRespondingServers(
+  view: LabView,
+  node: string,
+  promotedDatabases: readonly OvnDatabase[],
+): readonly Server[] {
   return view.nodes
-    .flatMap(({ name }) => (name === node ? [] : which.map((database) => ({ node: name, database }))))
+    .flatMap(({ name }) => (name === node ? [] : promotedDatabases.map((database) => ({ node: name, database }))))
     .filter((one) => {
       const replica = replicaOn(databaseIn(view, one.database), one.node);
       return replica?.answers === true && replica.leads !== null;
@@ -136,13 +161,20 @@ function followers(view: LabView, node: string, which: readonly OvnDatabase[]): 
 }
 
 function hasLostSource(view: LabView, { node, database }: Server): boolean {
-  const seen = databaseIn(view, database);
-  const replica = replicaOn(seen, node);
-  return seen !== undefined && replica !== undefined && followingOf(replica, seen)?.state === 'outOfSync';
+  const databaseView = databaseIn(view, database);
+  const replica = replicaOn(databaseView, node);
+  return (
+    databaseView !== undefined && replica !== undefined && followingOf(replica, databaseView)?.state === 'outOfSync'
+  );
 }
 
-function unmet(view: LabView, node: string, which: readonly OvnDatabase[], others: readonly Server[]): string | null {
-  for (const { id, short } of which) {
+function describeUnfinishedPromotion(
+  view: LabView,
+  node: string,
+  promotedDatabases: readonly OvnDatabase[],
+  others: readonly Server[],
+): string | null {
+  for (const { id, short } of promotedDatabases) {
     const database = view.databases.find((one) => one.id === id);
     if (database === undefined) return `${short} is not observed yet`;
     const active = quorumOf(database).leaders;
@@ -157,41 +189,59 @@ function unmet(view: LabView, node: string, which: readonly OvnDatabase[], other
   return null;
 }
 
-/** The result in words. Servers that did not respond keep their old role and come back with it. */
-function tell(view: LabView, node: string, which: readonly OvnDatabase[], farActive: readonly string[]): string {
+/**
+ * Describes the outcome of the promotion. Unresponsive servers keep their old role and return with it, which the text
+ * points out.
+ */
+function describeOutcome(
+  view: LabView,
+  node: string,
+  promotedDatabases: readonly OvnDatabase[],
+  partitionedActiveNodes: readonly string[],
+): string {
   const others = view.nodes.map(({ name }) => name).filter((name) => name !== node);
-  const silent = others.filter((name) =>
-    which.some((database) => {
+  const unresponsive = others.filter((name) =>
+    promotedDatabases.some((database) => {
       const replica = replicaOn(databaseIn(view, database), name);
       return replica !== undefined && !replica.answers;
     }),
   );
-  const split = which.filter((database) => activeNodes(view, database).length > 1).map(({ short }) => short);
-  if (farActive.length > 0)
-    return `${node} is active. ${listed(farActive)} is beyond the cut and still active, which is split brain: what it acknowledges never reaches ${node}. After ${quoted(view.name, { do: 'heal' })}, choose whose rows to keep.`;
+  const split = promotedDatabases
+    .filter((database) => activeNodes(view, database).length > 1)
+    .map(({ short }) => short);
+  if (partitionedActiveNodes.length > 0)
+    return `${node} is active. ${listed(partitionedActiveNodes)} is beyond the cut and still active, which is split brain: what it acknowledges never reaches ${node}. After ${quoted(view.name, { do: 'heal' })}, choose whose rows to keep.`;
   if (split.length > 0) return `${listed(split)} is split: another server is still active.`;
-  return silent.length === 0
+  return unresponsive.length === 0
     ? `${node} is active.`
-    : `${node} is active. ${listed(silent)} did not respond: if a server there was active, it comes back active, which is a split.`;
+    : `${node} is active. ${listed(unresponsive)} did not respond: if a server there was active, it comes back active, which is a split.`;
 }
 
-/** Active servers that do not respond, although their node runs. They would take writes again when they wake up. */
-function hungServers(view: LabView, which: readonly OvnDatabase[]): readonly Server[] {
-  const runs = (node: string) => view.nodes.some(({ name, state }) => name === node && state === 'running');
-  return which.flatMap((database) => {
+/**
+ * Lists the active servers that do not respond although their node runs. They would accept writes again if they
+ * resumed.
+ */
+function listHungServers(view: LabView, promotedDatabases: readonly OvnDatabase[]): readonly Server[] {
+  const isRunning = (node: string) => view.nodes.some(({ name, state }) => name === node && state === 'running');
+  return promotedDatabases.flatMap((database) => {
     const { replicas = [] } = databaseIn(view, database) ?? {};
-    // One that hung before Quorate looked cannot be asked, but its backups still name it.
+    // The role of a server that hung before the initial poll is unknown. It counts as active if backups still name it
+    // as their source.
     const isSource = (node: string) =>
       activeNodes(view, database).length === 0 && replicas.some(({ sync }) => sync?.node === node);
     return replicas
       .filter(
-        ({ node, kind, answers, leads }) => kind === 'unknown' && !answers && runs(node) && (leads ?? isSource(node)),
+        ({ node, kind, answers, leads }) =>
+          kind === 'unknown' && !answers && isRunning(node) && (leads ?? isSource(node)),
       )
       .map(({ node }) => ({ node, database }));
   });
 }
 
-/** Kills these servers, and starts them again if the action fails. Their files keep all that they have acknowledged. */
+/**
+ * Returns a step that kills these servers, and starts them again if the action fails. Their files keep every write that
+ * they have acknowledged.
+ */
 function fenceSteps(hung: readonly Server[]): readonly Step[] {
   const nodes = [...new Set(hung.map(({ node }) => node))];
   if (nodes.length === 0) return [];

@@ -29,7 +29,10 @@ import { placeFor } from './guards.ts';
 import { holdWritesStep, saveRowsStep } from './keep-rows.ts';
 import { oldActiveCopies } from './later-rows.ts';
 
-/** Brings an old active server back as a backup, from any state of its node. */
+/**
+ * The action `rejoin`: turns a former active server into a backup of the current one, whatever the state of its node.
+ * The server is kept read-only while its rows are compared, so that it never causes a split brain.
+ */
 export const rejoinAction = nodeAction({
   info: {
     id: 'rejoin',
@@ -44,45 +47,46 @@ export const rejoinAction = nodeAction({
   plan,
 });
 
-function plan(asked: NodeActionRequest): readonly Step[] {
-  const { node } = asked;
-  const view = viewOf(asked);
-  const sources = databases.map((database) => ({ database, source: sourceOf(view, database, node) }));
+function plan(request: NodeActionRequest): readonly Step[] {
+  const { node } = request;
+  const view = viewOf(request);
+  const sources = databases.map((database) => ({ database, source: getOtherActiveNode(view, database, node) }));
   const servers = databases.map((database) => ({ node, database }));
-  const seen = databases.map((database) => databaseIn(view, database));
-  const replicas = seen.flatMap((database) => replicaOn(database, node) ?? []);
+  const databaseViews = databases.map((database) => databaseIn(view, database));
+  const replicas = databaseViews.flatMap((database) => replicaOn(database, node) ?? []);
   if (!replicas.some((one) => returnsLeading(one) !== false || isHeld(one)))
     throw new LabError('input/invalid', `${node} was not active.`, {
       field: 'node',
       fix: 'Start it, or change its source if it does not replicate.',
     });
-  const away = apart(asked, seen, {
+  const returnPlan = apart(request, databaseViews, {
     file: { path: optionsFile, mode: 0o644, edit: (text) => `${text}\n${heldOptions}\n` },
   });
-  if (away === null && !view.nodes.some(({ name, state }) => name === node && state === 'running'))
+  if (returnPlan === null && !view.nodes.some(({ name, state }) => name === node && state === 'running'))
     throw new LabError('node/not-running', `${node} does not run.`, { field: 'node', fix: `Start ${node}.` });
-  const from = listed([...new Set(sources.map(({ source }) => source))]);
-  const [nb = null, sb = null] = sources.map(({ source }) => placeFor(asked, source));
-  const isStopped = away?.starts !== true && !seen.every((database) => responds(database, node));
+  const sourceNames = listed([...new Set(sources.map(({ source }) => source))]);
+  const [nb = null, sb = null] = sources.map(({ source }) => placeFor(request, source));
+  const isStopped = returnPlan?.starts !== true && !databaseViews.every((database) => responds(database, node));
   const saveSteps = sources.map(({ database, source }) => ({
     ...saveRowsStep([{ node, database }], source),
     id: `save-${database.id}`,
   }));
   return [
-    ...(away?.wake ?? []),
-    ...(away?.starts === true ? [respondStep(node)] : []),
+    ...(returnPlan?.wake ?? []),
+    ...(returnPlan?.starts === true ? [respondStep(node)] : []),
     commandsStep('save-held', `Keep ${node} from starting as active`, [
       [
         { ...on(node, 'tee', '-a', optionsFile), stdin: [heldOptions] },
         ...(isStopped ? [startWithSavedOptions(node)] : []),
       ],
     ]),
-    // Unlike in a promotion, another server is active already, so a failure must not let this one take writes again.
+    // This step has no rollback, unlike in a promotion: another server is already active, so a failure must not let
+    // this one accept writes again.
     commandsStep('hold', `Refuse writes on ${node}`, [
       ...holdWritesStep(servers).chains,
       [awaitStart(node), stopNorthd(node)],
     ]),
-    ...(away === null ? [] : [away.reconnect]),
+    ...(returnPlan === null ? [] : [returnPlan.reconnect]),
     procedureStep('compare', `Check what only ${node} has`, async (operator) => {
       const lost = await guard(operator, {
         changes: sources.flatMap(({ database, source: keeper }) =>
@@ -91,20 +95,20 @@ function plan(asked: NodeActionRequest): readonly Step[] {
             .map((one) => ({ does: 'replace', database: one, source: node, keeper }) as const),
         ),
         copies: oldActiveCopies,
-        consent: consentTo('rejoin', asked),
-        instead: `${node} keeps its rows, and can only be read. Add them on ${from} first.`,
+        consent: consentTo('rejoin', request),
+        instead: `${node} keeps its rows, and can only be read. Add them on ${sourceNames} first.`,
       });
-      return lost ?? `${from} lacks no write of ${node}.`;
+      return lost ?? `${sourceNames} lacks no write of ${node}.`;
     }),
-    ...(asked.settings['force'] === true ? saveSteps : []),
+    ...(request.settings['force'] === true ? saveSteps : []),
     commandsStep(
       'follow',
-      `Let ${node} replicate from ${from}`,
+      `Let ${node} replicate from ${sourceNames}`,
       [
         [
           ...sources.flatMap(({ database, source }) => [
-            appctl(node, database, 'set-active-ovsdb-server', remoteOf(database, placeFor(asked, source))),
-            // See `repoint`.
+            appctl(node, database, 'set-active-ovsdb-server', remoteOf(database, placeFor(request, source))),
+            // A backup only connects to its new source when its excluded tables are set (see `buildRepointCommands`).
             appctl(node, database, 'set-sync-exclude-tables', ''),
           ]),
           saveRoles(node, { nb, sb }, null),
@@ -115,11 +119,11 @@ function plan(asked: NodeActionRequest): readonly Step[] {
     {
       kind: 'wait',
       id: 'settled',
-      title: `Wait until ${node} replicates from ${from}`,
+      title: `Wait until ${node} replicates from ${sourceNames}`,
       node,
       timeout: 30_000,
-      unmet: (now) =>
-        now.databases.flatMap((database) => {
+      unmet: (latestView) =>
+        latestView.databases.flatMap((database) => {
           const missing = missingBackup(database, node);
           return missing === null ? [] : [`${database.short} on ${node}: ${missing}`];
         })[0] ?? null,
@@ -129,8 +133,8 @@ function plan(asked: NodeActionRequest): readonly Step[] {
 }
 
 /**
- * A line for the saved options, with which both servers start as backups of a source that does not exist. ovn-ctl joins
- * `PROTO:ADDR:PORT`.
+ * A line for the saved options, with which both servers start read-only, as backups of a source that does not exist.
+ * ovn-ctl joins the options into `PROTO:ADDR:PORT`.
  */
 const heldOptions = `OVN_CTL_OPTS="${databases
   .flatMap(({ id }) => [
@@ -147,14 +151,17 @@ const respondStep = (node: string): Step => ({
   node,
   timeout: 30_000,
   unmet: (view) => {
-    const silent = databases.find((database) => !responds(databaseIn(view, database), node));
-    return silent === undefined ? null : `${silent.short} on ${node} does not respond`;
+    const unresponsive = databases.find((database) => !responds(databaseIn(view, database), node));
+    return unresponsive === undefined ? null : `${unresponsive.short} on ${node} does not respond`;
   },
   script: [],
 });
 
-/** The one other active server. @throws LabError 'input/invalid' with field `node` */
-function sourceOf(view: LabView, database: OvnDatabase, node: string): string {
+/**
+ * Returns the only other node that is active for a database.
+ * @throws LabError 'input/invalid' with field `node` if there is none or more than one
+ */
+function getOtherActiveNode(view: LabView, database: OvnDatabase, node: string): string {
   const [source, another] = activeNodes(view, database).filter((one) => one !== node);
   const refuse = (why: string, fix: string) =>
     new LabError('input/invalid', `${node} cannot become a backup, because ${why} for ${database.short}.`, {

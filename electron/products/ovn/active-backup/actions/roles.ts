@@ -29,7 +29,7 @@ const sourceParameter: Parameter = {
   required: true,
 };
 
-/** Makes an active server a backup of another. */
+/** The action `demote`: makes an active server a backup of another one. */
 export const demoteAction = nodeAction({
   info: {
     id: 'demote',
@@ -40,10 +40,10 @@ export const demoteAction = nodeAction({
     loses: 'Clients no longer see the rows that only this server has. They are kept in a file on its node.',
   },
   check: checkSource,
-  plan: (asked) => change(asked, true),
+  plan: (request) => planSourceChange(request, true),
 });
 
-/** Makes a backup replicate from a different server. */
+/** The action `repoint`: makes a backup replicate from a different server. */
 export const repointAction = nodeAction({
   info: {
     id: 'repoint',
@@ -53,11 +53,12 @@ export const repointAction = nodeAction({
     parameters: [sourceParameter, databaseParameter, forceParameter],
   },
   check: checkSource,
-  plan: (asked) => change(asked, false),
+  plan: (request) => planSourceChange(request, false),
 });
 
 /**
- * The action may be planned before its nodes exist, so only the form of the name is checked.
+ * Checks that the setting `source` has the form of a node name or role. It cannot check more, because the action may be
+ * planned before its nodes exist.
  * @throws LabError 'input/unknown' with field `settings.source`
  */
 function checkSource({ settings }: Pick<ActionRequest, 'settings'>): void {
@@ -70,40 +71,46 @@ function checkSource({ settings }: Pick<ActionRequest, 'settings'>): void {
   });
 }
 
-function change(asked: NodeActionRequest, demotes: boolean): readonly Step[] {
-  const { node } = asked;
-  const source = placeFor(asked, otherNode(asked, 'source', node));
-  const wanted = chosen(asked);
-  const view = answering(asked, node, wanted);
-  const which = wanted.filter((database) => (replicaOn(databaseIn(view, database), node)?.leads === true) === demotes);
-  if (which.length === 0) {
-    const titles = listed(wanted.map(({ short }) => short));
+/** Plans both actions. `demotes` selects the node's active servers; otherwise its backups are changed. */
+function planSourceChange(request: NodeActionRequest, demotes: boolean): readonly Step[] {
+  const { node } = request;
+  const source = placeFor(request, otherNode(request, 'source', node));
+  const selectedDatabases = chosen(request);
+  const view = answering(request, node, selectedDatabases);
+  const changedDatabases = selectedDatabases.filter(
+    (database) => (replicaOn(databaseIn(view, database), node)?.leads === true) === demotes,
+  );
+  if (changedDatabases.length === 0) {
+    const titles = listed(selectedDatabases.map(({ short }) => short));
     throw new LabError('input/invalid', `${node} is not ${demotes ? 'active' : 'a backup'} for ${titles}.`, {
       field: 'node',
       fix: demotes ? 'Change its source instead.' : 'Demote it instead.',
     });
   }
-  for (const database of which) refuseCutSource(view.name, databaseIn(view, database), node, source.node);
-  if (demotes) refuseLast(view, node, which, source.node);
-  if (demotes || which.some((database) => activeNodes(view, database).length === 0)) {
-    answering(asked, source.node, which);
-    refuseCircle(view, node, which, source.node);
+  for (const database of changedDatabases) refuseCutSource(view.name, databaseIn(view, database), node, source.node);
+  if (demotes) assertOtherActiveServer(view, node, changedDatabases, source.node);
+  if (demotes || changedDatabases.some((database) => activeNodes(view, database).length === 0)) {
+    answering(request, source.node, changedDatabases);
+    assertNoReplicationCycle(view, node, changedDatabases, source.node);
   }
-  const sources = { ...sourcesNow(asked, view, node), ...Object.fromEntries(which.map(({ id }) => [id, source])) };
-  const active = activeAfter(asked, view, which, source);
-  const leaves = demotes && which.some(({ id }) => id === 'nb');
-  const northd = leaves && active !== null ? moveNorthd(view, active.nb, active.sb) : null;
-  const stays = !leaves && active !== null && active.nb.node === node;
-  const servers = which.map((database) => ({ node, database }));
-  const settings = { source: source.node, database: String(asked.settings['database']) };
-  // Without an active server, a backup can have the only copy of a write.
-  const alone = servers.filter(
+  const sources = {
+    ...sourcesNow(request, view, node),
+    ...Object.fromEntries(changedDatabases.map(({ id }) => [id, source])),
+  };
+  const active = activeAfter(request, view, changedDatabases, source);
+  const givesUpNorthd = demotes && changedDatabases.some(({ id }) => id === 'nb');
+  const northd = givesUpNorthd && active !== null ? moveNorthd(view, active.nb, active.sb) : null;
+  const keepsNorthd = !givesUpNorthd && active !== null && active.nb.node === node;
+  const servers = changedDatabases.map((database) => ({ node, database }));
+  const settings = { source: source.node, database: String(request.settings['database']) };
+  // Without an active server, or while it is held read-only, a backup can be the only server that has a write.
+  const serversToCompare = servers.filter(
     ({ database }) => activeNodes(view, database).length === 0 || isHeld(replicaOn(databaseIn(view, database), node)),
   );
   return [
-    ...(alone.length === 0
+    ...(serversToCompare.length === 0
       ? []
-      : [compareStep('compare', view, alone, source.node, consentTo('repoint', asked, settings))]),
+      : [compareStep('compare', view, serversToCompare, source.node, consentTo('repoint', request, settings))]),
     ...stopNorthdStep(northd?.stop ?? []),
     ...(demotes ? [holdWritesStep(servers), saveRowsStep(servers, source.node)] : []),
     commandsStep(
@@ -111,8 +118,8 @@ function change(asked: NodeActionRequest, demotes: boolean): readonly Step[] {
       `Let ${node} replicate from ${source.node}`,
       [
         [
-          ...which.flatMap((database) => follow(view, node, database, source)),
-          saveRoles(node, sources, stays ? active : null),
+          ...changedDatabases.flatMap((database) => follow(view, node, database, source)),
+          saveRoles(node, sources, keepsNorthd ? active : null),
         ],
       ],
       { noWayBack: { mustFinish: true } },
@@ -124,18 +131,23 @@ function change(asked: NodeActionRequest, demotes: boolean): readonly Step[] {
       title: `Wait until ${node} replicates from ${source.node}`,
       node,
       timeout: 30_000,
-      unmet: (seen) => unmet(seen, node, which, source.node),
+      unmet: (latestView) => describeUnfinishedChange(latestView, node, changedDatabases, source.node),
       script: statusOf(node),
     },
   ];
 }
 
 /**
- * @throws LabError 'input/invalid' with field `node` if no server would be active: all would replicate from each other
- *   and lose their rows
+ * Refuses to demote the only active server: all servers would replicate from each other and lose their rows.
+ * @throws LabError 'input/invalid' with field `node`
  */
-function refuseLast(view: LabView, node: string, which: readonly OvnDatabase[], source: string): void {
-  const last = which.filter((database) => activeNodes(view, database).every((name) => name === node));
+function assertOtherActiveServer(
+  view: LabView,
+  node: string,
+  changedDatabases: readonly OvnDatabase[],
+  source: string,
+): void {
+  const last = changedDatabases.filter((database) => activeNodes(view, database).every((name) => name === node));
   if (last.length === 0) return;
   throw new LabError(
     'input/invalid',
@@ -145,14 +157,19 @@ function refuseLast(view: LabView, node: string, which: readonly OvnDatabase[], 
 }
 
 /**
- * @throws LabError 'input/invalid' with field `settings.source` if the source copies from this node: each would empty
- *   the other
+ * Refuses a source that replicates from this node, directly or indirectly: each would empty the other.
+ * @throws LabError 'input/invalid' with field `settings.source`
  */
-function refuseCircle(view: LabView, node: string, which: readonly OvnDatabase[], source: string): void {
-  for (const database of which) {
-    const above = new Set([source]);
-    for (const one of above) above.add(replicaOn(databaseIn(view, database), one)?.sync?.node ?? one);
-    if (!above.has(node)) continue;
+function assertNoReplicationCycle(
+  view: LabView,
+  node: string,
+  changedDatabases: readonly OvnDatabase[],
+  source: string,
+): void {
+  for (const database of changedDatabases) {
+    const upstreamNodes = new Set([source]);
+    for (const one of upstreamNodes) upstreamNodes.add(replicaOn(databaseIn(view, database), one)?.sync?.node ?? one);
+    if (!upstreamNodes.has(node)) continue;
     throw new LabError(
       'input/invalid',
       `${database.short} on ${source} replicates from ${node}, so both would lose all rows.`,
@@ -164,16 +181,24 @@ function refuseCircle(view: LabView, node: string, which: readonly OvnDatabase[]
   }
 }
 
-/** A backup of a backup never counts as in sync, so for that only the connection is checked. */
-function unmet(view: LabView, node: string, which: readonly OvnDatabase[], source: string): string | null {
-  for (const { id, short } of which) {
+/**
+ * Returns null once the node replicates from `source`, otherwise what is missing. A backup of a backup never counts as
+ * in sync, so in that case only the connection is checked.
+ */
+function describeUnfinishedChange(
+  view: LabView,
+  node: string,
+  changedDatabases: readonly OvnDatabase[],
+  source: string,
+): string | null {
+  for (const { id, short } of changedDatabases) {
     const database = view.databases.find((one) => one.id === id);
     const replica = database?.replicas.find((one) => one.node === node);
     if (database === undefined || replica?.answers !== true) return `${short} on ${node} does not respond`;
     if (replica.leads !== false) return `${short} on ${node} is still active`;
     if (replica.sync?.node !== source) return `${short} on ${node} replicates from ${replica.sync?.from ?? 'nowhere'}`;
-    const from = database.replicas.find((one) => one.node === source);
-    if (from?.leads === true && from.answers && from.cut !== true) {
+    const sourceReplica = database.replicas.find((one) => one.node === source);
+    if (sourceReplica?.leads === true && sourceReplica.answers && sourceReplica.cut !== true) {
       const missing = missingBackup(database, node);
       if (missing !== null) return `${short} on ${node}: ${missing}`;
     }

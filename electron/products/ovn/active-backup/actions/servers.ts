@@ -14,7 +14,10 @@ import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
 import { moveNorthd, stopNorthdStep } from './change.ts';
 import { answering } from './guards.ts';
 
-/** Nothing restarts a killed server automatically. */
+/**
+ * The action `start-servers`: starts a node's stopped database servers. In the active-backup recipe, nothing restarts a
+ * killed server automatically.
+ */
 export const startServersAction = nodeAction({
   info: {
     id: 'start-servers',
@@ -24,10 +27,10 @@ export const startServersAction = nodeAction({
     repairs: 'server',
     parameters: [forceParameter],
   },
-  plan: (asked) => {
-    const { node } = asked;
-    const view = viewOf(asked);
-    const running = asked.found.nodes.some((one) => one.node === node && one.state === 'running');
+  plan: (request) => {
+    const { node } = request;
+    const view = viewOf(request);
+    const running = request.found.nodes.some((one) => one.node === node && one.state === 'running');
     if (!running)
       throw new LabError('node/not-running', `${node} does not run.`, { field: 'node', fix: `Start ${node}.` });
     const missing = databases.filter((database) => {
@@ -37,42 +40,48 @@ export const startServersAction = nodeAction({
     if (missing.length === 0) {
       throw new LabError('input/invalid', `The servers of ${node} are running.`, { field: 'node' });
     }
-    // It can have been restarted as a second active server, which does not change its saved role.
-    const kept = missing.filter(
+    // A stopped server may have been restarted as a second active server, which does not change its saved role. It
+    // would start as a backup and discard its rows, so its file is backed up first.
+    const databasesToBackUp = missing.filter(
       (one) => replicaOn(databaseIn(view, one), node)?.kind === 'stopped' && activeNodes(view, one).length > 0,
     );
     return [
-      ...checkFilesSteps(asked, missing),
+      ...checkFilesSteps(request, missing),
       commandsStep('start', `Start the servers of ${node}`, [
-        [...kept.map((database) => keepFile(node, database)), startWithSavedOptions(node)],
+        [...databasesToBackUp.map((database) => keepFile(node, database)), startWithSavedOptions(node)],
       ]),
       {
         kind: 'wait',
         id: 'answers',
         title: 'Wait until they respond',
         timeout: 20_000,
-        unmet: (seen) => {
-          const silent = databases.find((database) => replicaOn(databaseIn(seen, database), node)?.answers !== true);
-          return silent === undefined ? null : `${silent.short} on ${node} does not respond`;
+        unmet: (latestView) => {
+          const unresponsive = databases.find(
+            (database) => replicaOn(databaseIn(latestView, database), node)?.answers !== true,
+          );
+          return unresponsive === undefined ? null : `${unresponsive.short} on ${node} does not respond`;
         },
-        tells: (seen) =>
-          listed(missing.map((one) => `${one.short} ${replicaOn(databaseIn(seen, one), node)?.role ?? 'unknown'}`)),
+        tells: (latestView) =>
+          listed(
+            missing.map((one) => `${one.short} ${replicaOn(databaseIn(latestView, one), node)?.role ?? 'unknown'}`),
+          ),
         script: databases.map((database) => appctl(node, database, 'sync-status')),
       },
     ];
   },
 });
 
-function checkFilesSteps(asked: NodeActionRequest, stopped: readonly OvnDatabase[]): readonly Step[] {
-  const { node } = asked;
+/** Returns the guard steps that refuse to start a server whose database file is gone. */
+function checkFilesSteps(request: NodeActionRequest, stopped: readonly OvnDatabase[]): readonly Step[] {
+  const { node } = request;
   const changes = stopped
-    .flatMap((database) => databaseIn(viewOf(asked), database) ?? [])
+    .flatMap((database) => databaseIn(viewOf(request), database) ?? [])
     .map((database) => ({ does: 'start', database, node }) as const);
-  const guarded = { changes, copies: activeBackupCopies, consent: consentTo('start-servers', asked) };
+  const guarded = { changes, copies: activeBackupCopies, consent: consentTo('start-servers', request) };
   return guardSteps('files', guarded, `Check that ${node} still has its files`);
 }
 
-/** Starts northd on the node with the active Northbound. */
+/** The action `start-northd`: starts northd on the node with the active Northbound. */
 export const startNorthdAction: RecipeAction = {
   info: {
     id: 'start-northd',
@@ -82,15 +91,18 @@ export const startNorthdAction: RecipeAction = {
     on: 'lab',
     parameters: [],
   },
-  plan: (asked: ActionRequest): readonly Step[] => {
-    const active = activePlaces(viewOf(asked), asked.subnets);
-    answering(asked, active.nb.node, databases);
-    const { stop, start } = moveNorthd(viewOf(asked), active.nb, active.sb);
+  plan: (request: ActionRequest): readonly Step[] => {
+    const active = activePlaces(viewOf(request), request.subnets);
+    answering(request, active.nb.node, databases);
+    const { stop, start } = moveNorthd(viewOf(request), active.nb, active.sb);
     return [...stopNorthdStep(stop), commandsStep('start-northd', `Start northd on ${active.nb.node}`, [start])];
   },
 };
 
-/** Shows the status that each server reports, to compare it with what Quorate observes. */
+/**
+ * The action `status`: prints the replication status that each server reports, for comparison with what Quorate
+ * observes.
+ */
 export const statusAction: RecipeAction = {
   info: {
     id: 'status',
@@ -101,8 +113,8 @@ export const statusAction: RecipeAction = {
     parameters: [],
   },
   onlyReads: true,
-  plan: (asked) => {
-    const view = viewOf(asked);
+  plan: (request) => {
+    const view = viewOf(request);
     const nodes = view.nodes.filter(({ name }) =>
       databases.every((database) => replicaOn(databaseIn(view, database), name)?.answers === true),
     );

@@ -14,7 +14,10 @@ import { activeAfter, follow, saveRoles, moveNorthd, sourcesNow, stopNorthdStep 
 import { holdWritesStep, saveRowsStep } from './keep-rows.ts';
 import { refuseCutSource } from '../../../../core/recipes/across-cuts.ts';
 
-/** Restarts a backup as active although it has a source. ovn-ctl only passes `--active` on after `--`. */
+/**
+ * The action `start-active`: restarts a backup as an active server although it has a source, to provoke a split brain.
+ * ovn-ctl only passes `--active` on if it follows `--`.
+ */
 export const startActiveAction = nodeAction({
   info: {
     id: 'start-active',
@@ -25,10 +28,13 @@ export const startActiveAction = nodeAction({
     splits: true,
     loses: 'Nothing now. When the split is repaired, the writes on one of the two servers.',
   },
-  plan: (asked) => restart(asked, true),
+  plan: (request) => planRestartAsActive(request, true),
 });
 
-/** Restarts a server without its source, as an old active server comes back. */
+/**
+ * The action `restart-alone`: restarts a server without its source, which is how a former active server returns after a
+ * failure.
+ */
 export const restartAloneAction = nodeAction({
   info: {
     id: 'restart-alone',
@@ -39,28 +45,29 @@ export const restartAloneAction = nodeAction({
     splits: true,
     loses: 'Nothing now. When the split is repaired, the writes on one of the two servers.',
   },
-  plan: (asked) => restart(asked, false),
+  plan: (request) => planRestartAsActive(request, false),
 });
 
-function restart(asked: NodeActionRequest, withSource: boolean): readonly Step[] {
-  const { node } = asked;
-  const which = chosen(asked);
-  const view = answering(asked, node, which);
-  const sources = sourcesNow(asked, view, node);
+function planRestartAsActive(request: NodeActionRequest, withSource: boolean): readonly Step[] {
+  const { node } = request;
+  const affectedDatabases = chosen(request);
+  const view = answering(request, node, affectedDatabases);
+  const sources = sourcesNow(request, view, node);
   return [
     commandsStep('restart', `Restart the servers of ${node}`, [
-      which.map(({ id }) => {
+      affectedDatabases.map(({ id }) => {
         const source = withSource ? sources[id] : null;
         const sync = source === null ? [] : [`--db-${id}-sync-from-addr=${source.address.mgmt}`];
         const extra = source === null ? [] : ['--', '--active'];
         return on(node, ovnCtl, ...sync, ...insecure, `restart_${id}_ovsdb`, ...extra);
       }),
     ]),
-    activeStep(node, which),
+    activeStep(node, affectedDatabases),
   ];
 }
 
-function activeStep(node: string, which: readonly OvnDatabase[]): StepOf<'wait'> {
+/** A step that waits until the node is active for these databases, and reports any split brain. */
+function activeStep(node: string, affectedDatabases: readonly OvnDatabase[]): StepOf<'wait'> {
   return {
     kind: 'wait',
     id: 'active',
@@ -68,11 +75,11 @@ function activeStep(node: string, which: readonly OvnDatabase[]): StepOf<'wait'>
     node,
     timeout: 20_000,
     unmet: (view) => {
-      const passive = which.find((database) => !activeNodes(view, database).includes(node));
+      const passive = affectedDatabases.find((database) => !activeNodes(view, database).includes(node));
       return passive === undefined ? null : `${passive.short} on ${node} is not active`;
     },
     tells: (view) => {
-      const split = which.filter((database) => activeNodes(view, database).length > 1);
+      const split = affectedDatabases.filter((database) => activeNodes(view, database).length > 1);
       return split.length === 0
         ? `${node} is active.`
         : `${listed(split.map((one) => `${one.short}: ${listed(activeNodes(view, one))}`))} take writes.`;
@@ -81,7 +88,10 @@ function activeStep(node: string, which: readonly OvnDatabase[]): StepOf<'wait'>
   };
 }
 
-/** Repairs a split: one server keeps its rows, and the others replicate from it. */
+/**
+ * The action `mend`: repairs a split brain. The chosen node keeps its rows, and the other active servers become its
+ * backups.
+ */
 export const repairSplitAction = nodeAction({
   info: {
     id: 'mend',
@@ -92,15 +102,15 @@ export const repairSplitAction = nodeAction({
     loses:
       'Clients no longer see the rows that only other active servers have. They are kept in a file on those nodes.',
   },
-  plan: mend,
+  plan: planSplitRepair,
 });
 
-function mend(asked: NodeActionRequest): readonly Step[] {
-  const { node } = asked;
-  const view = viewOf(asked);
-  const split = chosen(asked).filter((database) => activeNodes(view, database).length > 1);
+function planSplitRepair(request: NodeActionRequest): readonly Step[] {
+  const { node } = request;
+  const view = viewOf(request);
+  const split = chosen(request).filter((database) => activeNodes(view, database).length > 1);
   if (split.length === 0) throw new LabError('input/invalid', 'There is no split.', { field: 'database' });
-  answering(asked, node, split);
+  answering(request, node, split);
   const passive = split.find((database) => replicaOn(databaseIn(view, database), node)?.leads !== true);
   if (passive !== undefined) {
     const names = listed(activeNodes(view, passive), 'or');
@@ -109,32 +119,35 @@ function mend(asked: NodeActionRequest): readonly Step[] {
       fix: `Keep the rows of ${names}.`,
     });
   }
-  const place = placeFor(asked, node);
+  const place = placeFor(request, node);
   const others = [...new Set(split.flatMap((database) => activeNodes(view, database)))].filter((name) => name !== node);
-  const active = activeAfter(asked, view, split, place);
+  const active = activeAfter(request, view, split, place);
   const northd = active === null ? null : moveNorthd(view, active.nb, active.sb);
-  const own = { ...sourcesNow(asked, view, node), ...Object.fromEntries(split.map(({ id }) => [id, null])) };
-  const givenUp = split.flatMap((database) =>
+  const survivorSources = {
+    ...sourcesNow(request, view, node),
+    ...Object.fromEntries(split.map(({ id }) => [id, null])),
+  };
+  const discardedServers = split.flatMap((database) =>
     activeNodes(view, database).flatMap((other) => (other === node ? [] : [{ node: other, database }])),
   );
-  for (const one of givenUp) refuseCutSource(view.name, databaseIn(view, one.database), one.node, node);
+  for (const one of discardedServers) refuseCutSource(view.name, databaseIn(view, one.database), one.node, node);
   return [
     ...stopNorthdStep(northd?.stop ?? []),
-    holdWritesStep(givenUp),
-    saveRowsStep(givenUp, node),
+    holdWritesStep(discardedServers),
+    saveRowsStep(discardedServers, node),
     commandsStep(
       'demote',
       `Let ${listed(others)} replicate from ${node}`,
       [
-        [saveRoles(node, own, active?.nb.node === node ? active : null)],
+        [saveRoles(node, survivorSources, active?.nb.node === node ? active : null)],
         ...others.map((other) => {
-          const which = split.filter((database) => activeNodes(view, database).includes(other));
+          const affectedDatabases = split.filter((database) => activeNodes(view, database).includes(other));
           const sources = {
-            ...sourcesNow(asked, view, other),
-            ...Object.fromEntries(which.map(({ id }) => [id, place])),
+            ...sourcesNow(request, view, other),
+            ...Object.fromEntries(affectedDatabases.map(({ id }) => [id, place])),
           };
           return [
-            ...which.flatMap((database) => follow(view, other, database, place)),
+            ...affectedDatabases.flatMap((database) => follow(view, other, database, place)),
             saveRoles(other, sources, null),
           ];
         }),
@@ -144,12 +157,12 @@ function mend(asked: NodeActionRequest): readonly Step[] {
     ...(active === null || northd === null
       ? []
       : [commandsStep('start-northd', `Start northd on ${active.nb.node}`, [northd.start])]),
-    { ...healthStep(places(mendedNodes(view, node, others), asked.subnets)), id: 'settled' },
+    { ...healthStep(places(listRepairedNodes(view, node, others), request.subnets)), id: 'settled' },
   ];
 }
 
-/** The nodes to wait for: those in the split, and their backups. */
-function mendedNodes(view: LabView, node: string, others: readonly string[]): readonly string[] {
+/** Lists the nodes to wait for after the repair: those that were active, and the backups of the surviving node. */
+function listRepairedNodes(view: LabView, node: string, others: readonly string[]): readonly string[] {
   const following = view.nodes
     .map(({ name }) => name)
     .filter((name) => databases.every((database) => replicaOn(databaseIn(view, database), name)?.sync?.node === node));
