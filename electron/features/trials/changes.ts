@@ -1,14 +1,17 @@
 import { LabError } from '../../../shared/errors.ts';
 
-/** Who waits: a step, or anything else that can be cancelled. */
+/** The owner of a wait: a step, or anything else that can be cancelled. */
 export interface Waiting {
   readonly signal: AbortSignal;
 }
 
-/** For a wait that nothing cancels. */
+/** Pass this to a wait that must not be cancellable. */
 export const toTheEnd: Waiting = { signal: new AbortController().signal };
 
-/** The message of a failure, or null. @throws LabError 'cancelled' */
+/**
+ * Awaits `work`. Returns the message of its `LabError`, or null if it succeeds.
+ * @throws LabError 'cancelled', and any error that is not a `LabError`
+ */
 export async function whyNot(work: Promise<unknown>): Promise<string | null> {
   try {
     await work;
@@ -19,71 +22,71 @@ export async function whyNot(work: Promise<unknown>): Promise<string | null> {
   }
 }
 
-/** Waits for conditions. Checks them at each change, and regularly in between. */
+/** Waits for conditions in trials. A condition is checked on each call of {@link notify}, and polled in between. */
 export class Changes {
   readonly #listeners = new Set<() => void>();
-  #ended: LabError | null = null;
+  #abortError: LabError | null = null;
 
-  /** @param interval time between two checks without a change, in ms */
-  constructor(private readonly interval: number) {}
+  /** @param pollIntervalMs the time between two checks while no change is reported */
+  constructor(private readonly pollIntervalMs: number) {}
 
-  /** Reports a change. */
+  /** Reports a change, so that all pending waits check their conditions again. */
   notify(): void {
     for (const wake of [...this.#listeners]) wake();
   }
 
-  /** Ends all current and future waits with this error. */
-  end(why: LabError): void {
-    this.#ended = why;
+  /** Makes all current and future waits fail with this error. */
+  end(error: LabError): void {
+    this.#abortError = error;
     this.notify();
   }
 
   /**
-   * @param timeout milliseconds
-   * @throws LabError 'step/timeout' with the message from `unmet`, 'cancelled', or the error of {@link end}
+   * Waits until `isMet` returns true.
+   * @throws LabError 'step/timeout' with the message from `describeUnmet`, 'cancelled', or the error passed to
+   *   {@link deadlineAt}
    */
   async until(
     { signal }: Waiting,
-    timeout: number,
-    unmet: () => string,
-    done: () => boolean | Promise<boolean>,
+    timeoutMs: number,
+    describeUnmet: () => string,
+    isMet: () => boolean | Promise<boolean>,
   ): Promise<void> {
-    const end = Date.now() + timeout;
+    const deadlineAt = Date.now() + timeoutMs;
     for (;;) {
       if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-      if (this.#ended !== null) throw this.#ended;
-      if (await done()) return;
-      if (Date.now() >= end) throw new LabError('step/timeout', unmet());
-      await this.#next(signal);
+      if (this.#abortError !== null) throw this.#abortError;
+      if (await isMet()) return;
+      if (Date.now() >= deadlineAt) throw new LabError('step/timeout', describeUnmet());
+      await this.#waitForChange(signal);
     }
   }
 
-  /** Like {@link until}, but reaching the limit is a result. @returns whether the condition was met */
-  async within(task: Waiting, timeout: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
-    const end = Date.now() + timeout;
+  /** Like {@link until}, but does not throw on timeout. @returns whether the condition was met in time */
+  async within(task: Waiting, timeoutMs: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
+    const deadlineAt = Date.now() + timeoutMs;
     let wasMet = false;
-    await this.until(task, Infinity, String, async () => (wasMet = await isMet()) || Date.now() >= end);
+    await this.until(task, Infinity, String, async () => (wasMet = await isMet()) || Date.now() >= deadlineAt);
     return wasMet;
   }
 
   /**
    * Repeats `work` until it succeeds.
-   * @param timeout milliseconds
    * @throws LabError 'step/timeout' with the message of the last failure, 'cancelled'
    */
-  async retry<T>(task: Waiting, timeout: number, work: () => Promise<T>): Promise<T> {
+  async retry<T>(task: Waiting, timeoutMs: number, work: () => Promise<T>): Promise<T> {
     const results: T[] = [];
-    let last = '';
+    let lastFailure = '';
     await this.until(
       task,
-      timeout,
-      () => last,
+      timeoutMs,
+      () => lastFailure,
       async () => {
         try {
           results.push(await work());
         } catch (error) {
           if (!(error instanceof LabError)) throw error;
-          last = error.message;
+          lastFailure = error.message;
         }
         return results.length > 0;
       },
@@ -91,7 +94,7 @@ export class Changes {
     return results[0] as T;
   }
 
-  #next(signal: AbortSignal): Promise<void> {
+  #waitForChange(signal: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       const wake = () => {
         clearTimeout(timer);
@@ -99,7 +102,7 @@ export class Changes {
         this.#listeners.delete(wake);
         resolve();
       };
-      const timer = setTimeout(wake, this.interval);
+      const timer = setTimeout(wake, this.pollIntervalMs);
       signal.addEventListener('abort', wake);
       this.#listeners.add(wake);
     });

@@ -17,33 +17,40 @@ import { planReplace } from '../../core/runs/replace-member.ts';
 import { Disks } from './faults/disks.ts';
 
 /**
- * What `finish` does after an interrupted trial: it is a trial without a schedule, which never erases the user's data.
- * Null if there was none.
- * @throws LabError 'lab/busy' if the trial still runs
+ * Plans what `quorate finish` does after an interrupted trial: it ends the faults and removes the test rows. The
+ * cleanup runs as a trial with an empty schedule, and never erases the user's data. Returns null if there is nothing to
+ * clean up.
+ * @throws LabError 'lab/busy' if the trial is still running
  */
-export async function planEnd(deps: RunsDeps, plans: Plans, open: OpenTrials, name: string): Promise<RunPlan | null> {
-  const found = await open.of(name, () => deps.labs.find(name));
-  if (found === null) return null;
-  // A recipe test follows the advice of its own lab, which can be to finish it.
-  if (found.runs && found.record.kind === 'recipe-test' && found.record.process?.pid === process.pid) return null;
-  if (found.runs) throw busyError(name, found);
-  const { record } = found;
+export async function planEnd(
+  deps: RunsDeps,
+  plans: Plans,
+  openTrials: OpenTrials,
+  name: string,
+): Promise<RunPlan | null> {
+  const openTrial = await openTrials.of(name, () => deps.labs.find(name));
+  if (openTrial === null) return null;
+  // A recipe test in this process applies the remedies that its lab suggests, and `finish` can be one of them.
+  if (openTrial.runs && openTrial.record.kind === 'recipe-test' && openTrial.record.process?.pid === process.pid)
+    return null;
+  if (openTrial.runs) throw busyError(name, openTrial);
+  const { record } = openTrial;
   const snapshots = await deps.engine.snapshots.list(name);
-  // Going back to a snapshot ends the trial, too.
+  // A snapshot must be restored first, and restoring it also ends the trial.
   if (snapshots.some(mustRestore)) return null;
-  const ofProof = snapshots.find(isOfProof);
-  // An upgrade may have ended between two containers of a node.
+  const proofSnapshot = snapshots.find(isOfProof);
+  // An upgrade may have been interrupted after it removed a node's old container and before it created the new one.
   await recreateMissing(deps, name);
   const lab = await readTrialLab(deps, name);
   const clients = record.clients.filter((node) => lab.found.nodes.some((one) => one.node === node));
-  const trial = new Trial(deps, lab, { ...record, clients, process: thisProcess() }, open);
+  const trial = new Trial(deps, lab, { ...record, clients, process: thisProcess() }, openTrials);
   return trialRun(
     deps,
     { kind: 'finish', lab: name, title: `End the ${record.kind} in ${name}` },
     {
       isBack: () => trial.isBack,
       conduct: async (stage) => {
-        const actions = new Actions(stage, trial, (asked) => plans.actionSteps(name, asked), false);
+        const actions = new Actions(stage, trial, (request) => plans.actionSteps(name, request), false);
         const disks = new Disks(stage, trial, (node) => planReplace(deps, plans, name, { node, force: false }));
         const takeover = new Takeover(stage, trial, actions, disks);
         await runTrial(stage, trial, {
@@ -52,10 +59,10 @@ export async function planEnd(deps: RunsDeps, plans: Plans, open: OpenTrials, na
             (await attempt('A node cannot come back', () => whenSafeToReturn(trial))) && takeover.undo(attempt),
         });
         if (trial.left.length > 0) {
-          const fix = `Restoring the snapshot ${ofProof?.name} goes back to before the proof, and discards all later changes.`;
-          throw new LabError('engine/refused', trial.left.map(leftWords).join(' '), ofProof && { fix });
+          const fix = `Restoring the snapshot ${proofSnapshot?.name} goes back to before the proof, and discards all later changes.`;
+          throw new LabError('engine/refused', trial.left.map(leftWords).join(' '), proofSnapshot && { fix });
         }
-        if (ofProof !== undefined) await stage.run([removeStep(deps.engine, ofProof)], { whole: true });
+        if (proofSnapshot !== undefined) await stage.run([removeStep(deps.engine, proofSnapshot)], { whole: true });
       },
     },
   );

@@ -1,42 +1,45 @@
 import type { WriteResult } from '../../../shared/model/experiment.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 
-/** Milliseconds between two writes of a client, unless its links or its requests are slow. */
+/** The time between two writes of a client, unless its links or its requests are slow. */
 export const usualPace = 200;
 
-/** One write of a client. Each is a row of its own, so that lost ones can be named. */
+/** One write of a test client, numbered `n`. Each write inserts its own row, so that lost writes can be identified. */
 export interface Write {
   readonly n: number;
   readonly sentAt: Millis;
-  /** Null while there is no result. */
+  /** When the result arrived. Null while the write is pending. */
   readonly endedAt: Millis | null;
   /**
-   * `refused`: no server has taken it. `unknown`: there was no response in time, so a server can still commit it. Null
-   * until then.
+   * The outcome, or null while the write is pending. `refused`: no server has accepted it. `unknown`: there was no
+   * response in time, so a server can still commit it.
    */
   readonly result: WriteResult | null;
-  /** Why it was not acknowledged. */
+  /** The reason why the write was not acknowledged, or null. */
   readonly why: string | null;
 }
 
 /** A write that a server has acknowledged. */
 export type Acknowledged = Write & { readonly endedAt: Millis };
 
-/** The writes of one client, in the order in which they were sent. All checks of all trials read this. */
+/**
+ * The writes of one test client, in the order in which they were sent. Trials compute downtime and lost writes from
+ * this history.
+ */
 export class History {
   readonly #writes: Write[] = [];
-  #forgotten = 0;
+  #forgottenCount = 0;
 
-  /** @param pace milliseconds that the client leaves between two writes */
+  /** @param pace the client's interval between two writes, in milliseconds */
   constructor(public pace: number = usualPace) {}
 
   get writes(): readonly Write[] {
     return this.#writes;
   }
 
-  /** How many writes were sent, including those that are forgotten. */
+  /** The number of writes sent, including those dropped by {@link forgetUpTo}. */
   get sent(): number {
-    return this.#forgotten + this.#writes.length;
+    return this.#forgottenCount + this.#writes.length;
   }
 
   /** The writes that have no result yet. */
@@ -49,18 +52,18 @@ export class History {
     return this.#writes.filter(({ result }) => result === 'refused' || result === 'unknown');
   }
 
-  /** Why the last failed write failed. Null if none has. */
+  /** The error message of the last failed write, or null if none has failed. */
   get why(): string | null {
     return this.failed.at(-1)?.why ?? null;
   }
 
-  /** Milliseconds that a write takes at best, of late. */
+  /** The shortest latency among the last three acknowledged writes, in milliseconds. 0 if there are none. */
   get roundTrip(): number {
-    const last = this.acknowledged().slice(-3);
-    return last.length === 0 ? 0 : Math.min(...last.map(({ sentAt, endedAt }) => endedAt - sentAt));
+    const recent = this.acknowledged().slice(-3);
+    return recent.length === 0 ? 0 : Math.min(...recent.map(({ sentAt, endedAt }) => endedAt - sentAt));
   }
 
-  /** @param since only those that were sent from then on */
+  /** Returns the acknowledged writes. @param since leaves out writes that were sent before this time */
   acknowledged(since: Millis = Number.NEGATIVE_INFINITY): readonly Acknowledged[] {
     return this.#writes.filter(
       (write): write is Acknowledged => write.result === 'acknowledged' && write.sentAt >= since,
@@ -69,15 +72,19 @@ export class History {
 
   /** Adds a write that is being sent. @returns a function that records its result */
   send(n: number, sentAt: Millis): (result: WriteResult, endedAt: Millis, why?: string) => void {
-    const at = this.sent;
+    const index = this.sent;
     this.#writes.push({ n, sentAt, endedAt: null, result: null, why: null });
     return (result, endedAt, why) => {
-      if (at >= this.#forgotten) this.#writes[at - this.#forgotten] = { n, sentAt, endedAt, result, why: why ?? null };
+      if (index >= this.#forgottenCount)
+        this.#writes[index - this.#forgottenCount] = { n, sentAt, endedAt, result, why: why ?? null };
     };
   }
 
-  /** Forgets the first writes, for a client that never ends. @param count how many since the beginning */
+  /**
+   * Drops the oldest writes, to bound the memory of a client that runs indefinitely.
+   * @param count the total number of writes to drop, counted from the client's first write
+   */
   forgetUpTo(count: number): void {
-    this.#forgotten += this.#writes.splice(0, Math.max(0, count - this.#forgotten)).length;
+    this.#forgottenCount += this.#writes.splice(0, Math.max(0, count - this.#forgottenCount)).length;
   }
 }

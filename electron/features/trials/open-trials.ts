@@ -6,68 +6,69 @@ import { isRunning, thisProcess } from '../../lib/is-alive.ts';
 import { newSeries } from '../../core/recipes/series.ts';
 import { labRecordFiles, type LabRecords } from '../../lib/state/lab-records.ts';
 
-const names = v.pipe(v.array(v.string()), v.readonly());
-const optional = v.exactOptional(v.number());
+const stringList = v.pipe(v.array(v.string()), v.readonly());
+const optionalNumber = v.exactOptional(v.number());
 
-const link = v.object({
+const linkFaultSchema = v.object({
   network: v.string(),
   from: v.string(),
   to: v.string(),
   delayMs: v.number(),
   loss: v.number(),
-  jitterMs: optional,
-  rateKbit: optional,
-  port: optional,
-  until: optional,
+  jitterMs: optionalNumber,
+  rateKbit: optionalNumber,
+  port: optionalNumber,
+  until: optionalNumber,
 });
 
-const record = v.object({
-  /** Released versions only had records of experiments. */
+const recordSchema = v.object({
+  /** The default is for records of released versions, which only recorded experiments. */
   kind: v.optional(v.picklist(['drill', 'experiment', 'proof', 'recipe-test', 'writing']), 'experiment'),
-  /** Of an experiment that upgrades all nodes. */
+  /** True for an experiment that upgrades all nodes. */
   isUpgrade: v.exactOptional(v.boolean()),
-  /** It is in each row of its clients. */
+  /** The trial's id, which is part of each row that its clients write. */
   id: v.string(),
-  /** The process that runs it, and since when. Null if that has given up. */
+  /** The process that runs the trial, and since when. Null if that process has left the cleanup to `finish`. */
   process: v.nullable(v.object({ host: v.string(), pid: v.number(), at: v.number() })),
   /**
-   * The ids of the lab's containers, since a lab that was deployed again or restored has others. Null if no other lab
-   * ever has its name.
+   * The ids of the lab's containers, which tell it from a redeployed or restored lab with the same name. Null if the
+   * lab's name is never reused.
    */
-  containers: v.nullable(names),
-  /** The nodes with a client. */
-  clients: names,
-  /** Whether its faults may have begun. Before that, it has only written rows. */
+  containers: v.nullable(stringList),
+  /** The nodes that run a test client. */
+  clients: stringList,
+  /** Whether the trial may have injected faults. Until then, it has only written rows. */
   hasBegun: v.boolean(),
-  /** The faults of links from before the trial. Null if it changes no link. */
-  links: v.nullable(v.pipe(v.array(link), v.readonly())),
-  /** The nodes that it may have stopped, paused or disconnected, or whose server it may have killed. */
-  broken: names,
-  /** The nodes whose disks it may have given a fault that lasts. */
-  disks: v.exactOptional(names),
-  /** The nodes whose data it may have erased. */
-  wiped: v.exactOptional(names),
-  /** The leader at its beginning, if there is one, then each node that it may have promoted. */
-  leaders: names,
-  /**
-   * A digest of the data that all nodes had at the beginning, apart from the clients' rows. Null if that is not known.
-   */
+  /** The link faults that existed before the trial. Null if the trial changes no link. */
+  links: v.nullable(v.pipe(v.array(linkFaultSchema), v.readonly())),
+  /** The nodes that the trial may have stopped, paused or disconnected, or whose server it may have killed. */
+  broken: stringList,
+  /** The nodes on which the trial may have injected a persistent disk fault. */
+  disks: v.exactOptional(stringList),
+  /** The nodes whose data the trial may have erased. */
+  wiped: v.exactOptional(stringList),
+  /** The leader at the start of the trial, if any, followed by each node that the trial may have promoted. */
+  leaders: stringList,
+  /** A digest of the data that all nodes had at the start, excluding the clients' rows. Null if unknown. */
   digest: v.nullable(v.string()),
 });
 
-/** What is needed to put a lab back after a trial. Each change is noted before it is made. */
-export type TrialRecord = v.InferOutput<typeof record>;
+/**
+ * A write-ahead record of what a trial changes in a lab, from which the lab can be rolled back. Each change is stored
+ * before it is made.
+ */
+export type TrialRecord = v.InferOutput<typeof recordSchema>;
 
-/** A trial that has not put its lab back. */
+/** A trial that is running or was interrupted, so its lab has not been rolled back yet. */
 export interface OpenTrial {
   readonly record: TrialRecord;
-  /** False if it was interrupted. */
+  /** False if the trial was interrupted. */
   readonly runs: boolean;
 }
 
 /**
- * The record of a trial that this process is about to begin.
- * @param found null for a lab of its own, which does not exist yet
+ * Creates the record of a trial that this process is about to begin.
+ * @param found the lab's containers, or null if the trial will deploy its own lab
  */
 export const newRecord = (
   kind: TrialRecord['kind'],
@@ -86,34 +87,41 @@ export const newRecord = (
   digest: null,
 });
 
-/** Where the records are: one for each lab. */
+/** The storage of trial records: at most one for each lab. */
 export type RecordFiles = LabRecords<TrialRecord>;
 
 /**
- * The records of trials that have not put their labs back. The lock of a lab keeps two processes from writing one at
- * the same time.
+ * Stores the records of trials whose labs have not been rolled back yet, so that `quorate finish` can clean up after a
+ * crash. The lab's lock keeps two processes from writing a record at the same time.
  */
 export class OpenTrials {
   constructor(private readonly files: RecordFiles) {}
 
-  /** The trial of a lab that runs or was interrupted, or null. @param find is only called if there is a record */
+  /**
+   * Returns the lab's running or interrupted trial. Returns null if there is none, or if the record belongs to an
+   * earlier lab with the same name.
+   * @param find lists the lab's containers; only called if there is a record
+   */
   async of(
     lab: string,
     find: () => Promise<{ readonly nodes: readonly { readonly id: string }[] }>,
   ): Promise<OpenTrial | null> {
-    const read = v.safeParse(record, await this.files.read(lab));
-    if (!read.success) return null;
-    const { containers, process: owner } = read.output;
+    const parsed = v.safeParse(recordSchema, await this.files.read(lab));
+    if (!parsed.success) return null;
+    const { containers, process: owner } = parsed.output;
     if (containers !== null && !(await find()).nodes.some(({ id }) => containers.includes(id))) return null;
-    return { record: read.output, runs: owner !== null && isRunning(owner) };
+    return { record: parsed.output, runs: owner !== null && isRunning(owner) };
   }
 
-  /** Whether there is a record with this name, which can be that of an earlier lab. Asks no engine. */
+  /**
+   * Whether a record exists for this lab name. It does not query the engine, so the record may belong to an earlier
+   * lab.
+   */
   async has(lab: string): Promise<boolean> {
     return (await this.files.read(lab)) !== undefined;
   }
 
-  /** @throws LabError 'lab/busy' if another trial is in the way */
+  /** Checks that no trial except the one with `id` blocks the lab. @throws LabError 'lab/busy' */
   async refuseOthers(lab: string, found: Pick<Found, 'nodes'>, id?: string): Promise<void> {
     const other = await this.of(lab, () => Promise.resolve(found));
     if (other !== null && other.record.id !== id && (other.runs || !givesWay(other))) throw busyError(lab, other);
@@ -128,12 +136,12 @@ export class OpenTrials {
     await this.write(lab, open);
   }
 
-  /** @throws Error of the file system */
+  /** Replaces the lab's record. @throws Error of the file system */
   write(lab: string, open: TrialRecord): Promise<void> {
     return this.files.write(lab, open);
   }
 
-  /** Removes the record of a lab. @param id only if it is that of this trial */
+  /** Removes the record of a lab. @param id if given, the record is only removed if it belongs to this trial */
   async forget(lab: string, id?: string): Promise<void> {
     const stored = await this.files.read(lab);
     if (id === undefined ? stored !== undefined : v.is(v.object({ id: v.literal(id) }), stored))
@@ -142,16 +150,20 @@ export class OpenTrials {
 }
 
 /**
- * Drills and proofs break one node, which users also bring back by hand. So an interrupted one does not stand in the
- * way of the next change. The snapshot of a proof does, until it is removed. Keep writing breaks nothing.
+ * Whether the trial was interrupted and its record may be discarded, so that it does not block the next change to the
+ * lab. Drills and proofs break a single node, which users can repair by hand, and Keep writing breaks nothing. A
+ * proof's snapshot still blocks changes until it is removed.
  */
 export const givesWay = ({ record: { kind }, runs }: OpenTrial): boolean =>
   (kind === 'drill' || kind === 'proof' || kind === 'writing') && !runs;
 
-/** The records as files in the state folder. Released versions had theirs in `experiments/open/`. */
-export function recordFiles(state: string): RecordFiles {
-  const current = labRecordFiles<TrialRecord>(join(state, 'trials', 'open'));
-  const legacy = labRecordFiles<never>(join(state, 'experiments', 'open'));
+/**
+ * Stores the records as files in the state folder. Also reads `experiments/open/`, where released versions stored
+ * theirs.
+ */
+export function recordFiles(stateFolder: string): RecordFiles {
+  const current = labRecordFiles<TrialRecord>(join(stateFolder, 'trials', 'open'));
+  const legacy = labRecordFiles<never>(join(stateFolder, 'experiments', 'open'));
   return {
     read: async (lab) => (await current.read(lab)) ?? legacy.read(lab),
     write: async (lab, open) => {
@@ -173,7 +185,7 @@ const titles: Readonly<Record<TrialRecord['kind'], string>> = {
   writing: 'Keep writing of another Quorate process',
 };
 
-/** What users are told about a lab with such a trial. */
+/** Returns the message and the suggested fix that users see for a lab with a running or interrupted trial. */
 export function openWords(
   lab: string,
   { record: { kind, isUpgrade }, runs }: OpenTrial,
@@ -185,11 +197,11 @@ export function openWords(
       message: `${title} in ${lab} was interrupted. Some nodes may still have the older version.`,
       fix: `\`quorate finish ${lab}\`, then \`quorate do ${lab} upgrade\``,
     };
-  const left = kind === 'recipe-test' ? 'It did not remove this lab.' : 'Its faults and rows may still be there.';
-  return { message: `${title} in ${lab} was interrupted. ${left}`, fix: `\`quorate finish ${lab}\`` };
+  const leftovers = kind === 'recipe-test' ? 'It did not remove this lab.' : 'Its faults and rows may still be there.';
+  return { message: `${title} in ${lab} was interrupted. ${leftovers}`, fix: `\`quorate finish ${lab}\`` };
 }
 
-/** Why such a lab cannot be used. */
+/** Creates the 'lab/busy' error for a lab that a running or interrupted trial blocks. */
 export function busyError(lab: string, open: OpenTrial): LabError {
   const { message, fix } = openWords(lab, open);
   return new LabError('lab/busy', message, { fix });

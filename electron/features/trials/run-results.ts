@@ -6,25 +6,29 @@ import type { LiveRun } from '../../core/runs/live-run.ts';
 import type { Results, UnfinishedRun } from './results.ts';
 
 /**
- * Keeps how the runs of trials have ended, and their steps. A trial stores its figures itself, as soon as it has them.
+ * Records in {@link Results} how each trial's run ended and which steps it executed. The figures are not stored here: a
+ * trial stores them itself, as soon as it has them.
  */
 export class RunResults {
-  #writing: Promise<void> = Promise.resolve();
-  /** Their last view can still be on its way when the process is about to end. */
+  #pendingWrites: Promise<void> = Promise.resolve();
+  /**
+   * The watched runs and their listeners. {@link flush} reads their views directly, since the last update may not have
+   * been delivered when the process is about to exit.
+   */
   readonly #followed = new Map<Pick<LiveRun, 'view'>, (view: RunView) => void>();
 
   constructor(private readonly results: Results) {}
 
-  /** To be called with each run before it starts. */
+  /** Starts watching a run. Call it for every run before the run starts. */
   follow(run: Pick<LiveRun, 'view' | 'watch'>): void {
-    const first = run.view();
-    if (first.kind === 'deploy') this.#queue(() => this.results.deployed(first.lab, first.startedAt));
-    if (resultOfRun(first) === null) return;
-    // It brings back the node of a drill that has ended.
-    const isRepair = first.drill?.at != null;
+    const initialView = run.view();
+    if (initialView.kind === 'deploy') this.#queue(() => this.results.deployed(initialView.lab, initialView.startedAt));
+    if (resultOfRun(initialView) === null) return;
+    // A run whose drill already has a time is the repair of the node that this drill left broken.
+    const isRepair = initialView.drill?.at != null;
     const process = thisProcess();
-    let noted: string | null = null;
-    const see = (view: RunView) => {
+    let recordedResultId: string | null = null;
+    const onView = (view: RunView) => {
       const result = resultOfRun(view);
       if (result === null || !this.#followed.has(run)) return;
       const { id, lab, startedAt: at, title, error, endedAt } = view;
@@ -40,51 +44,54 @@ export class RunResults {
       };
       if (endedAt !== null) {
         this.#followed.delete(run);
-        this.#queue(() => (isRepair ? this.#addRepair(view, result) : this.#end(view, line)));
-      } else if (!isRepair && noted !== result.id) {
-        noted = result.id;
+        this.#queue(() => (isRepair ? this.#addRepair(view, result) : this.#recordEnd(view, line)));
+      } else if (!isRepair && recordedResultId !== result.id) {
+        recordedResultId = result.id;
         this.#queue(() => this.results.unfinished.add({ ...line, state: 'running' }));
       }
     };
-    this.#followed.set(run, see);
-    run.watch(see);
+    this.#followed.set(run, onView);
+    run.watch(onView);
   }
 
   /** Resolves when all runs that have ended are stored. */
   written(): Promise<void> {
-    for (const [run, see] of this.#followed) see(run.view());
-    return this.#writing;
+    for (const [run, onView] of this.#followed) onView(run.view());
+    return this.#pendingWrites;
   }
 
-  async #end(view: RunView, line: Omit<UnfinishedRun, 'state'>): Promise<void> {
+  async #recordEnd(view: RunView, line: Omit<UnfinishedRun, 'state'>): Promise<void> {
     const { results } = this;
     const { of, result } = line;
-    const isAnswered = results.list().some(({ id, figures }) => id === result && figures !== null);
-    // The report comes first, so that a page which sees the end finds all of it.
-    await results.keepReport(of, result, { ...viewsOf(view), steps: stepsOf(view) });
-    if (view.state === 'done' && isAnswered) return results.unfinished.remove(line.run);
+    const hasFigures = results.list().some(({ id, figures }) => id === result && figures !== null);
+    // Store the report first, so that a window that sees the run end can read the whole report.
+    await results.keepReport(of, result, { ...pickTrialViews(view), steps: listExecutedSteps(view) });
+    if (view.state === 'done' && hasFigures) return results.unfinished.remove(line.run);
     const isCancelled = view.state !== 'done' && view.error === undefined;
-    const cause = view.state === 'done' ? unanswered(view) : line.cause;
+    const cause = view.state === 'done' ? describeMissingFigures(view) : line.cause;
     await results.unfinished.add({ ...line, state: isCancelled ? 'cancelled' : 'failed', cause });
   }
 
   async #addRepair(view: RunView, { kind, id }: { readonly kind: TrialKind; readonly id: string }): Promise<void> {
     const earlier = (await this.results.report(kind, id))?.steps ?? [];
-    await this.results.keepReport(kind, id, { ...viewsOf(view), steps: [...earlier, ...stepsOf(view)] });
+    await this.results.keepReport(kind, id, {
+      ...pickTrialViews(view),
+      steps: [...earlier, ...listExecutedSteps(view)],
+    });
   }
 
-  /** A run does not fail because its result cannot be written. */
+  /** Queues a write behind the earlier ones. A failure is reported, but does not fail the run. */
   #queue(work: () => Promise<void>): void {
-    this.#writing = this.#writing.then(work).catch((error: unknown) => this.results.notStored(error));
+    this.#pendingWrites = this.#pendingWrites.then(work).catch((error: unknown) => this.results.notStored(error));
   }
 }
 
-const viewsOf = ({ drill, proof }: RunView) => ({ ...(drill && { drill }), ...(proof && { proof }) });
+const pickTrialViews = ({ drill, proof }: RunView) => ({ ...(drill && { drill }), ...(proof && { proof }) });
 
-const unanswered = ({ proof }: RunView): string =>
+const describeMissingFigures = ({ proof }: RunView): string =>
   proof?.trials.length === 0 ? 'No node could be tried.' : 'Its figures were not stored.';
 
-const stepsOf = ({ steps }: RunView): readonly ReportedStep[] =>
+const listExecutedSteps = ({ steps }: RunView): readonly ReportedStep[] =>
   steps
     .filter(({ startedAt, state }) => startedAt !== null && state !== 'skipped')
     .map(({ title, state, commands }) => ({

@@ -7,57 +7,70 @@ import type { Left } from './trial.ts';
 import type { Waiting } from './changes.ts';
 
 /**
- * Runs a part of putting a lab back. Its failure is added to `Trial.left`, and does not stop the later parts.
- * @returns whether it succeeded
+ * Runs one part of a lab's rollback. A failure is added to `Trial.left` under the heading `what`, and does not stop the
+ * later parts.
+ * @returns whether the part succeeded
  */
 export type Attempt = (what: string, part: () => Promise<unknown>) => Promise<boolean>;
 
-/** The lab and the clients of a trial: a `Trial` in a user's lab, or those of `scripted/run-scripted.ts`. */
+/**
+ * The lab and the test clients that {@link runTrial} works on: a `Trial` in a user's lab, or the equivalent in
+ * `scripted/run-scripted.ts`.
+ */
 export interface TrialSubject {
-  /** What putting the lab back has not achieved. */
+  /** The failures of the rollback. */
   readonly left: Left[];
-  /** Stores the record for `finish`. A lab that only exists for its trials has one for its whole life instead. */
+  /**
+   * Stores the record from which `quorate finish` can roll back. Absent for a lab that only exists for its trials,
+   * which has one record for its whole life.
+   */
   begin?(): Promise<void>;
-  /** Waits for the last writes. @returns false if the lab is gone, together with the faults and rows */
+  /**
+   * Stops the clients and waits for their pending writes.
+   * @returns false if the lab is gone, together with the faults and rows
+   */
   stopClients(): Promise<boolean>;
-  /** @throws LabError if some may be left */
+  /** Deletes the rows that the clients wrote. @throws LabError if some may remain */
   removeRows(task: Waiting): Promise<void>;
-  /** Removes the record, or leaves it to `finish`. */
-  end?(isBack: boolean): Promise<void>;
+  /** Removes the record after a complete rollback, and otherwise leaves it for `quorate finish`. */
+  end?(isRolledBack: boolean): Promise<void>;
   close?(): void;
 }
 
-/** Where the steps of a trial are shown. */
+/** Runs parts of a trial as steps that the user sees. */
 export interface TrialSteps extends Pick<Stage, 'toItsEnd'> {
   work(id: string, title: string, run: (task: Waiting) => Promise<void>): Promise<void>;
 }
 
-/** What sets a kind of trial apart. */
+/** The parts that differ between kinds of trial, in the order in which {@link runTrial} calls them. */
 export interface TrialPlan {
-  /** Starts the clients, and makes the faults. @throws LabError */
+  /** Starts the clients and injects the faults. @throws LabError */
   schedule(): Promise<void>;
   /**
-   * Ends the faults, when the clients have stopped.
+   * Ends the faults, after the clients have stopped.
    * @param isComplete whether the schedule has run to its end
-   * @returns false if `finish` has to
+   * @returns false if faults remain for `quorate finish` to end
    */
   undo(attempt: Attempt, isComplete: boolean): Promise<boolean>;
-  /** Compares the rows with the history, before they are removed. */
+  /** Compares the rows with the write history, before the rows are removed. */
   check?(): Promise<void>;
   /**
-   * True if rows that are left are no work for `finish`: the lab stays broken on purpose, and the next trial removes
-   * them.
+   * Returns true if remaining rows need no `quorate finish`: the lab stays broken on purpose, and the next trial
+   * removes them.
    */
   mayLeaveRows?(): boolean;
-  /** False if there are no rows to remove, e.g. because the data of the lab is about to be replaced. */
+  /** Returns false if there are no rows to remove, e.g. because the lab's data is about to be replaced. */
   hasRows?(): boolean;
-  /** Removes the rows of other clients than `Trial.clients`. @throws LabError if some may be left */
+  /**
+   * Replaces the default removal, for trials with clients other than `Trial.clients`.
+   * @throws LabError if some rows may remain
+   */
   removeRows?(): Promise<void>;
 }
 
 /**
- * Runs a trial, and puts its lab back: also after a failure or a cancel, and by `finish` after this process was killed.
- * `trial.left` says what could not be put back.
+ * Runs a trial's schedule, and then rolls its lab back, even after a failure or a cancellation. If this process is
+ * killed, `quorate finish` does the rollback. `trial.left` lists what could not be rolled back.
  * @throws LabError 'lab/busy' before anything is changed; the error of the schedule
  */
 export async function runTrial(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan): Promise<void> {
@@ -68,14 +81,14 @@ export async function runTrial(stage: TrialSteps, trial: TrialSubject, plan: Tri
       await plan.schedule();
       isComplete = true;
     } finally {
-      await stage.toItsEnd(() => putBack(stage, trial, plan, isComplete));
+      await stage.toItsEnd(() => rollBack(stage, trial, plan, isComplete));
     }
   } finally {
     trial.close?.();
   }
 }
 
-async function putBack(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan, isComplete: boolean): Promise<void> {
+async function rollBack(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan, isComplete: boolean): Promise<void> {
   const attempt = (what: string, part: () => Promise<unknown>, more: Pick<Left, 'isRows'> = {}) =>
     part().then(
       () => true,
@@ -86,24 +99,24 @@ async function putBack(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan, 
     );
   const removeRows = () =>
     stage.work('remove', 'Remove the rows of the clients', (task) => plan.removeRows?.() ?? trial.removeRows(task));
-  // The end of a fault could still let a waiting write succeed.
+  // Stop the clients first, because ending a fault could let a pending write succeed.
   if (!(await trial.stopClients())) return trial.end?.(true);
-  const hasEnded = await plan.undo(attempt, isComplete);
+  const areFaultsEnded = await plan.undo(attempt, isComplete);
   if (plan.check !== undefined) await attempt('The rows could not be read', plan.check.bind(plan));
-  const isClean =
+  const areRowsRemoved =
     plan.hasRows?.() === false || (await attempt('Rows of the clients may be left', removeRows, { isRows: true }));
-  await trial.end?.(hasEnded && (isClean || plan.mayLeaveRows?.() === true));
+  await trial.end?.(areFaultsEnded && (areRowsRemoved || plan.mayLeaveRows?.() === true));
 }
 
-/** What a run of trials has to tell. */
+/** The body of a run that consists of trials. */
 export interface Conducting {
-  /** @throws LabError */
+  /** Runs the trials, adding their steps to the stage. @throws LabError */
   conduct(stage: Stage): Promise<void>;
-  /** False if putting the lab back has failed. */
+  /** Returns false if the rollback of the lab has failed. */
   isBack(): boolean;
 }
 
-/** The plan of a run that consists of trials. */
+/** Builds the plan of a run that consists of trials. It has no steps in advance: the trials add them as they go. */
 export function trialRun(
   deps: RunsDeps,
   run: { readonly kind: RunKind; readonly lab: string; readonly title: string },

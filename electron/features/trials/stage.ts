@@ -5,25 +5,28 @@ import { inspectTimeout } from '../../core/runs/read-lab.ts';
 import type { Conductor } from '../../core/runs/run-plan.ts';
 import type { Step, StepOf, Task } from '../../core/steps/step.ts';
 
-/** In ms, for steps that have limits of their own. */
-const outerLimit = 900_000;
+/** A generous timeout for steps that enforce their own, shorter timeouts. */
+const outerTimeoutMs = 900_000;
 
 type Work = StepOf<'work'>;
 
-/** A function as a step. @param lines the commands that it will run */
+/** Wraps a function as a step. @param lines the commands that the function will run, for display */
 export const workStep = (id: string, title: string, run: Work['run'], lines: Work['lines'] = []): Step => ({
   kind: 'work',
   id,
   title,
-  timeout: outerLimit,
+  timeout: outerTimeoutMs,
   lines,
   run,
 });
 
-/** The run in which trials take place: it shows their steps, and has the view of their lab. */
+/**
+ * A trial's access to the run in which it takes place. It adds steps to the run as the trial proceeds, and inspects and
+ * waits for the lab's view.
+ */
 export class Stage {
   readonly #ids = new Set<string>();
-  #isEnding = false;
+  #isUncancellable = false;
 
   constructor(
     readonly deps: RunsDeps,
@@ -31,60 +34,70 @@ export class Stage {
     private readonly conductor: Conductor,
   ) {}
 
-  /** Adds steps to the run, and runs them. @param whole a cancel waits for their end @throws LabError */
+  /**
+   * Adds steps to the run and executes them. Duplicate step ids get a prefix.
+   * @param whole if true, a cancellation waits until the steps have finished
+   * @throws LabError
+   */
   async run(steps: readonly Step[], { whole = false } = {}): Promise<void> {
     if (steps.length === 0) return;
-    const own = steps.map((step) => {
+    const uniqueSteps = steps.map((step) => {
       const id = this.#ids.has(step.id) ? `${this.#ids.size + 1}:${step.id}` : step.id;
       this.#ids.add(id);
       return { ...step, id };
     });
-    await (whole || this.#isEnding ? this.conductor.finish(own) : this.conductor.run(own));
+    await (whole || this.#isUncancellable ? this.conductor.finish(uniqueSteps) : this.conductor.run(uniqueSteps));
   }
 
   /** Runs a function as one step. @throws LabError */
-  async work<T>(id: string, title: string, run: (...given: Parameters<Work['run']>) => Promise<T>): Promise<T> {
+  async work<T>(id: string, title: string, run: (...args: Parameters<Work['run']>) => Promise<T>): Promise<T> {
     const results: T[] = [];
-    await this.run([workStep(id, title, async (...given) => void results.push(await run(...given)))]);
+    await this.run([workStep(id, title, async (...args) => void results.push(await run(...args)))]);
     return results[0] as T;
   }
 
-  /** A cancel stops none of the steps that `work` adds. */
+  /** Runs `work` so that a cancellation stops none of the steps that it adds. */
   async toItsEnd<T>(work: () => Promise<T>): Promise<T> {
-    const before = this.#isEnding;
-    this.#isEnding = true;
-    return work().finally(() => (this.#isEnding = before));
+    const wasUncancellable = this.#isUncancellable;
+    this.#isUncancellable = true;
+    return work().finally(() => (this.#isUncancellable = wasUncancellable));
   }
 
-  /** A limit in ms for this engine. */
-  limit(ms: number): number {
-    return ms * (this.deps.engine.traits.timeoutFactor ?? 1);
+  /** Multiplies a timeout by the engine's timeout factor. */
+  limit(timeoutMs: number): number {
+    return timeoutMs * (this.deps.engine.traits.timeoutFactor ?? 1);
   }
 
-  /** A view with the present states of the nodes and links. */
+  /** Returns a fresh view of the lab, with the current states of its nodes and links. */
   look(): Promise<LabView> {
     return this.deps.labs.inspect(this.lab, { timeout: inspectTimeout });
   }
 
-  /** The first view that meets a condition. Nothing cancels the wait. @throws LabError 'step/timeout' */
-  async viewWhen(ms: number, unmet: (view: LabView) => string | null): Promise<LabView> {
-    let last = await this.look();
-    const wait = { timeout: this.limit(ms), signal: new AbortController().signal };
-    await this.deps.labs.waitFor(this.lab, (view) => unmet((last = view)), wait);
-    return last;
+  /**
+   * Waits for the first view for which `unmet` returns null. The wait cannot be cancelled.
+   * @throws LabError 'step/timeout'
+   */
+  async viewWhen(timeoutMs: number, unmet: (view: LabView) => string | null): Promise<LabView> {
+    let latestView = await this.look();
+    const wait = { timeout: this.limit(timeoutMs), signal: new AbortController().signal };
+    await this.deps.labs.waitFor(this.lab, (view) => unmet((latestView = view)), wait);
+    return latestView;
   }
 
-  /** @returns what is still missing at the limit, or null */
-  async waitFor(task: Task, ms: number, unmet: (view: LabView) => string | null): Promise<string | null> {
-    let last = 'no node responds';
-    const onUnmet = (words: string) => task.note((last = words));
+  /**
+   * Waits until `unmet` returns null, and meanwhile shows its text as the step's note.
+   * @returns null on success, or the last text of `unmet` on timeout
+   */
+  async waitFor(task: Task, timeoutMs: number, unmet: (view: LabView) => string | null): Promise<string | null> {
+    let lastUnmet = 'no node responds';
+    const onUnmet = (text: string) => task.note((lastUnmet = text));
     try {
-      await this.deps.labs.waitFor(this.lab, unmet, { timeout: this.limit(ms), signal: task.signal, onUnmet });
+      await this.deps.labs.waitFor(this.lab, unmet, { timeout: this.limit(timeoutMs), signal: task.signal, onUnmet });
       task.note('');
       return null;
     } catch (error) {
       if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
-      return last;
+      return lastUnmet;
     }
   }
 }

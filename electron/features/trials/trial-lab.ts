@@ -9,13 +9,16 @@ import { readLab, type LabWithRecipe } from '../../core/runs/read-lab.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { tallyOf } from '../../../shared/verdict/quorum.ts';
 
-/** A lab in which clients can be started. */
+/** A lab in which test clients can be started: it has a view, and its recipe has a test client (`canary`). */
 export interface TrialLab extends LabWithRecipe {
   readonly view: LabView;
   readonly canary: ClientSpec;
 }
 
-/** A lab with a fresh view. @throws LabError 'input/*' if it is unknown, or its recipe has no test client */
+/**
+ * Reads a lab with a fresh view, for a trial.
+ * @throws LabError 'input/*' if the lab is unknown, its recipe has no test client, or no node is running
+ */
 export async function readTrialLab(deps: RunsDeps, name: string): Promise<TrialLab> {
   const lab = await readLab(deps, name);
   const { view, recipe } = lab;
@@ -27,21 +30,24 @@ export async function readTrialLab(deps: RunsDeps, name: string): Promise<TrialL
   return { ...lab, view, canary: recipe.canary };
 }
 
-/** The database that the clients write to. */
+/** Returns the database that the test clients write to, if the view has it. */
 export const writtenIn = (
   { canary }: Pick<TrialLab, 'canary'>,
   { databases }: Pick<LabView, 'databases'>,
 ): DatabaseView | undefined => databases.find(({ id }) => id === canary.database);
 
-/** The nodes with a copy of that database, sorted by name. */
+/** Returns the nodes with a replica of the database that the test clients write to, sorted by name. */
 export const holdersIn = (lab: Pick<TrialLab, 'canary' | 'view'>): readonly string[] =>
   (writtenIn(lab, lab.view)?.replicas ?? []).flatMap(({ node, kind }) => (kind === 'none' ? [] : [node])).toSorted();
 
-/** The nodes that run and are connected. One that is down or disconnected at the beginning of a trial stays so. */
+/**
+ * Returns the nodes that are running and connected. A node that is down or disconnected at the start of a trial stays
+ * so.
+ */
 export const usableNodes = ({ nodes }: Pick<LabView, 'nodes'>): readonly string[] =>
   nodes.filter(({ state, cut }) => state === 'running' && cut !== true).map(({ name }) => name);
 
-/** The usable nodes whose server responds. */
+/** Returns the running, connected nodes whose database server responds. */
 export function servingIn(lab: Pick<TrialLab, 'canary' | 'view'>): readonly string[] {
   const replicas = writtenIn(lab, lab.view)?.replicas ?? [];
   const serves = (node: string) => replicas.some((one) => one.node === node && one.kind !== 'none' && one.answers);
@@ -49,8 +55,9 @@ export function servingIn(lab: Pick<TrialLab, 'canary' | 'view'>): readonly stri
 }
 
 /**
- * The database of a lab in which a failover can be tried. In a split, none could be told from what was before, and
- * making a node follow would erase the writes of one side.
+ * Returns the database that the clients write to, after checking that the lab is fully deployed and has no split brain.
+ * In a split brain, a failover could not be told from the state before it, and demoting a node would erase the writes
+ * of one side.
  * @throws LabError 'input/invalid'
  */
 export function wholeDatabase(lab: Pick<TrialLab, 'canary' | 'view'>): DatabaseView {
@@ -67,14 +74,16 @@ export function wholeDatabase(lab: Pick<TrialLab, 'canary' | 'view'>): DatabaseV
   );
 }
 
-/** Finds a node's container. @throws LabError 'engine/not-found' */
+/** Returns a node's container. @throws LabError 'engine/not-found' */
 export function foundNode(lab: Pick<LabNow, 'found'>, node: string): FoundNode {
-  const found = lab.found.nodes.find((one) => one.node === node);
-  if (found === undefined) throw new LabError('engine/not-found', `${node} does not exist.`);
-  return found;
+  const container = lab.found.nodes.find((one) => one.node === node);
+  if (container === undefined) throw new LabError('engine/not-found', `${node} does not exist.`);
+  return container;
 }
 
-/** Passes on the views of a lab until the lab is gone. Returns a function that stops it. */
+/**
+ * Calls `onView` with each view of a lab, and `onGone` if the lab is destroyed. Returns a function that unsubscribes.
+ */
 export function passOnViews(
   { labs }: Pick<RunsDeps, 'labs'>,
   lab: string,
@@ -86,7 +95,8 @@ export function passOnViews(
     onView(view);
     return '';
   };
-  // Also ends if the engine stops responding. The clients notice that, too.
+  // The condition is never met, so this wait serves as a subscription. It also ends if the engine stops responding,
+  // which needs no report because the clients notice it too.
   labs.waitFor(lab, unmet, { timeout: 2 ** 31 - 1, signal: stop.signal }).catch((error: unknown) => {
     if (error instanceof LabError && error.code === 'input/unknown')
       onGone(new LabError('input/unknown', `${lab} was destroyed.`, { field: 'lab' }));

@@ -12,18 +12,18 @@ import type { RunsDeps } from '../../core/runs/deps.ts';
 import { writtenIn, type TrialLab } from './trial-lab.ts';
 import { toTheEnd, whyNot, type Waiting } from './changes.ts';
 
-/** Something that is not as it was before a trial. */
+/** A part of the rollback after a trial that failed, so the lab is not as it was before. */
 export interface Left {
-  /** E.g. `Not all faults were ended`. */
+  /** A summary for users, e.g. `Not all faults were ended`. */
   readonly what: string;
   readonly error: WireError;
-  /** It is only the rows of the clients. */
+  /** Set if only the removal of the clients' rows failed. */
   readonly isRows?: true;
 }
 
 /**
- * What a trial works with: its lab, its clients, its faults, and the record from which the lab can be put back.
- * Creating it changes nothing.
+ * The state of one trial (a drill, experiment or proof) in a user's lab: its test clients, their rows, its faults, and
+ * the record from which the lab can be rolled back. `runTrial` drives it. Constructing it does not change the lab.
  */
 export class Trial {
   readonly name: string;
@@ -32,9 +32,9 @@ export class Trial {
   readonly rows: Rows;
   readonly timeline = new Timeline();
   readonly faults: Faults;
-  /** What putting the lab back has not achieved. */
+  /** The failures of the rollback. */
   readonly left: Left[] = [];
-  /** False while `finish` would have something to do. */
+  /** Whether the lab is rolled back. False while `quorate finish` would have something to clean up. */
   isBack = true;
 
   constructor(
@@ -50,7 +50,10 @@ export class Trial {
     this.faults = new Faults(engineLab(deps, this.name, this.timeline), this);
   }
 
-  /** This and the next four methods are for `runTrial`. @throws LabError 'lab/busy' */
+  /**
+   * Stores the trial's record. This and the next four methods implement `TrialSubject` for `runTrial`.
+   * @throws LabError 'lab/busy'
+   */
   async begin(): Promise<void> {
     await this.open.begin(this.name, this.lab.found, this.record);
     this.isBack = false;
@@ -64,8 +67,8 @@ export class Trial {
   }
 
   async removeRows(task: Waiting): Promise<void> {
-    const why = await this.rows.remove(task);
-    if (why !== null) throw new LabError('source/silent', why);
+    const failure = await this.rows.remove(task);
+    if (failure !== null) throw new LabError('source/silent', failure);
   }
 
   end(isBack: boolean): Promise<void> {
@@ -77,13 +80,16 @@ export class Trial {
     this.clients.close();
   }
 
-  /** Stores a change before it is made. @throws Error of the file system */
+  /** Updates the stored record. Call it before making the change that it describes. @throws Error of the file system */
   async note(change: Partial<TrialRecord>): Promise<void> {
     this.record = { ...this.record, ...change };
     await this.open.write(this.name, this.record);
   }
 
-  /** After an action that may have given nodes other containers. */
+  /**
+   * Adds new containers to the record and redirects the sockets to them. Call it after an action that may have
+   * recreated nodes.
+   */
   async followContainers(): Promise<void> {
     const known = this.record.containers ?? [];
     const added = (await this.deps.labs.find(this.name)).nodes.filter(({ id }) => !known.includes(id));
@@ -92,14 +98,14 @@ export class Trial {
   }
 
   /**
-   * Whether the client of a node only uses the server there. In a split, one that finds its server itself can reach
-   * either side.
+   * Whether a node has a client that only connects to the server on that node. A client that discovers its server can
+   * reach either side of a split brain.
    */
   isTied(node: string): boolean {
     return this.record.clients.includes(node) && this.clients.parts.on(node).local?.node !== null;
   }
 
-  /** The nodes that lead. More than one only in a split, and none in a database without a leader. */
+  /** Returns the nodes that lead: more than one only in a split brain, and none in a leaderless database. */
   leadersIn(view: LabView): readonly string[] {
     const database = writtenIn(this.lab, view);
     if (database === undefined) return [];
@@ -107,18 +113,20 @@ export class Trial {
     return hasVotes(database) ? (leader === null ? [] : [leader]) : leaders;
   }
 
-  /** The node whose data counts. In a split, that is the one that was promoted last. */
+  /**
+   * Returns the leader whose data is authoritative, or null. In a split brain, that is the node that was promoted last.
+   */
   leaderIn(view: LabView): string | null {
     const leaders = this.leadersIn(view);
     const promoted = this.record.leaders.findLast((node) => leaders.includes(node));
     return (leaders.length === 1 ? leaders[0] : promoted) ?? null;
   }
 
-  /** Whether the lab was destroyed or restored meanwhile. */
+  /** Whether the lab was destroyed or restored from a snapshot during the trial. */
   async #isGone(): Promise<boolean> {
-    const own = [...this.lab.found.nodes.map(({ id }) => id), ...this.sockets.replaced.values()];
+    const containerIds = [...this.lab.found.nodes.map(({ id }) => id), ...this.sockets.replaced.values()];
     try {
-      return !(await this.deps.labs.find(this.name)).nodes.some(({ id }) => own.includes(id));
+      return !(await this.deps.labs.find(this.name)).nodes.some(({ id }) => containerIds.includes(id));
     } catch (error) {
       return error instanceof LabError && error.code === 'input/unknown';
     }

@@ -3,34 +3,37 @@ import { usualPace } from '../history.ts';
 import { countWrites, lostAmong, type Counts } from './lost-writes.ts';
 import { shortestPause, spansBetween } from './pauses.ts';
 
-/** The numbers of the writes that exist at the end, by the node of their client. */
+/** The sequence numbers of the writes whose rows exist at the end, keyed by the node of their client. */
 export type FinalRead = ReadonlyMap<string, ReadonlySet<number>>;
 
 type Write = ClientHistory['writes'][number];
 type StaleRead = ExperimentView['stale'][number];
 
-/** What a history shows. */
+/**
+ * The findings of {@link checkHistory}: lost writes, stale reads, gaps in availability, and a summary for each client.
+ */
 export interface Checked extends Pick<ExperimentView, 'verdict' | 'writes' | 'lost' | 'gaps' | 'points' | 'stale'> {
   readonly clients: readonly Omit<ClientSummary, 'server' | 'why'>[];
 }
 
-const endOf = ({ ms, took }: Write) => ms + took;
+const getEndMs = ({ ms, took }: Write) => ms + took;
 
 /**
- * Compares what the clients were told with the rows that exist. Each write is a row of its own, so this needs no
- * search, and takes time in proportion to the history.
- * @param final null if the rows were not read: the verdict is `unknown` then
- * @param duration how long the clients have written, in ms
+ * Checks an experiment for lost writes and stale reads, by comparing the results that the clients received with the
+ * rows that exist at the end. Each write inserts its own row, so this needs no search over orderings, and takes time
+ * proportional to the history.
+ * @param final null if the rows were not read, which makes the verdict `unknown`
+ * @param durationMs how long the clients wrote
  */
-export function checkHistory(history: readonly ClientHistory[], final: FinalRead | null, duration: number): Checked {
+export function checkHistory(history: readonly ClientHistory[], final: FinalRead | null, durationMs: number): Checked {
   const checked = history.map((client) => {
-    const found = final && (final.get(client.node) ?? new Set<number>());
-    const gone = new Set(found === null ? [] : lostAmong(client.writes, found));
-    const isLost = (write: Write) => gone.has(write);
+    const presentRows = final && (final.get(client.node) ?? new Set<number>());
+    const lostWrites = new Set(presentRows === null ? [] : lostAmong(client.writes, presentRows));
+    const isLost = (write: Write) => lostWrites.has(write);
     const lasting = client.writes.filter((write) => write.result === 'acknowledged' && !isLost(write));
-    return { ...client, isLost, lasting, counts: countWrites(client.writes, found) };
+    return { ...client, isLost, lasting, counts: countWrites(client.writes, presentRows) };
   });
-  const stale = checked.map((client) => (final === null ? [] : staleReads(client, checked)));
+  const stale = checked.map((client) => (final === null ? [] : findStaleReads(client, checked)));
   const total = (key: keyof Counts) => checked.reduce((sum, { counts }) => sum + (counts[key] ?? 0), 0);
   const [acknowledged, lost] = [total('acknowledged'), total('lost')];
   return {
@@ -43,10 +46,10 @@ export function checkHistory(history: readonly ClientHistory[], final: FinalRead
       unknownPresent: final && total('unknownPresent'),
       refusedPresent: final && total('refusedPresent'),
     },
-    lost: checked.flatMap(({ node, writes, isLost }) => lostRuns(node, writes, isLost)),
-    gaps: gapsBetween(
-      checked.flatMap(({ lasting }) => lasting.map(endOf)),
-      duration,
+    lost: checked.flatMap(({ node, writes, isLost }) => groupLostWrites(node, writes, isLost)),
+    gaps: findWriteGaps(
+      checked.flatMap(({ lasting }) => lasting.map(getEndMs)),
+      durationMs,
     ),
     clients: checked.map(({ node, writes, reads, counts }, index) => {
       const ages = (stale[index] ?? []).map(({ age }) => age);
@@ -57,7 +60,7 @@ export function checkHistory(history: readonly ClientHistory[], final: FinalRead
         refused: counts.refused,
         unknown: counts.unknown,
         lost: counts.lost,
-        latency: latencyOf(writes),
+        latency: computeLatency(writes),
         reads: reads.length - failedReads,
         failedReads,
         staleReads: final && ages.length,
@@ -72,34 +75,36 @@ export function checkHistory(history: readonly ClientHistory[], final: FinalRead
 }
 
 /**
- * The reads that lack a lasting write which was acknowledged before they began. Lost writes do not count, because no
- * server should have them.
+ * Returns a client's stale reads: those that miss a write which was acknowledged before the read began. Only writes
+ * that survived to the end (`lasting`) count, because no server should have the lost ones.
  */
-function staleReads(
+function findStaleReads(
   { node, reads }: ClientHistory,
   writers: readonly { readonly node: string; readonly lasting: readonly Write[] }[],
 ): readonly StaleRead[] {
   return reads.flatMap(({ ms, has }) => {
     if (has === null) return [];
-    const missing = writers.flatMap((writer) => firstMissing(writer.lasting, has[writer.node] ?? []) ?? []);
-    const age = ms - Math.min(...missing.map(endOf));
-    return age > 0 ? [{ node, ms, age }] : [];
+    const missing = writers.flatMap((writer) => findFirstMissing(writer.lasting, has[writer.node] ?? []) ?? []);
+    const ageMs = ms - Math.min(...missing.map(getEndMs));
+    return ageMs > 0 ? [{ node, ms, age: ageMs }] : [];
   });
 }
 
 /**
- * A client waits for each result before its next write, so the first one that is missing was also acknowledged first.
+ * Returns the first write whose number is in none of the ranges that a read returned. A client waits for each result
+ * before its next write, so that write was also acknowledged first.
  */
-function firstMissing(writes: readonly Write[], ranges: readonly (readonly [number, number])[]): Write | undefined {
+function findFirstMissing(writes: readonly Write[], ranges: readonly (readonly [number, number])[]): Write | undefined {
   let next = writes[0];
   for (const [first, last] of ranges) {
     if (next === undefined || next.n < first) break;
-    if (next.n <= last) next = firstAfter(writes, last);
+    if (next.n <= last) next = findFirstAfter(writes, last);
   }
   return next;
 }
 
-function firstAfter(writes: readonly Write[], n: number): Write | undefined {
+/** Returns the first write with a number above `n`, by binary search. */
+function findFirstAfter(writes: readonly Write[], n: number): Write | undefined {
   let [low, high] = [0, writes.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
@@ -109,29 +114,31 @@ function firstAfter(writes: readonly Write[], n: number): Write | undefined {
   return writes[low];
 }
 
-function lostRuns(node: string, writes: readonly Write[], isLost: (write: Write) => boolean): Checked['lost'] {
+/** Groups consecutive lost writes into ranges. Unacknowledged writes in between do not end a range. */
+function groupLostWrites(node: string, writes: readonly Write[], isLost: (write: Write) => boolean): Checked['lost'] {
   const runs: Checked['lost'][number][] = [];
-  let open: Checked['lost'][number] | null = null;
+  let currentRun: Checked['lost'][number] | null = null;
   for (const write of writes) {
     if (write.result !== 'acknowledged') continue;
     if (!isLost(write)) {
-      open = null;
+      currentRun = null;
       continue;
     }
-    if (open === null) runs.push((open = { node, count: 0, first: write.n, last: 0, from: endOf(write), to: 0 }));
-    Object.assign(open, { count: open.count + 1, last: write.n, to: endOf(write) });
+    if (currentRun === null)
+      runs.push((currentRun = { node, count: 0, first: write.n, last: 0, from: getEndMs(write), to: 0 }));
+    Object.assign(currentRun, { count: currentRun.count + 1, last: write.n, to: getEndMs(write) });
   }
   return runs;
 }
 
-/** The pauses in the writes of all clients together. */
-const gapsBetween = (times: readonly number[], duration: number): Checked['gaps'] =>
-  spansBetween(times, { from: 0, to: duration }).filter(
+/** Returns the periods in which no client had a write acknowledged, if they are long enough to count as a pause. */
+const findWriteGaps = (times: readonly number[], durationMs: number): Checked['gaps'] =>
+  spansBetween(times, { from: 0, to: durationMs }).filter(
     ({ from, to }) => to - from > shortestPause({ pace: usualPace, roundTrip: 0 }),
   );
 
-function latencyOf(writes: readonly Write[]): ClientSummary['latency'] {
+function computeLatency(writes: readonly Write[]): ClientSummary['latency'] {
   const times = writes.flatMap(({ result, took }) => (result === 'acknowledged' ? took : [])).toSorted((a, b) => a - b);
-  const at = (share: number) => times[Math.ceil(share * times.length) - 1] ?? 0;
-  return times.length === 0 ? null : { median: at(0.5), p99: at(0.99), max: at(1) };
+  const percentile = (share: number) => times[Math.ceil(share * times.length) - 1] ?? 0;
+  return times.length === 0 ? null : { median: percentile(0.5), p99: percentile(0.99), max: percentile(1) };
 }

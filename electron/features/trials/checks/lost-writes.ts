@@ -1,36 +1,43 @@
 import type { Write } from '../history.ts';
 
-type Numbered = Pick<Write, 'n' | 'result'>;
+type NumberedWrite = Pick<Write, 'n' | 'result'>;
 
-/** The writes of one client with each result. The last three are null until its rows were read. */
+/**
+ * The number of one client's writes with each outcome. The last three are null until the client's rows have been read.
+ */
 export interface Counts {
   readonly acknowledged: number;
   readonly refused: number;
   readonly unknown: number;
   readonly lost: number | null;
-  /** Those that were not acknowledged, and have a row all the same. */
+  /** Writes that were not acknowledged, but whose row exists nonetheless. */
   readonly unknownPresent: number | null;
   readonly refusedPresent: number | null;
 }
 
 /**
- * The writes that were acknowledged and have no row. One without an answer is never lost.
- * @param found the numbers of the rows
+ * Returns the writes that were acknowledged but have no row. A write without a response never counts as lost.
+ * @param presentRows the sequence numbers of the rows that exist
  */
-export const lostAmong = <W extends Numbered>(writes: readonly W[], found: ReadonlySet<number>): readonly W[] =>
-  writes.filter(({ n, result }) => result === 'acknowledged' && !found.has(n));
+export const lostAmong = <W extends NumberedWrite>(
+  writes: readonly W[],
+  presentRows: ReadonlySet<number>,
+): readonly W[] => writes.filter(({ n, result }) => result === 'acknowledged' && !presentRows.has(n));
 
-/** @param found the numbers of the client's rows; null if they are not known */
-export function countWrites(writes: readonly Numbered[], found: ReadonlySet<number> | null): Counts {
-  const count = (wanted: Write['result']) => writes.filter(({ result }) => result === wanted).length;
-  const present = (wanted: Write['result']) =>
-    found && writes.filter(({ n, result }) => result === wanted && found.has(n)).length;
+/**
+ * Counts a client's writes by outcome.
+ * @param presentRows the sequence numbers of the client's rows, or null if they are not known
+ */
+export function countWrites(writes: readonly NumberedWrite[], presentRows: ReadonlySet<number> | null): Counts {
+  const count = (outcome: Write['result']) => writes.filter(({ result }) => result === outcome).length;
+  const countPresent = (outcome: Write['result']) =>
+    presentRows && writes.filter(({ n, result }) => result === outcome && presentRows.has(n)).length;
   return {
     acknowledged: count('acknowledged'),
     refused: count('refused'),
     unknown: count('unknown'),
-    lost: found && lostAmong(writes, found).length,
-    unknownPresent: present('unknown'),
-    refusedPresent: present('refused'),
+    lost: presentRows && lostAmong(writes, presentRows).length,
+    unknownPresent: countPresent('unknown'),
+    refusedPresent: countPresent('refused'),
   };
 }

@@ -9,33 +9,44 @@ import { passOnViews } from '../trial-lab.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
 import { inspectTimeout } from '../../../core/runs/read-lab.ts';
 
-/** Milliseconds after which a headline that keeps changing, or stays undecided, is taken as it is. */
-const steadyLimit = 45_000;
+/** After this time, a headline that keeps changing or stays undecided is accepted as it is. */
+const stableHeadlineTimeoutMs = 45_000;
 
-/** A lab as users see it while no run changes it. During a run, the headline would excuse what has not formed yet. */
-const atRest = (view: LabView): LabView => (view.state === 'forming' ? { ...view, state: 'complete' } : view);
+/**
+ * Returns the view as users would see it with no run in progress. During a run, the lab counts as `forming`, and the
+ * headline would excuse missing members.
+ */
+const asIdleView = (view: LabView): LabView => (view.state === 'forming' ? { ...view, state: 'complete' } : view);
 
-export const headlineOf = (view: LabView): Verdict => verdictOf(atRest(view), view.at);
+/** Returns the lab's headline as users would see it with no run in progress. */
+export const headlineOf = (view: LabView): Verdict => verdictOf(asIdleView(view), view.at);
 
+/** What the headline predicts about writes, for comparison with what a trial observes. */
 export type Prediction = Pick<TrialResult, 'headline' | 'predicted' | 'reason' | 'maybe'>;
 
-/** What the headline says about writes without a node, or with null about writes now. */
+/**
+ * Returns whether the headline predicts that writes work after losing `node`. With null, predicts for the lab as it is.
+ */
 export function predict(view: LabView, node: string | null): Prediction {
   const { text: headline, expendable } = headlineOf(view);
-  const result = canWrite(atRest(view), node === null ? [] : [node]);
+  const result = canWrite(asIdleView(view), node === null ? [] : [node]);
   if (result.can) return { headline, predicted: node === null || expendable.includes(node), reason: null };
   return { headline, predicted: false, reason: result.why, ...(result.maybe === true ? { maybe: true } : {}) };
 }
 
-/** Compares a prediction with what happened. */
+/**
+ * Compares a prediction with what happened: `too-much` if the headline promised writes that failed, `too-careful` if it
+ * ruled out writes that worked, and otherwise `right`.
+ */
 export function judge({ predicted, maybe }: Prediction, happened: Happened): Judgement {
   if (predicted) return happened === 'writes' ? 'right' : 'too-much';
   return happened === 'writes' && maybe !== true ? 'too-careful' : 'right';
 }
 
 /**
- * The view once its headline has been the same for a while, and no check is about to change it.
- * @param wait `steady`: for how many milliseconds
+ * Waits until the lab's headline has been unchanged for a while and no check is about to change it, then returns the
+ * view. On timeout, returns the latest view.
+ * @param wait `steady`: how long the headline must be unchanged, in milliseconds
  * @throws LabError 'cancelled' | 'input/unknown'
  */
 export async function steadyView(
@@ -43,28 +54,28 @@ export async function steadyView(
   lab: string,
   { signal, steady }: { readonly signal: AbortSignal; readonly steady: number },
 ): Promise<LabView> {
-  const keyOf = (view: LabView) => JSON.stringify([headlineOf(view).text, headlineOf(view).expendable]);
+  const getHeadlineKey = (view: LabView) => JSON.stringify([headlineOf(view).text, headlineOf(view).expendable]);
   let latest = await labs.inspect(lab, { timeout: inspectTimeout });
-  let since = Date.now();
+  let changedAt = Date.now();
   const changes = new Changes(usualPace);
-  const see = (view: LabView) => {
-    if (keyOf(view) !== keyOf(latest)) since = Date.now();
+  const onView = (view: LabView) => {
+    if (getHeadlineKey(view) !== getHeadlineKey(latest)) changedAt = Date.now();
     latest = view;
   };
-  const stop = passOnViews({ labs }, lab, see, (error) => changes.end(error));
+  const stop = passOnViews({ labs }, lab, onView, (error) => changes.end(error));
   const isDecided = () => {
-    const now = canWrite(atRest(latest), []);
-    return now.can || (now.cause !== 'unknown' && now.cause !== 'electing');
+    const writability = canWrite(asIdleView(latest), []);
+    return writability.can || (writability.cause !== 'unknown' && writability.cause !== 'electing');
   };
-  const isSteady = () => Date.now() - since >= steady && isDecided();
-  // A check that has begun to fail only changes the headline some seconds later.
+  const isSteady = () => Date.now() - changedAt >= steady && isDecided();
+  // Warnings are debounced, so a check that has just begun to fail only changes the headline some seconds later.
   const isSteadyAfterChecks = async () => {
     const view = await labs.inspect(lab, { timeout: inspectTimeout, warnings: true });
-    if (view.unsettled !== true) see(view);
+    if (view.unsettled !== true) onView(view);
     return isSteady();
   };
   try {
-    await changes.within({ signal }, steadyLimit + steady, () => isSteady() && isSteadyAfterChecks());
+    await changes.within({ signal }, stableHeadlineTimeoutMs + steady, () => isSteady() && isSteadyAfterChecks());
     return latest;
   } finally {
     stop();

@@ -10,30 +10,31 @@ import { foundNode, holdersIn, type TrialLab } from '../trial-lab.ts';
 import { NodeClient } from './node-client.ts';
 import { Writer, type WriterOptions } from './writer.ts';
 
-/** Milliseconds for the writes that are on their way when the clients stop. */
-const lastWrites = 20_000;
+/** How long to wait for the writes that are in flight when the clients stop. */
+const pendingWritesTimeoutMs = 20_000;
 
-/** How the clients of a trial reach their lab. */
+/** What the test clients of a trial need to reach their lab. */
 export interface ClientParts {
-  /** The trial's name from `newSeries`. It is in each row. */
+  /** The trial's id, from `newSeries`. It is part of each row that the clients write. */
   readonly id: string;
   readonly lab: string;
   /** The nodes that get a {@link NodeClient}. */
   readonly nodes: readonly string[];
   /** Creates the recipe's test client on a node. */
   readonly on: (node: string) => TestClient;
-  /** How many times as long as usual a request may take, because of the engine and of slow links. */
+  /** Timeout multipliers: one for a slow engine, and one for impaired links. */
   readonly factors: { readonly engine: number; readonly links: number };
-  /** Ends the commands through which they connect. */
+  /** Stops the commands in the nodes through which the clients connect. */
   readonly release: () => void;
 }
 
 /**
- * The clients of a trial. A {@link Writer} follows the leader, and so times a failover. A {@link NodeClient} stays with
- * its server, so both sides of a cut have one, and it finds the writes that a cut-off server acknowledges.
+ * The test clients of a trial, of two kinds. A {@link Writer} follows the leader, and so measures the duration of a
+ * failover. A {@link NodeClient} is pinned to the server on its node, so each side of a partition has one, which
+ * exposes writes that an isolated server acknowledges and later loses.
  */
 export class Clients {
-  /** Is notified of each response to a writer. */
+  /** Rechecks pending waits on each response to a writer. */
   readonly changes = new Changes(usualPace);
   readonly onNodes: readonly NodeClient[];
   readonly #writers: Writer[] = [];
@@ -47,31 +48,35 @@ export class Clients {
     return this.#writers;
   }
 
-  /** The series of each client. */
+  /** The series name of each client. A series is one client's numbered writes. */
   get series(): readonly string[] {
-    return this.#all.map(({ series }) => series);
+    return this.#allClients.map(({ series }) => series);
   }
 
-  /** A series without writes. Its mark shows that a server accepts any. */
+  /**
+   * The name of a series that has no writes. Writing its mark (the row that registers a series) tests whether a server
+   * accepts writes.
+   */
   get probe(): string {
     return `${this.parts.id}.look`;
   }
 
-  /** Whether a write was sent that can still be acknowledged. */
+  /** Whether any client has sent a write that can still be acknowledged. */
   get areWaiting(): boolean {
-    return this.#all.some(({ history }) => history.waiting.length > 0);
+    return this.#allClients.some(({ history }) => history.waiting.length > 0);
   }
 
   /**
-   * Milliseconds between two writes of a writer. Writes that follow each other faster than a round trip would queue up.
+   * The milliseconds between two writes of a writer. It grows with slow links, because writes sent faster than one
+   * round trip would queue up.
    */
   get pace(): number {
     return usualPace + (this.parts.factors.links - 1) * 3 * usualPace;
   }
 
-  /** A limit in ms for this lab. */
-  limit(ms: number): number {
-    return ms * this.parts.factors.engine * this.parts.factors.links;
+  /** Scales a timeout for this lab's engine and links. */
+  limit(timeoutMs: number): number {
+    return timeoutMs * this.parts.factors.engine * this.parts.factors.links;
   }
 
   /** Adds a writer that has not connected yet. */
@@ -89,31 +94,37 @@ export class Clients {
     return writer;
   }
 
-  /** Sends no more writes. The connections stay open to read the rows, and to remove them. */
+  /** Stops sending writes. The connections stay open, so that the rows can be read and removed. */
   stop(): void {
-    for (const client of this.#all) client.stop();
+    for (const client of this.#allClients) client.stop();
   }
 
-  /** Stops, and waits for the results of the writes that were sent. @throws LabError 'step/timeout' | 'cancelled' */
+  /**
+   * Stops the clients, and waits for the results of the pending writes.
+   * @throws LabError 'step/timeout' | 'cancelled'
+   */
   async finish(task: Waiting): Promise<void> {
     this.stop();
-    const unmet = () => 'Some writes have no response yet.';
-    await this.changes.until(task, this.limit(lastWrites), unmet, () => !this.areWaiting);
+    const describeUnmet = () => 'Some writes have no response yet.';
+    await this.changes.until(task, this.limit(pendingWritesTimeoutMs), describeUnmet, () => !this.areWaiting);
   }
 
   close(): void {
-    for (const client of this.#all) client.close();
+    for (const client of this.#allClients) client.close();
     this.parts.release();
   }
 
-  get #all(): readonly (Writer | NodeClient)[] {
+  get #allClients(): readonly (Writer | NodeClient)[] {
     return [...this.#writers, ...this.onNodes];
   }
 }
 
-/** The {@link LabSockets} of a trial by node name. They follow a node into its new container. */
+/**
+ * The {@link LabSockets} of a trial, addressed by node name so that they keep working after a node's container is
+ * replaced.
+ */
 export class TrialSockets {
-  /** By node: its container, if an upgrade has replaced the first one. */
+  /** The new container id of each node whose container an upgrade has replaced. */
   readonly replaced = new Map<string, string>();
   readonly #byName: LabSockets;
 
@@ -124,12 +135,12 @@ export class TrialSockets {
     this.#byName = new LabSockets({ attach: (node, ...rest) => engine.attach(this.containerOf(node), ...rest) });
   }
 
-  /** The engine's id of the container that a node has now. */
+  /** Returns the engine's id of a node's current container. */
   containerOf(node: string): string {
     return this.replaced.get(node) ?? foundNode(this.lab, node).id;
   }
 
-  /** @throws LabError if the lab has no such node */
+  /** Returns the sockets that connect from inside a node. @throws LabError if the lab has no such node */
   of(node: string): NodeSockets {
     return this.#byName.of(foundNode(this.lab, node).node);
   }
@@ -139,7 +150,7 @@ export class TrialSockets {
   }
 }
 
-/** The clients of a lab. None connects before it is used. */
+/** Creates the test clients for a trial in a lab. They connect lazily, on first use. */
 export function openClients(
   engine: NodeAccess & Pick<Engine, 'traits'>,
   lab: TrialLab,
@@ -148,12 +159,12 @@ export function openClients(
 ): Clients {
   const { request, subnets, canary, found } = lab;
   const timeoutFactor = timeoutFactorOf(linksOf(found), canary.linkWeight);
-  const holders = [...new Set([...holdersIn(lab), ...nodes])].toSorted();
-  const exec: ClientNode['exec'] = async (node, words, options) => {
-    const there = foundNode(lab, node);
-    return engine.exec(sockets.containerOf(node), words, {
+  const replicaNodes = [...new Set([...holdersIn(lab), ...nodes])].toSorted();
+  const exec: ClientNode['exec'] = async (node, argv, options) => {
+    const container = foundNode(lab, node);
+    return engine.exec(sockets.containerOf(node), argv, {
       ...options,
-      timeout: options.timeout * (there.timeoutFactor ?? 1),
+      timeout: options.timeout * (container.timeoutFactor ?? 1),
     });
   };
   return new Clients({
@@ -161,7 +172,7 @@ export function openClients(
     lab: request.name,
     nodes,
     on: (node) =>
-      canary.client({ request, subnets, nodes: holders, node, sockets: sockets.of(node), exec, timeoutFactor }),
+      canary.client({ request, subnets, nodes: replicaNodes, node, sockets: sockets.of(node), exec, timeoutFactor }),
     factors: { engine: engine.traits.timeoutFactor ?? 1, links: timeoutFactor },
     release: () => sockets.close(),
   });

@@ -4,45 +4,48 @@ import { ServerSession } from './server-session.ts';
 import { usualPace } from '../history.ts';
 
 /**
- * If a server has not responded for this long, in ms, other servers are tried first. Otherwise writes would
- * wait for the old active server.
+ * If a server has not responded for this long, other servers are tried first. Otherwise writes would wait for the
+ * former active server.
  */
-const slowAfter = usualPace / 2;
-/** A server that refused a write is tried last for this long, in ms. */
-const refusalTime = 1000;
+const slowResponseMs = usualPace / 2;
+/** A server that refused a write is tried after the others for this long. */
+const refusalPenaltyMs = 1000;
 /**
- * How often to reconnect to a silent server, in ms, while another server accepts writes or the cluster has no
+ * The interval for reconnecting to an unresponsive server while another server accepts writes or the cluster has no
  * leader.
  */
-const reconnectInterval = 1000;
+const reconnectIntervalMs = 1000;
 /**
- * How many connections to one address can wait for a first response. One is opened with each write, so this is
- * a second's worth.
+ * The maximum number of connections to one address that wait for their first response. One is opened with each write,
+ * so this is a second's worth.
  */
-const maxWaiting = 5;
+const maxPendingConnections = 5;
 
 interface ConnectionOptions {
   readonly client: TestClient;
   /** Whether the writer has sent its first write. */
   readonly hasWritten: () => boolean;
-  /** Called after each change of a connection. */
+  /** Called whenever a connection changes state. */
   readonly onChange: () => void;
-  /** `leads`: a cluster has a new leader. `closed`: a connection ended. */
+  /** Reports a server event. `leads`: a cluster has a new leader. `closed`: a connection ended. */
   readonly onServer: (what: 'leads' | 'closed', remote: Remote, at: Millis) => void;
   /** Called while an address has no working connection. */
   readonly onSilent: (remote: Remote) => void;
-  /** Called when a server becomes a target for writes, with or without a cluster. */
+  /** Called when a server becomes a target for writes, whether it is clustered or standalone. */
   readonly onLeader: () => void;
 }
 
-/** Keeps the writer connected to every server, and chooses the servers to write to. */
+/**
+ * The connection pool of a trial's `Writer`. It keeps a connection to every server address, reconnects quickly after a
+ * fault, and chooses the servers to write to.
+ */
 export class Connections {
-  /** The newest connections to each address. More than one only until one of them responds. */
+  /** The current connections to each address. There are several only until one of them responds. */
   readonly #sessions = new Map<Remote, ServerSession[]>();
-  readonly #dialled = new Map<Remote, Millis>();
-  /** The server without a cluster that accepted the last write. */
-  #accepting: Remote | null = null;
-  #led = new Set<ServerSession>();
+  readonly #lastDialledAt = new Map<Remote, Millis>();
+  /** The standalone server that accepted the last write, or null if that server was clustered. */
+  #lastAcceptingRemote: Remote | null = null;
+  #reportedLeaders = new Set<ServerSession>();
   #closed = false;
 
   constructor(private readonly options: ConnectionOptions) {}
@@ -51,59 +54,65 @@ export class Connections {
     return [...this.#sessions.values()].flat();
   }
 
-  /** Connects to each address that has no working connection. Call it every {@session usualPace} ms. */
+  /** Connects to each address that has no working connection. Call it every {@link defaultWriteIntervalMs}. */
   connect(): void {
     const { client } = this.options;
     const writable = this.#isWritable();
     for (const remote of client.remotes) {
       const sessions = (this.#sessions.get(remote) ?? []).filter(({ ended }) => !ended);
       this.#sessions.set(remote, sessions);
-      // A forwarder waits for its leader on any connection. More of them would only add reads to its queue.
+      // A server that forwards requests waits for its leader on any connection. More connections would only add reads
+      // to its queue.
       if (sessions.some((session) => session.open && (session.role === 'forwarder' || session.role === 'copy')))
         continue;
-      // After an address has moved, it responds to new connections, but old ones hang.
-      if (sessions.some((session) => session.open && !this.#hangs(session))) continue;
+      // After a virtual address has moved, new connections get responses but old ones hang, so a stalled connection
+      // does not count as working.
+      if (sessions.some((session) => session.open && !this.#isStalled(session))) continue;
       this.options.onSilent(remote);
-      // A later connection can succeed while an earlier one still waits for an address that has moved. Without
-      // a leader, no server of a cluster responds. Its connection still works, and each new one costs its node
-      // a process and a handshake.
+      // Normally dial on every call, because a later connection can succeed while an earlier one still waits for an
+      // address that has moved. Throttle if another server accepts writes, or if the cluster is leaderless: no server
+      // responds then, although its connection works, and each new connection costs its node a process and a handshake.
       const leaderless = sessions.some((session) => session.open && session.isClustered);
-      if ((writable || leaderless) && Date.now() - (this.#dialled.get(remote) ?? 0) < reconnectInterval) continue;
-      const waiting = sessions.filter(({ open }) => !open);
+      if ((writable || leaderless) && Date.now() - (this.#lastDialledAt.get(remote) ?? 0) < reconnectIntervalMs)
+        continue;
+      const connecting = sessions.filter(({ open }) => !open);
       // Before the first write there is no hurry, and on a busy machine several connections would delay each other.
-      if (!this.options.hasWritten() && waiting.length > 0) continue;
-      if (waiting.length >= maxWaiting) waiting[0]?.close();
-      this.#dialled.set(remote, Date.now());
+      if (!this.options.hasWritten() && connecting.length > 0) continue;
+      if (connecting.length >= maxPendingConnections) connecting[0]?.close();
+      this.#lastDialledAt.set(remote, Date.now());
       sessions.push(this.#dial(remote));
     }
   }
 
   /**
-   * The connections to send a write to. If clients only know one address and it does not respond, the write
-   * also goes to a connection that is still being opened, so that the next node with this address receives it
-   * immediately.
+   * Returns the connections to try for a write, in order. If all writable ones are stalled, it first lists the
+   * connections still being opened to addresses that belong to no fixed node, so that the next node with such an
+   * address receives the write immediately.
    */
   targets(): readonly ServerSession[] {
-    const candidates = this.#candidates();
-    if (candidates.some((session) => !this.#hangs(session))) return candidates;
-    const made = this.options.client.remotes.flatMap((remote) => {
+    const candidates = this.#rankWritableSessions();
+    if (candidates.some((session) => !this.#isStalled(session))) return candidates;
+    const connecting = this.options.client.remotes.flatMap((remote) => {
       const session = this.#sessions.get(remote)?.findLast(({ open, ended }) => !open && !ended);
       return remote.node !== null || session === undefined ? [] : [session];
     });
-    return [...made, ...candidates];
+    return [...connecting, ...candidates];
   }
 
-  /** While no server takes writes, the connections to followers that have not been used for a while. */
+  /**
+   * Returns the idle connections to followers while no server accepts writes, so that the writer can probe whether one
+   * has become leader.
+   */
   toProbe(): readonly ServerSession[] {
     if (this.#isWritable()) return [];
     const isIdle = ({ waitsSince, askedAt }: ServerSession) =>
-      waitsSince === null && Date.now() - askedAt >= reconnectInterval;
+      waitsSince === null && Date.now() - askedAt >= reconnectIntervalMs;
     return this.all().filter((session) => session.open && session.role === 'follower' && isIdle(session));
   }
 
-  /** Remembers that a server has accepted a write. */
+  /** Records that a server has accepted a write, so that it is preferred for the next one. */
   accepted({ remote, isClustered }: ServerSession): void {
-    this.#accepting = isClustered ? null : remote;
+    this.#lastAcceptingRemote = isClustered ? null : remote;
   }
 
   close(): void {
@@ -112,7 +121,7 @@ export class Connections {
   }
 
   #isWritable(): boolean {
-    return this.#candidates().some((session) => !this.#hangs(session));
+    return this.#rankWritableSessions().some((session) => !this.#isStalled(session));
   }
 
   #dial(remote: Remote): ServerSession {
@@ -122,7 +131,7 @@ export class Connections {
       if (session.open && !wasOpen) {
         wasOpen = true;
         for (const other of this.#sessions.get(remote) ?? [])
-          if (other !== session && this.#isDead(other)) other.close();
+          if (other !== session && this.#isReplaceable(other)) other.close();
       }
       if (session.ended && wasOpen && !this.#closed)
         this.options.onServer('closed', remote, session.endedAt ?? Date.now());
@@ -136,45 +145,49 @@ export class Connections {
   #updateRole(session: ServerSession): void {
     const leads = session.writableSince !== null;
     if (!leads) {
-      this.#led.delete(session);
+      this.#reportedLeaders.delete(session);
       return;
     }
-    if (this.#led.has(session)) return;
-    this.#led.add(session);
+    if (this.#reportedLeaders.has(session)) return;
+    this.#reportedLeaders.add(session);
     if (session.role === 'leader') this.options.onServer('leads', session.remote, session.writableSince ?? 0);
     this.options.onLeader();
   }
 
   /**
-   * Whether a newer connection can replace this one. A node that is only slow, or waits for a leader, can still
-   * respond, and closing its connection would fail the writes on it. An address that has moved cannot.
+   * Whether a newer connection to the same address may replace this one. A node that is only slow, or waits for a
+   * leader, can still respond, and closing its connection would fail the pending writes. A stalled connection to an
+   * address that has moved never responds.
    */
-  #isDead(session: ServerSession): boolean {
+  #isReplaceable(session: ServerSession): boolean {
     return (
-      !session.open || (session.isClustered || session.remote.node !== null ? session.silent : this.#hangs(session))
+      !session.open || (session.isClustered || session.remote.node !== null ? session.silent : this.#isStalled(session))
     );
   }
 
-  /** Whether a request has had no response for longer than `after` ms. */
-  #hangs({ waitsSince, silent }: ServerSession, after: Millis = usualPace): boolean {
-    return silent || (waitsSince !== null && Date.now() - waitsSince >= after);
+  /** Whether a request has had no response for at least `thresholdMs`, or the last one timed out. */
+  #isStalled({ waitsSince, silent }: ServerSession, thresholdMs: Millis = usualPace): boolean {
+    return silent || (waitsSince !== null && Date.now() - waitsSince >= thresholdMs);
   }
 
   /**
-   * The servers to write to, best first: the newest leader, then those that refused recently, then those that
-   * do not respond. Among equals the one that accepted the last write comes first: otherwise a promoted
-   * server that is slow for a moment would lose its writes to the old one, which is frozen.
+   * Returns the writable servers, best first: responsive ones, then those that refused recently, then stalled ones.
+   * Within a rank, the server that accepted the last write comes first, then the newest leader. Without that
+   * preference, a promoted server that is slow for a moment would lose its writes to the frozen old primary.
    */
-  #candidates(): readonly ServerSession[] {
+  #rankWritableSessions(): readonly ServerSession[] {
     const now = Date.now();
     const rank = (session: ServerSession) =>
-      (session.refusedAt !== null && now - session.refusedAt < refusalTime ? 1 : 0) +
-      (this.#hangs(session, slowAfter) ? 2 : 0);
-    const accepts = (session: ServerSession) => Number(session.remote === this.#accepting);
+      (session.refusedAt !== null && now - session.refusedAt < refusalPenaltyMs ? 1 : 0) +
+      (this.#isStalled(session, slowResponseMs) ? 2 : 0);
+    const acceptedLastWrite = (session: ServerSession) => Number(session.remote === this.#lastAcceptingRemote);
     return this.all()
       .filter(({ writableSince }) => writableSince !== null)
       .toSorted(
-        (a, b) => rank(a) - rank(b) || accepts(b) - accepts(a) || (b.writableSince ?? 0) - (a.writableSince ?? 0),
+        (a, b) =>
+          rank(a) - rank(b) ||
+          acceptedLastWrite(b) - acceptedLastWrite(a) ||
+          (b.writableSince ?? 0) - (a.writableSince ?? 0),
       );
   }
 }

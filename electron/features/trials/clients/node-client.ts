@@ -8,43 +8,43 @@ import { OwnServer } from './own-server.ts';
 import { whyNot } from '../changes.ts';
 
 /**
- * In ms. A read returns all rows, so the pause after it grows by `perRow` for each, which keeps the load on the server
- * level.
+ * The delays between operations. A read returns all rows, so the delay after it grows by `perRow` for each row, which
+ * keeps the load on the server constant.
  */
-const pauses = { write: usualPace, read: 400, perRow: 0.25, unconnected: 500 } as const;
+const delaysMs = { write: usualPace, read: 400, perRow: 0.25, unconnected: 500 } as const;
 
-/** How many times as long a client pauses whose requests are processes. */
-const costlyFactor = 2.5;
-/** In ms, before that factor. */
-const longestCostlyPause = 1000;
+/** The factor on all delays of a costly client, which starts a process for each request. */
+const costlyDelayFactor = 2.5;
+/** The longest delay after a write of a costly client, before that factor is applied. */
+const maxCostlyDelayMs = 1000;
 
 type Read = ClientHistory['reads'][number];
 
 export interface NodeClientOptions {
   readonly node: string;
-  /** The series of each client, by its node. */
+  /** The series name of each client in the trial, by node. */
   readonly series: ReadonlyMap<string, string>;
   /**
-   * Creates a test client on the node. Writes and reads have one each, so that a read does not wait for a write that
-   * hangs.
+   * Creates a test client on the node. Writes and reads each get their own, so that a read does not wait behind a write
+   * that hangs.
    */
   readonly client: () => TestClient;
 }
 
 /**
- * A client that stays with the server of its node, whatever the role of that server is. It sends one write at a time,
- * and never the same one twice. All times are taken in this process, so a write that ends before a read begins was
- * really acknowledged before it.
+ * A trial's test client that is pinned to the server on its own node, whatever that server's role. It sends one
+ * numbered write at a time, never retries one, and optionally reads all rows to detect stale reads. All times are taken
+ * in this process, so a write that ends before a read begins was really acknowledged before it.
  */
 export class NodeClient {
   readonly node: string;
   readonly series: string;
   readonly server: OwnServer;
   readonly history: History;
-  /** While this is set, it only reads. */
+  /** While this is set, the client only reads. */
   isHeld = false;
   readonly #reads: Read[] = [];
-  readonly #factor: number;
+  readonly #delayFactor: number;
   #reader: OwnServer | null = null;
   #isRunning = false;
 
@@ -52,21 +52,24 @@ export class NodeClient {
     const { node, series, client } = options;
     this.node = node;
     this.series = series.get(node) ?? node;
-    const own = client();
-    this.server = new OwnServer(own, node);
-    this.#factor = own.isCostly === true ? costlyFactor : 1;
-    this.history = new History(pauses.write * this.#factor);
+    const writeClient = client();
+    this.server = new OwnServer(writeClient, node);
+    this.#delayFactor = writeClient.isCostly === true ? costlyDelayFactor : 1;
+    this.history = new History(delaysMs.write * this.#delayFactor);
   }
 
-  /** Its operations that have ended, as a report has them. @param origin the moment from which their times count */
-  report(origin: Millis): ClientHistory {
+  /**
+   * Returns the completed writes and reads in the format of an experiment's report.
+   * @param originAt the time to which the reported times are relative
+   */
+  report(originAt: Millis): ClientHistory {
     const writes = this.history.writes.flatMap(({ n, sentAt, endedAt, result }) =>
-      result === null || endedAt === null ? [] : [{ n, ms: sentAt - origin, took: endedAt - sentAt, result }],
+      result === null || endedAt === null ? [] : [{ n, ms: sentAt - originAt, took: endedAt - sentAt, result }],
     );
-    return { node: this.node, writes, reads: this.#reads.map((read) => ({ ...read, ms: read.ms - origin })) };
+    return { node: this.node, writes, reads: this.#reads.map((read) => ({ ...read, ms: read.ms - originAt })) };
   }
 
-  /** Can be called once. */
+  /** Starts the write loop, and with `reads` the read loop. Call it only once. */
   start({ reads }: { readonly reads: boolean }): void {
     this.#isRunning = true;
     void this.#repeat(() => this.#write());
@@ -75,7 +78,7 @@ export class NodeClient {
     void this.#repeat(() => this.#read(reader));
   }
 
-  /** Sends no more writes and reads. {@link server} stays open. */
+  /** Stops writes and reads. The connection of {@link server} stays open. */
   stop(): void {
     this.#isRunning = false;
     this.#reader?.close();
@@ -86,27 +89,27 @@ export class NodeClient {
     this.server.close();
   }
 
-  /** @param operation returns the pause after it */
+  /** Repeats an operation until the client stops. @param operation returns the delay after it, in milliseconds */
   async #repeat(operation: () => Promise<number>): Promise<void> {
     while (this.#isRunning) {
-      const pause = await operation();
-      await new Promise<void>((resolve) => nodeTimers.after(pause * this.#factor, resolve));
+      const delayMs = await operation();
+      await new Promise<void>((resolve) => nodeTimers.after(delayMs * this.#delayFactor, resolve));
     }
   }
 
   async #write(): Promise<number> {
-    if (this.isHeld) return pauses.write;
+    if (this.isHeld) return delaysMs.write;
     const { history, server, series } = this;
     const n = history.writes.length + 1;
-    const began = Date.now();
-    const unconnected = await whyNot(server.connect());
+    const startedAt = Date.now();
+    const connectFailure = await whyNot(server.connect());
     if (!this.#isRunning) return 0;
-    if (unconnected !== null) {
-      history.send(n, began)('refused', Date.now(), unconnected);
-      return pauses.unconnected;
+    if (connectFailure !== null) {
+      history.send(n, startedAt)('refused', Date.now(), connectFailure);
+      return delaysMs.unconnected;
     }
     const sentAt = Date.now();
-    const end = history.send(n, sentAt);
+    const recordResult = history.send(n, sentAt);
     let isInDoubt = false;
     const send = async () => {
       isInDoubt = true;
@@ -114,8 +117,9 @@ export class NodeClient {
       isInDoubt = false;
       return isWritten;
     };
-    // A copy that was promoted before it had all rows lacks the mark. After the stop, the mark is missing because it
-    // was removed.
+    // A server only accepts a write if it has the series' mark (the row that registers it). A replica that was promoted
+    // before it had all rows may lack the mark, so write it again. After the stop, the mark is missing because the
+    // cleanup removed it.
     const sendWithMark = async () => {
       if (this.#isRunning) await server.ask((connection) => connection.mark(series));
       return this.#isRunning && send();
@@ -123,40 +127,41 @@ export class NodeClient {
     try {
       if (!(await send()) && !(await sendWithMark()))
         throw new LabError('source/unreadable', 'The mark of the client is missing.');
-      end('acknowledged', Date.now());
-      // On a busy machine, processes must leave time for the servers.
-      return this.#factor === 1
-        ? pauses.write
-        : Math.min(longestCostlyPause, Math.max(pauses.write, Date.now() - sentAt));
+      recordResult('acknowledged', Date.now());
+      // A costly client waits about as long as its write took, so that its processes do not starve the servers on a
+      // busy machine.
+      return this.#delayFactor === 1
+        ? delaysMs.write
+        : Math.min(maxCostlyDelayMs, Math.max(delaysMs.write, Date.now() - sentAt));
     } catch (error) {
       const { code, message } = toWireError(error);
-      end(isInDoubt && code !== 'source/unreadable' ? 'unknown' : 'refused', Date.now(), message);
-      return pauses.write;
+      recordResult(isInDoubt && code !== 'source/unreadable' ? 'unknown' : 'refused', Date.now(), message);
+      return delaysMs.write;
     }
   }
 
   async #read(reader: OwnServer): Promise<number> {
     const { series } = this.options;
-    let ms = Date.now();
+    let startedAt = Date.now();
     try {
       await reader.connect();
-      ms = Date.now();
+      startedAt = Date.now();
       const rows = await reader.ask((connection) => connection.list());
-      // Afterwards the rows are being removed.
+      // After the stop the rows are being removed, so this read would look stale.
       if (!this.#isRunning) return 0;
-      const has = Object.fromEntries([...series].map(([node, name]) => [node, rangesOf(rows.get(name) ?? [])]));
-      this.#reads.push({ ms, took: Date.now() - ms, has });
-      return pauses.read + pauses.perRow * [...rows.values()].reduce((sum, { size }) => sum + size, 0);
+      const has = Object.fromEntries([...series].map(([node, name]) => [node, toRanges(rows.get(name) ?? [])]));
+      this.#reads.push({ ms: startedAt, took: Date.now() - startedAt, has });
+      return delaysMs.read + delaysMs.perRow * [...rows.values()].reduce((sum, { size }) => sum + size, 0);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      if (this.#isRunning) this.#reads.push({ ms, took: Date.now() - ms, has: null });
-      return pauses.unconnected;
+      if (this.#isRunning) this.#reads.push({ ms: startedAt, took: Date.now() - startedAt, has: null });
+      return delaysMs.unconnected;
     }
   }
 }
 
-/** E.g. `[[1, 3], [7, 7]]` for 1, 2, 3 and 7. */
-function rangesOf(numbers: Iterable<number>): readonly (readonly [number, number])[] {
+/** Compresses numbers into sorted ranges, e.g. `[[1, 3], [7, 7]]` for 1, 2, 3 and 7. */
+function toRanges(numbers: Iterable<number>): readonly (readonly [number, number])[] {
   const ranges: [number, number][] = [];
   for (const n of [...numbers].toSorted((a, b) => a - b)) {
     const last = ranges.at(-1);

@@ -4,7 +4,10 @@ import { withFallback } from '../../../lib/with-timeout.ts';
 import { clientTimeouts, type Connection, type Remote, type TestClient } from '../../../core/recipes/test-client.ts';
 import { ServerSession } from './server-session.ts';
 
-/** One connection from a node to its own server. It is opened when it is needed. */
+/**
+ * A test client's connection from a node to the database server on that same node. It is opened on demand, and reopened
+ * after a failure.
+ */
 export class OwnServer {
   readonly remote: Remote;
   #session: ServerSession | null = null;
@@ -20,20 +23,23 @@ export class OwnServer {
     this.remote = remote;
   }
 
-  /** Returns once the server has responded. @throws LabError 'source/silent' */
+  /**
+   * Returns the open session, connecting first if necessary.
+   * @throws LabError 'source/silent' if the server does not respond
+   */
   async connect(): Promise<ServerSession> {
     if (this.#session?.open === true) return this.#session;
     if (this.#isClosed) throw new LabError('source/silent', 'The client has ended.');
     return (this.#opening ??= this.#open().finally(() => (this.#opening = null)));
   }
 
-  /** @throws LabError of the connection */
+  /** Runs a request on the connection. @throws LabError of the connection */
   async ask<T>(request: (connection: Connection) => Promise<T>): Promise<T> {
     const session = await this.connect();
     try {
       return (await session.ask(request)).value;
     } finally {
-      // Later requests would wait behind this one.
+      // Close the connection after a timeout, because later requests would queue behind this one.
       if (session.silent) session.close();
     }
   }
@@ -45,12 +51,12 @@ export class OwnServer {
 
   async #open(): Promise<ServerSession> {
     this.#session?.close();
-    const decided = deferred();
+    const openedOrEnded = deferred();
     const session: ServerSession = new ServerSession(this.client, this.remote, () => {
-      if (session.open || session.ended) decided.resolve();
+      if (session.open || session.ended) openedOrEnded.resolve();
     });
     this.#session = session;
-    await withFallback(decided.promise, clientTimeouts.greeting, undefined, { ref: false });
+    await withFallback(openedOrEnded.promise, clientTimeouts.greeting, undefined, { ref: false });
     if (session.open) return session;
     session.close();
     throw new LabError('source/silent', `No connection to ${this.remote.address}.`);

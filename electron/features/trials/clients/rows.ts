@@ -7,171 +7,200 @@ import type { Clients } from './clients.ts';
 import type { Writer } from './writer.ts';
 
 /**
- * In ms. `request`: until any server accepts one. `copied`: until all have a row. `gone`: until none has one any more.
- * `watch`: in which the rows of a trial that still runs grow.
+ * `request`: until any server accepts a request. `copied`: until all servers have a row. `gone`: until no server has
+ * any row. `watch`: how long to watch whether the rows of another trial still grow.
  */
-const limits = { request: 20_000, copied: 10_000, gone: 90_000, watch: 500 } as const;
+const timeoutsMs = { request: 20_000, copied: 10_000, gone: 90_000, watch: 500 } as const;
 
-/** A client, as a way to a server. */
+/** A client through which requests can be sent to a server. */
 export interface Server {
   readonly node: string;
-  /** @throws LabError of the connection */
+  /** Runs a request on the client's connection. @throws LabError of the connection */
   ask<T>(request: (connection: Connection) => Promise<T>): Promise<T>;
 }
 
-/** The numbers of the writes that exist, by series. */
+/** The sequence numbers of the writes whose rows exist, by series. */
 export type FoundRows = ReadonlyMap<string, ReadonlySet<number>>;
 
-/** The rows and the node whose client has read them, or why they could not be read. */
+/** The rows and the node whose client read them, or the reason why they could not be read. */
 export type ReadBack = { readonly found: FoundRows; readonly node: string } | { readonly why: string };
 
-/** The rows of a trial's clients in the lab's database, from their marks to their removal. */
+/**
+ * Manages the rows that a trial's test clients write to the lab's database: it prepares them, reads them back and
+ * removes them. Each client writes one series of numbered rows. A series also has a mark, a row that must exist before
+ * a server accepts the series' writes.
+ */
 export class Rows {
   constructor(private readonly clients: Clients) {}
 
-  /** The writers, which find a server that accepts writes. Without one, the server of each node. */
+  /**
+   * The clients to send requests through: the writers, which find a server that accepts writes, or without writers each
+   * node's client.
+   */
   get #servers(): readonly Server[] {
     const { writers, onNodes } = this.clients;
     return writers.length > 0 ? writers : onNodes.map(({ server }) => server);
   }
 
-  /** The id is among them for the records of released versions, which used it as their probe. */
+  /** All series to remove. The trial's id is included because released versions used it as their probe series. */
   get #series(): readonly string[] {
     return [...new Set([this.clients.parts.id, this.clients.probe, ...this.clients.series])];
   }
 
   /**
    * Removes the rows that earlier trials have left, and writes the marks.
-   * @throws LabError 'step/timeout' if no server accepts writes, 'lab/busy' while a trial of another computer is
+   * @throws LabError 'step/timeout' if no server accepts writes, 'lab/busy' while a trial from another computer is
    *   running
    */
   async begin(task: Waiting): Promise<void> {
     for (const { node } of this.#servers) this.cleanUpIfKilled(node);
-    const before = await this.#ofOthers(task);
+    const before = await this.#readOtherTrialsRows(task);
+    // Foreign rows that still grow belong to a running trial. Otherwise they are leftovers.
     if (before.size > 0) {
-      await new Promise((resolve) => setTimeout(resolve, limits.watch));
-      const after = await this.#ofOthers(task);
-      if ([...after].some(([series, rows]) => rows.size > (before.get(series)?.size ?? 0))) throw this.#busy();
-      await this.#ask(task, (connection) => connection.cleanUp([...after.keys()]));
+      await new Promise((resolve) => setTimeout(resolve, timeoutsMs.watch));
+      const after = await this.#readOtherTrialsRows(task);
+      if ([...after].some(([series, rows]) => rows.size > (before.get(series)?.size ?? 0)))
+        throw this.#createBusyError();
+      await this.#queryAnyServer(task, (connection) => connection.cleanUp([...after.keys()]));
     }
-    for (const series of this.clients.series) await this.#ask(task, (connection) => connection.mark(series));
+    for (const series of this.clients.series) await this.#queryAnyServer(task, (connection) => connection.mark(series));
   }
 
-  /** Lets a node remove the rows if Quorate is killed, where the recipe can do that. */
+  /** Arranges for a node to remove the rows if Quorate is killed, where the recipe supports that. */
   cleanUpIfKilled(node: string): void {
     const writer = this.clients.writers.findLast((one) => one.node === node);
     (writer?.client ?? this.clients.parts.on(node)).cleanUpIfKilled?.(this.#series);
   }
 
-  /** Two trials can begin at the same time. @throws LabError 'lab/busy' | 'step/timeout' */
+  /**
+   * Checks that no other trial has rows, since two trials can begin at the same time.
+   * @throws LabError 'lab/busy' | 'step/timeout'
+   */
   async refuseOthers(task: Waiting): Promise<void> {
-    if ((await this.#ofOthers(task)).size > 0) throw this.#busy();
-  }
-
-  /** Whether the server of each node gets the last mark in time. It then has all that was written before. */
-  async areCopied(task: Waiting): Promise<boolean> {
-    const { changes, onNodes, series } = this.clients;
-    const isThere = async ({ server }: { readonly server: Server }) => {
-      if ((await server.ask((connection) => connection.list())).has(series.at(-1) ?? '')) return;
-      throw new LabError('source/silent', 'The mark has not arrived.');
-    };
-    const copied = changes.retry(task, this.clients.limit(limits.copied), () => Promise.all(onNodes.map(isThere)));
-    return (await whyNot(copied)) === null;
+    if ((await this.#readOtherTrialsRows(task)).size > 0) throw this.#createBusyError();
   }
 
   /**
-   * Stops the clients, and reads all rows from a server that accepts writes, since others can be behind.
-   * @param limit in ms
+   * Waits until the server of each node has the last mark, and therefore all earlier writes.
+   * @returns false on timeout
+   */
+  async areCopied(task: Waiting): Promise<boolean> {
+    const { changes, onNodes, series } = this.clients;
+    const assertHasMark = async ({ server }: { readonly server: Server }) => {
+      if ((await server.ask((connection) => connection.list())).has(series.at(-1) ?? '')) return;
+      throw new LabError('source/silent', 'The mark has not arrived.');
+    };
+    const replicated = changes.retry(task, this.clients.limit(timeoutsMs.copied), () =>
+      Promise.all(onNodes.map(assertHasMark)),
+    );
+    return (await whyNot(replicated)) === null;
+  }
+
+  /**
+   * Stops the clients, and reads all rows from a server that accepts writes, since other servers can lag.
    * @throws LabError 'cancelled'
    */
-  async read(task: Waiting, servers = this.#servers, limit: number = limits.request): Promise<ReadBack> {
-    const reading = this.clients.finish(task).then(() => this.#ask(task, this.#listAll, servers, limit));
-    const why = await whyNot(reading);
-    if (why !== null) return { why };
+  async read(task: Waiting, servers = this.#servers, timeoutMs: number = timeoutsMs.request): Promise<ReadBack> {
+    const reading = this.clients.finish(task).then(() => this.#queryAnyServer(task, this.#listAll, servers, timeoutMs));
+    const failure = await whyNot(reading);
+    if (failure !== null) return { why: failure };
     const { node, value } = await reading;
-    // A copy that gets a client's write has got its mark before.
+    // A mark is replicated before the writes of its series. If no mark exists, the rows were deleted rather than lost.
     if (this.clients.series.some((series) => value.has(series))) return { node, found: value };
     return { why: 'The rows were removed, together with their marks.' };
   }
 
-  /** Stops the clients, and removes the rows. @returns why some may be left, or null @throws LabError 'cancelled' */
+  /**
+   * Stops the clients, and removes the rows.
+   * @returns the reason why some may remain, or null
+   * @throws LabError 'cancelled'
+   */
   async remove(task: Waiting): Promise<string | null> {
     const { writers, onNodes } = this.clients;
-    // A write that has seen its mark can be committed after the removal.
-    const whys = [await whyNot(this.clients.finish(task))];
-    for (const writer of writers) whys.push(await this.#removeBy(task, writer));
+    // Wait for pending writes first: one that has already found its mark could be committed after the removal.
+    const failures = [await whyNot(this.clients.finish(task))];
+    for (const writer of writers) failures.push(await this.#removeThroughWriter(task, writer));
     const nodes = onNodes.map(({ node }) => node);
-    if (writers.length === 0) whys.push(await this.removeOn(task, nodes, limits.gone));
-    return whys.find((why) => why !== null) ?? null;
+    if (writers.length === 0) failures.push(await this.removeOn(task, nodes, timeoutsMs.gone));
+    return failures.find((failure) => failure !== null) ?? null;
   }
 
   /**
-   * Removes the rows on each of these nodes whose server accepts that, until none of them has any.
-   * @param limit in ms; 0 for a single attempt
-   * @returns why some may be left, or null
+   * Removes the rows through the servers of these nodes, and retries until none of them has any.
+   * @param timeoutMs 0 for a single attempt
+   * @returns the reason why some may remain, or null
    */
-  async removeOn(task: Waiting, nodes: readonly string[], limit: number): Promise<string | null> {
+  async removeOn(task: Waiting, nodes: readonly string[], timeoutMs: number): Promise<string | null> {
     const { changes, onNodes, parts } = this.clients;
-    const ownOn = async (connection: Connection) =>
+    const listOwnSeries = async (connection: Connection) =>
       [...(await connection.list()).keys()].filter((series) => ownerOf(series) === parts.id);
     const clear = async (connection: Connection) => {
-      const own = await ownOn(connection);
-      if (own.length === 0) return;
-      await connection.cleanUp([...new Set([...this.#series, ...own])]);
-      if ((await ownOn(connection)).length > 0) throw new LabError('source/unreadable', 'The server still has them.');
+      const ownSeries = await listOwnSeries(connection);
+      if (ownSeries.length === 0) return;
+      await connection.cleanUp([...new Set([...this.#series, ...ownSeries])]);
+      if ((await listOwnSeries(connection)).length > 0)
+        throw new LabError('source/unreadable', 'The server still has them.');
     };
-    // A server that is clean now can still get rows from one that is not, so all have to be clean in one round.
+    // A clean server can still receive rows from one that is not, so all have to be clean in the same round.
     const round = async () => {
       const failures = new Map<string, string>();
       for (const { node, server } of onNodes.filter((one) => nodes.includes(one.node))) {
-        const why = await whyNot(server.ask(clear));
-        if (why !== null) failures.set(node, why);
+        const failure = await whyNot(server.ask(clear));
+        if (failure !== null) failures.set(node, failure);
       }
-      const [why] = failures.values();
-      if (why !== undefined) throw new LabError('source/silent', `${listed([...failures.keys()])}: ${why}`);
+      const [failure] = failures.values();
+      if (failure !== undefined) throw new LabError('source/silent', `${listed([...failures.keys()])}: ${failure}`);
     };
-    return whyNot(changes.retry(task, this.clients.limit(limit), round));
+    return whyNot(changes.retry(task, this.clients.limit(timeoutMs), round));
   }
 
-  async #removeBy(task: Waiting, writer: Writer): Promise<string | null> {
-    // Without a mark there is no row. But a mark can take several statements, of which only the last one was refused.
+  async #removeThroughWriter(task: Waiting, writer: Writer): Promise<string | null> {
+    // Without a mark there are no rows, so a failure does not matter. Try once anyway: writing a mark can take several
+    // statements, of which only the last may have been refused.
     const hasRows = writer.marked.size > 0;
     const cleanUp = (connection: Connection) => connection.cleanUp(this.#series);
-    const why = await whyNot(this.#ask(task, cleanUp, [writer], hasRows ? limits.request : 0));
-    return hasRows ? why : null;
+    const failure = await whyNot(this.#queryAnyServer(task, cleanUp, [writer], hasRows ? timeoutsMs.request : 0));
+    return hasRows ? failure : null;
   }
 
-  /** Users can have rows in the same table, or keys with the same prefix. */
-  async #ofOthers(task: Waiting): Promise<FoundRows> {
-    const { value } = await this.#ask(task, this.#listAll);
+  /**
+   * Reads the rows of other trials. It skips series that are not Quorate's, since users can have rows in the same table
+   * or keys with the same prefix.
+   */
+  async #readOtherTrialsRows(task: Waiting): Promise<FoundRows> {
+    const { value } = await this.#queryAnyServer(task, this.#listAll);
     return new Map([...value].filter(([series]) => isOwnSeries(series) && ownerOf(series) !== this.clients.parts.id));
   }
 
+  /** Lists all rows. It writes the probe's mark first, so it fails on a server that accepts no writes. */
   readonly #listAll = async (connection: Connection) => {
     await connection.mark(this.clients.probe);
     return connection.list();
   };
 
-  /** Tries one server after the other, until one accepts the request. @throws LabError 'step/timeout' | 'cancelled' */
-  #ask<T>(
+  /**
+   * Tries the servers in turn, with retries, until one accepts the request.
+   * @throws LabError 'step/timeout' | 'cancelled'
+   */
+  #queryAnyServer<T>(
     task: Waiting,
     request: (connection: Connection) => Promise<T>,
     servers = this.#servers,
-    limit: number = limits.request,
+    timeoutMs: number = timeoutsMs.request,
   ): Promise<{ readonly node: string; readonly value: T }> {
-    return this.clients.changes.retry(task, this.clients.limit(limit), async () => {
+    return this.clients.changes.retry(task, this.clients.limit(timeoutMs), async () => {
       const failures: string[] = [];
       for (const server of servers) {
-        const asking = server.ask(request);
-        const why = await whyNot(asking);
-        if (why === null || servers.length === 1) return { node: server.node, value: await asking };
-        failures.push(`${server.node}: ${why.replace(/\.$/, '')}`);
+        const response = server.ask(request);
+        const failure = await whyNot(response);
+        if (failure === null || servers.length === 1) return { node: server.node, value: await response };
+        failures.push(`${server.node}: ${failure.replace(/\.$/, '')}`);
       }
       throw new LabError('source/silent', `No server accepts writes (${failures.join('; ')}).`);
     });
   }
 
-  #busy(): LabError {
+  #createBusyError(): LabError {
     return new LabError('lab/busy', `Another drill or experiment is running in ${this.clients.parts.lab}.`, {
       fix: 'Wait until it has ended.',
     });

@@ -2,28 +2,31 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { Connection, Remote, ServerRole, TestClient } from '../../../core/recipes/test-client.ts';
 
-/** The result of a request, and when it arrived in the node that it was sent from. */
+/** The result of a request, and the time at which the response arrived in the client's node. */
 export interface Answer<T> {
   readonly value: T;
   readonly at: Millis;
 }
 
-/** A connection of a client, with what is known about its server. */
+/**
+ * One connection of a trial's test client, with what is known about the server behind it: its role, and whether it
+ * responds.
+ */
 export class ServerSession {
   readonly #connection: Connection;
-  readonly #waiting: Millis[] = [];
+  readonly #pendingRequestTimes: Millis[] = [];
   #arrivedAt: Millis | null = null;
   #roleSince: Millis = 0;
   #isClosed = false;
-  /** Null until the server has responded. */
+  /** The server's role. Null until the server has responded. */
   role: ServerRole | null = null;
   /** When the connection broke. */
   endedAt: Millis | null = null;
   /** When the server last refused a write. */
   refusedAt: Millis | null = null;
-  /** The result of the last request is unknown, and there was no response since. */
+  /** True if the last request got no response, and none has arrived since. */
   silent = false;
-  /** When the last request was sent. Before the first, when the connection was opened. */
+  /** When the last request was sent. Before the first request, when the connection was opened. */
   askedAt: Millis = Date.now();
   /** Whether a read is running. */
   reading = false;
@@ -63,20 +66,23 @@ export class ServerSession {
     return this.role !== null && this.role !== 'standalone';
   }
 
-  /** Since when writes can be sent to this server. It can still refuse them. */
+  /**
+   * The time since which the server has had a role that can receive writes, or null if it has none. It can still refuse
+   * them.
+   */
   get writableSince(): Millis | null {
     return this.open && this.role !== 'follower' && this.role !== 'copy' ? this.#roleSince : null;
   }
 
-  /** When the oldest request without a response was sent. */
+  /** When the oldest pending request was sent, or null if none is pending. */
   get waitsSince(): Millis | null {
-    return this.#waiting[0] ?? null;
+    return this.#pendingRequestTimes[0] ?? null;
   }
 
-  /** @throws LabError of the connection */
+  /** Runs a request on the connection, and tracks whether the server responds. @throws LabError of the connection */
   async ask<T>(request: (connection: Connection) => Promise<T>): Promise<Answer<T>> {
     const startedAt = (this.askedAt = Date.now());
-    this.#waiting.push(startedAt);
+    this.#pendingRequestTimes.push(startedAt);
     try {
       const value = await request(this.#connection);
       this.silent = false;
@@ -85,7 +91,7 @@ export class ServerSession {
       if (error instanceof LabError && error.code === 'source/silent') this.silent = true;
       throw error;
     } finally {
-      this.#waiting.splice(this.#waiting.indexOf(startedAt), 1);
+      this.#pendingRequestTimes.splice(this.#pendingRequestTimes.indexOf(startedAt), 1);
     }
   }
 

@@ -9,38 +9,41 @@ import { Connections } from './connections.ts';
 import type { Answer, ServerSession } from './server-session.ts';
 
 export interface WriterOptions {
-  /** Where it runs. */
+  /** The node in which the client runs. */
   readonly node: string;
-  /** It is in each of its rows. */
+  /** The name of the writer's series, which is part of each of its rows. */
   readonly series: string;
   readonly client: TestClient;
   /** Milliseconds between two writes. */
   readonly pace: number;
-  /** False if it does not read its rows back. */
+  /** False if the writer does not read its rows back. */
   readonly reads?: false;
-  /** Called after each response, failure, and change of a server. */
+  /** Called after each response, each failure, and each change of a server's state. */
   readonly onChange: () => void;
   /**
-   * `leads`: a cluster has a new leader. `wrote`: a server without a cluster accepted a write. `closed`: a
-   * connection ended.
+   * Reports a server event. `leads`: a cluster has a new leader. `wrote`: a standalone server accepted a write.
+   * `closed`: a connection ended.
    */
   readonly onServer: (what: 'leads' | 'wrote' | 'closed', remote: Remote, at: Millis) => void;
 }
 
-/** For `TestClient.isCostly`: milliseconds between two reads from one server, and the most writes without a result. */
-const costly = { read: 1000, waiting: 10 } as const;
+/**
+ * Limits for clients that start a process for each request (`TestClient.isCostly`). `read`: milliseconds between two
+ * reads from one server. `waiting`: the maximum number of pending writes.
+ */
+const costlyLimits = { read: 1000, waiting: 10 } as const;
 
 /**
- * A client that writes every 200 ms to the same addresses as any other client of the lab, and reads its rows
- * back from every server. In a cluster it follows the leader, and reconnects without the delay
- * that other clients can have.
+ * The test client that measures failover (the canary). It writes at a fixed interval, normally 200 ms, to the same
+ * addresses as any other client of the lab, and reads its rows back from every server. In a cluster it follows the
+ * leader, and reconnects without the backoff that other clients can have.
  */
 export class Writer {
   readonly node: string;
   readonly series: string;
   readonly client: TestClient;
   readonly history: History;
-  /** The servers that may have its mark. No server accepts a write without it. */
+  /** The servers that may have the series' mark, the row without which no server accepts the series' writes. */
   readonly marked = new Set<Remote>();
   readonly #connections: Connections;
   readonly #reads = new Map<Remote, ReadState['state']>();
@@ -52,10 +55,10 @@ export class Writer {
     this.history = new History(options.pace);
     this.#connections = new Connections({
       ...options,
-      client: notingMarks(options.client, this.marked),
+      client: withMarkTracking(options.client, this.marked),
       hasWritten: () => this.history.writes.length > 0,
       onSilent: (remote) => this.#reads.set(remote, 'silent'),
-      // The next regular write can be 200 ms away.
+      // Write to a new leader at once, because the next regular write can be 200 ms away.
       onLeader: () => this.writeNow(),
     });
   }
@@ -65,7 +68,10 @@ export class Writer {
     return [...this.#reads].filter(isRead).map(([{ node, address }, state]) => ({ node: node ?? address, state }));
   }
 
-  /** Whether the servers tell the writer when they lead. It knows that earlier than the lab's observers. */
+  /**
+   * Whether the servers notify the writer when they become leader. The writer then knows it earlier than the lab's
+   * observers.
+   */
   get hearsOfLeaders(): boolean {
     return this.#connections.all().some(({ role }) => role === 'leader' || role === 'follower');
   }
@@ -76,14 +82,14 @@ export class Writer {
     this.#timer = setInterval(() => this.#tick(), this.history.pace);
   }
 
-  /** Starts to write. */
+  /** Starts the regular writes. */
   write(): void {
     this.#writing = true;
   }
 
   /** Writes once immediately, in addition to the regular writes. */
   writeNow(): void {
-    if (this.#writing) void this.#attempt();
+    if (this.#writing) void this.#attemptWrite();
   }
 
   /** Stops the writes. The connections stay open to check the rows and to remove them. */
@@ -104,28 +110,29 @@ export class Writer {
   #tick(): void {
     this.#connections.connect();
     if (!this.#writing) return;
-    if (!this.#isBacklogged()) void this.#attempt();
+    if (!this.#isBacklogged()) void this.#attemptWrite();
     if (this.options.reads !== false) for (const session of this.#connections.all()) void this.#read(session);
-    // A server that has given up a connection during a partition cannot say on it that it leads now. Only a request
-    // shows that.
+    // A server that dropped a connection during a partition cannot announce on it that it has become leader. Only a
+    // request reveals that the connection is dead.
     for (const session of this.#connections.toProbe())
       void whyNot(session.ask((connection) => connection.read(this.series, 0)));
   }
 
   /**
-   * On a busy machine, processes that start faster than they end would slow each other down until none ends in time.
+   * Whether a costly client should skip this write. On a busy machine, processes that start faster than they exit would
+   * slow each other down until all time out.
    */
   #isBacklogged(): boolean {
     if (this.options.client.isCostly !== true) return false;
     const { waiting, roundTrip } = this.history;
-    const sinceLast = Date.now() - (waiting.at(-1)?.sentAt ?? 0);
-    const isSlow = sinceLast < roundTrip || (waiting.length > 0 && this.history.acknowledged().length === 0);
-    return isSlow || waiting.length >= costly.waiting;
+    const sinceLastSendMs = Date.now() - (waiting.at(-1)?.sentAt ?? 0);
+    const isSlow = sinceLastSendMs < roundTrip || (waiting.length > 0 && this.history.acknowledged().length === 0);
+    return isSlow || waiting.length >= costlyLimits.waiting;
   }
 
-  async #attempt(): Promise<void> {
+  async #attemptWrite(): Promise<void> {
     const [n, sentAt] = [this.history.sent + 1, Date.now()];
-    const end = this.history.send(n, sentAt);
+    const recordResult = this.history.send(n, sentAt);
     let isInDoubt = false;
     const write = (connection: Connection) =>
       this.#write(connection, n).catch((error: unknown) => {
@@ -134,29 +141,29 @@ export class Writer {
       });
     try {
       const { at } = await this.#send(write, true);
-      end('acknowledged', Math.max(at, sentAt));
+      recordResult('acknowledged', Math.max(at, sentAt));
     } catch (error) {
-      end(isInDoubt ? 'unknown' : 'refused', Date.now(), toWireError(error).message);
+      recordResult(isInDoubt ? 'unknown' : 'refused', Date.now(), toWireError(error).message);
     }
     this.options.onChange();
   }
 
   /**
-   * Tries one server after the other until one accepts the request.
+   * Tries the servers in turn until one accepts the request.
    * @throws LabError
-   * @param isWrite whether this is one of the measured writes. If a server does not respond to one, no other
-   * server is tried, because the first one may have committed it
+   * @param isWrite whether this is one of the measured writes. If a server does not respond to one, no other server is
+   *   tried, because the first one may have committed it
    */
   async #send<T>(request: (connection: Connection) => Promise<T>, isWrite = false): Promise<Answer<T>> {
-    let failure = new LabError('source/silent', this.#noServer());
+    let failure = new LabError('source/silent', this.#describeNoWritableServer());
     const refusing = new Set<Remote>();
     for (const session of this.#connections.targets()) {
       try {
-        const answer = await session.ask(request);
+        const response = await session.ask(request);
         session.refusedAt = null;
         this.#connections.accepted(session);
-        if (!session.isClustered) this.options.onServer('wrote', session.remote, answer.at);
-        return answer;
+        if (!session.isClustered) this.options.onServer('wrote', session.remote, response.at);
+        return response;
       } catch (error) {
         if (!(error instanceof LabError)) throw error;
         failure = error;
@@ -166,20 +173,26 @@ export class Writer {
         } else if (isWrite || error.code !== 'source/silent') throw error;
       }
     }
-    throw this.#explained(failure, refusing);
+    throw this.#explainFailure(failure, refusing);
   }
 
-  /** That a standby refuses writes is normal. The cause is the server that did not respond. */
-  #explained(failure: LabError, refusing: ReadonlySet<Remote>): LabError {
-    const silent = this.options.client.remotes.filter((remote) => !refusing.has(remote));
-    if (refusing.size === 0 || silent.length === 0) return failure;
+  /**
+   * Rewrites the failure to name the unresponsive servers. They are the real cause, since it is normal for a standby to
+   * refuse writes.
+   */
+  #explainFailure(failure: LabError, refusing: ReadonlySet<Remote>): LabError {
+    const unresponsive = this.options.client.remotes.filter((remote) => !refusing.has(remote));
+    if (refusing.size === 0 || unresponsive.length === 0) return failure;
     const names = (remotes: Iterable<Remote>) =>
       listed([...remotes].map(({ node, address }) => node ?? address).toSorted());
-    const message = `${names(silent)} ${plural(silent.length, 'does', 'do')} not respond, and ${names(refusing)} ${plural(refusing.size, 'accepts', 'accept')} no writes.`;
+    const message = `${names(unresponsive)} ${plural(unresponsive.length, 'does', 'do')} not respond, and ${names(refusing)} ${plural(refusing.size, 'accepts', 'accept')} no writes.`;
     return new LabError('source/silent', message, { cause: failure, detail: failure.message });
   }
 
-  /** Writes the mark again if it is missing, e.g. on a copy that was promoted before it had all rows. */
+  /**
+   * Sends write `n`. If the series' mark is missing, e.g. on a replica that was promoted before it had all rows, writes
+   * the mark again and retries.
+   */
   async #write(connection: Connection, n: number): Promise<void> {
     if (await connection.write(this.series, n)) return;
     if (this.#writing) {
@@ -191,21 +204,21 @@ export class Writer {
 
   async #read(session: ServerSession): Promise<void> {
     const { onChange, client } = this.options;
-    const last = this.history.acknowledged().at(-1);
-    if (!session.open || session.reading || last === undefined) return;
-    const pace = client.isCostly === true ? Math.max(costly.read, 2 * this.history.roundTrip) : null;
-    if (pace !== null && (session.role !== 'copy' || Date.now() - session.readAt < pace)) return;
+    const lastAcknowledged = this.history.acknowledged().at(-1);
+    if (!session.open || session.reading || lastAcknowledged === undefined) return;
+    const readIntervalMs = client.isCostly === true ? Math.max(costlyLimits.read, 2 * this.history.roundTrip) : null;
+    if (readIntervalMs !== null && (session.role !== 'copy' || Date.now() - session.readAt < readIntervalMs)) return;
     session.reading = true;
     session.readAt = Date.now();
-    const silent = setTimeout(() => this.#setRead(session, 'silent'), pace ?? usualPace * 3);
+    const unresponsiveTimer = setTimeout(() => this.#setRead(session, 'silent'), readIntervalMs ?? usualPace * 3);
     try {
-      const { value: isThere } = await session.ask((connection) => connection.read(this.series, last.n));
-      this.#setRead(session, isThere ? 'current' : 'stale');
+      const { value: hasRow } = await session.ask((connection) => connection.read(this.series, lastAcknowledged.n));
+      this.#setRead(session, hasRow ? 'current' : 'stale');
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       this.#setRead(session, 'silent');
     } finally {
-      clearTimeout(silent);
+      clearTimeout(unresponsiveTimer);
       session.reading = false;
       onChange();
     }
@@ -215,8 +228,8 @@ export class Writer {
     if (session.open || state === 'silent') this.#reads.set(session.remote, state);
   }
 
-  /** Why no server can be written to. */
-  #noServer(): string {
+  /** Returns the message for a write that has no server to go to. */
+  #describeNoWritableServer(): string {
     const open = this.#connections.all().filter((session) => session.open);
     if (open.length === 0) return 'The client cannot connect to any server.';
     return `No leader among ${[...new Set(open.map(({ remote }) => remote.node ?? remote.address))].join(', ')}.`;
@@ -225,9 +238,9 @@ export class Writer {
 
 const isRefusal = (error: unknown) => error instanceof LabError && error.code === 'source/unreadable';
 
-/** A client that adds each server to `marked` which gets a mark and does not refuse it. */
-function notingMarks(client: TestClient, marked: Set<Remote>): TestClient {
-  const noting = (remote: Remote, connection: Connection): Connection => ({
+/** Wraps a client so that each server that is sent a mark, and does not refuse it, is added to `marked`. */
+function withMarkTracking(client: TestClient, marked: Set<Remote>): TestClient {
+  const wrapConnection = (remote: Remote, connection: Connection): Connection => ({
     write: (series, n) => connection.write(series, n),
     read: (series, n) => connection.read(series, n),
     list: () => connection.list(),
@@ -243,5 +256,5 @@ function notingMarks(client: TestClient, marked: Set<Remote>): TestClient {
       }
     },
   });
-  return { ...client, connect: (remote, events) => noting(remote, client.connect(remote, events)) };
+  return { ...client, connect: (remote, events) => wrapConnection(remote, client.connect(remote, events)) };
 }

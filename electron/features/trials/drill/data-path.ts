@@ -3,35 +3,36 @@ import type { Millis } from '../../../../shared/model/observed.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import type { PingEndpoints } from '../../../core/recipes/workloads.ts';
 
-/** Whether pings were answered before the fault, and the last few are not all answered. */
+/** Whether the data path worked before the fault and is interrupted: one of the last three pings got no reply. */
 export const isInterrupted = (path: PathView | null): boolean =>
   path !== null &&
   path.ticks.some(({ ms, ok }) => ms < 0 && ok === true) &&
   path.ticks.slice(-3).some(({ ok }) => ok !== true);
 
-function gapOf(ticks: readonly Tick[]): Pick<PathView, 'gap'> {
+/** Returns the longest time after the fault between two replies with a lost ping in between, in milliseconds. */
+function findLongestPingGap(ticks: readonly Tick[]): Pick<PathView, 'gap'> {
   const answered = ticks.flatMap(({ ms, ok }, index) => (ok === true ? [{ ms, index }] : []));
-  const gaps = answered.flatMap(({ ms, index }, at) => {
-    const before = answered[at - 1];
-    return before !== undefined && ms > 0 && index - before.index > 1 ? [ms - before.ms] : [];
+  const gaps = answered.flatMap(({ ms, index }, position) => {
+    const previous = answered[position - 1];
+    return previous !== undefined && ms > 0 && index - previous.index > 1 ? [ms - previous.ms] : [];
   });
   return gaps.length === 0 ? {} : { gap: Math.max(...gaps) };
 }
 
-/** Milliseconds between two pings (`ping -i 0.2`). */
-const pace = 200;
+/** The time between two pings (`ping -i 0.2`). */
+const pingIntervalMs = 200;
 
 /**
- * Five pings a second from one port to another. Reads the output of `ping -O` (iputils): `64 bytes from
- * 10.0.0.3: icmp_seq=7 ttl=64 time=0.05 ms`, or `no answer yet for icmp_seq=7` when it sends the next one. The
- * time at which a ping was sent is calculated from the time of its line, not from its number, because ping's
- * interval drifts.
+ * Measures during a drill whether traffic between two workloads is interrupted, with five pings a second from one port
+ * to another. It parses the output of `ping -O` (iputils): `64 bytes from 10.0.0.3: icmp_seq=7 ttl=64 time=0.05 ms`, or
+ * `no answer yet for icmp_seq=7` when ping sends the next one. A ping's send time is calculated from the arrival of its
+ * line, not from its sequence number, because ping's interval drifts.
  */
 export class DataPath {
-  /** By sequence number. */
+  /** The pings by sequence number, each with its send time. */
   readonly #pings = new Map<number, { readonly at: Millis; readonly ok: boolean }>();
   readonly #close: () => void;
-  #rest = '';
+  #partialLine = '';
 
   constructor(
     private readonly endpoints: PingEndpoints,
@@ -44,15 +45,25 @@ export class DataPath {
     this.#close = () => socket.close();
   }
 
-  /** @param at the time of the fault; null before it */
+  /**
+   * Returns the pings relative to the fault, or null if there are none yet.
+   * @param at the time of the fault; null before it
+   */
   view(at: Millis | null): PathView | null {
     const { from, to } = this.endpoints;
     if (this.#pings.size === 0) return null;
     const faultAt = at ?? this.now();
     const ticks = [...this.#pings.values()].map(({ at: sent, ok }): Tick => ({ ms: sent - faultAt, took: 0, ok }));
-    const since = at === null ? [] : ticks.filter(({ ms }) => ms >= 0);
-    const answered = since.filter(({ ok }) => ok === true).length;
-    return { from: from.port, to: to.port, sent: since.length, answered, ...(at === null ? {} : gapOf(ticks)), ticks };
+    const ticksSinceFault = at === null ? [] : ticks.filter(({ ms }) => ms >= 0);
+    const answered = ticksSinceFault.filter(({ ok }) => ok === true).length;
+    return {
+      from: from.port,
+      to: to.port,
+      sent: ticksSinceFault.length,
+      answered,
+      ...(at === null ? {} : findLongestPingGap(ticks)),
+      ticks,
+    };
   }
 
   close(): void {
@@ -60,15 +71,18 @@ export class DataPath {
   }
 
   #read(text: string): void {
-    const lines = (this.#rest + text).split('\n');
-    this.#rest = lines.pop() ?? '';
+    const lines = (this.#partialLine + text).split('\n');
+    this.#partialLine = lines.pop() ?? '';
     for (const line of lines) {
-      const [, answered, trip, missing] =
+      const [, answered, roundTripMs, missing] =
         /^\d+ bytes from .*icmp_seq=(\d+) .*time=([\d.]+) ms|^no answer yet for icmp_seq=(\d+)/.exec(line) ?? [];
       const n = Number(answered ?? missing ?? 0);
-      // A response that arrives after the next ping was sent is too late: the ping stays missed.
+      // A reply that arrives after the next ping was sent is too late: the ping still counts as lost.
       if (n > 0 && !this.#pings.has(n))
-        this.#pings.set(n, { at: Math.round(this.now() - Number(trip ?? pace)), ok: answered !== undefined });
+        this.#pings.set(n, {
+          at: Math.round(this.now() - Number(roundTripMs ?? pingIntervalMs)),
+          ok: answered !== undefined,
+        });
     }
     this.onChange();
   }

@@ -14,13 +14,16 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Operator } from '../../../core/steps/step.ts';
 
 /**
- * Keeps the user's data through a drill: checks the copies before the fault, and again before the old primary is made
- * to follow.
+ * Protects the user's data during a drill on a primary. It compares the replicas before the fault, and again before the
+ * old primary is made to follow the promoted node, and refuses a step that would lose writes unless the user forces it.
  */
 export class DrillGuard {
-  readonly #heir: string | null;
+  readonly #candidate: string | null;
   readonly #changes: readonly Change[];
-  /** The digest of the user's data on the primary, which the heir had before the fault. Null if that is not known. */
+  /**
+   * The digest of the user's data on the primary, which the promotion candidate also had before the fault. Null if
+   * unknown.
+   */
   digest: string | null = null;
 
   constructor(
@@ -29,20 +32,24 @@ export class DrillGuard {
     private readonly drill: DrillRequest,
     private readonly asked: DrillAsked,
   ) {
-    this.#heir = canary.heir?.(drill) ?? null;
-    this.#changes = changesOf(canary, drill, this.#heir);
+    this.#candidate = canary.heir?.(drill) ?? null;
+    this.#changes = listPlannedChanges(canary, drill, this.#candidate);
   }
 
-  /** False unless the target is a primary. */
+  /** Whether anything has to be checked. False unless the drill's target is a primary. */
   get isNeeded(): boolean {
     return this.#changes.length > 0;
   }
 
-  /** @returns the result in words @throws LabError 'input/invalid' */
+  /**
+   * Checks that the fault and the following promotion lose none of the user's writes.
+   * @returns the result as text for the step
+   * @throws LabError 'input/invalid' if they would, and the drill is not forced
+   */
   async beforeFault(operator: Operator): Promise<string> {
     const { recipe, canary, drill, asked } = this;
-    const digest = this.#heir === null ? undefined : canary.byHand?.digest;
-    const before = digest === undefined ? null : await digestIfReadable(digest, operator, drill.target);
+    const digest = this.#candidate === null ? undefined : canary.byHand?.digest;
+    const digestBeforeFault = digest === undefined ? null : await digestIfReadable(digest, operator, drill.target);
     const command = [
       'quorate',
       'drill',
@@ -55,49 +62,52 @@ export class DrillGuard {
       '--force',
     ];
     const consent = { force: asked.force === true, howToForce: `\`${shellLine(command)}\` in a shell` };
-    let lost = await guard(operator, { changes: this.#changes, copies: recipe.copies?.(drill), consent });
-    if (asked.restore && this.#heir !== null && canary.byHand !== undefined && digest === undefined) {
+    let acceptedLoss = await guard(operator, { changes: this.#changes, copies: recipe.copies?.(drill), consent });
+    if (asked.restore && this.#candidate !== null && canary.byHand !== undefined && digest === undefined) {
       const what = `${drill.target} would come back as a primary, and the recipe cannot tell which writes it gets before it follows (\`canary.digest\`)`;
-      lost ??= acceptLosses([{ what, instead: 'Run the drill without the repair.' }], consent, null);
+      acceptedLoss ??= acceptLosses([{ what, instead: 'Run the drill without the repair.' }], consent, null);
     }
-    this.digest = before;
-    return lost ?? 'No write is at risk.';
+    this.digest = digestBeforeFault;
+    return acceptedLoss ?? 'No write is at risk.';
   }
 
   /**
-   * The old primary can have got writes of the user that its heir lacks, also while it was disconnected.
-   * @param look returns a view in which its server responds
-   * @param isLast nothing checks it again, so it refuses writes from now on, unless the check fails
-   * @returns the result in words
+   * Checks that making the old primary follow erases none of the user's data. It may have received writes that the
+   * promoted node is missing, even while it was disconnected.
+   * @param waitForView returns a view in which the old primary's server responds
+   * @param isFinalCheck true if no later check follows. The old primary is then made to refuse writes, which is undone
+   *   if the check fails
+   * @returns the result as text for the step
    * @throws LabError 'input/invalid'
    */
-  async beforeRejoin(operator: Operator, look: () => Promise<LabView>, isLast: boolean): Promise<string> {
+  async beforeRejoin(operator: Operator, waitForView: () => Promise<LabView>, isFinalCheck: boolean): Promise<string> {
     const { recipe, canary, drill, asked } = this;
     const { byHand } = canary;
-    const keeper = this.#heir;
+    const survivor = this.#candidate;
     const unchecked = 'Not compared.';
-    if (keeper === null || byHand === undefined) return unchecked;
-    const view = await look();
+    if (survivor === null || byHand === undefined) return unchecked;
+    const view = await waitForView();
     const wasPrimary = drill.view.databases.some(
       (one) => one.id === canary.database && tallyOf(one).leader === drill.target,
     );
-    const { hold = [], release = [] } = (isLast && wasPrimary ? byHand.holdWrites?.(drill.target) : undefined) ?? {};
+    const { hold = [], release = [] } =
+      (isFinalCheck && wasPrimary ? byHand.holdWrites?.(drill.target) : undefined) ?? {};
     for (const command of hold) await operator.run(command);
     if (asked.force === true) return unchecked;
     const database = view.databases.find(({ id }) => id === canary.database);
-    const all = recipe.copies?.({ ...drill, view });
-    if (database === undefined || all === undefined) return unchecked;
-    const follow = byHand.follow(drill.target, keeper, true);
+    const comparer = recipe.copies?.({ ...drill, view });
+    if (database === undefined || comparer === undefined) return unchecked;
+    const follow = byHand.follow(drill.target, survivor, true);
     const canForce = recipe.info.actions.some((one) => one.id === follow.action && hasForce(one));
     const settings = { ...follow.settings, ...(canForce ? { force: true } : {}) };
     await guard(operator, {
-      changes: [{ does: 'replace', database, source: drill.target, keeper }],
+      changes: [{ does: 'replace', database, source: drill.target, keeper: survivor }],
       copies:
         byHand.digest === undefined
-          ? all
-          : besidesTestRows(all, byHand.digest, this.digest, byHand.holdWrites !== undefined),
+          ? comparer
+          : besidesTestRows(comparer, byHand.digest, this.digest, byHand.holdWrites !== undefined),
       consent: { force: false, howToForce: quoted(view.name, { do: 'action', ...follow, settings }) },
-      instead: `${drill.target} ${isLast ? 'is back in its old role, so the lab is split' : 'stays disconnected'}. Save what you need from it.`,
+      instead: `${drill.target} ${isFinalCheck ? 'is back in its old role, so the lab is split' : 'stays disconnected'}. Save what you need from it.`,
     }).catch(async (error: unknown) => {
       for (const command of release) await operator.run(command);
       throw error;
@@ -106,18 +116,23 @@ export class DrillGuard {
   }
 }
 
-function changesOf(canary: ClientSpec, { view, target, fault }: DrillRequest, heir: string | null): readonly Change[] {
-  const isReplaced = heir !== null || canWrite(view, [target]).can;
+/** Lists the promotions and crashes that the fault causes in the databases without elections that the target leads. */
+function listPlannedChanges(
+  canary: ClientSpec,
+  { view, target, fault }: DrillRequest,
+  candidate: string | null,
+): readonly Change[] {
+  const isReplaced = candidate !== null || canWrite(view, [target]).can;
   return view.databases
     .filter((database) => !hasVotes(database) && tallyOf(database).leader === target)
     .flatMap((database): readonly Change[] => {
       const isManaged = database.promotedBy !== undefined;
-      // A manager moves all databases of a node together.
+      // Killing one server leaves the node's other databases alone, unless a failover manager moves them all together.
       if (fault === 'process' && database.id !== canary.database && !isManaged) return [];
-      const returnsAsItWas = !isReplaced || (fault === 'process' && heir === null);
+      const returnsAsItWas = !isReplaced || (fault === 'process' && candidate === null);
       return [
         ...(isManaged ? [{ does: 'promote', database } as const] : []),
-        ...(heir === null ? [] : [{ does: 'promote', database, heir } as const]),
+        ...(candidate === null ? [] : [{ does: 'promote', database, heir: candidate } as const]),
         ...(fault === 'kill' || fault === 'process'
           ? [{ does: 'crash', database, node: target, returnsAsItWas } as const]
           : []),

@@ -3,41 +3,44 @@ import type { Millis } from '../../../../shared/model/observed.ts';
 import { longestGap, wasInterrupted } from '../checks/pauses.ts';
 import type { History } from '../history.ts';
 
-/** Adds the last and the first good write to the events, if writes were interrupted. */
-export function lapsWithWrites(seen: readonly Lap[], history: History, at: Millis): DrillView['laps'] {
-  const moved = lapOf({ laps: seen }, 'leader') !== undefined;
-  if (!wasInterrupted(history, at)) return seen.filter(({ id }) => moved || id !== 'settled');
-  const { last, first } = longestGap(history, at);
-  const written = [
-    ...(last === null ? [] : [{ id: 'last-write', title: 'Last good write', ms: last - at }]),
-    ...(first === null ? [] : [{ id: 'first-write', title: 'First good write', ms: first - at }]),
+/**
+ * Returns the events (laps) of a drill's timeline. If writes were interrupted, it adds the last good write before the
+ * gap and the first one after it.
+ */
+export function lapsWithWrites(observed: readonly Lap[], history: History, faultAt: Millis): DrillView['laps'] {
+  const hasNewLeader = lapOf({ laps: observed }, 'leader') !== undefined;
+  if (!wasInterrupted(history, faultAt)) return observed.filter(({ id }) => hasNewLeader || id !== 'settled');
+  const { last, first } = longestGap(history, faultAt);
+  const writeEvents = [
+    ...(last === null ? [] : [{ id: 'last-write', title: 'Last good write', ms: last - faultAt }]),
+    ...(first === null ? [] : [{ id: 'first-write', title: 'First good write', ms: first - faultAt }]),
   ];
-  // Without a new leader, the roles can look stable only because the cluster has not noticed the fault yet.
-  const isEarly = ({ id, ms }: Lap) => id === 'settled' && !moved && (first === null || ms < first - at);
-  return [...seen.filter((lap) => !isEarly(lap)), ...written].toSorted((a, b) => a.ms - b.ms);
+  // Without a new leader, the roles may look stable only because the cluster has not noticed the fault yet. Drop such a
+  // premature `settled` event.
+  const isEarly = ({ id, ms }: Lap) => id === 'settled' && !hasNewLeader && (first === null || ms < first - faultAt);
+  return [...observed.filter((lap) => !isEarly(lap)), ...writeEvents].toSorted((a, b) => a.ms - b.ms);
 }
 
 /**
- * The current state during the measurement.
- * @param ms since the fault
- * @param roles why the roles are not stable, or null
+ * Formats the note that the measuring step shows while it runs.
+ * @param instabilityReason why the roles are not stable, or null
  */
-export function progressNote(ms: number, working: boolean, roles: string | null): string {
+export function progressNote(sinceFaultMs: number, working: boolean, instabilityReason: string | null): string {
   const state = working ? 'writes work' : 'writes fail';
-  return `${(ms / 1000).toFixed(1)} s: ${state}${roles === null ? '' : `. ${roles}`}`;
+  return `${(sinceFaultMs / 1000).toFixed(1)} s: ${state}${instabilityReason === null ? '' : `. ${instabilityReason}`}`;
 }
 
-/** The result of the measurement. @param limit seconds */
+/** Formats the note that the measuring step shows when it has ended. */
 export function outcomeNote(
   outcome: Outcome | null,
   history: History,
-  at: Millis,
-  limit: number,
-  roles: string | null,
+  faultAt: Millis,
+  timeoutSeconds: number,
+  instabilityReason: string | null,
 ): string {
-  const { length } = longestGap(history, at);
+  const { length } = longestGap(history, faultAt);
   const gap = length === null ? '' : `${(length / 1000).toFixed(2)} s without an acknowledged write`;
   if (outcome === 'uninterrupted') return `No write failed; longest time between two writes: ${(length ?? 0) / 1000} s`;
   if (outcome === 'recovered') return gap;
-  return `Not stable within ${limit} s: ${roles ?? 'writes fail'}`;
+  return `Not stable within ${timeoutSeconds} s: ${instabilityReason ?? 'writes fail'}`;
 }

@@ -15,18 +15,21 @@ import { linesOf, type PlannedFault } from './planned-fault.ts';
 import type { DrillSubject } from './subject.ts';
 import { whenSafeToReturn } from '../faults/guard.ts';
 
-/** Milliseconds until a node that was brought back works again. */
-const backLimit = 60_000;
+/** The time that a repaired node has to work again. */
+const recoveryTimeoutMs = 60_000;
 
-/** The promotion of another server with the commands of an operator, if the product promotes none by itself. */
+/**
+ * The promotion of another server with the commands that an administrator would run, for products without automatic
+ * failover.
+ */
 export interface Promotion {
   readonly heir: string | null;
   readonly commands: readonly NodeCommand[];
-  /** Those that have run. */
+  /** The commands that have run so far. */
   readonly typed: NodeCommand[];
   /**
-   * The commands that make the returning node follow, in the databases that were promoted so far. It can be the only
-   * active one of the others.
+   * Returns the commands that make the returning node a follower in the databases promoted so far. In the other
+   * databases, it may be the only active server.
    */
   rejoin(): readonly NodeCommand[];
 }
@@ -40,10 +43,16 @@ export interface DrillParts {
   readonly results: Pick<Results, 'keepDrill'>;
 }
 
-/** A trial with one fault, which stays unless the user asks to repair it. */
+/**
+ * Runs the steps of a drill, a trial with a single fault: start writing, inject the fault, promote a server if needed,
+ * measure the downtime, and check for lost writes. The node stays broken unless the user asks for a repair.
+ */
 export class DrillRun implements Conducting {
-  /** What became of the attempt to bring the node back. After a refusal, it keeps its data and its role. */
-  #comeback: 'untried' | 'failed' | 'refused' | 'done' = 'untried';
+  /**
+   * The outcome of the attempt to bring the node back. After the guard has refused, the node keeps its data and its
+   * role.
+   */
+  #repairState: 'untried' | 'failed' | 'refused' | 'done' = 'untried';
 
   constructor(
     private trial: Trial,
@@ -60,7 +69,7 @@ export class DrillRun implements Conducting {
     return drill.hasStruck && drill.repairedAt === null && fault.remedy !== null;
   }
 
-  /** @throws LabError */
+  /** Runs the drill. After a failure or a cancellation, it brings the node back. @throws LabError */
   async conduct(stage: Stage): Promise<void> {
     const { trial } = this;
     const { drill } = this.parts;
@@ -71,22 +80,27 @@ export class DrillRun implements Conducting {
         mayLeaveRows: () => true,
       });
     } catch (error) {
-      // A cancel says that the lab is as it was.
-      const left = trial.left.find(({ isRows }) => isRows !== true);
-      throw left !== undefined && toWireError(error).code === 'cancelled' ? fromWireError(left.error) : error;
+      // A 'cancelled' error implies that the lab was rolled back, so report a failed rollback instead.
+      const rollbackFailure = trial.left.find(({ isRows }) => isRows !== true);
+      throw rollbackFailure !== undefined && toWireError(error).code === 'cancelled'
+        ? fromWireError(rollbackFailure.error)
+        : error;
     } finally {
       drill.left = trial.left.find(({ isRows }) => isRows)?.error.message ?? null;
       drill.close();
     }
   }
 
-  /** Brings the node back after the drill has ended. The writes cannot be checked any more. @throws LabError */
+  /**
+   * Brings the node back after the drill has ended. The writes are not checked again, since the rows are gone.
+   * @throws LabError
+   */
   async repair(stage: Stage): Promise<void> {
     const { deps, lab, record, open } = this.trial;
     this.trial = new Trial(deps, lab, { ...record, process: thisProcess() }, open);
     await runTrial(stage, this.trial, {
       schedule: () => this.#restore(stage),
-      undo: () => Promise.resolve(this.#comeback !== 'failed'),
+      undo: () => Promise.resolve(this.#repairState !== 'failed'),
       hasRows: () => false,
     });
   }
@@ -96,23 +110,23 @@ export class DrillRun implements Conducting {
     const { database, from, asked } = subject;
     const title = `Write to ${database.title} every ${drill.view().canary.every} ms from ${from}`;
     const check = (operator: Operator) => guard.beforeFault(operator);
-    // In one go, so that nothing comes between the fault and the promotion.
+    // Add all steps at once, so that nothing comes between the fault and the promotion.
     await stage.run([
       workStep('baseline', title, (task) => drill.baseline(task)),
-      // The clients write meanwhile, so a follower that only seems to be connected falls behind.
+      // The clients write during this check, so a follower that only seems to be connected falls behind and is noticed.
       ...(guard.isNeeded ? [procedureStep('guard', 'Check that your data survives the fault', check)] : []),
-      this.#strikeStep(),
-      ...(promotion.commands.length === 0 ? [] : [this.#promoteStep()]),
+      this.#buildFaultStep(),
+      ...(promotion.commands.length === 0 ? [] : [this.#buildPromoteStep()]),
       workStep('measure', 'Wait until writes work and the cluster is stable', (task) => drill.measure(task)),
       workStep('read-back', 'Check each acknowledged write', (task) => this.#readBack(task)),
     ]);
     if (!asked.restore || !this.isBroken) return;
     await this.#restore(stage);
-    // A returning copy can overwrite some.
+    // The returning replica can overwrite acknowledged writes, so check them again.
     await stage.work('read-again', 'Check the writes again', (task) => this.#readBack(task));
   }
 
-  #strikeStep(): Step {
+  #buildFaultStep(): Step {
     const { trial } = this;
     const { subject, drill, fault, guard, promotion } = this.parts;
     const { by } = fault;
@@ -123,18 +137,18 @@ export class DrillRun implements Conducting {
         const leaders = [...trial.record.leaders, ...(promotion.heir === null ? [] : [promotion.heir])];
         await trial.note({ hasBegun: true, leaders, digest: guard.digest });
         const node = await trial.faults.aimAt(subject.target);
-        await drill.strike(task, () => (typeof by === 'string' ? node.act(by, onCommand) : this.#type(by)));
+        await drill.strike(task, () => (typeof by === 'string' ? node.act(by, onCommand) : this.#runCommand(by)));
       },
       typeof by === 'string' ? [] : linesOf([by]),
     );
   }
 
-  #promoteStep(): Step {
+  #buildPromoteStep(): Step {
     const { drill, promotion } = this.parts;
     const promote = async () => {
       drill.promotionStarted();
       for (const command of promotion.commands) {
-        await this.#type(command);
+        await this.#runCommand(command);
         promotion.typed.push(command);
         drill.commandEnded();
       }
@@ -142,12 +156,17 @@ export class DrillRun implements Conducting {
     return workStep('promote', 'Promote another server, as an operator would', promote, linesOf(promotion.commands));
   }
 
-  /** A cancel does not end the command, so it is known whether it has taken effect. */
-  #type(command: NodeCommand): Promise<string> {
+  /**
+   * Runs a command in a node. A cancellation does not interrupt it, so it is always known whether it has taken effect.
+   */
+  #runCommand(command: NodeCommand): Promise<string> {
     return plainOperator(this.trial.deps.engine, this.trial.lab.found).run(command);
   }
 
-  /** The result is stored before the node is brought back, because that can fail. A later one replaces it. */
+  /**
+   * Checks the writes and stores the result. This happens before the node is brought back, because that can fail. A
+   * later check replaces the result.
+   */
   async #readBack(task: Task): Promise<void> {
     const { drill, results } = this.parts;
     await drill.readBack(task);
@@ -157,9 +176,9 @@ export class DrillRun implements Conducting {
   }
 
   async #undo(stage: Stage, attempt: Attempt, isComplete: boolean): Promise<boolean> {
-    if (!isComplete && this.isBroken && this.#comeback === 'untried')
+    if (!isComplete && this.isBroken && this.#repairState === 'untried')
       await attempt('The node was not brought back', () => this.#restore(stage));
-    return this.#comeback !== 'failed';
+    return this.#repairState !== 'failed';
   }
 
   async #restore(stage: Stage): Promise<void> {
@@ -169,47 +188,55 @@ export class DrillRun implements Conducting {
       const unmet = (view: LabView) =>
         instability(view, database.id, null) ?? missingAfterRepair(view, database.id, target);
       await stage.look();
-      const why = await stage.waitFor(task, backLimit, unmet);
-      if (why !== null) throw new LabError('step/timeout', `${target} is back, but the cluster is not stable: ${why}`);
+      const unmetReason = await stage.waitFor(task, recoveryTimeoutMs, unmet);
+      if (unmetReason !== null)
+        throw new LabError('step/timeout', `${target} is back, but the cluster is not stable: ${unmetReason}`);
     });
   }
 
-  /** @throws LabError; 'input/invalid' if making the old primary follow would erase data of the user */
+  /**
+   * Ends the fault and, after a manual promotion, makes the old primary follow.
+   * @throws LabError; 'input/invalid' if that would erase data of the user
+   */
   async #bringBack(stage: Stage): Promise<void> {
     const { subject, drill, fault, guard, promotion } = this.parts;
     const { target, database, asked } = subject;
     const commands = promotion.rejoin();
-    const typing = (id: string, title: string, all: readonly NodeCommand[]) =>
+    const buildCommandsStep = (id: string, title: string, stepCommands: readonly NodeCommand[]) =>
       procedureStep(id, title, async (operator) => {
-        for (const command of all) await operator.run(command);
+        for (const command of stepCommands) await operator.run(command);
         return '';
       });
     const title = `Bring ${target} back`;
     const wake =
       fault.start === undefined
         ? workStep('wake', title, async (_task, onCommand) => {
-            // After a cancel, the failover that the guard has counted on may not have happened yet.
+            // After a cancellation, the failover that the guard relied on may not have happened yet.
             if (asked.force !== true) await whenSafeToReturn(this.trial);
             await this.trial.faults.end(onCommand);
           })
-        : typing('wake', title, [fault.start]);
-    const whenBack = () => stage.viewWhen(backLimit, (view) => missingAfterRepair(view, database.id, target));
-    const compare = (id: string, isLast: boolean) =>
-      procedureStep(id, `Check what only ${target} has`, (operator) => guard.beforeRejoin(operator, whenBack, isLast));
-    // The server of a disconnected node runs, so it is compared before clients can reach it again, too.
-    const checked = [
-      ...(asked.fault === 'cut' ? [compare('guard-apart', false)] : []),
+        : buildCommandsStep('wake', title, [fault.start]);
+    const waitUntilRecovered = () =>
+      stage.viewWhen(recoveryTimeoutMs, (view) => missingAfterRepair(view, database.id, target));
+    const buildCompareStep = (id: string, isFinalCheck: boolean) =>
+      procedureStep(id, `Check what only ${target} has`, (operator) =>
+        guard.beforeRejoin(operator, waitUntilRecovered, isFinalCheck),
+      );
+    // The server of a disconnected node is still running, so it is also compared before clients can reach it again.
+    const guardedWake = [
+      ...(asked.fault === 'cut' ? [buildCompareStep('guard-apart', false)] : []),
       wake,
-      compare('guard-rejoin', true),
+      buildCompareStep('guard-rejoin', true),
     ];
-    const steps = commands.length === 0 ? [wake] : [...checked, typing('follow', `Let ${target} follow`, commands)];
+    const steps =
+      commands.length === 0 ? [wake] : [...guardedWake, buildCommandsStep('follow', `Let ${target} follow`, commands)];
     try {
       await stage.run(steps, { whole: true });
     } catch (error) {
-      this.#comeback = toWireError(error).code === 'input/invalid' ? 'refused' : 'failed';
+      this.#repairState = toWireError(error).code === 'input/invalid' ? 'refused' : 'failed';
       throw error;
     }
-    this.#comeback = 'done';
+    this.#repairState = 'done';
     drill.repairedAt = Date.now();
   }
 }

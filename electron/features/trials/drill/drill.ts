@@ -15,35 +15,42 @@ import { DrillWrites, ticksOf } from './drill-writes.ts';
 import { Failover } from './failover.ts';
 import type { DrillSubject } from './subject.ts';
 
-/** In ms. `start`: until writes work before the fault. `calm`: if no write fails for this long, that is the outcome. */
-const limits = { start: 20_000, calm: 5000 } as const;
+/**
+ * `start`: the time for writes to begin working before the fault. `calm`: if no write fails for this long after the
+ * fault, the outcome is `uninterrupted`.
+ */
+const timeoutsMs = { start: 20_000, calm: 5000 } as const;
 
-/** What a drill measures with. Each function that begins to watch returns one that stops it. */
+/**
+ * The clients and monitors with which a drill measures. Each function that starts watching returns one that stops it.
+ */
 export interface Instruments {
   readonly clients: Clients;
   readonly rows: Rows;
-  /** Passes on each view of the lab, and reports if the lab is gone. */
+  /** Subscribes to the lab's views, and reports if the lab is destroyed. */
   readonly watch: (onView: (view: LabView) => void, onGone: (error: LabError) => void) => () => void;
-  /** Reports when the address that clients write to moves to another node. Null if it does not move. */
-  readonly arrivals: ((onArrival: (name: string, node: string, at: Millis | null) => void) => () => void) | null;
+  /**
+   * Reports when the virtual IP address that clients write to moves to another node. Null if there is no such address.
+   */
+  readonly arrivals: ((onArrival: (name: string, node: string, arrivedAt: Millis | null) => void) => () => void) | null;
   /** Starts pings between two workloads. Null if the lab has no suitable ones. */
   readonly path: ((onChange: () => void) => DataPath) | null;
 }
 
 /**
- * The measurement of a drill: what the clients and the observers see around one fault. Its methods are called in their
- * order here.
+ * Measures a drill: what the test clients and the lab's observers see around one fault. `DrillRun` calls the methods in
+ * the order in which they appear here.
  */
 export class Drill {
-  /** Why the rows could not be removed. */
+  /** The reason why the clients' rows could not be removed, or null. */
   left: string | null = null;
   /** When the node was brought back. */
   repairedAt: Millis | null = null;
   readonly #writer: Writer;
   readonly #writes: DrillWrites;
   readonly #failover: Failover;
-  readonly #stops: (() => void)[] = [];
-  #at: Millis | null = null;
+  readonly #unsubscribers: (() => void)[] = [];
+  #faultAt: Millis | null = null;
   #outcome: Outcome | null = null;
   #stoppedAt: Millis | null = null;
   #path: DataPath | null = null;
@@ -57,16 +64,16 @@ export class Drill {
     this.#writes = new DrillWrites(this.#writer, instruments.clients);
   }
 
-  /** Whether the fault was begun. */
+  /** Whether the injection of the fault has begun. */
   get hasStruck(): boolean {
-    return this.#at !== null;
+    return this.#faultAt !== null;
   }
 
   view(): DrillView {
     const { lab, recipe, way, database, target, led, from, asked, remedy } = this.subject;
     const { history, reads } = this.#writer;
     const { laps } = this.#failover;
-    const at = this.#at;
+    const faultAt = this.#faultAt;
     return {
       lab,
       recipe,
@@ -74,14 +81,14 @@ export class Drill {
       fault: asked.fault,
       target: { asked: asked.target, node: target, led },
       database: database.title,
-      at,
+      at: faultAt,
       outcome: this.#outcome,
       ...(this.#stoppedAt === null ? {} : { stoppedAt: this.#stoppedAt }),
-      laps: laps === null ? [] : lapsWithWrites(laps.all, history, at ?? 0),
-      ...this.#writes.view(at),
+      laps: laps === null ? [] : lapsWithWrites(laps.all, history, faultAt ?? 0),
+      ...this.#writes.view(faultAt),
       reads,
-      canary: { from, every: history.pace, ticks: ticksOf(history, at ?? history.writes[0]?.sentAt ?? 0) },
-      path: this.#path?.view(at) ?? null,
+      canary: { from, every: history.pace, ticks: ticksOf(history, faultAt ?? history.writes[0]?.sentAt ?? 0) },
+      path: this.#path?.view(faultAt) ?? null,
       left: this.left && `The canary's rows are still in ${database.title}: ${this.left}`,
       restored: this.repairedAt !== null,
       ...(this.repairedAt === null ? {} : { restoredAt: this.repairedAt }),
@@ -89,20 +96,22 @@ export class Drill {
     };
   }
 
-  /** Starts the clients, and waits until writes work. @throws LabError 'step/timeout' | 'lab/busy' */
+  /** Starts the clients and monitors, and waits until writes work. @throws LabError 'step/timeout' | 'lab/busy' */
   async baseline(task: Task): Promise<void> {
     const { clients, rows, watch, arrivals, path } = this.instruments;
     const { changes } = clients;
     const { history } = this.#writer;
-    const see = (view: LabView) => {
+    const onView = (view: LabView) => {
       this.#failover.see(view);
       if (this.#outcome === null) this.#failover.record();
       changes.notify();
     };
-    this.#stops.push(watch(see, (error) => changes.end(error)));
+    this.#unsubscribers.push(watch(onView, (error) => changes.end(error)));
     if (arrivals !== null)
-      this.#stops.push(
-        arrivals((name, node, at) => this.#failover.laps?.arrived(`${name} is on ${node}`, at ?? Date.now())),
+      this.#unsubscribers.push(
+        arrivals((name, node, arrivedAt) =>
+          this.#failover.laps?.arrived(`${name} is on ${node}`, arrivedAt ?? Date.now()),
+        ),
       );
     this.#writer.open();
     this.#path = path?.(() => changes.notify()) ?? null;
@@ -112,89 +121,94 @@ export class Drill {
     });
     this.#writer.write();
     for (const client of clients.onNodes) client.start({ reads: false });
-    await this.#until(task, () => {
+    await this.#waitForWrites(task, () => {
       task.note(`${history.acknowledged().length} writes acknowledged`);
       return this.#failover.isObserved && writesWork(history, 0, Date.now());
     });
     await rows.refuseOthers(task);
   }
 
-  /** Makes the fault right after an acknowledged write, so that the last good one is close to it. @throws LabError */
+  /**
+   * Injects the fault right after an acknowledged write, so that the last good write is close to it.
+   * @throws LabError
+   */
   async strike(task: Task, fault: () => Promise<unknown>): Promise<void> {
-    const asked = Date.now();
-    await this.#until(task, () => this.#writer.history.acknowledged(asked).length > 0);
-    const at = (this.#at = Date.now());
-    const laps = this.#failover.begin(at, this.#writer.hearsOfLeaders);
-    const striking = fault();
+    const requestedAt = Date.now();
+    await this.#waitForWrites(task, () => this.#writer.history.acknowledged(requestedAt).length > 0);
+    const faultAt = (this.#faultAt = Date.now());
+    const laps = this.#failover.begin(faultAt, this.#writer.hearsOfLeaders);
+    const injecting = fault();
     task.changed();
-    await striking;
+    await injecting;
     laps.add('broken', this.subject.done, Date.now());
-    // The next regular write can be 200 ms away. A quick operator could have promoted another server by then,
-    // unnoticed.
+    // Write at once. The next regular write can be 200 ms away, and a fast promotion could be over by then, which would
+    // hide the interruption.
     this.#writer.writeNow();
     task.changed();
   }
 
-  /** To be called before the commands that promote another server, as an operator would. */
+  /** Records the start of a manual promotion. Call it before the first of its commands. */
   promotionStarted(): void {
     this.#failover.laps?.add('promote', 'The drill starts the promotion', Date.now());
   }
 
   /**
-   * To be called after each command of the promotion. Writes immediately, because writes may work again from now on.
+   * Call it after each command of the promotion. It writes immediately, because that command may have made writes work
+   * again.
    */
   commandEnded(): void {
-    if (this.#writer.history.acknowledged((this.#at ?? 0) + 1).length === 0) this.#writer.writeNow();
+    if (this.#writer.history.acknowledged((this.#faultAt ?? 0) + 1).length === 0) this.#writer.writeNow();
   }
 
   /**
-   * Waits until writes work again and the roles are stable, or until no write has failed for a while. Reaching the
-   * limit is a result.
+   * Waits until writes work again and the roles are stable, or until no write has failed for a while, and sets the
+   * outcome. A timeout is not an error, but the outcome `limit`.
    */
   async measure(task: Task): Promise<void> {
-    const at = this.#at ?? 0;
+    const faultAt = this.#faultAt ?? 0;
     const { history } = this.#writer;
     const { limit } = this.subject.asked;
-    const unsettled = () => this.#failover.unsettled(this.#path?.view(at) ?? null);
-    const hasEnded = await this.instruments.clients.changes.within(task, at + limit * 1000 - Date.now(), () => {
+    const describeUnsettled = () => this.#failover.unsettled(this.#path?.view(faultAt) ?? null);
+    const hasEnded = await this.instruments.clients.changes.within(task, faultAt + limit * 1000 - Date.now(), () => {
       const now = Date.now();
-      const [working, roles] = [writesWork(history, at, now), unsettled()];
-      task.note(progressNote(now - at, working, roles));
-      // A write that hangs can still fail.
-      const isCalm = now - at >= limits.calm && history.waiting.every(({ sentAt }) => now - sentAt < steadyTime);
-      return working && roles === null && (isCalm || wasInterrupted(history, at));
+      const [working, instabilityReason] = [writesWork(history, faultAt, now), describeUnsettled()];
+      task.note(progressNote(now - faultAt, working, instabilityReason));
+      // A write that hangs can still fail, so it rules out the outcome `uninterrupted` for now.
+      const isCalm =
+        now - faultAt >= timeoutsMs.calm && history.waiting.every(({ sentAt }) => now - sentAt < steadyTime);
+      return working && instabilityReason === null && (isCalm || wasInterrupted(history, faultAt));
     });
-    this.#outcome = hasEnded ? (wasInterrupted(history, at) ? 'recovered' : 'uninterrupted') : 'limit';
+    this.#outcome = hasEnded ? (wasInterrupted(history, faultAt) ? 'recovered' : 'uninterrupted') : 'limit';
     this.#path?.close();
-    task.note(outcomeNote(this.#outcome, history, at, limit, unsettled()));
+    task.note(outcomeNote(this.#outcome, history, faultAt, limit, describeUnsettled()));
   }
 
   /**
-   * Stops the clients, and checks whether each acknowledged write still exists. If no server responds, that is unknown,
-   * which is no error.
+   * Stops the clients, and checks whether each acknowledged write still exists. If no server responds, the writes stay
+   * unchecked, which is not an error.
    */
   async readBack(task: Task): Promise<void> {
     const read = await this.instruments.rows.read(task);
     if ('why' in read) return task.note(`Writes not checked: ${read.why}`);
-    this.#writes.check(read.found, this.#at ?? Date.now());
-    const counted = this.#writes.view(this.#at);
-    task.note(`${acknowledgedIn(counted)} acknowledged, ${counted.writes.lost?.length} lost`);
+    this.#writes.check(read.found, this.#faultAt ?? Date.now());
+    const counts = this.#writes.view(this.#faultAt);
+    task.note(`${acknowledgedIn(counts)} acknowledged, ${counts.writes.lost?.length} lost`);
   }
 
-  /** Records the end of a drill that is cancelled or fails after the fault, because it has no outcome. */
+  /** Records the end time of a drill that is cancelled or fails after the fault, and therefore has no outcome. */
   stopClock(): void {
-    if (this.#at !== null && this.#outcome === null) this.#stoppedAt ??= Date.now();
+    if (this.#faultAt !== null && this.#outcome === null) this.#stoppedAt ??= Date.now();
   }
 
-  /** Stops watching. */
+  /** Stops all monitors. */
   close(): void {
-    for (const stop of this.#stops.splice(0)) stop();
+    for (const stop of this.#unsubscribers.splice(0)) stop();
     this.#path?.close();
   }
 
-  #until(task: Waiting, isMet: () => boolean): Promise<void> {
+  #waitForWrites(task: Waiting, isMet: () => boolean): Promise<void> {
     const { clients } = this.instruments;
     const unmet = () => `The canary's writes do not succeed: ${this.#writer.history.why ?? 'no response'}`;
-    return clients.changes.until(task, clients.limit(limits.start), unmet, isMet);
+    return clients.changes.until(task, clients.limit(timeoutsMs.start), unmet, isMet);
   }
 }

@@ -8,30 +8,36 @@ import { Laps } from './laps.ts';
 import { instability } from '../checks/stable.ts';
 import type { DrillSubject } from './subject.ts';
 
-/** Follows what a lab does during a drill: records the events after the fault, and says what has not settled yet. */
+/**
+ * Tracks a lab's failover during a drill: it records the events after the fault, and reports what has not stabilised
+ * yet.
+ */
 export class Failover {
-  #latest: LabView | null = null;
-  /** Null before the fault. */
+  #latestView: LabView | null = null;
+  /** The recorded events. Null before the fault. */
   laps: Laps | null = null;
 
   constructor(private readonly subject: DrillSubject) {}
 
   get isObserved(): boolean {
-    return this.#latest !== null;
+    return this.#latestView !== null;
   }
 
   see(view: LabView): void {
-    this.#latest = view;
+    this.#latestView = view;
   }
 
-  /** To be called right before the fault. @param isToldOfLeaders whether {@link onServer} hears of each new leader */
+  /**
+   * Starts recording events. Call it right before the fault.
+   * @param isToldOfLeaders whether {@link onServer} is notified of each new leader
+   */
   begin(at: Millis, isToldOfLeaders: boolean): Laps {
-    if (this.#latest === null) throw new LabError('internal', 'The lab was not observed before the fault.');
+    if (this.#latestView === null) throw new LabError('internal', 'The lab was not observed before the fault.');
     const { database, moves } = this.subject;
-    return (this.laps = new Laps(at, database.id, this.#ignoredNode(), this.#latest, { moves, isToldOfLeaders }));
+    return (this.laps = new Laps(at, database.id, this.#ignoredNode(), this.#latestView, { moves, isToldOfLeaders }));
   }
 
-  /** Records what the canary's connections have seen. */
+  /** Records the server events that the connections of the canary (the drill's writing client) report. */
   readonly onServer: WriterOptions['onServer'] = (what, { node, address }, at) => {
     const { target, asked } = this.subject;
     if (what === 'closed') {
@@ -44,21 +50,24 @@ export class Failover {
 
   /** Records the events that the latest view shows. */
   record(): void {
-    const [laps, view] = [this.laps, this.#latest];
+    const [laps, view] = [this.laps, this.#latestView];
     if (laps === null || view === null) return;
     const node = view.nodes.find(({ name }) => name === this.subject.target);
     if (node?.state !== 'running' || node.cut) laps.add('broken', this.subject.done, view.at);
     laps.see(view);
   }
 
-  /** Why the roles are not stable, or traffic has not left the broken node. Null if all is done. */
+  /**
+   * Returns why the failover is not complete: the roles are not stable, or traffic has not left the broken node. Null
+   * once it is complete.
+   */
   unsettled(path: PathView | null): string | null {
-    return this.#instability(this.#ignoredNode()) ?? this.#unmoved(path);
+    return this.#checkStability(this.#ignoredNode()) ?? this.#describePendingMove(path);
   }
 
-  /** Also records since when the roles are stable. */
-  #instability(ignored: string | null): string | null {
-    const view = this.#latest;
+  /** Returns why the roles are not stable, or null. Also records the time since which they have been stable. */
+  #checkStability(ignored: string | null): string | null {
+    const view = this.#latestView;
     if (view === null) return 'The state of the lab is unknown.';
     const reason = instability(view, this.subject.database.id, ignored);
     if (reason !== null) this.laps?.drop('settled');
@@ -66,15 +75,16 @@ export class Failover {
     return reason;
   }
 
-  #unmoved(path: PathView | null): string | null {
-    const [{ moves, target }, view] = [this.subject, this.#latest];
+  /** Returns what has yet to move off the broken node, such as a gateway, or that pings still fail. Null if neither. */
+  #describePendingMove(path: PathView | null): string | null {
+    const [{ moves, target }, view] = [this.subject, this.#latestView];
     if (moves[0] === undefined || view === null) return null;
-    const stays = moves.find(({ nodeIn }) => nodeIn(view) === null || nodeIn(view) === target);
-    if (stays !== undefined) return `The ${stays.kind} ${stays.name} has not moved yet.`;
+    const pendingMove = moves.find(({ nodeIn }) => nodeIn(view) === null || nodeIn(view) === target);
+    if (pendingMove !== undefined) return `The ${pendingMove.kind} ${pendingMove.name} has not moved yet.`;
     return isInterrupted(path) ? `Pings through the ${moves[0].kind} fail.` : null;
   }
 
-  /** The broken node, whose view of the roles does not count. Null if a supervisor restarts its server. */
+  /** Returns the broken node, whose view of the roles does not count. Null if a supervisor restarts its server. */
   #ignoredNode(): string | null {
     const { remedy, target } = this.subject;
     return remedy === null ? null : target;

@@ -7,12 +7,13 @@ import type { Move } from '../../../core/recipes/workloads.ts';
 import { leaderOf } from '../checks/stable.ts';
 
 /**
- * The events after a fault, as seen by the canary's connections and by the lab's observers. Each event is
- * recorded once, when it is first seen.
+ * Records the laps of a drill: the events after the fault (a connection closes, an election starts, a new leader
+ * appears, an address moves), each with its time since the fault. They come from the test client's connections and from
+ * the lab's observers. Each event is recorded once, when it is first seen.
  */
 export class Laps {
   readonly #laps: Lap[] = [];
-  readonly #leader: string | null;
+  readonly #initialLeader: string | null;
   readonly #hasLeaders: boolean;
   /** Whether a kernel has reported that an address moved. */
   #hasArrived = false;
@@ -25,14 +26,17 @@ export class Laps {
     private readonly database: string,
     /** The broken node, whose view of the roles does not count. Null if it can lead again. */
     private readonly ignored: string | null,
-    before: LabView,
-    /** `moves`: what has to leave the broken node. `isToldOfLeaders`: the canary reports each new leader. */
+    initialView: LabView,
+    /**
+     * `moves`: what has to move off the broken node, such as a gateway. `isToldOfLeaders`: the test client reports each
+     * new leader, so the views are not used for that.
+     */
     private readonly more: { readonly moves?: readonly Move[]; readonly isToldOfLeaders?: boolean } = {},
   ) {
-    const found = before.databases.find(({ id }) => id === database);
-    this.#leader = found === undefined ? null : leaderOf(found);
-    this.#hasLeaders = found?.traits.leaderless !== true;
-    this.#addresses = addressesIn(before);
+    const databaseView = initialView.databases.find(({ id }) => id === database);
+    this.#initialLeader = databaseView === undefined ? null : leaderOf(databaseView);
+    this.#hasLeaders = databaseView?.traits.leaderless !== true;
+    this.#addresses = mapVirtualAddresses(initialView);
   }
 
   get all(): readonly Lap[] {
@@ -44,15 +48,18 @@ export class Laps {
       this.#laps.push({ id, title, ms: Math.round(at - this.faultAt) });
   }
 
-  /** Adds an event that cannot have happened before the fault, even if its time is earlier. */
+  /**
+   * Adds an event that cannot precede the `broken` event, and moves an earlier time up to it. Does nothing until that
+   * event exists.
+   */
   addAfterFault(id: string, title: string, at: Millis): void {
     const broken = lapOf({ laps: this.#laps }, 'broken');
     if (broken !== undefined) this.add(id, title, Math.max(at, this.faultAt + broken.ms));
   }
 
   /**
-   * A node's kernel has the moving address now. This replaces the time from the cluster manager, which names
-   * the node before it sets the address there. Events before the fault are ignored.
+   * Records that a node's kernel has received the virtual IP address. This replaces the time from the cluster manager,
+   * which names the node before it configures the address there. Events before the fault are ignored.
    */
   arrived(title: string, at: Millis): void {
     if (at < this.faultAt || this.#hasArrived) return;
@@ -63,22 +70,23 @@ export class Laps {
 
   /** Removes an event that was recorded too early, e.g. if the roles changed again. */
   drop(id: string): void {
-    const at = this.#laps.findIndex((lap) => lap.id === id);
-    if (at >= 0) this.#laps.splice(at, 1);
+    const index = this.#laps.findIndex((lap) => lap.id === id);
+    if (index >= 0) this.#laps.splice(index, 1);
   }
 
   /**
-   * A server leads now.
-   * @param again whether it can be the old leader, whose server was killed
+   * Records that a node has become leader.
+   * @param mayBeOldLeader whether the initial leader counts too, because it can be re-elected after its server was
+   *   killed
    */
-  leads(node: string, at: Millis, again: boolean): void {
-    if (this.#hasLeaders && (node !== this.#leader || again)) this.add('leader', `${node} leads`, at);
+  leads(node: string, at: Millis, mayBeOldLeader: boolean): void {
+    if (this.#hasLeaders && (node !== this.#initialLeader || mayBeOldLeader)) this.add('leader', `${node} leads`, at);
   }
 
   see(view: LabView): void {
     const database = view.databases.find(({ id }) => id === this.database);
-    if (database !== undefined) this.#roles(database, view.at);
-    for (const [name, holders] of addressesIn(view))
+    if (database !== undefined) this.#recordRoleChanges(database, view.at);
+    for (const [name, holders] of mapVirtualAddresses(view))
       if (holders !== '' && holders !== this.#addresses.get(name))
         this.add('address', `${name} is on ${holders}`, view.at);
     for (const { kind, name, nodeIn } of this.more.moves ?? []) {
@@ -87,13 +95,13 @@ export class Laps {
     }
   }
 
-  #roles(database: DatabaseView, at: Millis): void {
-    const asking = database.replicas.find(
+  #recordRoleChanges(database: DatabaseView, at: Millis): void {
+    const candidate = database.replicas.find(
       ({ node, role, answers }) => node !== this.ignored && answers && role === 'candidate',
     );
-    if (asking !== undefined) {
-      const term = asking.term === null ? '' : `, term ${asking.term}`;
-      this.add('candidate', `${asking.node} asks for votes${term}`, at);
+    if (candidate !== undefined) {
+      const term = candidate.term === null ? '' : `, term ${candidate.term}`;
+      this.add('candidate', `${candidate.node} asks for votes${term}`, at);
     }
     if (this.more.isToldOfLeaders === true) return;
     const leader = leaderOf(database, this.ignored);
@@ -102,8 +110,8 @@ export class Laps {
   }
 }
 
-/** The addresses that move between nodes, each with its current nodes, e.g. `VirtualIP` on `node-2`. */
-function addressesIn({ entities }: LabView): ReadonlyMap<string, string> {
+/** Maps each virtual IP address to the nodes that currently hold it, e.g. `VirtualIP` to `node-2`. */
+function mapVirtualAddresses({ entities }: LabView): ReadonlyMap<string, string> {
   if (entities?.answers !== true) return new Map();
   const addresses = entities.entities.filter(({ kind }) => kind === 'address');
   return new Map(addresses.map((address) => [address.name, holdersOf(address).join(', ')]));

@@ -5,50 +5,51 @@ export interface AddressNews {
   readonly isThere: boolean;
 }
 
-const header = 16;
-const newAddress = 20;
-const deletedAddress = 21;
-/** Bytes of `struct ifaddrmsg`. */
-const fixed = 8;
-const local = 2;
+const headerBytes = 16;
+const rtmNewAddr = 20;
+const rtmDelAddr = 21;
+/** The size of `struct ifaddrmsg`. */
+const ifaddrmsgBytes = 8;
+const ifaLocal = 2;
 
 /**
- * Reads the rtnetlink(7) messages that `RTM_GETADDR` and the group `RTMGRP_IPV4_IFADDR` return, in the byte
- * order of amd64 and arm64. Keeps an incomplete message until its remaining bytes arrive.
+ * Parses the rtnetlink(7) messages that `RTM_GETADDR` and the group `RTMGRP_IPV4_IFADDR` return, in the byte order of
+ * amd64 and arm64 (little-endian). An incomplete message is buffered until its remaining bytes arrive.
  */
 export class AddressMessages {
-  #rest = new Uint8Array(0);
+  #partialMessage = new Uint8Array(0);
 
   read(bytes: Uint8Array): readonly AddressNews[] {
-    const all = new Uint8Array(this.#rest.length + bytes.length);
-    all.set(this.#rest);
-    all.set(bytes, this.#rest.length);
-    const view = new DataView(all.buffer);
-    const news: AddressNews[] = [];
-    let at = 0;
-    while (all.length - at >= header) {
-      const length = view.getUint32(at, true);
-      if (length < header || all.length - at < length) break;
-      const type = view.getUint16(at + 4, true);
-      const address = type === newAddress || type === deletedAddress ? localAddress(view, at, length) : null;
-      if (address !== null) news.push({ address, isThere: type === newAddress });
-      at += aligned(length);
+    const buffer = new Uint8Array(this.#partialMessage.length + bytes.length);
+    buffer.set(this.#partialMessage);
+    buffer.set(bytes, this.#partialMessage.length);
+    const view = new DataView(buffer.buffer);
+    const events: AddressNews[] = [];
+    let offset = 0;
+    while (buffer.length - offset >= headerBytes) {
+      const length = view.getUint32(offset, true);
+      if (length < headerBytes || buffer.length - offset < length) break;
+      const type = view.getUint16(offset + 4, true);
+      const address = type === rtmNewAddr || type === rtmDelAddr ? findLocalAddress(view, offset, length) : null;
+      if (address !== null) events.push({ address, isThere: type === rtmNewAddr });
+      offset += alignToFourBytes(length);
     }
-    this.#rest = all.slice(at);
-    return news;
+    this.#partialMessage = buffer.slice(offset);
+    return events;
   }
 }
 
-function localAddress(view: DataView, message: number, length: number): string | null {
-  let at = message + header + fixed;
-  while (at + 4 <= message + length) {
-    const size = view.getUint16(at, true);
+/** Returns the `IFA_LOCAL` attribute of a message as a dotted IPv4 address, or null if it has none. */
+function findLocalAddress(view: DataView, messageOffset: number, length: number): string | null {
+  let offset = messageOffset + headerBytes + ifaddrmsgBytes;
+  while (offset + 4 <= messageOffset + length) {
+    const size = view.getUint16(offset, true);
     if (size < 4) return null;
-    if (view.getUint16(at + 2, true) === local && size >= 8)
-      return [0, 1, 2, 3].map((byte) => view.getUint8(at + 4 + byte)).join('.');
-    at += aligned(size);
+    if (view.getUint16(offset + 2, true) === ifaLocal && size >= 8)
+      return [0, 1, 2, 3].map((byte) => view.getUint8(offset + 4 + byte)).join('.');
+    offset += alignToFourBytes(size);
   }
   return null;
 }
 
-const aligned = (length: number) => (length + 3) & ~3;
+const alignToFourBytes = (length: number) => (length + 3) & ~3;

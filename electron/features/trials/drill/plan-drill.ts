@@ -25,27 +25,38 @@ import { linesOf, planFault } from './planned-fault.ts';
 import type { DrillSubject } from './subject.ts';
 import { chooseTarget, chooseWriter } from './targets.ts';
 
-interface Stores {
+interface DrillStores {
   readonly open: OpenTrials;
   readonly results: Pick<Results, 'keepDrill'>;
 }
 
-/** @throws LabError 'input/*' | 'lab/busy' before anything was done */
-export async function planDrill(deps: RunsDeps, name: string, asked: DrillAsked, stores: Stores): Promise<RunPlan> {
+/**
+ * Plans a drill: a run that breaks one node while clients write, and measures the downtime and the lost writes.
+ * @throws LabError 'input/*' | 'lab/busy' before anything is changed
+ */
+export async function planDrill(
+  deps: RunsDeps,
+  name: string,
+  options: DrillAsked,
+  stores: DrillStores,
+): Promise<RunPlan> {
   const lab = await readTrialLab(deps, name);
   await stores.open.refuseOthers(name, lab.found);
-  return drillIn(deps, lab, asked, stores);
+  return drillIn(deps, lab, options, stores);
 }
 
-/** The same for a lab that was read. @throws LabError 'input/*' */
-export function drillIn(deps: RunsDeps, lab: TrialLab, asked: DrillAsked, { open, results }: Stores): RunPlan {
+/**
+ * Builds the plan of a drill for a lab that has already been read. It does not check for other trials.
+ * @throws LabError 'input/*'
+ */
+export function drillIn(deps: RunsDeps, lab: TrialLab, options: DrillAsked, { open, results }: DrillStores): RunPlan {
   const { recipe, canary, request, view } = lab;
   const database = wholeDatabase(lab);
-  const target = chooseTarget(asked, view, database, canary.workloads?.targets);
-  const from = chooseWriter(asked, view, database, target);
+  const target = chooseTarget(options, view, database, canary.workloads?.targets);
+  const from = chooseWriter(options, view, database, target);
   const leader = leaderOf(database);
-  const drillRequest: DrillRequest = { ...lab, nodes: holdersIn(lab), target, fault: asked.fault };
-  const fault = planFault(asked.fault, foundNode(lab, target), deps.engine, canary);
+  const drillRequest: DrillRequest = { ...lab, nodes: holdersIn(lab), target, fault: options.fault };
+  const fault = planFault(options.fault, foundNode(lab, target), deps.engine, canary);
   const { remedy } = fault;
   const promotion: Promotion = {
     heir: canary.heir?.(drillRequest) ?? null,
@@ -64,35 +75,35 @@ export function drillIn(deps: RunsDeps, lab: TrialLab, asked: DrillAsked, { open
     done: fault.done,
     remedy: remedy && (() => [...remedy, ...linesOf(promotion.rejoin())]),
     moves: remedy === null ? [] : (canary.workloads?.movesFrom(view, target) ?? []),
-    asked,
+    asked: options,
   };
   const record = newRecord('drill', lab.found, { clients: servingIn(lab), leaders: leader === null ? [] : [leader] });
   const trial = new Trial(deps, lab, record, open);
-  const drill = new Drill(subject, instrumentsOf(trial, subject));
-  const guard = new DrillGuard(recipe, canary, drillRequest, asked);
+  const drill = new Drill(subject, createInstruments(trial, subject));
+  const guard = new DrillGuard(recipe, canary, drillRequest, options);
   const run = new DrillRun(trial, { subject, drill, fault, promotion, guard, results });
-  const about = { kind: 'drill', lab: request.name, title: `Drill: ${fault.title.toLowerCase()}` } as const;
-  const planOf = (how: 'conduct' | 'repair'): RunPlan => ({
-    ...trialRun(deps, about, { conduct: (stage) => run[how](stage), isBack: () => run.isBack() }),
+  const runInfo = { kind: 'drill', lab: request.name, title: `Drill: ${fault.title.toLowerCase()}` } as const;
+  const buildPlan = (phase: 'conduct' | 'repair'): RunPlan => ({
+    ...trialRun(deps, runInfo, { conduct: (stage) => run[phase](stage), isBack: () => run.isBack() }),
     drill: () => drill.view(),
-    after: () => (run.isBroken ? planOf('repair') : null),
+    after: () => (run.isBroken ? buildPlan('repair') : null),
   });
-  return planOf('conduct');
+  return buildPlan('conduct');
 }
 
-function instrumentsOf(trial: Trial, { target, from }: DrillSubject): Instruments {
+function createInstruments(trial: Trial, { target, from }: DrillSubject): Instruments {
   const { deps, name, lab, clients, rows, sockets } = trial;
   const endpoints = lab.canary.workloads?.ping(lab.view, target, from) ?? null;
-  const moving = movingAddress(lab.view, clients.parts.on(from).remotes);
+  const virtualAddress = movingAddress(lab.view, clients.parts.on(from).remotes);
   return {
     clients,
     rows,
     watch: (onView, onGone) => passOnViews(deps, name, onView, onGone),
     arrivals:
-      moving &&
+      virtualAddress &&
       ((onArrival) => {
         const nodes = new Map(holdersIn(lab).map((node) => [node, sockets.of(node)]));
-        return watchAddress(nodes, moving.address, (node, at) => onArrival(moving.name, node, at));
+        return watchAddress(nodes, virtualAddress.address, (node, at) => onArrival(virtualAddress.name, node, at));
       }),
     path: endpoints && ((onChange) => new DataPath(endpoints, sockets.of(endpoints.from.node), Date.now, onChange)),
   };

@@ -8,25 +8,28 @@ import type { ClientSpec } from '../../../core/recipes/recipe.ts';
 import { commandLine } from '../../../core/steps/command-line.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
 
-/** The fault of a drill. */
+/** The fault that a drill injects, and how to undo it. */
 export interface PlannedFault {
-  /** E.g. `Kill node-1`. */
+  /** The title of its step, e.g. `Kill node-1`. */
   readonly title: string;
-  /** Shown once it is done, e.g. `node-1 killed`. */
+  /** The event shown once the fault is injected, e.g. `node-1 killed`. */
   readonly done: string;
-  /** What is done to the node, or typed in it. */
+  /** How the fault is injected: an engine action on the node, or a command to run inside it. */
   readonly by: NodeAction | NodeCommand;
-  /** The commands that end it, as a user would type them. Null if a supervisor restarts the server. */
+  /** The commands that end the fault, as a user would type them. Null if a supervisor restarts the server. */
   readonly remedy: DrillView['remedy'] | null;
-  /** Starts the killed server, if no supervisor does. */
+  /** The command that starts the killed server, if no supervisor does. */
   readonly start?: NodeCommand;
 }
 
-/** Commands in nodes, as a drill shows them. */
+/** Formats commands that run in nodes as the lines that a drill shows. */
 export const linesOf = (commands: readonly NodeCommand[]): DrillView['remedy'] =>
   commands.map((command) => ({ on: command.node, line: commandLine(command) }));
 
-/** @throws LabError 'engine/refused' if the engine cannot make it */
+/**
+ * Translates the kind of fault that the user chose into what is done to the node.
+ * @throws LabError 'engine/refused' if the engine does not support the fault
+ */
 export function planFault(
   fault: Fault,
   node: FoundNode,
@@ -34,22 +37,22 @@ export function planFault(
   server: Pick<ClientSpec, 'killServer' | 'startServer'>,
 ): PlannedFault {
   const name = node.node;
-  const typed = (action: NodeAction) => {
+  const formatEngineCommands = (action: NodeAction) => {
     const addresses = node.attached.map((one) => ({ ...one, connected: fault !== 'cut' }));
     return nodeLines(engine.traits.lines.actions, action, node.name, addresses).map((line) => ({ on: 'engine', line }));
   };
   switch (fault) {
     case 'kill':
-      return { title: `Kill ${name}`, done: `${name} killed`, by: fault, remedy: typed('start') };
+      return { title: `Kill ${name}`, done: `${name} killed`, by: fault, remedy: formatEngineCommands('start') };
     case 'pause':
       refuseLacking(engine, ['pause']);
-      return { title: `Pause ${name}`, done: `${name} paused`, by: fault, remedy: typed('resume') };
+      return { title: `Pause ${name}`, done: `${name} paused`, by: fault, remedy: formatEngineCommands('resume') };
     case 'cut':
       return {
         title: `Disconnect ${name} from its networks`,
         done: `${name} disconnected`,
         by: fault,
-        remedy: typed('reconnect'),
+        remedy: formatEngineCommands('reconnect'),
       };
     case 'process': {
       const start = server.startServer?.(name);

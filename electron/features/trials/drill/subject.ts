@@ -1,28 +1,31 @@
 import type { DrillAsked, DrillView } from '../../../../shared/model/drill.ts';
 import type { Move } from '../../../core/recipes/workloads.ts';
 
-/** The lab and the node of a drill. */
+/**
+ * The fixed facts of one drill, chosen when it is planned: which lab and node it breaks, where it writes from, and what
+ * the user requested.
+ */
 export interface DrillSubject {
   readonly lab: string;
   readonly recipe: string;
-  /** How clients reach the servers, if the recipe has several ways. */
+  /** The method by which clients reach the servers, if the recipe has several. */
   readonly way?: string;
   /** The database that the clients write to. */
   readonly database: { readonly id: string; readonly title: string };
   /** The node to break. */
   readonly target: string;
-  /** Whether `target` led the database. */
+  /** Whether `target` led the database before the fault. */
   readonly led: boolean;
-  /** The node of the writer. */
+  /** The node in which the writing test client runs. */
   readonly from: string;
-  /** Shown once the fault is made, e.g. `node-1 killed`. */
+  /** The event shown once the fault is injected, e.g. `node-1 killed`. */
   readonly done: string;
   /**
-   * The commands that bring the node back, and make it follow in the databases that were promoted by hand so far. Null
-   * if a supervisor does.
+   * Returns the commands that bring the node back, and make it follow in the databases that were promoted manually so
+   * far. Null if a supervisor restarts its server.
    */
   readonly remedy: (() => DrillView['remedy']) | null;
-  /** What has to leave the broken node until traffic flows again. */
+  /** What has to move off the broken node before traffic flows again, such as a gateway. */
   readonly moves: readonly Move[];
   readonly asked: DrillAsked;
 }

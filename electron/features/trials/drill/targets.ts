@@ -6,41 +6,46 @@ import { resolveNode } from '../../../../shared/verdict/roles.ts';
 import type { Workloads } from '../../../core/recipes/workloads.ts';
 
 /**
- * Chooses the node to break.
- * @param checks what the recipe demands of a role
+ * Resolves the target of a drill, given as a node name or a role, to the node to break.
+ * @param checks the recipe's preconditions for breaking a node with a given role
  * @throws LabError 'input/unknown' | 'input/invalid'
  */
 export function chooseTarget(
-  asked: DrillAsked,
+  options: DrillAsked,
   view: LabView,
   database: DatabaseView,
   checks: Workloads['targets'] = {},
 ): string {
-  const { target: word, fault } = asked;
-  const runs = (name: string) => view.nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
-  const { node: target, says } = resolveNode(view, word, { database: database.id, field: 'target' });
-  if (says !== null && Object.hasOwn(checks, word)) checks[word]?.(view, fault);
-  if (!runs(target))
+  const { target: selector, fault } = options;
+  const isUsable = (name: string) =>
+    view.nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
+  const { node: target, says: roleDescription } = resolveNode(view, selector, {
+    database: database.id,
+    field: 'target',
+  });
+  if (roleDescription !== null && Object.hasOwn(checks, selector)) checks[selector]?.(view, fault);
+  if (!isUsable(target))
     throw new LabError('input/invalid', `${target} is already broken: it is not running, or is disconnected.`, {
       field: 'target',
     });
-  const holds = database.replicas.some(({ node, kind }) => node === target && kind !== 'none');
-  if (fault === 'process' && !holds)
+  const hasReplica = database.replicas.some(({ node, kind }) => node === target && kind !== 'none');
+  if (fault === 'process' && !hasReplica)
     throw new LabError('input/invalid', `${target} has no ${database.title} server to kill.`, { field: 'target' });
   return target;
 }
 
 /**
- * Chooses a surviving node for the canary to write from. Prefers a follower, so that its writes go over the
- * network like those of other clients.
+ * Chooses a surviving node from which the drill's test client writes. Prefers a follower, so that the writes go over
+ * the network like those of other clients. If only a server process is killed, the target itself is the last resort.
  * @throws LabError 'input/invalid'
  */
-export function chooseWriter(asked: DrillAsked, view: LabView, database: DatabaseView, target: string): string {
-  const able = database.replicas
+export function chooseWriter(options: DrillAsked, view: LabView, database: DatabaseView, target: string): string {
+  const usableReplicas = database.replicas
     .filter(({ kind }) => kind !== 'none')
     .filter(({ node }) => view.nodes.some(({ name, state, cut }) => name === node && state === 'running' && !cut))
     .toSorted((a, b) => Number(a.leads === true) - Number(b.leads === true));
-  const from = able.find(({ node }) => node !== target) ?? (asked.fault === 'process' ? able[0] : undefined);
+  const from =
+    usableReplicas.find(({ node }) => node !== target) ?? (options.fault === 'process' ? usableReplicas[0] : undefined);
   if (from !== undefined) return from.node;
   throw new LabError(
     'input/invalid',

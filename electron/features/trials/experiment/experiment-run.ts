@@ -22,24 +22,27 @@ import { Steps } from './steps.ts';
 import { Disks, type PlanReplace } from '../faults/disks.ts';
 
 /**
- * In ms. `view`: while the clients write, it is at most this old, since each one checks the whole history. `read`: for
- * the rows at the end.
+ * `view`: how long the view is cached while the clients write, since building it checks the whole history. `read`: the
+ * timeout for reading the rows at the end.
  */
-const times = { view: 500, read: 60_000 } as const;
+const durationsMs = { view: 500, read: 60_000 } as const;
 
-/** What an experiment gets from outside. */
+/** The services and options that an experiment needs. */
 export interface ExperimentParts {
   readonly planAction: PlanAction;
   readonly planReplace: PlanReplace;
   readonly results: Pick<Results, 'keepExperiment'>;
-  /** Whether the user accepts that their data is erased. */
+  /** Whether the user accepts that their data may be erased. */
   readonly force: boolean;
 }
 
-/** A trial with a client on every node, whose schedule is a file. */
+/**
+ * Runs an experiment: a trial in which a client on every node writes and reads while a schedule of faults from a file
+ * is executed. At the end it undoes the faults, checks for lost writes and stores a report.
+ */
 export class ExperimentRun implements Conducting {
   readonly #progress: Progress = { at: null, stoppedAt: null, complete: false, read: null };
-  #view: { readonly value: ExperimentView; readonly until: number } | null = null;
+  #cachedView: { readonly value: ExperimentView; readonly until: number } | null = null;
 
   constructor(
     private readonly trial: Trial,
@@ -52,54 +55,54 @@ export class ExperimentRun implements Conducting {
   }
 
   get view(): ExperimentView {
-    if (this.#view === null || Date.now() > this.#view.until) {
+    if (this.#cachedView === null || Date.now() > this.#cachedView.until) {
       const value = viewOf(this.trial, this.fitted, this.#progress);
-      this.#view = { value, until: Date.now() + times.view };
+      this.#cachedView = { value, until: Date.now() + durationsMs.view };
     }
-    return this.#view.value;
+    return this.#cachedView.value;
   }
 
-  /** After a cancel or a failure, too, it checks the writes so far. @throws LabError */
+  /** Runs the experiment. Even after a cancellation or a failure, it checks the writes made so far. @throws LabError */
   async conduct(stage: Stage): Promise<void> {
     const { trial, parts } = this;
     const actions = new Actions(stage, trial, parts.planAction, parts.force);
     const disks = new Disks(stage, trial, parts.planReplace);
     const takeover = new Takeover(stage, trial, actions, disks);
-    const whenSafe = async (ending?: Ending) => {
+    const waitUntilSafe = async (ending?: Ending) => {
       if (!parts.force) await whenSafeToReturn(trial, ending);
     };
     const steps = new Steps(stage, trial, {
-      whenSafe,
+      whenSafe: waitUntilSafe,
       actions,
       takeover,
       disks,
       force: parts.force,
-      isViewOld: () => Date.now() > (this.#view?.until ?? 0),
+      isViewOld: () => Date.now() > (this.#cachedView?.until ?? 0),
     });
-    await stage.run(this.#guard());
+    await stage.run(this.#buildGuardSteps());
     try {
       await runTrial(stage, trial, {
         schedule: () => this.#schedule(stage, steps),
-        undo: async (attempt) => (await attempt('A node cannot come back', whenSafe)) && takeover.undo(attempt),
+        undo: async (attempt) => (await attempt('A node cannot come back', waitUntilSafe)) && takeover.undo(attempt),
         check: () => this.#check(stage),
       });
     } finally {
-      await this.#keepReport();
+      await this.#storeReport();
     }
     if (!trial.isBack) throw new LabError('engine/refused', trial.left.map(leftWords).join(' '));
   }
 
-  #guard(): readonly Step[] {
+  #buildGuardSteps(): readonly Step[] {
     const { steps } = this.fitted;
-    const has = (...kinds: readonly ScheduleStep['kind'][]) => steps.some(({ kind }) => kinds.includes(kind));
+    const hasStepKind = (...kinds: readonly ScheduleStep['kind'][]) => steps.some(({ kind }) => kinds.includes(kind));
     return faultGuard(
       this.trial.lab,
       {
         promotes: ({ promotedBy }) =>
-          promotedBy === undefined ? has('failover') : has('node', 'disk', 'link', 'partition'),
+          promotedBy === undefined ? hasStepKind('failover') : hasStepKind('node', 'disk', 'link', 'partition'),
         afterFaults: true,
         crashes:
-          has('disk') ||
+          hasStepKind('disk') ||
           steps.some((step) => step.kind === 'node' && ['kill', 'stop', 'restart'].includes(step.action)),
       },
       { force: this.parts.force, howToForce: 'start the experiment with `--force` in a shell' },
@@ -111,38 +114,39 @@ export class ExperimentRun implements Conducting {
       await this.#prepareLinks(stage);
       await this.#startClients(stage);
       for (const step of this.fitted.steps) await steps.run(step);
-      this.#advance({ complete: true });
+      this.#updateProgress({ complete: true });
     } catch (error) {
-      // A refusal means that nothing was changed, which is no longer true.
+      // An 'input/*' error promises that nothing was changed, which does not hold once the schedule has begun.
       if (!(error instanceof LabError) || !error.code.startsWith('input/')) throw error;
       throw new LabError('command/failed', error.message, { ...toWireError(error), cause: error });
     } finally {
-      if (this.#progress.at !== null) this.#advance({ stoppedAt: Date.now() });
+      if (this.#progress.at !== null) this.#updateProgress({ stoppedAt: Date.now() });
     }
   }
 
   async #prepareLinks(stage: Stage): Promise<void> {
     const { deps, name, faults } = this.trial;
     if (!this.fitted.steps.some(({ kind }) => kind === 'link' || kind === 'partition')) return;
-    // Otherwise the first fault would wait for the build.
+    // Build the sidecar image in advance, or the first link fault would wait for the build.
     const image = { folder: netImage, tag: await deps.images.tag(netImage) };
     if (deps.engine.traits.hasSidecars === true && !(await deps.engine.images.has(image.tag)))
       await stage.run([{ ...imageStep(image), title: 'Prepare the image for faults of links' }]);
-    // These include the links of nodes that are down.
-    await faults.aimAtLinks((await editLinks(deps, name, (now) => now)).links);
+    // Record the existing link faults through an edit that changes nothing, because its result includes the links of
+    // nodes that are down.
+    await faults.aimAtLinks((await editLinks(deps, name, (currentLinks) => currentLinks)).links);
   }
 
   async #startClients(stage: Stage): Promise<void> {
     const { trial } = this;
     const { lab, rows, clients } = trial;
-    const digestOf = mayErase(lab.recipe, this.fitted.steps) ? lab.canary.byHand?.digest : undefined;
-    const digest = digestOf === undefined ? null : await new OwnData(stage, trial, digestOf).read();
+    const digestSpec = mayErase(lab.recipe, this.fitted.steps) ? lab.canary.byHand?.digest : undefined;
+    const digest = digestSpec === undefined ? null : await new OwnData(stage, trial, digestSpec).read();
     await stage.work('clients', `Start a client on ${listed(trial.record.clients)}`, async (task) => {
       await rows.begin(task);
       await rows.refuseOthers(task);
       const isValid = digest !== null && (await rows.areCopied(task));
       await trial.note({ hasBegun: true, digest: isValid ? digest : null });
-      this.#advance({ at: Date.now() });
+      this.#updateProgress({ at: Date.now() });
       for (const client of clients.onNodes) client.start({ reads: true });
     });
   }
@@ -150,12 +154,12 @@ export class ExperimentRun implements Conducting {
   async #check(stage: Stage): Promise<void> {
     if (this.#progress.at === null) return;
     await stage.work('check', 'Check each acknowledged write', async (task) => {
-      this.#advance({ read: await this.#readBack(stage, task) });
+      this.#updateProgress({ read: await this.#readBack(stage, task) });
       task.note(verdictWords(this.view) ?? '');
     });
   }
 
-  /** In a split, only the leader's side counts. */
+  /** Reads the rows, preferably from the leader. In a split brain, only the leader's side counts. */
   async #readBack(stage: Stage, task: Task): Promise<ReadBack> {
     const { trial } = this;
     const view = await stage.look();
@@ -165,21 +169,21 @@ export class ExperimentRun implements Conducting {
       .filter(({ node }) => leaders.length < 2 || (node === leader && trial.isTied(node)))
       .toSorted((a, b) => Number(b.node === leader) - Number(a.node === leader));
     if (servers.length === 0) return { why: `${listed(leaders)} each accept writes.` };
-    return trial.rows.read(task, servers, times.read);
+    return trial.rows.read(task, servers, durationsMs.read);
   }
 
-  async #keepReport(): Promise<void> {
+  async #storeReport(): Promise<void> {
     const { trial, fitted, parts } = this;
     const { at, read } = this.#progress;
-    this.#advance({ read: read ?? (at === null ? null : { why: 'The rows could not be read.' }) });
+    this.#updateProgress({ read: read ?? (at === null ? null : { why: 'The rows could not be read.' }) });
     await parts.results.keepExperiment(reportOf(trial, fitted, this.#progress)).catch((error: unknown) => {
       trial.left.push({ what: 'The report was not stored', error: toWireError(error) });
     });
-    this.#view = null;
+    this.#cachedView = null;
   }
 
-  #advance(change: Partial<Progress>): void {
+  #updateProgress(change: Partial<Progress>): void {
     Object.assign(this.#progress, change);
-    this.#view = null;
+    this.#cachedView = null;
   }
 }

@@ -6,8 +6,9 @@ import { resolveNodes } from '../../../../shared/verdict/roles.ts';
 import { linksOf, partitionOf, stepWords, type ScheduleStep } from './file/schedule.ts';
 
 /**
- * See `ExperimentPreview.firstFault`.
- * @param database id of the one whose roles the steps mean
+ * Returns the first fault of an experiment's schedule for its preview: the nodes that it takes out, or the links that
+ * it impairs. Returns null if the first step after any waits is neither, or its nodes cannot be resolved yet.
+ * @param database the id of the database to which roles in the steps refer
  * @param clients the nodes that get a client
  */
 export function firstFault(
@@ -22,8 +23,8 @@ export function firstFault(
     const title = stepWords(step, []);
     if (step.kind === 'link') return { title, links: linksOf(step, clients), how: 'link' };
     if (step.kind === 'partition') {
-      const where = step.network === undefined ? {} : { network: step.network };
-      const links = planPartition(view, partitionOf(step)).links.map((link) => ({ ...link, ...where }));
+      const networkField = step.network === undefined ? {} : { network: step.network };
+      const links = planPartition(view, partitionOf(step)).links.map((link) => ({ ...link, ...networkField }));
       return { title, links, how: 'partition' };
     }
     const isLoss =
@@ -32,7 +33,7 @@ export function firstFault(
         : step.kind === 'node' && ['kill', 'stop', 'pause', 'cut'].includes(step.action);
     return isLoss ? { title, lost: step.nodes } : null;
   } catch (thrown) {
-    // The step itself waits for the role, and says so if nobody gets it.
+    // A role that cannot be resolved is no error here: the step itself waits for it, and fails if no node gets it.
     if (thrown instanceof LabError) return null;
     throw thrown;
   }

@@ -11,34 +11,44 @@ import { ExperimentRun, type ExperimentParts } from './experiment-run.ts';
 import type { NamedExperiment } from './file/sources.ts';
 import { fit } from './preview.ts';
 
-/** @throws LabError 'input/*' with all mistakes | 'lab/busy', before anything is changed */
+/**
+ * Validates an experiment against a lab, and plans its run.
+ * @throws LabError 'input/*' with all validation errors | 'lab/busy', before anything is changed
+ */
 export async function planExperiment(
   deps: RunsDeps,
   name: string,
   named: NamedExperiment,
-  parts: ExperimentParts & { readonly open: OpenTrials },
+  dependencies: ExperimentParts & { readonly open: OpenTrials },
 ): Promise<RunPlan> {
   const lab = await readTrialLab(deps, name);
-  await parts.open.refuseOthers(name, lab.found);
-  const fitted = fit(deps, lab, named, parts.force);
+  await dependencies.open.refuseOthers(name, lab.found);
+  const fitted = fit(deps, lab, named, dependencies.force);
   const { isUpgrade } = named;
-  const [first] = fitted.mistakes;
-  // The user has written no file that a position could point into.
-  if (isUpgrade && first !== undefined)
-    throw new LabError(first.code, first.message, first.fix === undefined ? {} : { fix: first.fix });
-  if (first !== undefined) throw errorOf(fitted.mistakes, fitted.file);
-  const record = newRecord('experiment', lab.found, { clients: servingIn(lab), leaders: firstLeader(lab) });
+  const [firstError] = fitted.mistakes;
+  // An upgrade's schedule is generated, so report the error without a position in a file.
+  if (isUpgrade && firstError !== undefined)
+    throw new LabError(
+      firstError.code,
+      firstError.message,
+      firstError.fix === undefined ? {} : { fix: firstError.fix },
+    );
+  if (firstError !== undefined) throw errorOf(fitted.mistakes, fitted.file);
+  const record = newRecord('experiment', lab.found, { clients: servingIn(lab), leaders: listInitialLeaders(lab) });
   const run = new ExperimentRun(
-    new Trial(deps, lab, { ...record, ...(isUpgrade && { isUpgrade }) }, parts.open),
+    new Trial(deps, lab, { ...record, ...(isUpgrade && { isUpgrade }) }, dependencies.open),
     fitted,
-    parts,
+    dependencies,
   );
   const title = `Experiment: ${fitted.experiment.title}`;
   return { ...trialRun(deps, { kind: 'experiment', lab: name, title }, run), experiment: () => run.view };
 }
 
-/** None if the members elect no leader. @throws LabError 'input/invalid' unless the database takes writes */
-function firstLeader(lab: TrialLab): readonly string[] {
+/**
+ * Returns the current leader as a list, which is empty for a leaderless database.
+ * @throws LabError 'input/invalid' unless the database accepts writes
+ */
+function listInitialLeaders(lab: TrialLab): readonly string[] {
   const database = wholeDatabase(lab);
   const { leader, state } = quorumOf(database);
   const isLeaderless = database.traits.leaderless === true;
