@@ -11,7 +11,7 @@ import type { Recipe } from '../core/recipes/recipe.ts';
 export { listingOf } from './listings.ts';
 export { Networks } from './ovn/trace/networks.ts';
 
-/** Every kind of lab, in the order Home shows them. */
+/** The built-in recipes by their kind, in the order in which the Home screen shows them. */
 export const recipes: ReadonlyMap<string, Recipe> = new Map(
   [microovn, ovnRaft, ovnActiveBackup, ovnPacemaker, lxd, incus, postgres, openattic].map((recipe) => [
     recipe.info.kind,

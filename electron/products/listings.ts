@@ -1,6 +1,9 @@
 import type { Listing } from '../../shared/model/recipe.ts';
 
-/** Where Home lists each shipped recipe, also those that are folders. A group keeps the order of the recipes. */
+/**
+ * The group and the one-line description under which the Home screen lists each shipped recipe, including the shipped
+ * recipe folders. Within a group, the recipes keep their order.
+ */
 const listings: ReadonlyMap<string, Listing> = new Map([
   ['microovn', { group: 'networks', line: 'OVN, set up with a few commands' }],
   ['ovn-raft', { group: 'networks', line: 'Two databases that elect their leaders' }],
@@ -15,7 +18,10 @@ const listings: ReadonlyMap<string, Listing> = new Map([
   ['openattic', { group: 'machines', line: 'Storage hosts that share one database' }],
 ]);
 
-/** The part of a recipe's card that says where it is listed. Empty if it is not shipped. */
+/**
+ * Returns the `listing` field of a recipe's card on the Home screen, or an empty object for a recipe that is not
+ * shipped with Quorate.
+ */
 export function listingOf(kind: string): { readonly listing?: Listing } {
   const listing = listings.get(kind);
   return listing === undefined ? {} : { listing };

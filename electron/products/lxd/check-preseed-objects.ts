@@ -2,29 +2,38 @@ import { listed } from '../../../shared/text/sentences.ts';
 import type { Dialect } from './dialect.ts';
 import type { PreseedText } from './preseed-text.ts';
 
-/** The settings that decide whether a preseed can work. */
+/** The settings of a lab that decide whether a preseed (the YAML input of `lxd init --preseed`) can work in it. */
 export interface PreseedSettings {
   readonly dialect: Dialect;
+  /** Whether clients and cluster traffic use separate networks. */
   readonly separate: boolean;
+  /** Whether the nodes have the privileges to run instances. */
   readonly instances: boolean;
 }
 
-/** Finds storage pools and networks that the nodes cannot create. */
+/** Adds a validation error to `preseed` for each storage pool and network that the nodes of a lab cannot create. */
 export function checkObjects(preseed: PreseedText, settings: PreseedSettings): void {
   for (const index of preseed.items('storage_pools')) checkPool(preseed, index, settings);
   for (const index of preseed.items('networks')) checkNetwork(preseed, index);
 }
 
-/** Nodes have the programs for `dir` and `btrfs`. Only nodes that run instances can mount btrfs. */
+/**
+ * Checks one storage pool. The nodes only have the tools for the drivers `dir` and `btrfs`, and only nodes that run
+ * instances can mount btrfs.
+ */
 function checkPool(preseed: PreseedText, index: number, { dialect, instances }: PreseedSettings): void {
   const path = ['storage_pools', index] as const;
   const driver = preseed.value(...path, 'driver');
   if (driver === 'btrfs' && instances) return;
   const keys = preseed.yaml.entries(preseed.yaml.find([...path, 'config'])).map(({ key }) => key);
   if (driver !== 'dir') {
-    const config = keys.length === 0 ? '' : `, and remove ${listed(keys.map((key) => `\`${key}\``))}`;
-    const other = driver === 'btrfs' ? ' Or turn on "Run instances" (`--set instances=true`).' : '';
-    preseed.refuse([...path, 'driver'], driverMessage(driver), `Write \`driver: dir\`${config}.${other}`);
+    const removalHint = keys.length === 0 ? '' : `, and remove ${listed(keys.map((key) => `\`${key}\``))}`;
+    const instancesHint = driver === 'btrfs' ? ' Or turn on "Run instances" (`--set instances=true`).' : '';
+    preseed.refuse(
+      [...path, 'driver'],
+      describeUnsupportedDriver(driver),
+      `Write \`driver: dir\`${removalHint}.${instancesHint}`,
+    );
     return;
   }
   if (keys.includes('size'))
@@ -34,20 +43,21 @@ function checkPool(preseed: PreseedText, index: number, { dialect, instances }: 
     preseed.refuse([...path, 'config', 'source'], `The nodes have no folder ${source}.`, 'Remove `source`.');
 }
 
-function driverMessage(driver: string): string {
+function describeUnsupportedDriver(driver: string): string {
   if (driver === '') return 'The pool has no driver.';
   if (driver === 'btrfs') return 'Only nodes that run instances can mount btrfs.';
   return `The nodes do not have the programs for ${driver}.`;
 }
 
+/** Checks one network. Only fan networks are rejected. */
 function checkNetwork(preseed: PreseedText, index: number): void {
   const path = ['networks', index, 'config'] as const;
   if (preseed.value(...path, 'bridge.mode') !== 'fan') return;
   const message = 'Fan networks need a kernel and an `ip` command that only Ubuntu has.';
-  const rest = preseed.yaml
+  const fanKeys = preseed.yaml
     .entries(preseed.yaml.find(path))
     .map(({ key }) => key)
     .filter((key) => key.startsWith('fan.'));
-  const remove = rest.length === 0 ? '' : `, and remove ${listed(rest.map((key) => `\`${key}\``))}`;
-  preseed.refuse([...path, 'bridge.mode'], message, `Write \`ipv4.address: auto\` instead${remove}.`);
+  const removalHint = fanKeys.length === 0 ? '' : `, and remove ${listed(fanKeys.map((key) => `\`${key}\``))}`;
+  preseed.refuse([...path, 'bridge.mode'], message, `Write \`ipv4.address: auto\` instead${removalHint}.`);
 }

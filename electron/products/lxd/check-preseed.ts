@@ -7,7 +7,8 @@ import { PreseedText, type PreseedKey } from './preseed-text.ts';
 import { uses } from './preseed.ts';
 
 /**
- * The keys of `cluster` that both products know (`InitClusterPreseed` in their API). LXD also has `cluster_password`.
+ * The keys below `cluster` that both LXD and Incus accept (`InitClusterPreseed` in their API). LXD also has
+ * `cluster_password`.
  */
 const clusterKeys = [
   ...['server_name', 'enabled', 'member_config', 'cluster_address', 'cluster_certificate', 'server_address'],
@@ -15,11 +16,11 @@ const clusterKeys = [
 ];
 
 /**
- * Everything in a preseed that cannot work in a lab, so that it is found before anything is created. LXD would report
- * it only after the nodes have started, one mistake at a time. What is refused here was tried with LXD 5.0.2, which
- * reads preseeds strictly (`yaml.UnmarshalStrict`).
+ * Validates a user's preseed (the YAML input of `lxd init --preseed`) and returns every reason why it cannot work in a
+ * lab, before anything is created. LXD would report these errors only after the nodes have started, and one at a time.
+ * Each rule was tested with LXD 5.0.2, which parses preseeds strictly (`yaml.UnmarshalStrict`).
  */
-export function checkPreseed(key: PreseedKey, text: string, setting: PreseedSettings): readonly WireError[] {
+export function checkPreseed(key: PreseedKey, text: string, settings: PreseedSettings): readonly WireError[] {
   const preseed = new PreseedText(text, key);
   const { yaml } = preseed;
   if (yaml.map === null) {
@@ -34,11 +35,11 @@ export function checkPreseed(key: PreseedKey, text: string, setting: PreseedSett
       );
     return preseed.mistakes;
   }
-  checkKeys(preseed, setting.dialect);
+  checkKeys(preseed, settings.dialect);
   if (key === 'joinPreseed') checkJoin(preseed);
-  else checkBootstrap(preseed, setting);
-  checkObjects(preseed, setting);
-  if (!setting.separate && uses(text, 'API_ADDRESS'))
+  else checkBootstrap(preseed, settings);
+  checkObjects(preseed, settings);
+  if (!settings.separate && uses(text, 'API_ADDRESS'))
     preseed.refuse(
       preseed.placeOf('$API_ADDRESS'),
       '$API_ADDRESS needs a second network.',
@@ -47,25 +48,27 @@ export function checkPreseed(key: PreseedKey, text: string, setting: PreseedSett
   return preseed.mistakes;
 }
 
+/** Rejects unknown keys at the top level and below `cluster`. */
 function checkKeys(preseed: PreseedText, dialect: Dialect): void {
   const { yaml } = preseed;
-  const known = [...clusterKeys, ...(dialect.hasPassword ? ['cluster_password'] : [])];
+  const allowedClusterKeys = [...clusterKeys, ...(dialect.hasPassword ? ['cluster_password'] : [])];
   const refuseUnknown = (map: unknown, keys: readonly string[]) => {
     for (const { key, keyNode } of yaml.entries(map)) {
       if (keys.includes(key) || key === '<<') continue;
-      const near = didYouMean(key, keys);
-      const fix = near === null ? 'Remove it.' : `Did you mean \`${near}\`?`;
+      const suggestion = didYouMean(key, keys);
+      const fix = suggestion === null ? 'Remove it.' : `Did you mean \`${suggestion}\`?`;
       preseed.refuse(yaml.placeOf(keyNode), `${dialect.title} has no \`${key}\` here.`, fix);
     }
   };
   refuseUnknown(yaml.map, dialect.preseedKeys);
-  refuseUnknown(yaml.find(['cluster']), known);
+  refuseUnknown(yaml.find(['cluster']), allowedClusterKeys);
 }
 
+/** Checks that the preseed of the first node creates a cluster. */
 function checkBootstrap(preseed: PreseedText, { dialect }: PreseedSettings): void {
   if (!isMap(preseed.yaml.find(['cluster']))) {
     const message = 'This preseed is for a single machine, because it has no `cluster`.';
-    refuseSingle(preseed, message, 'server_name: $NODE', 'enabled: true');
+    refuseStandalone(preseed, message, 'server_name: $NODE', 'enabled: true');
   } else if (preseed.value('cluster', 'cluster_token') !== '' || preseed.value('cluster', 'cluster_address') !== '') {
     preseed.refuse(
       ['cluster'],
@@ -82,42 +85,46 @@ function checkBootstrap(preseed: PreseedText, { dialect }: PreseedSettings): voi
   checkAddresses(preseed, dialect);
 }
 
-/** @param lines what is missing below `cluster` */
-function refuseSingle(preseed: PreseedText, message: string, ...lines: readonly string[]): void {
-  const isThere = preseed.yaml.find(['cluster']) !== undefined;
-  const how = isThere ? 'Replace this line with:' : 'Add these lines at the end:';
+/**
+ * Rejects a preseed that has no `cluster` mapping, and suggests the lines to add.
+ * @param lines the lines that are missing below `cluster`
+ */
+function refuseStandalone(preseed: PreseedText, message: string, ...lines: readonly string[]): void {
+  const hasClusterKey = preseed.yaml.find(['cluster']) !== undefined;
+  const instruction = hasClusterKey ? 'Replace this line with:' : 'Add these lines at the end:';
   const missing = preseed.lines('cluster:', ...lines.map((line) => `  ${line}`));
-  preseed.refuse(isThere ? ['cluster'] : undefined, message, `${how}${missing}`);
+  preseed.refuse(hasClusterKey ? ['cluster'] : undefined, message, `${instruction}${missing}`);
 }
 
 const nameMessage = (name: string) =>
   name === '' ? 'The name of the node is missing.' : `The first node is not named "${name}".`;
 
 function checkEnabled(preseed: PreseedText): void {
-  // The words of YAML 1.1, which both products read.
+  // These are the spellings of true in YAML 1.1, which both products parse.
   if (!/^(?:true|yes|on|y)$/i.test(preseed.value('cluster', 'enabled')))
     preseed.refuse(['cluster', 'enabled'], '`cluster` is not enabled.', 'Write `enabled: true` below `cluster`.');
 }
 
 /**
- * Whether a node can have this address. Its name is one, too, and literal ones are possible in the range of Quorate's
- * networks.
+ * Whether the address can belong to a lab node: an address placeholder, the node's name, or a literal address in the
+ * range of Quorate's networks.
  */
-const isOwn = (address: string) => /\$(?:API_)?ADDRESS\b|^(?:\$NODE|node-1)\b|^172\.(?:2[89]|3[01])\./.test(address);
-/** The first node listens on all its addresses, or only on this machine. */
-const isLocal = (address: string) =>
+const isNodeAddress = (address: string) =>
+  /\$(?:API_)?ADDRESS\b|^(?:\$NODE|node-1)\b|^172\.(?:2[89]|3[01])\./.test(address);
+/** Whether the address is a wildcard or a loopback address, which other nodes cannot connect to. */
+const isWildcardOrLoopback = (address: string) =>
   /^(?:\[::\]|0\.0\.0\.0|\*|127\.\d+\.\d+\.\d+|\[::1\]|localhost)?(?::\d+)?$/.test(address);
 
 /**
- * The other members need an address of the first node: `cluster.https_address`, or `core.https_address` if that is
- * missing.
+ * Checks that the first node has an address for the other members to connect to: `cluster.https_address`, or
+ * `core.https_address` if that is not set.
  */
 function checkAddresses(preseed: PreseedText, { title }: Dialect): void {
   const [core, cluster] = ['core.https_address', 'cluster.https_address'].map((key) => preseed.value('config', key));
   const write = (key: string) => `Write \`${key}: $ADDRESS:8443\` below \`config\`.`;
   const check = (key: string, address: string, canBeLocal: boolean) => {
-    if (isOwn(address) || (canBeLocal && isLocal(address))) return;
-    const message = isLocal(address)
+    if (isNodeAddress(address) || (canBeLocal && isWildcardOrLoopback(address))) return;
+    const message = isWildcardOrLoopback(address)
       ? `Other nodes cannot connect to "${address}".`
       : `"${address}" is not an address of the node.`;
     preseed.refuse(['config', key], message, write(key));
@@ -128,17 +135,20 @@ function checkAddresses(preseed: PreseedText, { title }: Dialect): void {
   if (cluster) check('cluster.https_address', cluster, false);
 }
 
+/**
+ * Checks that the preseed of the other nodes joins this lab's cluster, with a different name and address for each node.
+ */
 function checkJoin(preseed: PreseedText): void {
   const value = (key: string) => preseed.value('cluster', key);
   const refuse = (key: string, message: string, fix: string) => preseed.refuse(['cluster', key], message, fix);
   if (!isMap(preseed.yaml.find(['cluster']))) {
     const lines = ['enabled: true', 'server_address: $ADDRESS:8443', 'cluster_token: $TOKEN'];
-    refuseSingle(preseed, 'This preseed does not join a cluster.', ...lines);
+    refuseStandalone(preseed, 'This preseed does not join a cluster.', ...lines);
     return;
   }
   checkEnabled(preseed);
   const token = value('cluster_token');
-  // A token contains the name. The product uses that one, whatever the preseed says.
+  // A token contains the member's name, and the product uses that name regardless of the preseed.
   if (token === '' && value('server_name') !== '$NODE')
     refuse('server_name', 'Each node needs its own name.', 'Write `server_name: $NODE` below `cluster`.');
   if (
@@ -152,11 +162,11 @@ function checkJoin(preseed: PreseedText): void {
     );
   if (token !== '' && token !== '$TOKEN')
     refuse('cluster_token', 'This token is for another cluster.', 'Write `cluster_token: $TOKEN`.');
-  if (token === '') checkPeer(preseed);
+  if (token === '') checkJoinWithoutToken(preseed);
 }
 
-/** Without a token, a node needs the address and the certificate of the cluster. */
-function checkPeer(preseed: PreseedText): void {
+/** Checks a join preseed without a token, which needs the address and the certificate of the cluster instead. */
+function checkJoinWithoutToken(preseed: PreseedText): void {
   const value = (key: string) => preseed.value('cluster', key);
   const refuse = (key: string, message: string, fix: string) => preseed.refuse(['cluster', key], message, fix);
   const peer = value('cluster_address');
@@ -168,7 +178,7 @@ function checkPeer(preseed: PreseedText): void {
     );
     return;
   }
-  if (!peer.includes('$BOOTSTRAP_ADDRESS') && !isOwn(peer))
+  if (!peer.includes('$BOOTSTRAP_ADDRESS') && !isNodeAddress(peer))
     refuse('cluster_address', `"${peer}" is not in this lab.`, 'Write `cluster_address: $BOOTSTRAP_ADDRESS:8443`.');
   const write = 'Write `cluster_certificate: "$CERTIFICATE"` instead.';
   const path = value('cluster_certificate_path');

@@ -3,36 +3,41 @@ import { on } from '../../core/recipes/commands.ts';
 import type { Dialect } from './dialect.ts';
 import { clusterAddress, type LxdNode } from './nodes.ts';
 
-/** The port of REST API and cluster traffic. */
+/** The port of both the REST API and the cluster traffic. */
 export const apiPort = 8443;
 
-/** A command for users, e.g. `lxc cluster list`. */
-export const client = (dialect: Dialect, node: string, ...words: readonly Word[]): NodeCommand =>
-  on(node, dialect.client, ...words);
+/** Builds a command of the client (`lxc` or `incus`) on a node, e.g. `lxc cluster list`. */
+export const client = (dialect: Dialect, node: string, ...args: readonly Word[]): NodeCommand =>
+  on(node, dialect.client, ...args);
 
-/** A command for administrators, e.g. `lxd cluster list-database` or `incus admin cluster list-database`. */
-export const admin = (dialect: Dialect, node: string, ...words: readonly Word[]): NodeCommand =>
-  on(node, ...dialect.admin, ...words);
+/**
+ * Builds an administrative command on a node, e.g. `lxd cluster list-database` or `incus admin cluster list-database`.
+ */
+export const admin = (dialect: Dialect, node: string, ...args: readonly Word[]): NodeCommand =>
+  on(node, ...dialect.admin, ...args);
 
-/** `init --preseed` with this input. */
+/** Builds `init --preseed` with `text` as its standard input. */
 export const preseed = (dialect: Dialect, node: string, text: readonly Word[]): NodeCommand => ({
   ...admin(dialect, node, 'init', '--preseed'),
   stdin: text,
 });
 
-/** Returns when the daemon serves its API. @param seconds time limit */
+/** Builds the command that blocks until the daemon serves its API. @param seconds the timeout */
 export const waitReady = (dialect: Dialect, node: string, seconds: number): NodeCommand =>
   admin(dialect, node, 'waitready', `--timeout=${seconds}`);
 
-/** A statement for the `global` database (on any member, needs quorum) or for the `local` one of the node. */
+/**
+ * Builds the command that runs an SQL statement on the `global` database (on any member; needs quorum) or on the node's
+ * `local` database.
+ */
 export const sql = (dialect: Dialect, node: string, database: 'global' | 'local', statement: string): NodeCommand =>
   admin(dialect, node, 'sql', database, statement);
 
 /**
- * Resets a node to a fresh server: kills the daemon, ends its processes, unmounts and deletes its files, and starts it
- * again. The daemon has to be killed, because runit sends `CONT` together with `TERM`: a daemon that hangs in the
- * middle of a join would continue with the join.
- * @param beforeErasing runs while the daemon is down and still has its files
+ * Builds the commands that reset a node to a fresh server: they kill the daemon and its processes, unmount and delete
+ * its files, and start it again. The daemon has to be killed, because runit sends `CONT` together with `TERM`: a daemon
+ * that hangs in the middle of a join would continue with the join.
+ * @param beforeErasing commands that run while the daemon is down and still has its files
  */
 export const resetNode = (
   dialect: Dialect,
@@ -54,46 +59,62 @@ export const resetNode = (
   waitReady(dialect, node, 30),
 ];
 
-/** `config set KEY VALUE`, or `KEY=VALUE` if the value begins with a hyphen and would be read as an option. */
+/**
+ * Builds `config set KEY VALUE`, or `config set KEY=VALUE` if the value begins with a hyphen and would be parsed as an
+ * option.
+ */
 export function setConfig(dialect: Dialect, node: string, key: string, value: string | number): NodeCommand {
   const text = String(value);
   return client(dialect, node, 'config', 'set', ...(text.startsWith('-') ? [`${key}=${text}`] : [key, text]));
 }
 
-/** Name of the captured join token for a node. */
+/** Returns the name under which a plan captures the join token of a node. */
 export const tokenOf = (node: string) => `token:${node}`;
 
-/** `cluster add`, which captures the token in its last line. It replaces an older token for the same name. */
+/**
+ * Builds `cluster add` on the member `peer`, and captures the join token from the last line of its output. The token
+ * replaces any older token for the same node.
+ */
 export const addMember = (dialect: Dialect, peer: string, node: string): NodeCommand => ({
   ...client(dialect, peer, 'cluster', 'add', '-q', node),
   capture: { name: tokenOf(node), secret: true, last: true },
 });
 
-/** `cluster remove`. With `force` the node does not have to respond; `--yes` prevents a question. */
+/**
+ * Builds `cluster remove` on the member `peer`. With `force`, the node does not have to respond; `--yes` skips the
+ * confirmation prompt.
+ */
 export const removeMember = (dialect: Dialect, peer: string, node: string, force: boolean): NodeCommand =>
   client(dialect, peer, 'cluster', 'remove', node, ...(force ? ['--force', '--yes'] : []));
 
-/** Whether a statement failed because of another transaction. It changed nothing and can be repeated. */
+/**
+ * Whether a command's output says that another transaction held the database lock. The command then changed nothing and
+ * can be retried.
+ */
 export const locked = (output: string): boolean => output.includes('database is locked');
 
 /**
- * Deletes the row of a join that never finished (`nodes.state` 1, pending; lxd/db/cluster/nodes.go). No list of members
- * shows it, and `cluster remove` says `Cluster member not found`. A new join with the same name replaces it.
+ * Builds the command that deletes the row of a join that never finished (`nodes.state` 1, pending;
+ * lxd/db/cluster/nodes.go). No member list shows such a row, and `cluster remove` reports `Cluster member not found`. A
+ * new join with the same name replaces it.
  */
 export const removePendingRow = (dialect: Dialect, peer: string, node: string): NodeCommand =>
   sql(dialect, peer, 'global', `DELETE FROM nodes WHERE name = '${node}' AND state = 1`);
 
 /**
- * Resets a node whose join has failed. It may have a vote, so its files stay until the others have committed a write
- * without it.
+ * Builds the commands that reset a node whose join has failed. The node may already be a voter, so its files are kept
+ * until the other members have committed a write without it.
  */
-export const resetJoining = (dialect: Dialect, peer: string, place: LxdNode): readonly NodeCommand[] => [
-  ...resetNode(dialect, place.node, [testWrite(dialect, peer)]),
-  ...cleanUpJoin(dialect, peer, place),
+export const resetJoining = (dialect: Dialect, peer: string, addresses: LxdNode): readonly NodeCommand[] => [
+  ...resetNode(dialect, addresses.node, [waitForCommittedWrite(dialect, peer)]),
+  ...cleanUpJoin(dialect, peer, addresses),
 ];
 
-/** A read would not do: a leader still responds for a few seconds after it has lost its majority. */
-function testWrite({ admin: program }: Dialect, node: string): NodeCommand {
+/**
+ * Builds a command that retries a write until it commits, which proves that the cluster has quorum. A read would not
+ * prove it: a leader still responds for a few seconds after it has lost its majority.
+ */
+function waitForCommittedWrite({ admin: program }: Dialect, node: string): NodeCommand {
   const key = "'user.quorate-quorum-check'";
   const statements = [
     `INSERT OR REPLACE INTO config (key, value) VALUES (${key}, random())`,
@@ -104,26 +125,30 @@ function testWrite({ admin: program }: Dialect, node: string): NodeCommand {
 }
 
 /**
- * Removes everything that a failed join may have left in the cluster, so that the node can join again:
+ * Builds the commands that remove everything that a failed join may have left in the cluster, so that the node can join
+ * again:
  * - a member, if the join continued after its backend was killed (usually there is none);
  * - a pending row, because one of two new joins hung if there was one;
- * - a server of the database, because a join is refused if there is one with the same address.
- * @param peer the leader, if it is known. Other members refuse the last command, which is ignored
+ * - a Raft server, because a join is refused if one has the same address.
+ * @param peer the leader, if it is known. Other members refuse the last command, and that failure is ignored
  */
-const cleanUpJoin = (dialect: Dialect, peer: string, place: LxdNode): readonly NodeCommand[] => [
-  on(peer, 'sh', '-c', `${dialect.client} cluster remove ${place.node} --force --yes || true`),
-  removePendingRow(dialect, peer, place.node),
-  removeServer(dialect, peer, `${clusterAddress(place)}:${apiPort}`),
+const cleanUpJoin = (dialect: Dialect, peer: string, addresses: LxdNode): readonly NodeCommand[] => [
+  on(peer, 'sh', '-c', `${dialect.client} cluster remove ${addresses.node} --force --yes || true`),
+  removePendingRow(dialect, peer, addresses.node),
+  removeServer(dialect, peer, `${clusterAddress(addresses)}:${apiPort}`),
 ];
 
 /**
- * Removes a server of the database that is not a member. Only the leader can do it; a refusal of another member is
- * ignored.
+ * Builds the command that removes a Raft server which is not a cluster member. Only the leader can do this; if `node`
+ * is another member, its refusal is ignored.
  */
 export const removeServer = (dialect: Dialect, node: string, address: string): NodeCommand =>
   on(node, 'sh', '-c', `${removeServerCommand(dialect, address)} || true`);
 
-/** Incus interprets `-q` as `--quiet` and still asks. */
+/**
+ * Returns the shell command for `remove-raft-node`. Incus treats `-q` as `--quiet` and still prompts, so it gets `yes`
+ * on its standard input.
+ */
 const removeServerCommand = ({ kind, admin: program }: Dialect, address: string): string =>
   kind === 'lxd'
     ? `${program.join(' ')} cluster remove-raft-node -q ${address}`

@@ -21,66 +21,79 @@ import { bestLinked } from '../../core/recipes/across-cuts.ts';
 import { parentsLine, readParents } from './member-config.ts';
 
 /**
- * Forms the cluster in the order of LXD's documentation: a preseed bootstraps the first node, then each other node
- * joins with its own preseed. They join one after the other, because one of three parallel joins hung forever. Existing
- * members are not changed. A node that has run but is not a member may have a half-finished join, so it is reset first.
+ * Plans the deployment of an LXD or Incus cluster, in the order of LXD's documentation: a preseed bootstraps the first
+ * node, then each other node joins with its own preseed. The nodes join one at a time, because one of three parallel
+ * joins hung forever.
+ * The same plan finishes an interrupted deployment. Existing members are not changed. A node that has run before but is
+ * not a member may have a half-finished join, so it is reset first.
  */
 export function deploySteps(dialect: Dialect, lab: Lab): readonly Step[] {
   const { request, subnets, image } = lab;
   const settings = readSettings(dialect, request);
-  const places = requestedNodes(request, lab.found).map((node) => placeOf(node, subnets));
+  const nodeAddresses = requestedNodes(request, lab.found).map((node) => placeOf(node, subnets));
   const kind = lxdNode(request, image);
-  const ground = [...imageAndNetworkSteps(request, subnets, dialect.kind, kind), nodesStep(request, places, kind)];
-  if (!settings.form) return [...ground, readyStep(dialect, places)];
+  const infrastructureSteps = [
+    ...imageAndNetworkSteps(request, subnets, dialect.kind, kind),
+    nodesStep(request, nodeAddresses, kind),
+  ];
+  if (!settings.form) return [...infrastructureSteps, readyStep(dialect, nodeAddresses)];
   const members = membersOf(lab);
-  const first = places.find(({ node }) => node === peerAmong(lab, members)) ?? places[0];
+  const first = nodeAddresses.find(({ node }) => node === peerAmong(lab, members)) ?? nodeAddresses[0];
   if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
-  const missing = places.filter(({ node }) => !members.has(node));
-  const joining = missing.filter(({ node }) => node !== first.node);
-  const ran = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
-  const interrupted = missing.filter(({ node }) => ran.has(node));
+  const nonMembers = nodeAddresses.filter(({ node }) => !members.has(node));
+  const joining = nonMembers.filter(({ node }) => node !== first.node);
+  const startedBefore = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
+  const interrupted = nonMembers.filter(({ node }) => startedBefore.has(node));
   return [
     ...interrupted.flatMap(({ node }) => foreignVoterGuard({ ...lab, node, force: false })),
-    ...ground,
+    ...infrastructureSteps,
     ...(interrupted.length === 0 ? [] : [resetStep(dialect, interrupted, members.size > 0 ? first.node : null)]),
     ...(members.size > 0
-      ? readySteps(dialect, missing, interrupted)
-      : [bootstrapStep(dialect, first, places, settings)]),
+      ? readySteps(dialect, nonMembers, interrupted)
+      : [bootstrapStep(dialect, first, nodeAddresses, settings)]),
     ...secretSteps(dialect, first, settings, { isMember: members.size > 0, joins: joining.length > 0 }),
     ...(members.size > 0 && joining.length > 0 && uses(settings.join, 'TOKEN')
       ? [onlineStep(dialect, first.node)]
       : []),
-    ...joining.flatMap((place) => joinSteps(dialect, first, place, settings)),
+    ...joining.flatMap((addresses) => joinSteps(dialect, first, addresses, settings)),
     healthStep(
       dialect,
-      places.map(({ node }) => node),
+      nodeAddresses.map(({ node }) => node),
       members.size === 0,
     ),
   ];
 }
 
-/** Waits for the missing members that were not reset, because they may only just have been started. */
-function readySteps(dialect: Dialect, missing: readonly LxdNode[], wereReset: readonly LxdNode[]): readonly Step[] {
-  const places = missing.filter((place) => !wereReset.includes(place));
-  return places.length === 0 ? [] : [readyStep(dialect, places)];
+/**
+ * Returns the step that waits for the daemons of nodes that are not members yet, which may only just have started.
+ * Nodes that were reset are skipped, because the reset already waits.
+ */
+function readySteps(dialect: Dialect, nonMembers: readonly LxdNode[], wereReset: readonly LxdNode[]): readonly Step[] {
+  const nodeAddresses = nonMembers.filter((addresses) => !wereReset.includes(addresses));
+  return nodeAddresses.length === 0 ? [] : [readyStep(dialect, nodeAddresses)];
 }
 
-/** Waits until the daemons serve requests. */
-export function readyStep(dialect: Dialect, places: readonly LxdNode[]): StepOf<'commands'> {
-  const names = places.length === 1 ? `:${places[0]?.node}` : '';
+/** Returns the step that waits until the daemons of these nodes serve requests. */
+export function readyStep(dialect: Dialect, nodeAddresses: readonly LxdNode[]): StepOf<'commands'> {
+  const names = nodeAddresses.length === 1 ? `:${nodeAddresses[0]?.node}` : '';
   return commandsStep(
     `ready${names}`,
     'Wait for the daemons',
-    places.map(({ node }) => [waitReady(dialect, node, 40)]),
+    nodeAddresses.map(({ node }) => [waitReady(dialect, node, 40)]),
     { explain: explainer(dialect) },
   );
 }
 
-/** Bootstraps the cluster on the first node while the other daemons start. */
-function bootstrapStep(dialect: Dialect, first: LxdNode, places: readonly LxdNode[], settings: LxdSettings): Step {
-  const ready = readyStep(dialect, places);
+/** Returns the step that bootstraps the cluster on the first node while the other daemons start. */
+function bootstrapStep(
+  dialect: Dialect,
+  first: LxdNode,
+  nodeAddresses: readonly LxdNode[],
+  settings: LxdSettings,
+): Step {
+  const ready = readyStep(dialect, nodeAddresses);
   const { bootstrap, offlineThreshold } = settings;
-  const form: readonly NodeCommand[] = [
+  const bootstrapCommands: readonly NodeCommand[] = [
     ...(uses(bootstrap, 'PASSWORD') ? [makePassword(first.node)] : []),
     preseed(dialect, first.node, fillBootstrap(settings, first)),
     ...(offlineThreshold === defaultThreshold
@@ -94,13 +107,14 @@ function bootstrapStep(dialect: Dialect, first: LxdNode, places: readonly LxdNod
     timeout: joinTimeout,
     again: retryBootstrap(dialect, first),
     explain: explainer(dialect, 'bootstrap'),
-    chains: ready.chains.map((chain) => (chain[0]?.node === first.node ? [...chain, ...form] : chain)),
+    chains: ready.chains.map((chain) => (chain[0]?.node === first.node ? [...chain, ...bootstrapCommands] : chain)),
     asNodesStart: true,
   };
 }
 
 /**
- * What joins need besides tokens. The cluster stores only a hash of the password, so finishing a lab sets a new one.
+ * Returns the step that captures the cluster certificate and the trust password, if the join preseed uses them. The
+ * cluster stores only a hash of the password, so finishing an interrupted deployment sets a new one.
  */
 function secretSteps(
   dialect: Dialect,
@@ -123,25 +137,27 @@ function secretSteps(
 }
 
 /**
- * Creates a token if the preseed uses one, then joins the node. LXD has no time limit for joins; here one that hangs is
- * repeated once.
- * @param undo only for a node that is added to a running lab
+ * Returns the steps that create a token, if the preseed uses one, and then join the node. LXD has no timeout for joins;
+ * here a join that hangs is retried once.
+ * @param first the existing member that the node contacts
+ * @param undo the rollback commands; only given for a node that is added to a running lab
  */
 export function joinSteps(
   dialect: Dialect,
   first: LxdNode,
-  place: LxdNode,
+  addresses: LxdNode,
   { join }: LxdSettings,
   undo?: readonly NodeCommand[],
 ): readonly Step[] {
-  const { node } = place;
-  const api = apiAddress(place);
-  // A new cluster has only the networks of its preseed, and a custom preseed is used as it is.
+  const { node } = addresses;
+  const api = apiAddress(addresses);
+  // Incus refuses a join without the `parent` of each network. They are only added when a running lab grows: a new
+  // cluster has only the networks of its preseed, and a custom preseed is used unchanged.
   const needsParents = dialect.kind === 'incus' && undo !== undefined && join === joinTemplate('token');
   const chain = [
     ...(needsParents ? [readParents(dialect, first.node)] : []),
     ...(api === null ? [] : [setConfig(dialect, node, 'core.https_address', `${api}:8443`)]),
-    preseed(dialect, node, [...fillJoin(join, place, first), ...(needsParents ? ['  ', parentsLine] : [])]),
+    preseed(dialect, node, [...fillJoin(join, addresses, first), ...(needsParents ? ['  ', parentsLine] : [])]),
   ];
   return [
     ...(uses(join, 'TOKEN')
@@ -155,7 +171,7 @@ export function joinSteps(
     commandsStep(`join:${node}`, `Join ${node}`, [chain], {
       explain: explainer(dialect),
       timeout: joinTimeout,
-      again: retryJoin(dialect, first, place, join),
+      again: retryJoin(dialect, first, addresses, join),
       retryGuard: joinGuard(dialect, node),
       ...(undo === undefined ? {} : { undo }),
     }),
@@ -163,75 +179,83 @@ export function joinSteps(
 }
 
 /**
- * Resets nodes that are not members. A join that hung or was interrupted has left rows, certificates and pools there.
- * Their containers are kept, so that no node is lost if this is interrupted.
- * @param peer a member, if there is a cluster
+ * Returns the step that resets nodes which are not members, because a join that hung or was interrupted leaves rows,
+ * certificates and pools on them. Their containers are kept, so that no node is lost if this step is interrupted.
+ * @param peer a member, or null if there is no cluster yet
  */
-export function resetStep(dialect: Dialect, places: readonly LxdNode[], peer: string | null): Step {
-  const names = places.map(({ node }) => node);
+export function resetStep(dialect: Dialect, nodeAddresses: readonly LxdNode[], peer: string | null): Step {
+  const names = nodeAddresses.map(({ node }) => node);
   return commandsStep(
     names.length === 1 ? `empty:${names[0]}` : 'empty',
     `Reset ${names.join(', ')}, which did not finish joining`,
-    places.map((place) => [
-      refuseWithStored(dialect, place.node),
-      ...(peer === null ? resetNode(dialect, place.node) : resetJoining(dialect, peer, place)),
+    nodeAddresses.map((addresses) => [
+      refuseWithStored(dialect, addresses.node),
+      ...(peer === null ? resetNode(dialect, addresses.node) : resetJoining(dialect, peer, addresses)),
     ]),
     { explain: explainer(dialect), undo: names.map((node) => on(node, 'sv', 'up', dialect.service)), undoAtOnce: true },
   );
 }
 
 /**
- * Nodes that are members, according to the list of any member. Without a list, each node that has run must confirm that
- * it has no database.
- * @throws LabError 'source/silent' if one does not respond, because an existing cluster must not be formed again
+ * Returns the nodes that are cluster members, according to the member list of any daemon. If there is no list, a node
+ * counts as a member if it has a replica of the database, and every node that has run must respond.
+ * @throws LabError 'source/silent' if such a node does not respond, because an existing cluster must not be formed
+ *   again
  */
 export function membersOf({ found, view }: LabNow): ReadonlySet<string> {
   if (view === null) return new Set();
-  const listed = byNode(view)
+  const listedNames = byNode(view)
     .members.filter(({ role }) => role !== 'PENDING')
     .map(({ name }) => name);
-  if (listed.length > 0) return new Set(listed);
-  const ran = found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node);
+  if (listedNames.length > 0) return new Set(listedNames);
+  const startedBefore = found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node);
   const replicas = view.databases.find(({ id }) => id === 'dqlite')?.replicas ?? [];
-  const silent = ran.filter((name) => replicas.find(({ node }) => node === name)?.answers !== true);
-  if (silent.length > 0) {
+  const unresponsive = startedBefore.filter((name) => replicas.find(({ node }) => node === name)?.answers !== true);
+  if (unresponsive.length > 0) {
     throw new LabError(
       'source/silent',
-      `${silent.join(', ')} did not respond, so it is unknown whether there is a cluster.`,
+      `${unresponsive.join(', ')} did not respond, so it is unknown whether there is a cluster.`,
       {
-        fix: `Restart ${silent.join(', ')}, then finish the lab.`,
+        fix: `Restart ${unresponsive.join(', ')}, then finish the lab.`,
       },
     );
   }
   return new Set(replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node));
 }
 
-/** A member that responds, if possible the leader. It creates tokens and knows the certificate. */
-export function peerAmong({ view, found }: LabNow, members: ReadonlySet<string>, but?: string): string | null {
-  const running = found.nodes.filter(({ state, node }) => state === 'running' && node !== but).map(({ node }) => node);
-  const able = bestLinked(
+/**
+ * Chooses the running member on which to run cluster commands, e.g. to create tokens. Prefers the leader, then any
+ * member whose API responds. Returns null if no member is running.
+ * @param excluded a node that must not be chosen
+ */
+export function peerAmong({ view, found }: LabNow, members: ReadonlySet<string>, excluded?: string): string | null {
+  const running = found.nodes
+    .filter(({ state, node }) => state === 'running' && node !== excluded)
+    .map(({ node }) => node);
+  const candidates = bestLinked(
     view,
     running.filter((node) => members.has(node)),
   );
-  const answering = able.filter((node) => serving(view).includes(node));
-  const leader = view === null ? null : leaderOf(view);
-  return answering.find((node) => node === leader) ?? answering[0] ?? able[0] ?? null;
+  const responsive = candidates.filter((node) => serving(view).includes(node));
+  const leader = view === null ? null : findLeader(view);
+  return responsive.find((node) => node === leader) ?? responsive[0] ?? candidates[0] ?? null;
 }
 
-function leaderOf(view: LabView): string | null {
+function findLeader(view: LabView): string | null {
   const database = view.databases.find(({ id }) => id === 'dqlite');
   return database === undefined ? null : quorumOf(database).leader;
 }
 
+/** Builds the command that generates a random trust password and captures it. */
 const makePassword = (node: string): NodeCommand => ({
   ...on(node, 'cat', '/proc/sys/kernel/random/uuid'),
   capture: { name: password.captured, secret: true },
 });
 
 /**
- * Doubles every line break, as LXD's documentation does, so that the certificate fits between YAML's double quotes. The
- * documentation uses `server.crt`, but in 5.0 that is another certificate:
- * `x509: certificate is valid for 127.0.0.1, ::1, not …`.
+ * Builds the command that captures the cluster certificate with every line break doubled, as LXD's documentation does,
+ * so that it fits between YAML's double quotes. The documentation uses `server.crt`, but in 5.0 that is a different
+ * certificate: `x509: certificate is valid for 127.0.0.1, ::1, not …`.
  */
 const readCertificate = ({ folder }: Dialect, node: string): NodeCommand => ({
   ...on(node, 'sed', String.raw`:a;N;$!ba;s/\n/\n\n/g`, `${folder}/cluster.crt`),

@@ -1,9 +1,9 @@
-/** The names in which Incus, a fork of LXD 5.0, differs from LXD. Everything else is the same code. */
+/** The names and paths that differ between LXD and Incus, a fork of LXD 5.0. Both recipes share all other code. */
 export interface Dialect {
   readonly kind: 'lxd' | 'incus';
-  /** The product, e.g. `LXD`. */
+  /** The product's name, e.g. `LXD`. */
   readonly title: string;
-  /** Command for users. */
+  /** The client command for users. */
   readonly client: 'lxc' | 'incus';
   /** Command for administrators: `lxd`, as in `lxd init`, or `incus admin`. */
   readonly admin: readonly string[];
@@ -11,16 +11,16 @@ export interface Dialect {
   readonly service: 'lxd' | 'incus';
   /** Name of the daemon's process, for `pkill -x`. */
   readonly daemon: 'lxd' | 'incusd';
-  /** Folder with the data of the daemon. */
+  /** The daemon's data directory. */
   readonly folder: string;
   /** Unix socket of the REST API, which needs no certificate. */
   readonly socket: string;
-  /** SQLite file with what a member knows without the others, e.g. its list of Raft servers. */
+  /** The SQLite file with the member's local state, which is readable without quorum, e.g. its list of Raft servers. */
   readonly localDatabase: string;
   /**
-   * A patch that only the next version records in the table `patches` of `localDatabase`. If it is there, the next
-   * version has used the data. Found by comparing the data before and after upgrades of Debian's LXD 5.0.2-5 to
-   * 5.0.2+git20231211, and of Incus 6.0 to the version in the image `incus-next`.
+   * The name of a database patch that only the next version records in the table `patches` of `localDatabase`. Its
+   * presence shows that the next version has used the data. It was found by comparing the data before and after
+   * upgrades of Debian's LXD 5.0.2-5 to 5.0.2+git20231211, and of Incus 6.0 to the version in the image `incus-next`.
    */
   readonly nextPatch: string;
   readonly log: string;
@@ -31,7 +31,7 @@ export interface Dialect {
    * (`cannot set 'core.trust_password'…: unknown key`).
    */
   readonly hasPassword: boolean;
-  /** The keys of a preseed (`InitPreseed` in the API). The product refuses all others. */
+  /** The top-level keys of a preseed (`InitPreseed` in the API). The product rejects all others. */
   readonly preseedKeys: readonly string[];
 }
 

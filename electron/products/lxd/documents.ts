@@ -8,7 +8,7 @@ import { fillBootstrap, fillJoin, templateForAdded, withPlaceholders } from './f
 import { placeholders, uses, type Placeholder } from './preseed.ts';
 import { readSettings, type LxdSettings } from './settings.ts';
 
-/** Explanations for placeholders whose values are not stored. */
+/** The notes for placeholders that stay in a node's preseed because their values are not stored. */
 const explanations: Partial<Record<Placeholder, (node: string) => string>> = {
   TOKEN: (node) => `\`$TOKEN\`: created for ${node} by \`cluster add\`. It worked only once and is not stored.`,
   PASSWORD: () => '`$PASSWORD`: generated during the deploy. The cluster stores only its hash.',
@@ -18,8 +18,9 @@ const explanations: Partial<Record<Placeholder, (node: string) => string>> = {
 };
 
 /**
- * The preseeds of a lab: a pair of templates that deploys the same lab again, and the preseed of each node. They come
- * from the functions that the plans use. Empty if the nodes do not form a cluster, because then there were no preseeds.
+ * Returns the preseeds of an LXD or Incus lab as documents for the user: the two templates that deploy the same lab
+ * again, and the preseed that each node received. They are rebuilt with the functions that the plans use. Returns none
+ * if the nodes do not form a cluster, because no preseeds were used then.
  */
 export function documentsOf(
   dialect: Dialect,
@@ -31,32 +32,51 @@ export function documentsOf(
   const bootstrap = withPlaceholders(fillBootstrap(settings, first), first.node);
   const joined = found.nodes.filter(({ node }) => node !== first.node);
   return [
-    template('bootstrap.yaml', 'bootstrapPreseed', settings.bootstrap),
-    template('join.yaml', 'joinPreseed', settings.join),
-    given('bootstrap', first.node, bootstrap),
+    templateDocument('bootstrap.yaml', 'bootstrapPreseed', settings.bootstrap),
+    templateDocument('join.yaml', 'joinPreseed', settings.join),
+    nodeDocument('bootstrap', first.node, bootstrap),
     ...joined.map(({ node, labels }) => {
       const isAdded = labels[label.added] !== undefined || placeOf(node, subnets).number > request.nodes;
-      const words = fillJoin(joinOf(settings, isAdded), placeOf(node, subnets), isAdded ? null : first);
-      const asks = !isAdded && uses(settings.join, 'BOOTSTRAP_ADDRESS');
-      return given('join', node, withPlaceholders(words, node), asks ? [finished(first.node)] : []);
+      const filled = fillJoin(getJoinTemplate(settings, isAdded), placeOf(node, subnets), isAdded ? null : first);
+      const usesPeerAddress = !isAdded && uses(settings.join, 'BOOTSTRAP_ADDRESS');
+      return nodeDocument(
+        'join',
+        node,
+        withPlaceholders(filled, node),
+        usesPeerAddress ? [describeContactedMember(first.node)] : [],
+      );
     }),
   ];
 }
 
-const joinOf = (settings: LxdSettings, isAdded: boolean) => (isAdded ? templateForAdded(settings) : settings.join);
+const getJoinTemplate = (settings: LxdSettings, isAdded: boolean) =>
+  isAdded ? templateForAdded(settings) : settings.join;
 
-/** If a lab was finished after a crash, a member contacted the leader at that time, which is not stored. */
-const finished = (node: string) =>
+/**
+ * Returns the note on which member a node contacted. If a deployment was finished after a crash, the node contacted the
+ * leader of that time, which is not stored.
+ */
+const describeContactedMember = (node: string) =>
   `It contacted ${node}, as in every deploy, or another member if the lab was finished later.`;
 
-function template(name: string, setting: string, text: string): LabDocument {
-  const used = placeholders.filter((word) => uses(text, word)).map((word) => `\`$${word}\``);
+function templateDocument(name: string, setting: string, text: string): LabDocument {
+  const used = placeholders
+    .filter((placeholder) => uses(text, placeholder))
+    .map((placeholder) => `\`$${placeholder}\``);
   const note = used.length === 0 ? '' : `Filled in on each node: ${used.join(', ')}.`;
   return { name, node: null, text: ended(text), note, setting };
 }
 
-function given(verb: 'bootstrap' | 'join', node: string, text: string, notes: readonly string[] = []): LabDocument {
-  const gone = placeholders.filter((word) => uses(text, word)).map((word) => explanations[word]?.(node) ?? '');
-  const note = [...gone, ...notes].filter((sentence) => sentence !== '').join(' ');
+/** Builds the document with the preseed that one node received, with a note on each placeholder that is left in it. */
+function nodeDocument(
+  verb: 'bootstrap' | 'join',
+  node: string,
+  text: string,
+  notes: readonly string[] = [],
+): LabDocument {
+  const placeholderNotes = placeholders
+    .filter((placeholder) => uses(text, placeholder))
+    .map((placeholder) => explanations[placeholder]?.(node) ?? '');
+  const note = [...placeholderNotes, ...notes].filter((sentence) => sentence !== '').join(' ');
   return { name: `${verb}-${node}.yaml`, node, text: ended(text), note };
 }

@@ -1,16 +1,17 @@
 import type { Explanation, NodeCommand } from '../../core/steps/step.ts';
 import type { Dialect } from './dialect.ts';
 
-type Known = readonly [RegExp, (node: string, dialect: Dialect) => Explanation];
+/** A pattern in a command's output, and the function that explains it. */
+type KnownError = readonly [RegExp, (node: string, dialect: Dialect) => Explanation];
 
-/** What Quorate's own check prints before a node is reset. */
+/** The message that Quorate's own check prints when it refuses to reset a node that has instances or volumes. */
 export const wouldErase = 'A reset would erase these.';
 
 /**
  * Explanations for errors of LXD that are hard to understand. The error itself is shown as it was printed. The patterns
  * match LXD 5.0.2 and Incus 6.0.4, as recorded in `test/fixtures/lxd/`.
  */
-const errors: readonly Known[] = [
+const knownErrors: readonly KnownError[] = [
   [
     new RegExp(wouldErase),
     (node) => ({
@@ -117,17 +118,22 @@ const errors: readonly Known[] = [
   ],
 ];
 
-/** Explains errors in the steps of a plan. @param what the purpose of the plan's preseed, for one that hangs */
-export function explainer(dialect: Dialect, what: 'bootstrap' | 'join' = 'join') {
+/**
+ * Returns the `explain` function for the steps of a plan, which turns the output of a failed command into a message and
+ * a fix, or null for an unknown error.
+ * @param preseedPurpose what the plan's preseed does, for the message about a preseed that hangs
+ */
+export function explainer(dialect: Dialect, preseedPurpose: 'bootstrap' | 'join' = 'join') {
   return (output: string, command: NodeCommand, timedOut: boolean): Explanation | null => {
-    if (timedOut && command.words.includes('--preseed')) return hanging(dialect, command.node, what);
-    return errors.find(([pattern]) => pattern.test(output))?.[1](command.node, dialect) ?? null;
+    if (timedOut && command.words.includes('--preseed'))
+      return explainHangingPreseed(dialect, command.node, preseedPurpose);
+    return knownErrors.find(([pattern]) => pattern.test(output))?.[1](command.node, dialect) ?? null;
   };
 }
 
-function hanging({ title }: Dialect, node: string, what: 'bootstrap' | 'join'): Explanation {
-  const message = `The ${what} of ${node} hangs. ${title} itself has no time limit for it.`;
-  if (what === 'bootstrap') return { message, fix: `Retry. This resets ${node} and bootstraps it again.` };
+function explainHangingPreseed({ title }: Dialect, node: string, preseedPurpose: 'bootstrap' | 'join'): Explanation {
+  const message = `The ${preseedPurpose} of ${node} hangs. ${title} itself has no time limit for it.`;
+  if (preseedPurpose === 'bootstrap') return { message, fix: `Retry. This resets ${node} and bootstraps it again.` };
   return {
     message,
     fix: `Retry. This resets ${node}, deletes the row that its join left in the table \`nodes\` (state 1, which no list shows), and joins it again.`,

@@ -4,40 +4,45 @@ import { apiAddress, clusterAddress, type LxdNode } from './nodes.ts';
 import { fill, joinTemplate, uses, type Placeholder } from './preseed.ts';
 import type { LxdSettings } from './settings.ts';
 
-/** Values that only exist during a deploy. The plans capture them, and they are not stored. */
+/**
+ * A reference to the trust password. The password, the certificate and the tokens only exist during a deployment: the
+ * plan captures them from commands, and they are not stored.
+ */
 export const password = { captured: 'password' } as const satisfies Word;
+/** A reference to the captured cluster certificate. */
 export const certificate = { captured: 'certificate' } as const satisfies Word;
 const token = (node: string) => ({ captured: tokenOf(node) });
 
-/** The preseed of the first node, which creates the cluster. */
+/** Fills in the preseed of the first node, which creates the cluster. */
 export function fillBootstrap({ bootstrap }: Pick<LxdSettings, 'bootstrap'>, first: LxdNode): readonly Word[] {
-  return fill(bootstrap, { ...known(first), PASSWORD: password });
+  return fill(bootstrap, { ...getNodeValues(first), PASSWORD: password });
 }
 
 /**
- * The preseed of another node.
- * @param peer the member that it contacts; null if unknown, which keeps the placeholder
+ * Fills in the preseed of a joining node.
+ * @param join the template
+ * @param peer the member that the node contacts; null if unknown, which leaves the placeholder in the text
  */
-export function fillJoin(join: string, place: LxdNode, peer: LxdNode | null): readonly Word[] {
+export function fillJoin(join: string, addresses: LxdNode, peer: LxdNode | null): readonly Word[] {
   return fill(join, {
-    ...known(place),
+    ...getNodeValues(addresses),
     ...(peer === null ? {} : { BOOTSTRAP_ADDRESS: clusterAddress(peer) }),
-    TOKEN: token(place.node),
+    TOKEN: token(addresses.node),
     CERTIFICATE: certificate,
     PASSWORD: password,
   });
 }
 
 /**
- * The template for a node that is added later. It always uses a token, because only a hash of the trust password is
- * stored.
+ * Returns the join template for a node that is added to a running lab. It always uses a token, because only a hash of
+ * the trust password is stored.
  */
 export const templateForAdded = ({ join }: Pick<LxdSettings, 'join'>): string =>
   uses(join, 'TOKEN') ? join : joinTemplate('token');
 
-/** The text with placeholders instead of captured values. */
+/** Turns a filled-in preseed into text for display, with placeholders instead of the captured values. */
 export function withPlaceholders(words: readonly Word[], node: string): string {
-  const open: readonly (readonly [Placeholder, { readonly captured: string }])[] = [
+  const captures: readonly (readonly [Placeholder, { readonly captured: string }])[] = [
     ['TOKEN', token(node)],
     ['CERTIFICATE', certificate],
     ['PASSWORD', password],
@@ -45,14 +50,15 @@ export function withPlaceholders(words: readonly Word[], node: string): string {
   return words
     .map((word) => {
       if (typeof word === 'string') return word;
-      const named = open.find(([, one]) => one.captured === word.captured);
-      return named === undefined ? '' : `$${named[0]}`;
+      const match = captures.find(([, one]) => one.captured === word.captured);
+      return match === undefined ? '' : `$${match[0]}`;
     })
     .join('');
 }
 
-const known = (place: LxdNode): Partial<Record<Placeholder, Word>> => ({
-  NODE: place.node,
-  ADDRESS: clusterAddress(place),
-  ...(apiAddress(place) === null ? {} : { API_ADDRESS: apiAddress(place) ?? '' }),
+/** Returns the placeholder values that are known before the plan runs: the node's name and addresses. */
+const getNodeValues = (addresses: LxdNode): Partial<Record<Placeholder, Word>> => ({
+  NODE: addresses.node,
+  ADDRESS: clusterAddress(addresses),
+  ...(apiAddress(addresses) === null ? {} : { API_ADDRESS: apiAddress(addresses) ?? '' }),
 });

@@ -12,9 +12,11 @@ import { byNode } from './members.ts';
 const defaults = { voters: 3, standbys: 2 } as const;
 
 /**
- * Waits until exactly these nodes are members, LXD calls them Online, one leads, and all roles are final.
- * @param isNew the cluster has just been formed. Later, users may have changed the number of voters, and a cluster that
- *   shrank to two has a spare
+ * Returns the step that waits until an LXD cluster is healthy: exactly these nodes are members, all are Online, there
+ * is a leader, and all database roles are assigned.
+ * @param isNew whether the cluster has just been formed; only then are the exact default numbers of voters and
+ *   stand-bys required. Later, users may have changed the number of voters, and a cluster that shrank to two has a
+ *   spare
  */
 export function healthStep(dialect: Dialect, nodes: readonly string[], isNew: boolean): StepOf<'wait'> {
   return {
@@ -28,26 +30,26 @@ export function healthStep(dialect: Dialect, nodes: readonly string[], isNew: bo
 }
 
 /**
- * Waits until a new member is Online. If all other members are Online, too, it also waits until all roles are final.
- * Another member that is offline or evacuated does not make the join fail.
+ * Returns the step that waits until a new member is Online. If all other members are Online too, it also waits until
+ * all roles are assigned. Another member that is offline or evacuated does not make the join fail.
  */
 export function joinedStep(dialect: Dialect, nodes: readonly string[], node: string): Step {
   return {
     ...healthStep(dialect, nodes, false),
     title: `Wait until ${node} is Online`,
-    unmet: (seen) => {
-      const view = byNode(seen);
-      const isAway = view.members.some(({ name, status }) => name !== node && status !== 'Online');
-      return missingJoin(view, node, 'Online') ?? (isAway ? null : missingHealth(view, nodes, false));
+    unmet: (labView) => {
+      const view = byNode(labView);
+      const isAnotherMemberDown = view.members.some(({ name, status }) => name !== node && status !== 'Online');
+      return missingJoin(view, node, 'Online') ?? (isAnotherMemberDown ? null : missingHealth(view, nodes, false));
     },
   };
 }
 
 /**
- * Waits until LXD calls a member Online, because otherwise it creates no tokens
- * (`There are no online cluster members`). Right after all daemons have started, there may be none: the first round of
- * heartbeats takes half the offline threshold less 3 s, and is written at its end (lxd/cluster/heartbeat.go of LXD
- * 5.0).
+ * Returns the step that waits until LXD reports a member as Online, because otherwise it creates no tokens
+ * (`There are no online cluster members`). Right after all daemons have started, no member may be Online: the first
+ * round of heartbeats takes half the offline threshold minus 3 s, and is only recorded at its end
+ * (lxd/cluster/heartbeat.go of LXD 5.0).
  */
 export function onlineStep(dialect: Dialect, node: string): Step {
   return {
@@ -61,7 +63,7 @@ export function onlineStep(dialect: Dialect, node: string): Step {
   };
 }
 
-/** Null if the product currently calls the member on this node Online. */
+/** Returns why the member on this node does not count as Online yet, or null if it is Online. */
 export function missingOnlineStatus(view: LabView, node: string): string | null {
   const member = byNode(view).members.find(({ name }) => name === node);
   if (member === undefined) return `${node} is not in the list of members`;
@@ -69,7 +71,7 @@ export function missingOnlineStatus(view: LabView, node: string): string | null 
   return member.status === 'Online' ? null : `${node} is ${member.status ?? 'not known yet'}`;
 }
 
-/** Null if nothing is missing. */
+/** Returns the first unmet health condition, or null if the cluster is healthy. */
 function missingHealth(view: LabView, nodes: readonly string[], isNew: boolean): string | null {
   return missingMembership(view, nodes) ?? missingStatus(view, 'Online') ?? missingRoles(view, nodes.length, isNew);
 }
@@ -77,15 +79,15 @@ function missingHealth(view: LabView, nodes: readonly string[], isNew: boolean):
 function missingRoles(view: LabView, count: number, isNew: boolean): string | null {
   const database = view.databases.find(({ id }) => id === 'dqlite');
   if (database === undefined) return 'no response from the database yet';
-  const leader = missingLeader(database);
-  if (leader !== null) return leader;
-  const silent = database.replicas.filter(({ answers }) => !answers).map(({ node }) => node);
-  if (silent.length > 0) return `${database.short} does not respond on ${silent.join(', ')}`;
+  const leaderProblem = missingLeader(database);
+  if (leaderProblem !== null) return leaderProblem;
+  const unresponsive = database.replicas.filter(({ answers }) => !answers).map(({ node }) => node);
+  if (unresponsive.length > 0) return `${database.short} does not respond on ${unresponsive.join(', ')}`;
   const { state } = quorumOf(database);
   if (state !== 'quorum') return `${database.short}: ${state}`;
-  // LXD's list is updated immediately. Each member's own copy follows within a second.
-  const of = (...words: readonly string[]) => view.members.filter(({ role }) => words.includes(role)).length;
-  const actual = { voters: of('leader', 'voter'), standbys: of('stand-by') };
+  // Count the roles in LXD's member list, which is updated immediately. Each member's own list follows within a second.
+  const countWithRole = (...roles: readonly string[]) => view.members.filter(({ role }) => roles.includes(role)).length;
+  const actual = { voters: countWithRole('leader', 'voter'), standbys: countWithRole('stand-by') };
   const expected = {
     voters: count >= defaults.voters ? defaults.voters : 1,
     standbys: count === 2 ? 1 : Math.min(Math.max(count - defaults.voters, 0), defaults.standbys),

@@ -1,5 +1,5 @@
 import { incusDialect } from './dialect.ts';
 import { recipeOf } from './recipe-of.ts';
 
-/** Incus 6.0 of Debian 13. */
+/** The recipe for Incus 6.0 of Debian 13. */
 export const incus = recipeOf(incusDialect);

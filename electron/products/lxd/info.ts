@@ -7,11 +7,14 @@ import { dqlite } from './traits.ts';
 import { lxdWarnings } from './warning-codes.ts';
 import { apiPort } from './commands.ts';
 
-/** The database with members, instances, pools and networks. */
-const databaseOf = ({ title }: Dialect) =>
+/** Describes the global dqlite database, which holds the members, instances, pools and networks. */
+const describeDatabase = ({ title }: Dialect) =>
   ({ id: 'dqlite', title: `${title} database`, short: 'dqlite', ...dqlite }) as const;
 
-/** The description of LXD or Incus for Home and the command line. */
+/**
+ * Builds the description of the LXD or Incus recipe for the Home screen and the command line: its texts, settings,
+ * example commands and privileges.
+ */
 export function infoOf(dialect: Dialect): Omit<RecipeInfo, 'actions'> {
   const { kind, title, client } = dialect;
   const admin = dialect.admin.join(' ');
@@ -21,9 +24,9 @@ export function infoOf(dialect: Dialect): Omit<RecipeInfo, 'actions'> {
     purpose: purposes[kind],
     summary: summaries[kind],
     defaultNodes: 3,
-    databases: [databaseOf(dialect)],
+    databases: [describeDatabase(dialect)],
     warnings: lxdWarnings,
-    parameters: parametersOf(dialect),
+    parameters: buildParameters(dialect),
     console: [
       `${client} cluster list`,
       `${client} cluster show node-1`,
@@ -35,8 +38,8 @@ export function infoOf(dialect: Dialect): Omit<RecipeInfo, 'actions'> {
       `${client} list`,
       `${admin} init`,
     ],
-    connections: [connectionOf(dialect)],
-    privileges: privilegesOf(dialect),
+    connections: [buildConnection(dialect)],
+    privileges: listPrivileges(dialect),
     canResize: true,
     documents: {
       title: 'Preseeds',
@@ -55,9 +58,9 @@ const summaries = {
   incus: 'The community fork of LXD, set up in the same way: bootstrap, tokens, joins.',
 } as const;
 
-function parametersOf({ admin, title, hasPassword }: Dialect): readonly Parameter[] {
+function buildParameters({ admin, title, hasPassword }: Dialect): readonly Parameter[] {
   const init = `${admin.join(' ')} init`;
-  const words = placeholders.filter((word) => hasPassword || word !== 'PASSWORD').map((word) => `$${word}`);
+  const placeholderNames = placeholders.filter((word) => hasPassword || word !== 'PASSWORD').map((word) => `$${word}`);
   return [
     {
       key: 'form',
@@ -109,7 +112,7 @@ function parametersOf({ admin, title, hasPassword }: Dialect): readonly Paramete
     {
       key: 'bootstrapPreseed',
       title: 'Bootstrap preseed, for the first node',
-      help: `Your own YAML for \`${init} --preseed\` on the first node. Leave it empty to use the one from Quorate. ${words.join(', ')} are replaced.`,
+      help: `Your own YAML for \`${init} --preseed\` on the first node. Leave it empty to use the one from Quorate. ${placeholderNames.join(', ')} are replaced.`,
       type: 'text',
       default: '',
       max: 20_000,
@@ -129,7 +132,7 @@ function parametersOf({ admin, title, hasPassword }: Dialect): readonly Paramete
   ];
 }
 
-function privilegesOf({ title }: Dialect): readonly Privilege[] {
+function listPrivileges({ title }: Dialect): readonly Privilege[] {
   return [
     { text: `NET_ADMIN: bridges of ${title} networks` },
     { text: 'NET_RAW: dnsmasq announces IPv6 prefixes, and `ping` works' },
@@ -148,10 +151,10 @@ function privilegesOf({ title }: Dialect): readonly Privilege[] {
 }
 
 /**
- * The client on the user's computer, with the lab as a remote. LXD 5.0 takes the token of a client in place of the
- * trust password.
+ * Returns the commands that add the lab as a remote to the client on the user's computer. LXD 5.0 takes a client's
+ * token in place of the trust password.
  */
-function connectionOf({ title, client, hasPassword }: Dialect): Connection {
+function buildConnection({ title, client, hasPassword }: Dialect): Connection {
   const token = `quorate exec -n $lab $node -- ${client} config trust add --quiet ${hasPassword ? '--name ' : ''}$lab`;
   return {
     title,

@@ -1,5 +1,5 @@
 import { lxdDialect } from './dialect.ts';
 import { recipeOf } from './recipe-of.ts';
 
-/** LXD 5.0 of Debian 12, formed and changed as its clustering document does. */
+/** The recipe for LXD 5.0 of Debian 12. It forms and changes the cluster as LXD's clustering documentation does. */
 export const lxd = recipeOf(lxdDialect);

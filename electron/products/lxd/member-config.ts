@@ -7,45 +7,47 @@ import type { NodeCommand, Operator, StepOf } from '../../core/steps/step.ts';
 import { client } from './commands.ts';
 import type { Dialect } from './dialect.ts';
 
-const cluster = v.object({
+const clusterSchema = v.object({
   server_name: v.string(),
   member_config: v.nullable(v.array(v.object({ entity: v.string(), name: v.string(), key: v.string() }))),
 });
-const configured = v.object({ config: v.record(v.string(), v.unknown()) });
+const configSchema = v.object({ config: v.record(v.string(), v.unknown()) });
 
-/** A listener on all addresses, e.g. `:9100`. Any other address belongs to one member. */
+/**
+ * Matches a listener on all addresses, e.g. `:9100`. Any other address belongs to one member and must not be copied.
+ */
 const wildcard = /^(0\.0\.0\.0|\[::\]|)(:\d+)?$/;
 
 /**
- * Gives a new member the member-specific settings of its peer, which a join leaves empty: those of networks, e.g.
- * `parent`, and listeners such as `core.metrics_address`. One that the member refuses, e.g. for an interface that only
- * the peer has, is named in the result.
+ * Returns the step that copies member-specific settings from `peer` to a new member, because a join leaves them empty:
+ * those of networks, e.g. `parent`, and listeners such as `core.metrics_address`. A setting that the new member
+ * rejects, e.g. for an interface that only the peer has, is skipped and named in the step's result.
  */
 export function memberConfigStep(dialect: Dialect, peer: string, node: string): StepOf<'procedure'> {
   async function query<T>(
     operator: Operator,
-    asked: string,
+    queriedNode: string,
     path: string,
     schema: v.GenericSchema<unknown, T>,
   ): Promise<T> {
-    const read = v.safeParse(schema, parsed(await operator.read(client(dialect, asked, 'query', path))));
-    if (read.success) return read.output;
-    throw new LabError('source/unreadable', `The response of ${asked} for ${path} cannot be read.`);
+    const result = v.safeParse(schema, parsed(await operator.read(client(dialect, queriedNode, 'query', path))));
+    if (result.success) return result.output;
+    throw new LabError('source/unreadable', `The response of ${queriedNode} for ${path} cannot be read.`);
   }
   return procedureStep(`config:${node}`, `Give ${node} the member-specific settings of ${peer}`, async (operator) => {
-    const { member_config: keys, server_name: member } = await query(operator, peer, '/1.0/cluster', cluster);
-    const missingAt = async (path: string) => {
-      const theirs = await query(operator, peer, `${path}?target=${encodeURIComponent(member)}`, configured);
-      const own = await query(operator, node, `${path}?target=${node}`, configured);
-      return Object.entries(theirs.config).flatMap(([key, value]) =>
-        typeof value === 'string' && !own.config[key] && value !== '' ? { key, value } : [],
+    const { member_config: keys, server_name: member } = await query(operator, peer, '/1.0/cluster', clusterSchema);
+    const listMissingSettings = async (path: string) => {
+      const peerObject = await query(operator, peer, `${path}?target=${encodeURIComponent(member)}`, configSchema);
+      const nodeObject = await query(operator, node, `${path}?target=${node}`, configSchema);
+      return Object.entries(peerObject.config).flatMap(([key, value]) =>
+        typeof value === 'string' && !nodeObject.config[key] && value !== '' ? { key, value } : [],
       );
     };
-    const changes = (await missingAt('/1.0'))
+    const changes = (await listMissingSettings('/1.0'))
       .filter(({ key, value }) => key.endsWith('_address') && wildcard.test(value))
       .map(({ key, value }) => ({ what: key, words: ['config', 'set', `${key}=${value}`] }));
     for (const name of new Set(keys?.filter(({ entity }) => entity === 'network').map((one) => one.name)))
-      for (const { key, value } of await missingAt(`/1.0/networks/${encodeURIComponent(name)}`))
+      for (const { key, value } of await listMissingSettings(`/1.0/networks/${encodeURIComponent(name)}`))
         changes.push({ what: `${key} of ${name}`, words: ['network', 'set', name, `${key}=${value}`] });
     const results: string[] = [];
     for (const { what, words } of changes) {
@@ -56,12 +58,12 @@ export function memberConfigStep(dialect: Dialect, peer: string, node: string): 
   });
 }
 
-/** The name of the line that {@link readParents} captures. */
+/** A reference to the line that {@link readNetworkParents} captures. */
 export const parentsLine = { captured: 'member-config' } as const;
 
 /**
- * Prints the `member_config` of a preseed with the `parent` of each network of this member, or nothing. Incus refuses a
- * join without them.
+ * Builds the command that prints a preseed's `member_config` line with the `parent` of each network of the member
+ * `peer`, or nothing if no network has one. Incus refuses a join without these values.
  */
 export function readParents({ client: program }: Dialect, peer: string): NodeCommand {
   const script = `cluster=$(${program} query /1.0/cluster)

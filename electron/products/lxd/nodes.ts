@@ -3,26 +3,33 @@ import type { Need } from '../../engines/specs.ts';
 import type { NodeKind, NodeAddresses } from '../../core/recipes/lab-objects.ts';
 import type { NetworkRole } from '../../core/recipes/recipe.ts';
 
-/** No route to the outside, because the daemon would download lists of instance types and images. */
+/**
+ * The lab's networks are internal (no route to the outside), because the daemon would otherwise download lists of
+ * instance types and images.
+ */
 const management = { role: 'mgmt', title: 'Management', internal: true } as const;
 const api = { role: 'api', title: 'API', internal: true } as const;
 
+/** The name and addresses of a node in an LXD or Incus lab. */
 export type LxdNode = NodeAddresses;
 
+/** Returns the networks of the lab: the management network, and one for the API if the setting `separate` is on. */
 export function lxdNetworks({ settings }: Pick<LabRequest, 'settings'>): readonly NetworkRole[] {
   return settings['separate'] === true ? [management, api] : [management];
 }
 
-/** Address for cluster traffic. */
+/** Returns the node's address for cluster traffic. */
 export const clusterAddress = ({ address }: LxdNode) => address['mgmt'] ?? '';
 
-/** Address for clients; null if there is no separate one. */
+/** Returns the node's address for clients, or null if the lab has no separate API network. */
 export const apiAddress = ({ address }: LxdNode) => address['api'] ?? null;
 
-/** Needed for the cluster, bridges and pools. Each was tested, see `resources/images/lxd/README.md`. */
+/**
+ * The capabilities that the cluster, bridges and pools require. Each was tested, see `resources/images/lxd/README.md`.
+ */
 const needs: readonly Need[] = ['net-admin', 'net-raw', 'net-settings', 'all-files', 'other-users', 'low-ports'];
 
-/** A node with the daemon. It gets more privileges if it should run instances. */
+/** Describes the container of an LXD or Incus node. It gets more privileges if it is to run instances. */
 export function lxdNode(request: LabRequest, image: string): NodeKind {
   return {
     image,

@@ -3,10 +3,13 @@ import type { WireError } from '../../../shared/errors.ts';
 import { mistake } from '../../lib/files/mistakes.ts';
 import { YamlText } from '../../lib/files/yaml-text.ts';
 
-/** The settings with preseeds: for the node that creates the cluster, and for the others. */
+/** The two settings that hold a preseed: for the node that creates the cluster, and for the nodes that join it. */
 export type PreseedKey = 'bootstrapPreseed' | 'joinPreseed';
 
-/** A preseed that a user has written, with its mistakes. */
+/**
+ * A parsed preseed (the YAML input of `lxd init --preseed`) that a user has written. It gives the checks access to its
+ * values, and collects their validation errors with line and column.
+ */
 export class PreseedText {
   readonly mistakes: WireError[] = [];
   readonly yaml: YamlText;
@@ -15,48 +18,53 @@ export class PreseedText {
     private readonly text: string,
     private readonly key: PreseedKey,
   ) {
-    // LXD accepts a certificate that is not indented, as in its documentation. YAML does not.
-    const indented = text.replaceAll(
+    // LXD accepts a multi-line certificate that is not indented, as in its documentation, but the YAML parser does not.
+    // Shorten the certificate to one line, and keep the line numbers by adding empty lines.
+    const parseable = text.replaceAll(
       /"\s*(-----BEGIN|\$CERTIFICATE)[^"]*"/g,
       (quoted, start: string) => `"${start}"${'\n'.repeat(quoted.split('\n').length - 1)}`,
     );
-    this.yaml = new YamlText(indented);
+    this.yaml = new YamlText(parseable);
   }
 
-  /** The text of a value; empty if it is missing, empty or `null`. */
+  /** Returns the scalar at this path as text, or an empty string if it is missing, empty or `null`. */
   value(...path: readonly (string | number)[]): string {
-    const part = this.yaml.find(path);
-    if (!isScalar(part) || part.value === null) return '';
-    return typeof part.value === 'string' ? part.value : (part.source ?? '');
+    const yamlNode = this.yaml.find(path);
+    if (!isScalar(yamlNode) || yamlNode.value === null) return '';
+    return typeof yamlNode.value === 'string' ? yamlNode.value : (yamlNode.source ?? '');
   }
 
-  /** @param place a path in the preseed, or a place in the text */
-  refuse(place: readonly (string | number)[] | WireError['at'], message: string, fix?: string): void {
-    const at = place !== undefined && 'line' in place ? place : this.yaml.placeOf(this.#nearest(place ?? []));
+  /**
+   * Records a validation error.
+   * @param location a path in the preseed, or a line and column
+   */
+  refuse(location: readonly (string | number)[] | WireError['at'], message: string, fix?: string): void {
+    const at =
+      location !== undefined && 'line' in location ? location : this.yaml.placeOf(this.#nearest(location ?? []));
     this.mistakes.push(mistake(at, `settings.${this.key}`, message, fix));
   }
 
-  /** The numbers of the items in a list, e.g. of `storage_pools`. */
+  /** Returns the indexes of the items in a top-level list, e.g. `storage_pools`. */
   items(key: string): readonly number[] {
     const list = this.yaml.find([key]);
     return isSeq(list) ? list.items.map((_item, index) => index) : [];
   }
 
-  /** The place of the first of these words. */
+  /** Returns the line and column of the first occurrence of `word`. */
   placeOf(word: string): WireError['at'] {
     const before = this.text.slice(0, this.text.indexOf(word)).split('\n');
     return { line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
   }
 
-  /** These lines, indented like the rest of the preseed. */
+  /** Formats lines for a suggested fix, indented like the rest of the preseed. */
   lines(...lines: readonly string[]): string {
     const indent = ' '.repeat(this.yaml.placeOf(this.yaml.map).column - 1);
     return lines.map((line) => `\n${indent}${line}`).join('');
   }
 
-  /** The part at this path, or the nearest one around it. */
+  /** Returns the YAML node at this path, or its nearest existing ancestor. */
   #nearest(path: readonly (string | number)[]): unknown {
-    const part = path.length === 0 ? this.yaml.map : this.yaml.find(path);
-    return part ?? (path.length === 0 ? null : this.#nearest(path.slice(0, -1)));
+    const yamlNode = path.length === 0 ? this.yaml.map : this.yaml.find(path);
+    return yamlNode ?? (path.length === 0 ? null : this.#nearest(path.slice(0, -1)));
   }
 }

@@ -2,9 +2,10 @@ import type { Word } from '../../core/steps/step.ts';
 import type { Dialect } from './dialect.ts';
 
 /**
- * Placeholders in preseeds: the node's name (NODE), its addresses for cluster traffic (ADDRESS) and for clients if they
- * are separate (API_ADDRESS), the address of the member that it contacts (BOOTSTRAP_ADDRESS), TOKEN, CERTIFICATE (of
- * the cluster, for use in double quotes) and PASSWORD.
+ * The placeholders in a preseed (the YAML input of `lxd init --preseed`): the node's name (NODE), its addresses for
+ * cluster traffic (ADDRESS) and for clients if they are separate (API_ADDRESS), the address of the member that it
+ * contacts (BOOTSTRAP_ADDRESS), the join TOKEN, the cluster's CERTIFICATE (for use in double quotes) and the trust
+ * PASSWORD.
  */
 export const placeholders = [
   'NODE',
@@ -19,7 +20,10 @@ export type Placeholder = (typeof placeholders)[number];
 
 const pattern = new RegExp(String.raw`\$(${placeholders.join('|')})(?![A-Za-z0-9_])`, 'g');
 
-/** Replaces placeholders by these values. Placeholders without a value are kept. */
+/**
+ * Replaces the placeholders in a template by these values, and returns the pieces of the text. Placeholders without a
+ * value are kept.
+ */
 export function fill(template: string, values: Readonly<Partial<Record<Placeholder, Word>>>): readonly Word[] {
   const words: Word[] = [];
   let from = 0;
@@ -37,7 +41,10 @@ export function uses(template: string, placeholder: Placeholder): boolean {
   return [...template.matchAll(pattern)].some(([, name]) => name === placeholder);
 }
 
-/** The preseed for the first node in LXD's documentation: a pool, a bridge, the default profile, and a cluster. */
+/**
+ * Returns the default preseed for the first node, as in LXD's documentation: a pool, a bridge, the default profile, and
+ * a cluster.
+ */
 export function bootstrapTemplate({ bridge, hasPassword }: Dialect, join: Join, separate: boolean): string {
   return [
     'config:',
@@ -74,11 +81,12 @@ export function bootstrapTemplate({ bridge, hasPassword }: Dialect, join: Join, 
   ].join('\n');
 }
 
+/** How a joining node authenticates: with a one-time token, or with the trust password. */
 export type Join = 'token' | 'password';
 
 /**
- * The preseed for other nodes. With a password instead of a token, it also needs the address and certificate of the
- * cluster.
+ * Returns the default preseed for joining nodes. With a password instead of a token, it also contains the address and
+ * certificate of the cluster.
  */
 export function joinTemplate(join: Join): string {
   const common = ['cluster:', '  enabled: true', '  server_name: $NODE', '  server_address: $ADDRESS:8443'];

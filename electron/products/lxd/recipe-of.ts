@@ -19,7 +19,7 @@ import { troublesOf } from './troubles/troubles.ts';
 import { versionsOf } from './actions/upgrade.ts';
 import { keepStored } from './stored.ts';
 
-/** The recipe for LXD or Incus. They have the same plans with different names. */
+/** Creates the recipe for LXD or Incus. Both use the same plans; `dialect` supplies the names and paths that differ. */
 export function recipeOf(dialect: Dialect): Recipe {
   return defineRecipe({
     info: infoOf(dialect),
@@ -44,9 +44,10 @@ export function recipeOf(dialect: Dialect): Recipe {
     canary: {
       database: 'dqlite',
       client: (from) => apiClient(from, dialect.socket),
-      // A follower sends each statement of a transaction to the leader, and waits for its result.
+      // Latency weighs more than usual, because a follower sends each statement of a transaction to the leader and
+      // waits for its result.
       linkWeight: 5,
-      // Its supervisor starts it again.
+      // runit restarts the daemon after the kill.
       killServer: (node) => on(node, 'sv', 'kill', dialect.service),
     },
     troubles: troublesOf(dialect),

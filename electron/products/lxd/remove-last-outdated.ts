@@ -9,19 +9,22 @@ import { explainer } from './explain.ts';
 import { killDaemon, startAgain } from './actions/daemon.ts';
 import { memberOn, serving } from './members.ts';
 
-/** Nodes that are upgraded and wait for others, if no node except this one responds. Empty if one does. */
-export function waitingMembers(view: LabView, besides: string): readonly string[] {
-  if (serving(view).some((node) => node !== besides)) return [];
+/**
+ * Returns the nodes that are upgraded and wait for the upgrade of the other members. Returns none if the API responds
+ * on any node other than `excludedNode`.
+ */
+export function waitingMembers(view: LabView, excludedNode: string): readonly string[] {
+  if (serving(view).some((node) => node !== excludedNode)) return [];
   return view.databases
     .flatMap(({ replicas }) => replicas)
-    .filter(({ node, answers, impaired }) => node !== besides && answers && impaired?.cause === 'blocked')
+    .filter(({ node, answers, impaired }) => node !== excludedNode && answers && impaired?.cause === 'blocked')
     .map(({ node }) => node);
 }
 
 /**
- * Removes the last member with the older version while all others wait for its upgrade and no member can run
- * `cluster remove`. A daemon runs the queries in `patch.global.sql` when it opens the database, before it compares
- * versions (lxd/db/cluster/open.go).
+ * Plans the removal of the last member with the older version, while all others wait for its upgrade and so cannot run
+ * `cluster remove`. It uses `patch.global.sql`: a daemon runs the queries in that file when it opens the database,
+ * before it compares versions (lxd/db/cluster/open.go).
  * @throws LabError 'input/invalid' if the node is running, unless `force` is set
  */
 export function removeLastOutdated(
@@ -31,8 +34,8 @@ export function removeLastOutdated(
 ): readonly Step[] {
   const { node } = place;
   const [peer = node] = waiting;
-  const runs = view.nodes.some(({ name, state }) => name === node && state === 'running');
-  if (runs && !force)
+  const isRunning = view.nodes.some(({ name, state }) => name === node && state === 'running');
+  if (isRunning && !force)
     throw new LabError('input/invalid', `${node} has the older version, and the other members wait for its upgrade.`, {
       field: 'node',
       fix: `\`quorate do ${view.name} upgrade ${node}\`, or remove it by force.`,
@@ -48,7 +51,7 @@ export function removeLastOutdated(
       [
         [
           { ...on(peer, 'tee', `${dialect.folder}/database/patch.global.sql`), stdin: [patch] },
-          // A daemon that waits ignores SIGTERM.
+          // A daemon that waits for an upgrade ignores SIGTERM.
           ...killDaemon(dialect, peer),
           ...startAgain(dialect, peer),
         ],
@@ -59,7 +62,7 @@ export function removeLastOutdated(
       'ready',
       'Wait until the remaining members serve requests',
       waiting.map((one) => [waitReady(dialect, one, 140)]),
-      // The other daemons check again after at most a minute.
+      // The other daemons compare the versions again after at most a minute.
       { timeout: 150_000, explain },
     ),
     commandsStep(

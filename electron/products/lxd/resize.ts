@@ -23,97 +23,107 @@ import type { Leaving } from '../../core/recipes/lab.ts';
 import { isPutOut } from '../../core/recipes/removal.ts';
 import { memberConfigStep } from './member-config.ts';
 
-/** Creates a node, which joins with a token. If there is no cluster, it does not join. */
+/**
+ * Plans adding a node to an LXD or Incus lab: creates its container and joins it with a token. In a lab that does not
+ * form a cluster, the node only starts.
+ */
 export function addSteps(dialect: Dialect, lab: Lab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
   const settings = readSettings(dialect, request);
-  const place = placeOf(node, subnets);
+  const addresses = placeOf(node, subnets);
   const members = membersOf(lab);
   const kind = { ...lxdNode(request, image), labels: { [label.added]: 'yes' } };
-  const nodes = nodesStep(request, [place], kind);
-  if (!settings.form && members.size === 0) return [nodes, readyStep(dialect, [place])];
-  const peer = needPeer(lab, members, node);
-  const ran = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
+  const createNodeStep = nodesStep(request, [addresses], kind);
+  if (!settings.form && members.size === 0) return [createNodeStep, readyStep(dialect, [addresses])];
+  const peer = requirePeer(lab, members, node);
+  const hasRunBefore = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
   const join = templateForAdded(settings);
-  // The row of a join that hung is not in the list of members, so `cluster remove` does not find it.
+  // The row of a join that hung is not in the member list, so `cluster remove` does not find it and it is deleted
+  // separately.
   const undo = [removeMember(dialect, peer, node, true), removePendingRow(dialect, peer, node)];
-  // A listed member that does not respond hung during its join. It has no data yet, and its configuration may be
-  // incomplete.
+  // A node that is listed as a member but does not respond has hung during its join. It has no data yet and its
+  // configuration may be incomplete, so it joins again.
   const isMember = members.has(node) && serving(lab.view).includes(node);
   return [
-    nodes,
-    // A daemon that hangs would never be ready.
-    ran && !isMember ? resetStep(dialect, [place], peer) : readyStep(dialect, [place]),
+    createNodeStep,
+    // Reset a node that has run before, because a daemon that hangs in a join would never become ready.
+    hasRunBefore && !isMember ? resetStep(dialect, [addresses], peer) : readyStep(dialect, [addresses]),
     ...(isMember ? [] : [onlineStep(dialect, peer)]),
-    ...(isMember ? [] : joinSteps(dialect, placeOf(peer, subnets), place, { ...settings, join }, undo)),
+    ...(isMember ? [] : joinSteps(dialect, placeOf(peer, subnets), addresses, { ...settings, join }, undo)),
     joinedStep(dialect, [...new Set([...members, node])].toSorted(), node),
     memberConfigStep(dialect, peer, node),
   ];
 }
 
 /**
- * Removes the member with `cluster remove`, by force if the node is not running, and then the container. For a node
- * that is not a member, only the row of an unfinished join is removed.
+ * Plans removing a node: `cluster remove`, by force if the node is not running, and then the removal of its container.
+ * For a node that is not a member, only the remains of an unfinished join are removed from the cluster.
  * @throws LabError 'input/invalid' if the database would lose its quorum
  */
 export function removeSteps(dialect: Dialect, lab: Lab & Leaving): readonly Step[] {
   const { request, subnets, node } = lab;
   const force = isPutOut(lab);
   const view = viewOf(lab);
-  const remove: Step = {
+  const removeContainerStep: Step = {
     kind: 'remove-nodes',
     id: `remove:${node}`,
     title: `Remove the container of ${node}`,
     timeout: 60_000,
     nodes: [node],
   };
-  const without = (peer: string): Step => ({
+  const waitForRemovalStep = (peer: string): Step => ({
     kind: 'wait',
     id: `without:${node}`,
     title: `Wait until ${node} is removed from all lists`,
     // The members update their own lists of database servers with the next heartbeat, every ten seconds.
     timeout: 60_000,
-    unmet: (now) => missingRemoval(now, node),
+    unmet: (currentView) => missingRemoval(currentView, node),
     script: [client(dialect, peer, 'cluster', 'list')],
   });
   const waiting = waitingMembers(view, node);
-  const [first] = waiting;
-  if (first !== undefined)
+  const [firstWaiting] = waiting;
+  if (firstWaiting !== undefined)
     return [
       ...keepStored(dialect, lab, 'unknown'),
       ...removeLastOutdated(dialect, view, { place: placeOf(node, subnets), waiting, force }),
-      remove,
-      without(first),
+      removeContainerStep,
+      waitForRemovalStep(firstWaiting),
     ];
   const withVotes = { ...view, databases: view.databases.map(withBlocked) };
-  // Without a quorum, no daemon lists the members.
+  // Without quorum, no daemon lists the members, so an empty list does not mean that there is no cluster.
   if (view.members.length === 0 && withVotes.databases.some((one) => quorumOf(one).members.length > 1))
     refuseQuorumLoss(withVotes, node, ['dqlite']);
   const members = membersOf(lab);
   if (!readSettings(dialect, request).form && members.size === 0)
-    return [...keepStored(dialect, lab, 'unknown'), remove];
+    return [...keepStored(dialect, lab, 'unknown'), removeContainerStep];
   const isMember = members.has(node);
   if (isMember || view.nodes.length <= 1) refuseQuorumLoss(withVotes, node, ['dqlite']);
-  const runs = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
-  const peer = needPeer(lab, members, node);
-  const leave: readonly NodeCommand[] = isMember
-    ? [removeMember(dialect, peer, memberOn(view, node), force || !runs)]
-    : [removePendingRow(dialect, peer, node), ...leftoverOf(view, node).map((one) => removeServer(dialect, peer, one))];
+  const isRunning = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
+  const peer = requirePeer(lab, members, node);
+  const leaveCommands: readonly NodeCommand[] = isMember
+    ? [removeMember(dialect, peer, memberOn(view, node), force || !isRunning)]
+    : [
+        removePendingRow(dialect, peer, node),
+        ...listLeftoverAddresses(view, node).map((one) => removeServer(dialect, peer, one)),
+      ];
   return [
     ...keepStored(dialect, lab, isMember ? 'known' : 'unknown'),
     commandsStep(
       `leave:${node}`,
       isMember ? `Remove ${node} from the cluster` : `Remove the unfinished join of ${node}`,
-      [leave],
+      [leaveCommands],
       { timeout: 90_000, again: retryOnLeaderLoss(dialect, peer), busy: locked, explain: explainer(dialect) },
     ),
-    remove,
-    without(peer),
+    removeContainerStep,
+    waitForRemovalStep(peer),
   ];
 }
 
-/** Raft address of a node that counts in the database but is not a member. Empty for any other node. */
-function leftoverOf({ databases }: LabView, node: string): readonly string[] {
+/**
+ * Returns the Raft address of a node that is in the Raft configuration but is not a cluster member. Returns an empty
+ * list for any other node.
+ */
+function listLeftoverAddresses({ databases }: LabView, node: string): readonly string[] {
   const replicas = databases.flatMap((database) => database.replicas);
   return replicas.flatMap((one) => (one.node === node && one.role === 'leftover' ? (one.address ?? []) : []));
 }
@@ -123,7 +133,7 @@ function missingRemoval(view: LabView, node: string): string | null {
   return missingVoteRemoval(view, node);
 }
 
-function needPeer(lab: LabNow, members: ReadonlySet<string>, node: string): string {
+function requirePeer(lab: LabNow, members: ReadonlySet<string>, node: string): string {
   const peer = peerAmong(lab, members, node);
   if (peer === null) throw new LabError('node/not-running', 'No other member is running.');
   return peer;

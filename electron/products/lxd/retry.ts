@@ -8,54 +8,54 @@ import { whyStillNeeded } from '../../core/recipes/guard/membership.ts';
 import { missingOnlineStatus } from './health.ts';
 import { serving } from './members.ts';
 
+/** Decides whether a failed command is retried. Returns the commands to run before the retry, or null for no retry. */
 type Retry = NonNullable<StepOf<'commands'>['again']>;
 
 /**
- * Time limit in milliseconds for a bootstrap or a join. LXD has none. They take 1 to 3 s, or 10 s on a busy machine,
- * but some hang forever in LXD 5.0.2: a connection to the database holds `Gateway.lock` until there is a response,
- * without a deadline (`DialFunc` in lxd/cluster/gateway.go).
+ * The timeout for a bootstrap or a join; LXD itself has none. They take 1 to 3 s, or 10 s on a busy machine, but some
+ * hang forever in LXD 5.0.2: a connection to the database holds `Gateway.lock` until there is a response, without a
+ * deadline (`DialFunc` in lxd/cluster/gateway.go).
  */
 export const joinTimeout = 45_000;
 
 /**
- * LXD's error if its connection to the database broke, or if there is no leader, e.g.
+ * The prefix of LXD's error when its connection to the database broke or there is no leader, e.g.
  * `call exec-sql (budget 10s): receive: header: EOF` or `failed to create dqlite connection: no available dqlite leader
- * server found`. After the loss of a leader, the first query of each member fails with it. Nothing was changed then.
+ * server found`. After the loss of a leader, the first query of each member fails with it. Such a command has changed
+ * nothing.
  */
-const interrupted = 'Failed to begin transaction: ';
+const transactionError = 'Failed to begin transaction: ';
 
-/**
- * The member that created the token has lost it, although it was created for this join. Then the join gets a new one.
- */
-const lostToken = 'No matching cluster join operation found';
+/** LXD's error when the member that issued a join token has lost it. The join is then retried with a new token. */
+const lostTokenError = 'No matching cluster join operation found';
 
-/** After a bootstrap that hung, resets the node, which has no data yet. */
+/** Retries a bootstrap that hung, after resetting the node, which has no data yet. */
 export const retryBootstrap =
   (dialect: Dialect, { node }: LxdNode): Retry =>
   (command, _output, timedOut) =>
     timedOut && isPreseed(command) ? resetNode(dialect, node) : null;
 
 /**
- * After a join that hung, or that failed because the database did not respond: resets the node, removes its traces from
- * the cluster, and creates a new token, because each works only once.
+ * Retries a join that hung, lost its token, or failed because the database did not respond. Before the retry, it resets
+ * the node, removes its traces from the cluster, and creates a new token, because each token works only once.
  */
 export const retryJoin =
-  (dialect: Dialect, peer: LxdNode, place: LxdNode, join: string): Retry =>
+  (dialect: Dialect, peer: LxdNode, addresses: LxdNode, join: string): Retry =>
   (command, output, timedOut) => {
-    const canRetry = timedOut || output.includes(interrupted) || output.includes(lostToken);
+    const canRetry = timedOut || output.includes(transactionError) || output.includes(lostTokenError);
     if (!isPreseed(command) || !canRetry) return null;
-    const api = apiAddress(place);
+    const api = apiAddress(addresses);
     return [
       ...(timedOut ? [] : [waitForApi(dialect, peer.node)]),
-      ...resetJoining(dialect, peer.node, place),
-      ...(uses(join, 'TOKEN') ? [addMember(dialect, peer.node, place.node)] : []),
-      ...(api === null ? [] : [setConfig(dialect, place.node, 'core.https_address', `${api}:8443`)]),
+      ...resetJoining(dialect, peer.node, addresses),
+      ...(uses(join, 'TOKEN') ? [addMember(dialect, peer.node, addresses.node)] : []),
+      ...(api === null ? [] : [setConfig(dialect, addresses.node, 'core.https_address', `${api}:8443`)]),
     ];
   };
 
 /**
- * The daemon goes on with a join after its client has timed out, so a slow join can have given the node its vote, or be
- * complete.
+ * Returns the guard that is checked before a join is retried. The daemon continues a join after its client has timed
+ * out, so a slow join may be complete, or may have made the node a voter that the cluster needs.
  */
 export const joinGuard = (dialect: Dialect, node: string): RetryGuard => ({
   hasSucceeded: (view) => serving(view).includes(node) && missingOnlineStatus(view, node) === null,
@@ -64,9 +64,9 @@ export const joinGuard = (dialect: Dialect, node: string): RetryGuard => ({
 });
 
 /**
- * After a token was refused because `There are no online cluster members`: waits for one. After a start, members are
- * Online because of old heartbeats, then Offline when these are too old, and Online again after the first round of new
- * ones.
+ * Retries `cluster add` after `There are no online cluster members`, once a member is Online. After a start, members
+ * are Online because of old heartbeats, then Offline when these are too old, and Online again after the first round of
+ * new ones.
  */
 export const retryToken =
   (dialect: Dialect, peer: string): Retry =>
@@ -75,11 +75,14 @@ export const retryToken =
       ? [on(peer, 'sh', '-c', `until ${dialect.client} cluster list --format csv | grep ,ONLINE,; do sleep 0.5; done`)]
       : retryOnLeaderLoss(dialect, peer)(command, output, timedOut);
 
-/** For commands that can be repeated: waits until the API of the member responds again. */
+/**
+ * Retries a command that failed because the database had no leader, once the API of `peer` responds again. Only for
+ * commands that are safe to repeat.
+ */
 export const retryOnLeaderLoss =
   (dialect: Dialect, peer: string): Retry =>
   (_command, output) =>
-    output.includes(interrupted) ? [waitForApi(dialect, peer)] : null;
+    output.includes(transactionError) ? [waitForApi(dialect, peer)] : null;
 
 const waitForApi = ({ client }: Dialect, node: string): NodeCommand =>
   on(node, 'sh', '-c', `until ${client} query /1.0/cluster/members >/dev/null 2>&1; do sleep 0.5; done`);

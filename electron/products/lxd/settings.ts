@@ -9,16 +9,19 @@ import type { Dialect } from './dialect.ts';
 import { PreseedText, type PreseedKey } from './preseed-text.ts';
 import { bootstrapTemplate, joinTemplate, uses, type Join } from './preseed.ts';
 
-/** The settings of a request, with the types of these recipes' parameters. */
+/** The typed settings of an LXD or Incus lab. */
 export interface LxdSettings {
-  /** False if the user wants to run `init` on the nodes. */
+  /** Whether Quorate forms the cluster. False if the user wants to run `init` on the nodes by hand. */
   readonly form: boolean;
   readonly instances: boolean;
-  /** Clients use another network than the cluster traffic. */
+  /** Whether clients and cluster traffic use separate networks. */
   readonly separate: boolean;
-  /** Seconds. */
+  /** The value of `cluster.offline_threshold`, in seconds. */
   readonly offlineThreshold: number;
-  /** Preseeds with placeholders, from the user or from the documentation. */
+  /**
+   * The bootstrap preseed and, in `join`, the join preseed, with their placeholders. Each is the user's own or the
+   * default from LXD's documentation.
+   */
   readonly bootstrap: string;
   readonly join: string;
 }
@@ -26,7 +29,10 @@ export interface LxdSettings {
 /** Default of `cluster.offline_threshold` in seconds. */
 export const defaultThreshold = Number(clusterDefaults['cluster.offline_threshold']);
 
-/** The settings of a request that was checked. Labs of earlier versions can have preseeds that are refused now. */
+/**
+ * Reads the settings from a lab request, without validating them again: labs from earlier versions of Quorate can have
+ * preseeds that `checkLxdSettings` rejects.
+ */
 export function readSettings(dialect: Dialect, request: LabRequest): LxdSettings {
   const { form, instances, separate, offlineThreshold } = request.settings;
   const join: Join = request.settings['join'] === 'password' ? 'password' : 'token';
@@ -35,26 +41,26 @@ export function readSettings(dialect: Dialect, request: LabRequest): LxdSettings
     instances: instances === true,
     separate: separate === true,
     offlineThreshold: Number(offlineThreshold ?? defaultThreshold),
-    bootstrap: ownPreseed(request, 'bootstrapPreseed') ?? bootstrapTemplate(dialect, join, separate === true),
-    join: ownPreseed(request, 'joinPreseed') ?? joinTemplate(join),
+    bootstrap: findCustomPreseed(request, 'bootstrapPreseed') ?? bootstrapTemplate(dialect, join, separate === true),
+    join: findCustomPreseed(request, 'joinPreseed') ?? joinTemplate(join),
   };
 }
 
-/** The user's own preseed, as the product can read it; null if there is none. */
-function ownPreseed({ settings }: LabRequest, key: PreseedKey): string | null {
+/** Returns the user's own preseed, normalised so that the product can parse it, or null if there is none. */
+function findCustomPreseed({ settings }: LabRequest, key: PreseedKey): string | null {
   const text = String(settings[key] ?? '');
   return text.trim() === '' ? null : tidyYaml(text);
 }
 
 /**
- * @throws LabError 'input/invalid' with all mistakes in the user's preseeds. Those within a preseed have their place in
- *   it
+ * Validates the user's preseeds.
+ * @throws LabError 'input/invalid' with all validation errors; those within a preseed have their line and column
  */
 export function checkSettings(dialect: Dialect, request: LabRequest): void {
   const { separate, instances, bootstrap, join } = readSettings(dialect, request);
   const errors = new AllErrors();
   for (const key of ['bootstrapPreseed', 'joinPreseed'] as const) {
-    const text = ownPreseed(request, key);
+    const text = findCustomPreseed(request, key);
     if (text !== null)
       for (const one of checkPreseed(key, text, { dialect, separate, instances })) errors.add(fromWireError(one));
   }
@@ -62,22 +68,25 @@ export function checkSettings(dialect: Dialect, request: LabRequest): void {
   errors.end();
 }
 
-/** Nodes that join with a password need the one that the first node sets. */
+/** Checks that nodes which join with a password use the one that the first node sets. */
 function checkPassword(bootstrap: string, join: string): void {
-  const asked = /^\s*cluster_password:\s*["']?([^"'\s]+)/m.exec(join)?.[1];
-  const set = /^\s*core\.trust_password:\s*["']?([^"'\s]+)/m.exec(bootstrap)?.[1];
-  if (asked === undefined || uses(join, 'TOKEN') || asked === set) return;
+  const joinPassword = /^\s*cluster_password:\s*["']?([^"'\s]+)/m.exec(join)?.[1];
+  const trustPassword = /^\s*core\.trust_password:\s*["']?([^"'\s]+)/m.exec(bootstrap)?.[1];
+  if (joinPassword === undefined || uses(join, 'TOKEN') || joinPassword === trustPassword) return;
   throw new LabError('input/invalid', 'The first node does not set the password with which the others join.', {
     field: 'settings.joinPreseed',
-    fix: `Write \`core.trust_password: ${asked}\` below \`config\` of the bootstrap preseed, or join with $TOKEN.`,
+    fix: `Write \`core.trust_password: ${joinPassword}\` below \`config\` of the bootstrap preseed, or join with $TOKEN.`,
   });
 }
 
-/** The settings for a lab with this preseed; null if it is none, or one for the other product. */
+/**
+ * Returns the lab settings that use `text` as the bootstrap or the join preseed, depending on its content. Returns null
+ * if the text is not a preseed, or is one for the other product.
+ */
 export function settingsFrom(dialect: Dialect, text: string): LabRequest['settings'] | null {
   if (!isPreseed(new PreseedText(text, 'joinPreseed').yaml)) return null;
   if (/\bincus/i.test(text) !== (dialect.kind === 'incus')) return null;
-  const joins = /^\s*(?:cluster_token|cluster_address|server_address):\s*["']?[^\s"'#]/m.test(text);
-  if (!joins) return { bootstrapPreseed: text };
+  const isJoinPreseed = /^\s*(?:cluster_token|cluster_address|server_address):\s*["']?[^\s"'#]/m.test(text);
+  if (!isJoinPreseed) return { bootstrapPreseed: text };
   return { joinPreseed: text, ...(uses(text, 'PASSWORD') && dialect.hasPassword ? { join: 'password' } : {}) };
 }

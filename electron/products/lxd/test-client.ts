@@ -11,111 +11,128 @@ import {
 } from '../../core/recipes/test-client.ts';
 import { askDaemon, type Question } from './observe/ask-daemon.ts';
 
-/** A series is a project with this prefix, and each write is an empty profile in it, named by its number. */
+/**
+ * A series is a project whose name has this prefix. Each write is an empty profile in that project, named by its
+ * number.
+ */
 const prefix = 'quorate-canary-';
 
-/** In ms. The daemon tries a transaction for 10 s, and then once more. */
-const daemonGivesUp = 25_000;
+/** The time after which the daemon has given up on a request: it tries a transaction for 10 s, and then once more. */
+const daemonTimeoutMs = 25_000;
 
-/** In ms, for the requests that a drill does not measure. They take several transactions. */
-const choreLimit = 10_000;
+/** The timeout for setup and cleanup requests, which a drill does not measure. They take several transactions. */
+const housekeepingTimeoutMs = 10_000;
 
-/** @param limit in ms, both for the wait until it is sent and for the response */
-type Ask = (question: Omit<Question, 'timeout'>, limit: number) => Promise<unknown>;
+/** Sends a request to the daemon. @param timeoutMs applies separately to the wait in the queue and to the response */
+type SendRequest = (request: Omit<Question, 'timeout'>, timeoutMs: number) => Promise<unknown>;
 
 /**
- * Uses the REST API as `lxc` does on a member: through the unix socket of its own daemon. That daemon sends each
- * transaction to the dqlite leader. Creating a profile is one transaction, and no other member is notified of it, so
- * a write needs nothing but the database. Changing the keys of one profile would not do: `PATCH` reads and writes in
- * two transactions, so overlapping writes would replace each other.
- * @param socket path of the daemon's unix socket
+ * Creates the client that drills use to write to and read from an LXD or Incus cluster. It uses the REST API as `lxc`
+ * does on a member: through the unix socket of the local daemon, which sends each transaction to the dqlite leader.
+ * A write creates a profile. That is one transaction, and no other member is notified of it, so a write depends only on
+ * the database. Changing the keys of one profile would not work: `PATCH` reads and writes in two transactions, so
+ * overlapping writes would overwrite each other.
+ * @param socket the path of the daemon's unix socket
  */
 export function apiClient(from: ClientNode, socket: string): TestClient {
   const { node, sockets, timeoutFactor = 1 } = from;
-  const ask = oneAtATime((question) =>
-    askDaemon(sockets, socket, { ...question, timeout: daemonGivesUp * timeoutFactor }),
+  const sendRequest = oneAtATime((request) =>
+    askDaemon(sockets, socket, { ...request, timeout: daemonTimeoutMs * timeoutFactor }),
   );
   return {
     remotes: [{ address: `unix:${socket}`, node }],
     connect: (_remote, events) => {
-      // The daemon answers this without its database.
+      // The daemon responds to `/` without using its database.
       askDaemon(sockets, socket, { path: '/', timeout: clientTimeouts.greeting }).then(
         () => events.serves('forwarder'),
         events.ended,
       );
-      return connectionOf((question, limit) => ask(question, limit * timeoutFactor));
+      return createConnection((request, timeoutMs) => sendRequest(request, timeoutMs * timeoutFactor));
     },
   };
 }
 
 /**
- * The daemon has one connection to its database, and works on a request even after its client has left. A new request
- * every 200 ms would pile up there during an election, and delay the recovery that is measured. So a request waits for
- * the one before, and is not sent if that takes too long.
+ * Serialises requests: each waits for the previous one, and is not sent if that takes too long. The daemon has one
+ * connection to its database, and continues a request even after its client has disconnected. A new request every 200
+ * ms would pile up there during an election, and delay the recovery that is being measured.
  */
-function oneAtATime(send: (question: Parameters<Ask>[0]) => Promise<unknown>): Ask {
-  const inTurn = pLimit(1);
-  return (question, limit) =>
+function oneAtATime(send: (request: Parameters<SendRequest>[0]) => Promise<unknown>): SendRequest {
+  const enqueue = pLimit(1);
+  return (request, timeoutMs) =>
     new Promise((resolve, reject) => {
-      let isLate = false;
-      const giveUp = () => {
-        isLate = true;
-        reject(new LabError('source/silent', `The daemon did not respond within ${limit / 1000} s.`));
+      let hasTimedOut = false;
+      const timeOut = () => {
+        hasTimedOut = true;
+        reject(new LabError('source/silent', `The daemon did not respond within ${timeoutMs / 1000} s.`));
       };
-      const stopWaiting = nodeTimers.after(limit, giveUp);
-      void inTurn(async () => {
-        if (isLate) return;
-        stopWaiting();
-        await send(question).then(resolve, reject).finally(nodeTimers.after(limit, giveUp));
+      const cancelQueueTimeout = nodeTimers.after(timeoutMs, timeOut);
+      void enqueue(async () => {
+        if (hasTimedOut) return;
+        cancelQueueTimeout();
+        await send(request).then(resolve, reject).finally(nodeTimers.after(timeoutMs, timeOut));
       });
     });
 }
 
-function connectionOf(ask: Ask): Connection {
-  const { request } = clientTimeouts;
+function createConnection(sendRequest: SendRequest): Connection {
+  const { request: requestTimeoutMs } = clientTimeouts;
   const profiles = (series: string, name = '') => `/1.0/profiles${name}?project=${encodeURIComponent(prefix + series)}`;
   const project = (series: string) => `/1.0/projects/${encodeURIComponent(prefix + series)}`;
-  /** Undefined if the response has this HTTP status. */
-  const unless = (status: 404 | 409, question: Parameters<Ask>[0], limit = choreLimit) =>
-    ask(question, limit).catch((error: unknown) => {
+  /** Sends a request, and returns undefined instead of failing if the response has this HTTP status. */
+  const sendIgnoringStatus = (
+    status: 404 | 409,
+    request: Parameters<SendRequest>[0],
+    timeoutMs = housekeepingTimeoutMs,
+  ) =>
+    sendRequest(request, timeoutMs).catch((error: unknown) => {
       if (!(error instanceof LabError)) throw error;
       if (error.detail === String(status)) return undefined;
-      // A leader that loses its role during a commit causes such an error, and the next one can still commit it.
+      // A 5xx status leaves the outcome unknown: a leader that loses its role during a commit causes one, and the next
+      // leader can still commit the write.
       throw error.detail?.startsWith('5') ? new LabError('source/silent', error.message, { cause: error }) : error;
     });
-  /** Listing the profiles themselves takes the daemon several queries for each. */
-  const list = async () => bySeries(recordsIn(await unless(404, { path: '/1.0/projects?recursion=1' })));
+  /**
+   * Lists the writes through the projects, because listing the profiles themselves takes the daemon several queries per
+   * profile.
+   */
+  const list = async () => bySeries(parseRecords(await sendIgnoringStatus(404, { path: '/1.0/projects?recursion=1' })));
   return {
     mark: async (series) => {
       const body = { name: prefix + series, description: 'Writes of a drill', config: { 'features.profiles': 'true' } };
-      await unless(409, { path: '/1.0/projects', body }).catch(async (error: unknown) => {
+      await sendIgnoringStatus(409, { path: '/1.0/projects', body }).catch(async (error: unknown) => {
         // Incus 6.0 responds with the status 500 if the project exists.
         const hasResponded = error instanceof LabError && error.cause instanceof LabError;
-        if (!hasResponded || (await unless(404, { path: project(series) })) === undefined) throw error;
+        if (!hasResponded || (await sendIgnoringStatus(404, { path: project(series) })) === undefined) throw error;
       });
     },
     write: async (series, n) =>
-      (await unless(404, { path: profiles(series), body: { name: `${n}` } }, request)) !== undefined,
-    read: async (series, n) => (await unless(404, { path: profiles(series, `/${n}`) }, request)) !== undefined,
+      (await sendIgnoringStatus(404, { path: profiles(series), body: { name: `${n}` } }, requestTimeoutMs)) !==
+      undefined,
+    read: async (series, n) =>
+      (await sendIgnoringStatus(404, { path: profiles(series, `/${n}`) }, requestTimeoutMs)) !== undefined,
     list,
-    cleanUp: async (all) => {
+    cleanUp: async (seriesToDelete) => {
       for (const [series, numbers] of await list()) {
-        if (!all.includes(series)) continue;
+        if (!seriesToDelete.includes(series)) continue;
         // Only an empty project can be deleted.
-        for (const n of numbers) await unless(404, { method: 'DELETE', path: profiles(series, `/${n}`) });
-        await unless(404, { method: 'DELETE', path: project(series) });
+        for (const n of numbers) await sendIgnoringStatus(404, { method: 'DELETE', path: profiles(series, `/${n}`) });
+        await sendIgnoringStatus(404, { method: 'DELETE', path: project(series) });
       }
     },
-    // Each request has a socket of its own.
+    // There is nothing to close, because each request opens its own socket.
     close: () => {},
   };
 }
 
-const projects = v.array(v.object({ name: v.string(), used_by: v.nullable(v.array(v.string())) }));
+const projectsSchema = v.array(v.object({ name: v.string(), used_by: v.nullable(v.array(v.string())) }));
 
-/** The marks and writes in a list of projects. `used_by` has URLs such as `/1.0/profiles/7?project=NAME`. */
-function recordsIn(metadata: unknown): readonly (readonly [string, string])[] {
-  if (!v.is(projects, metadata))
+/**
+ * Extracts the marks and writes of each series from a list of projects. `used_by` has URLs such as
+ * `/1.0/profiles/7?project=NAME`.
+ */
+function parseRecords(metadata: unknown): readonly (readonly [string, string])[] {
+  if (!v.is(projectsSchema, metadata))
     throw new LabError('source/unreadable', 'The response of the daemon has an unknown format.');
   return metadata.flatMap(({ name, used_by: urls }) => {
     const numbers = (urls ?? []).flatMap((url) => /^\/1\.0\/profiles\/(\d+)\?/.exec(url)?.[1] ?? []);

@@ -1,10 +1,13 @@
 import { raftWords, type Ports, type Replication } from '../../../shared/model/database.ts';
 import { apiPort } from './commands.ts';
 
-/** Members and clients use the port of the API, clients also on a network of their own. */
+/** The ports of LXD and Incus. Members and clients both use the API port; clients may use a separate network. */
 export const ports: Ports = { peers: apiPort, clients: apiPort, clientNetwork: 'api' };
 
-/** The database of LXD and Incus, which give each member the role of voter, stand-by or spare. */
+/**
+ * The replication traits of dqlite, the database of LXD and Incus. The product itself gives each member the role of
+ * voter, stand-by or spare.
+ */
 export const dqlite: Replication = {
   protocol: 'dqlite',
   traits: {

@@ -7,8 +7,9 @@ import { killAndStart } from './daemon.ts';
 import { databaseOf } from './facts.ts';
 
 /**
- * `config set` refuses to change `cluster.https_address` of a member, so people edit the local database, which is only
- * half of a change.
+ * Returns the action that restores a member's `cluster.https_address` to the address by which the other members know
+ * it. `config set` refuses to change that setting, so people edit the local database instead, which leaves the other
+ * members with the old address.
  */
 export function addressAction(dialect: Dialect): RecipeAction {
   return nodeAction({

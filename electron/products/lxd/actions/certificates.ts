@@ -12,7 +12,10 @@ import { readCertificate } from '../observe/member-files.ts';
 import { killAndStart } from './daemon.ts';
 import { databaseOf, quorumIn } from './facts.ts';
 
-/** Repairs of the certificates with which members know each other. */
+/**
+ * Returns the actions that repair the TLS certificates with which the members of an LXD or Incus cluster authenticate
+ * each other.
+ */
 export function certificateActions(dialect: Dialect): readonly RecipeAction[] {
   const { folder } = dialect;
   return [
@@ -40,13 +43,13 @@ export function certificateActions(dialect: Dialect): readonly RecipeAction[] {
         const { node } = lab;
         requireMember(lab, node);
         const files = [`${folder}/server.crt`, `${folder}/server.key`];
-        const created = 'until [ -s "$0" ] && [ -s "$1" ]; do sleep 0.2; done';
+        const waitForFilesScript = 'until [ -s "$0" ] && [ -s "$1" ]; do sleep 0.2; done';
         return [
           commandsStep('renew', `Let the daemon of ${node} create a certificate`, [
             [
               ...files.map((file) => on(node, 'mv', file, `${file}.old`)),
               ...killAndStart(dialect, node),
-              on(node, 'timeout', '30', 'sh', '-c', created, ...files),
+              on(node, 'timeout', '30', 'sh', '-c', waitForFilesScript, ...files),
             ],
           ]),
           ...trustSteps(dialect, lab),
@@ -64,7 +67,7 @@ export function certificateActions(dialect: Dialect): readonly RecipeAction[] {
       plan: (lab) => {
         const { node } = lab;
         requireMember(lab, node);
-        const from = sourceFor(lab, node);
+        const from = chooseCertificateSource(lab, node);
         const paths = [`${folder}/cluster.crt`, `${folder}/cluster.key`];
         return [
           commandsStep('keep', `Keep the files of ${node}`, [
@@ -93,7 +96,10 @@ export function certificateActions(dialect: Dialect): readonly RecipeAction[] {
   ];
 }
 
-/** Running nodes that are members. Trusting a removed one would let it in again. */
+/**
+ * Returns the running nodes that are members. Removed members are excluded, because trusting one would let it back into
+ * the cluster.
+ */
 function runningMembers({ found, view }: ActionRequest): readonly string[] {
   const isMember = (node: string) =>
     databaseOf(view)?.replicas.some(
@@ -102,7 +108,10 @@ function runningMembers({ found, view }: ActionRequest): readonly string[] {
   return found.nodes.filter(({ node, state }) => state === 'running' && isMember(node)).map(({ node }) => node);
 }
 
-/** Daemons that are started again would then never become ready, whatever they trust. */
+/**
+ * Whether too few members are running for a majority. Restarted daemons would then never become ready, whatever they
+ * trust.
+ */
 const lacksMajority = (lab: ActionRequest): boolean => runningMembers(lab).length < (quorumIn(lab.view)?.needed ?? 0);
 
 function requireMember(lab: ActionRequest, node: string): void {
@@ -110,8 +119,11 @@ function requireMember(lab: ActionRequest, node: string): void {
     throw new LabError('input/invalid', `${node} is not a running member.`, { field: 'node' });
 }
 
-/** A member that works, and about whose own certificates there is no warning. */
-function sourceFor(lab: ActionRequest, node: string): string {
+/**
+ * Chooses the member from which to copy the cluster certificate: one whose API responds and that has no warning about
+ * its own certificates.
+ */
+function chooseCertificateSource(lab: ActionRequest, node: string): string {
   const warned = (lab.view?.warnings ?? []).filter(({ code }) => code === 'replica/blocked').map((one) => one.node);
   const source = runningMembers(lab).find(
     (one) => one !== node && serving(lab.view).includes(one) && !warned.includes(one),
@@ -122,17 +134,19 @@ function sourceFor(lab: ActionRequest, node: string): string {
   });
 }
 
-interface Trusted {
+interface MemberCertificate {
   readonly node: string;
-  /** A row for the table `certificates`. Type 2 is that of members. */
+  /** The SQL values of a row for the table `certificates`. Type 2 marks a member's certificate. */
   readonly values: string;
   /** The body of `POST /1.0/certificates`. */
   readonly body: string;
 }
 
 /**
- * `config trust add` cannot do this: it only adds clients, and has to notify members that refuse it. So the rows are
- * inserted, first into each member's local copy, which its daemon reads at its start.
+ * Returns the steps that add the server certificate of every running member to the cluster's trust store.
+ * `config trust add` cannot do this: it only adds clients, and has to notify members that refuse the connection. So the
+ * rows are inserted with SQL, first into each member's local copy of the trust store, which its daemon reads at
+ * startup.
  */
 function trustSteps(dialect: Dialect, lab: ActionRequest): readonly Step[] {
   const nodes = runningMembers(lab);
@@ -143,30 +157,31 @@ function trustSteps(dialect: Dialect, lab: ActionRequest): readonly Step[] {
       fix: 'Start the other members first.',
     });
   const trust = async (operator: Operator) => {
-    const all = await Promise.all(
-      nodes.map((node) => certificateOf(operator, dialect, node, memberOn(lab.view, node))),
+    const certificates = await Promise.all(
+      nodes.map((node) => readMemberCertificate(operator, dialect, node, memberOn(lab.view, node))),
     );
-    const insert = `INSERT OR IGNORE INTO certificates (fingerprint, type, name, certificate) VALUES ${all.map(({ values }) => values).join(', ')}`;
+    const insert = `INSERT OR IGNORE INTO certificates (fingerprint, type, name, certificate) VALUES ${certificates.map(({ values }) => values).join(', ')}`;
     for (const node of nodes)
       await operator.run(on(node, 'sqlite3', '-cmd', '.timeout 5000', dialect.localDatabase, insert));
-    const works = async (node: string) =>
-      (await operator.attempt(within(10, client(dialect, node, 'query', '/1.0/projects')))).exitCode === 0;
-    const results = await Promise.all(nodes.map(works));
-    const working = all.filter((_, at) => results[at] === true);
-    const fallen = await Promise.all(nodes.map((node) => hasFallenBack(operator, dialect, lab, node)));
-    const cutOff = nodes.filter((_, at) => results[at] !== true || fallen[at] === true);
-    if (working[0] !== undefined) await operator.run(untilDone(sql(dialect, working[0].node, 'global', insert)));
-    for (const one of working) await operator.run(reload(dialect, one));
-    // A daemon replaces its local copy by the store as soon as it reaches that. It runs this file before, and deletes
-    // it.
+    const canQuery = async (node: string) =>
+      (await operator.attempt(withTimeout(10, client(dialect, node, 'query', '/1.0/projects')))).exitCode === 0;
+    const results = await Promise.all(nodes.map(canQuery));
+    const working = certificates.filter((_, index) => results[index] === true);
+    const hasFallback = await Promise.all(nodes.map((node) => hasFallenBack(operator, dialect, lab, node)));
+    const toRestart = nodes.filter((_, index) => results[index] !== true || hasFallback[index] === true);
+    if (working[0] !== undefined) await operator.run(withRetries(sql(dialect, working[0].node, 'global', insert)));
+    for (const one of working) await operator.run(reloadTrustStore(dialect, one));
+    // Daemons that cannot reach the cluster are restarted. A daemon overwrites its local copy with the global trust
+    // store as soon as it reaches the database, so the rows also go into the patch file, which it runs before that and
+    // then deletes.
     const patch = `${dialect.folder}/database/patch.global.sql`;
-    for (const node of cutOff) await operator.read({ ...on(node, 'tee', '-a', patch), stdin: [`${insert};`] });
-    for (const command of cutOff.flatMap((node) => killAndStart(dialect, node))) await operator.run(command);
-    const again =
-      cutOff.length === 0
+    for (const node of toRestart) await operator.read({ ...on(node, 'tee', '-a', patch), stdin: [`${insert};`] });
+    for (const command of toRestart.flatMap((node) => killAndStart(dialect, node))) await operator.run(command);
+    const restartNote =
+      toRestart.length === 0
         ? ''
-        : `; started the ${plural(cutOff.length, 'daemon', 'daemons')} of ${listed(cutOff)} again`;
-    return `The cluster trusts ${listed(nodes)}${again}`;
+        : `; started the ${plural(toRestart.length, 'daemon', 'daemons')} of ${listed(toRestart)} again`;
+    return `The cluster trusts ${listed(nodes)}${restartNote}`;
   };
   return [
     procedureStep('trust', 'Add the certificates of the members', trust),
@@ -180,8 +195,9 @@ function trustSteps(dialect: Dialect, lab: ActionRequest): readonly Step[] {
 }
 
 /**
- * A daemon that starts without any trusted member logs in with the cluster certificate until its next start. It then
- * accepts that certificate itself, and goes on to complain about the missing version of dqlite with 426 instead of 403.
+ * Whether the node's daemon has fallen back to the cluster certificate. A daemon that starts without any trusted member
+ * authenticates with the cluster certificate until its next start. It then also accepts that certificate, so a request
+ * with it fails with 426 (missing dqlite version) instead of 403.
  */
 async function hasFallenBack(
   operator: Operator,
@@ -197,13 +213,19 @@ async function hasFallenBack(
   return stdout.startsWith('426');
 }
 
-async function certificateOf(operator: Operator, { folder }: Dialect, node: string, name: string): Promise<Trusted> {
+/** Reads a node's server certificate and prepares it for the trust store. */
+async function readMemberCertificate(
+  operator: Operator,
+  { folder }: Dialect,
+  node: string,
+  name: string,
+): Promise<MemberCertificate> {
   const text = await operator.read(on(node, 'cat', `${folder}/server.crt`));
   const fingerprint = readCertificate(text)?.fingerprint;
   if (fingerprint === undefined)
     throw new LabError('command/failed', `${folder}/server.crt on ${node} is not a certificate.`);
   const certificate = new X509Certificate(text);
-  // `sql` splits its argument at every semicolon, also within quotes.
+  // LXD's `sql` command splits its argument at every semicolon, even within quotes.
   const literal = `'${name.replaceAll("'", "''").replaceAll(';', "' || char(59) || '")}'`;
   return {
     node,
@@ -213,10 +235,10 @@ async function certificateOf(operator: Operator, { folder }: Dialect, node: stri
 }
 
 /**
- * The notification that members send each other about a new certificate. The daemon then reads the store again, and
- * changes nothing in it.
+ * Builds the command that makes a daemon reload its trust store, by imitating the notification that members send each
+ * other about a new certificate. The notification changes nothing in the store.
  */
-const reload = ({ kind, socket }: Dialect, { node, body }: Trusted): NodeCommand =>
+const reloadTrustStore = ({ kind, socket }: Dialect, { node, body }: MemberCertificate): NodeCommand =>
   on(
     node,
     'curl',
@@ -230,9 +252,10 @@ const reload = ({ kind, socket }: Dialect, { node, body }: Trusted): NodeCommand
     `${kind}/1.0/certificates`,
   );
 
-const within = (seconds: number, { node, words }: NodeCommand): NodeCommand =>
+/** Wraps a command in `timeout`. */
+const withTimeout = (seconds: number, { node, words }: NodeCommand): NodeCommand =>
   on(node, 'timeout', String(seconds), ...words);
 
-/** Repeats a command while another transaction has the lock. */
-const untilDone = ({ node, words }: NodeCommand): NodeCommand =>
-  within(30, on(node, 'sh', '-c', 'until "$@"; do sleep 1; done', 'sh', ...words));
+/** Wraps a command so that it is retried for up to 30 s, because another transaction may hold the lock. */
+const withRetries = ({ node, words }: NodeCommand): NodeCommand =>
+  withTimeout(30, on(node, 'sh', '-c', 'until "$@"; do sleep 1; done', 'sh', ...words));

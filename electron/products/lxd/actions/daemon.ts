@@ -8,30 +8,35 @@ import { serving } from '../members.ts';
 import { databaseOf } from './facts.ts';
 
 /**
- * Stops the daemon with SIGTERM and waits for its end, which takes 0.5 s if there is a majority. It hands over its
- * roles first.
+ * Builds the command that stops the daemon with SIGTERM and waits for it to exit. The daemon first transfers its
+ * database roles to other members, which takes 0.5 s if there is a majority.
  */
 export const stopDaemon = (dialect: Dialect, node: string): readonly NodeCommand[] => [
   on(node, 'sv', '-w', '30', 'down', dialect.service),
 ];
 
 /**
- * Kills the daemon with SIGKILL, without handing over its roles. `once` prevents that its supervisor restarts it
- * immediately.
+ * Builds the commands that kill the daemon with SIGKILL, so that it cannot transfer its roles. `sv once` keeps runit
+ * from restarting it.
  */
 export const killDaemon = (dialect: Dialect, node: string): readonly NodeCommand[] => [
   on(node, 'sv', 'once', dialect.service),
   on(node, 'pkill', '-KILL', '-x', dialect.daemon),
 ];
 
+/** Builds the commands that kill the daemon if `kill` is set, and otherwise stop it gracefully. */
 export const stopOrKill = (dialect: Dialect, node: string, kill: boolean): readonly NodeCommand[] =>
   kill ? killDaemon(dialect, node) : stopDaemon(dialect, node);
 
+/** Builds the command that starts a stopped or killed daemon. */
 export const startAgain = (dialect: Dialect, node: string): readonly NodeCommand[] => [
   on(node, 'sv', '-w', '30', 'up', dialect.service),
 ];
 
-/** A daemon that cannot reach the others ignores SIGTERM. */
+/**
+ * Builds the commands that restart the daemon with SIGKILL, because a daemon that cannot reach the other members
+ * ignores SIGTERM.
+ */
 export const killAndStart = ({ service }: Dialect, node: string): readonly NodeCommand[] => [
   on(node, 'sv', 'kill', service),
   on(node, 'sv', '-w', '30', 'up', service),
@@ -39,14 +44,20 @@ export const killAndStart = ({ service }: Dialect, node: string): readonly NodeC
 
 const isServing = (lab: NodeActionRequest): boolean => serving(lab.view).includes(lab.node);
 
-/** Without a quorum, a running daemon serves no requests, but its copy of the database still responds. */
+/**
+ * Whether the node's replica of the database responds. It does even without quorum, when the running daemon serves no
+ * API requests.
+ */
 const isListening = (lab: NodeActionRequest): boolean =>
   databaseOf(lab.view)?.replicas.some(({ node, answers }) => node === lab.node && answers) === true;
 
 const isRunning = (lab: NodeActionRequest): boolean =>
   lab.found.nodes.some(({ node, state }) => node === lab.node && state === 'running');
 
-/** Stops and starts the daemon of a running node, like `systemctl` elsewhere. */
+/**
+ * Returns the actions that stop and start the LXD or Incus daemon of a running node, as `systemctl` would on a real
+ * host.
+ */
 export function daemonActions(dialect: Dialect): readonly RecipeAction[] {
   const { title } = dialect;
   return [

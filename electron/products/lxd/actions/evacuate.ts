@@ -6,19 +6,22 @@ import type { Dialect } from '../dialect.ts';
 import { byNode, memberOn } from '../members.ts';
 import { peerOf } from './facts.ts';
 
-const statusOf = (view: LabView | null, node: string): string | null =>
+const findMemberStatus = (view: LabView | null, node: string): string | null =>
   (view === null ? undefined : byNode(view).members.find(({ name }) => name === node))?.status ?? null;
 
-/** Prepares a member for maintenance, and ends it. `--force` only skips the question. */
+/**
+ * Returns the actions that evacuate a member for maintenance and restore it afterwards. The `--force` of these commands
+ * only skips the confirmation prompt.
+ */
 export function evacuateActions(dialect: Dialect): readonly RecipeAction[] {
-  const later = dialect.kind === 'lxd' ? ' From LXD 6.9 on, it hands that over, too.' : '';
+  const newerVersionNote = dialect.kind === 'lxd' ? ' From LXD 6.9 on, it hands that over, too.' : '';
   const action = (verb: 'evacuate' | 'restore', title: string, help: string): RecipeAction =>
     nodeAction({
       info: { id: verb, title, help, group: 'Members', parameters: [] },
-      hasNothingToDo: (lab) => (statusOf(lab.view, lab.node) === 'Evacuated') === (verb === 'evacuate'),
+      hasNothingToDo: (lab) => (findMemberStatus(lab.view, lab.node) === 'Evacuated') === (verb === 'evacuate'),
       plan: (lab) => {
         const { node } = lab;
-        const done = verb === 'evacuate' ? 'Evacuated' : 'Online';
+        const targetStatus = verb === 'evacuate' ? 'Evacuated' : 'Online';
         const peer = peerOf(lab, ...(verb === 'evacuate' ? [node] : []));
         return [
           commandsStep(
@@ -30,11 +33,13 @@ export function evacuateActions(dialect: Dialect): readonly RecipeAction[] {
           {
             kind: 'wait',
             id: 'status',
-            title: `Wait until ${node} is ${done}`,
+            title: `Wait until ${node} is ${targetStatus}`,
             node,
             timeout: 60_000,
             unmet: (view) =>
-              statusOf(view, node) === done ? null : `${node} is ${statusOf(view, node) ?? 'not listed'}`,
+              findMemberStatus(view, node) === targetStatus
+                ? null
+                : `${node} is ${findMemberStatus(view, node) ?? 'not listed'}`,
             script: [client(dialect, peer, 'cluster', 'list')],
           },
           commandsStep('list', 'List the members', [[client(dialect, peer, 'cluster', 'list')]]),
@@ -45,7 +50,7 @@ export function evacuateActions(dialect: Dialect): readonly RecipeAction[] {
     action(
       'evacuate',
       'Evacuate NODE',
-      `Moves the instances to other members, so that you can work on the node. The node stays a member and keeps its database role.${later}`,
+      `Moves the instances to other members, so that you can work on the node. The node stays a member and keeps its database role.${newerVersionNote}`,
     ),
     action('restore', 'Restore NODE', 'Ends the evacuation and moves the instances back.'),
   ];

@@ -13,57 +13,65 @@ import type { Dialect } from '../dialect.ts';
 import { serving, withBlocked } from '../members.ts';
 import { bestLinked, cutError, quorumBeyondCut } from '../../../core/recipes/across-cuts.ts';
 
-/** Undoes a step with these commands. If one says e.g. `Error: Storage pool not found`, there was nothing to undo. */
+/**
+ * Returns the rollback fields of a step that is undone by these commands. An error such as
+ * `Error: Storage pool not found` means that there was nothing to undo.
+ */
 export const undoneBy = (undo: readonly NodeCommand[]): Pick<StepOf<'commands'>, 'undo' | 'nothingToUndo'> => ({
   undo,
   nothingToUndo: (output) => /not found/i.test(output),
 });
 
 /**
- * A command that asks for confirmation, with the answer yes. LXD does not ask with `-q`, but `incus admin` interprets
- * that as `--quiet` and still asks (Incus 6.0.4: `Do you want to proceed? (yes/no): Error: Recover operation aborted`).
+ * Builds a `cluster` subcommand that prompts for confirmation, with the prompt confirmed. LXD skips the prompt with
+ * `-q`, but `incus admin` treats that as `--quiet` and still prompts (Incus 6.0.4: `Do you want to proceed? (yes/no):
+ * Error: Recover operation aborted`).
  */
-export function answered(dialect: Dialect, node: string, ...words: readonly string[]): NodeCommand {
-  const [verb = '', ...rest] = words;
-  if (dialect.kind === 'lxd') return admin(dialect, node, 'cluster', verb, '-q', ...rest);
-  return { ...admin(dialect, node, 'cluster', verb, ...rest), stdin: ['yes'] };
+export function answered(dialect: Dialect, node: string, ...args: readonly string[]): NodeCommand {
+  const [verb = '', ...verbArgs] = args;
+  if (dialect.kind === 'lxd') return admin(dialect, node, 'cluster', verb, '-q', ...verbArgs);
+  return { ...admin(dialect, node, 'cluster', verb, ...verbArgs), stdin: ['yes'] };
 }
 
 /**
- * The replicated database of a lab, with the votes of members that wait for an upgrade; undefined if it was not
- * observed.
+ * Returns the lab's dqlite database, counting the votes of members that wait for an upgrade, or undefined if it has not
+ * been observed.
  */
 export function databaseOf(view: LabView | null): DatabaseView | undefined {
   const database = view?.databases.find(({ id }) => id === 'dqlite');
   return database === undefined ? undefined : withBlocked(database);
 }
 
+/** Returns the quorum of the lab's dqlite database, or null if it has not been observed. */
 export function quorumIn(view: LabView | null): Quorum | null {
   const database = databaseOf(view);
   return database === undefined ? null : quorumOf(database);
 }
 
-/** Running nodes whose daemon responds. If none does, all running nodes. */
-function answeringNodes(lab: ActionRequest): readonly string[] {
+/**
+ * Returns the running nodes whose API responds, the best connected first. If none responds, returns all running nodes.
+ */
+function listResponsiveNodes(lab: ActionRequest): readonly string[] {
   const running = lab.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
-  const answering = running.filter((node) => serving(lab.view).includes(node));
-  return bestLinked(lab.view, (answering.length > 0 ? answering : running).toSorted());
+  const servingNodes = running.filter((node) => serving(lab.view).includes(node));
+  return bestLinked(lab.view, (servingNodes.length > 0 ? servingNodes : running).toSorted());
 }
 
 /**
- * The node that runs commands for the whole cluster.
- * @param besides nodes that are not suitable
+ * Chooses the node on which an action runs its cluster-wide commands.
+ * @param excluded nodes that must not be chosen
  * @throws LabError 'node/not-running' if there is none
  */
-export function peerOf(lab: ActionRequest, ...besides: readonly string[]): string {
-  const peer = answeringNodes(lab).find((node) => !besides.includes(node));
+export function peerOf(lab: ActionRequest, ...excluded: readonly string[]): string {
+  const peer = listResponsiveNodes(lab).find((node) => !excluded.includes(node));
   if (peer !== undefined) return peer;
-  const others = besides.length === 0 ? '' : ` except ${besides.join(' and ')}`;
-  throw new LabError('node/not-running', `No node${others} is running.`, { field: 'node' });
+  const exceptClause = excluded.length === 0 ? '' : ` except ${excluded.join(' and ')}`;
+  throw new LabError('node/not-running', `No node${exceptClause} is running.`, { field: 'node' });
 }
 
 /**
- * The quorum, for actions that depend on it. Nothing can be concluded from a voter that has not responded yet.
+ * Returns the quorum for an action that depends on it. While a voter has not responded to its initial poll, the quorum
+ * counts as unknown.
  * @throws LabError 'input/invalid' while the quorum is unknown
  */
 export function knownQuorum(lab: ActionRequest, { title }: Dialect): Quorum {
@@ -75,7 +83,10 @@ export function knownQuorum(lab: ActionRequest, { title }: Dialect): Quorum {
   });
 }
 
-/** @throws LabError 'input/invalid' if there is no leader, or it is unknown */
+/**
+ * Returns the node that leads the dqlite database.
+ * @throws LabError 'input/invalid' if there is no leader, or it is unknown
+ */
 export function leaderOf(lab: ActionRequest, dialect: Dialect): string {
   const { leader } = knownQuorum(lab, dialect);
   if (leader !== null) return leader;
@@ -85,26 +96,26 @@ export function leaderOf(lab: ActionRequest, dialect: Dialect): string {
   });
 }
 
-/** Names of the members in the product's list. If it is unknown, the names of the nodes. */
+/** Returns the sorted names in the product's member list, or the names of the nodes if that list is unknown. */
 export function membersOf(lab: ActionRequest): readonly string[] {
   const members = lab.view?.members.map(({ name }) => name) ?? [];
   return (members.length > 0 ? members : lab.found.nodes.map(({ node }) => node)).toSorted();
 }
 
 /**
- * Names of the members that do not respond, or that the product calls Offline or Blocked. Empty if the members are
- * unknown.
+ * Returns the names of the members that do not respond, or that the product reports as Offline or Blocked. Returns none
+ * if the member list is unknown.
  */
 export function absentMembers(lab: ActionRequest): readonly string[] {
-  const answering = serving(lab.view);
-  const isAway = ({ name, node, status }: MemberView) =>
-    status === 'Offline' || status === 'Blocked' || !answering.includes(node ?? name);
-  return (lab.view?.members ?? []).filter(isAway).map(({ name }) => name);
+  const servingNodes = serving(lab.view);
+  const isUnavailable = ({ name, node, status }: MemberView) =>
+    status === 'Offline' || status === 'Blocked' || !servingNodes.includes(node ?? name);
+  return (lab.view?.members ?? []).filter(isUnavailable).map(({ name }) => name);
 }
 
 /**
- * Refuses a change that would fail after it was made on some of these members.
- * @param why they are needed, e.g. `A storage pool is created on all members`
+ * Checks that all these members are reachable, so that a change does not fail after it was made on only some of them.
+ * @param why the reason why they are needed, e.g. `A storage pool is created on all members`
  * @throws LabError 'input/invalid' with the names of the members that do not respond
  */
 export function requireMembers(lab: ActionRequest, members: readonly string[], why: string): void {
@@ -112,18 +123,18 @@ export function requireMembers(lab: ActionRequest, members: readonly string[], w
     ({ name, node = name }) => members.includes(name) && quorumBeyondCut(lab.view, node) !== undefined,
   );
   if (cutOff !== undefined) throw cutError(lab.request.name, `${why}, but ${cutOff.name} is cut off`);
-  const away = absentMembers(lab).filter((name) => members.includes(name));
-  if (away.length === 0) return;
-  const names = listed(away);
-  throw new LabError('input/invalid', `${why}, but ${names} ${plural(away.length, 'does', 'do')} not respond.`, {
+  const unavailable = absentMembers(lab).filter((name) => members.includes(name));
+  if (unavailable.length === 0) return;
+  const names = listed(unavailable);
+  throw new LabError('input/invalid', `${why}, but ${names} ${plural(unavailable.length, 'does', 'do')} not respond.`, {
     field: actionField,
     fix: `Start ${names}. Members that are lost for good can be removed by force.`,
   });
 }
 
 /**
- * A setting that becomes an argument of a command. It must not look like an option, a remote or a path. The product
- * checks the rest.
+ * Reads a setting that names an object and becomes an argument of a command. It must not look like an option, a remote
+ * or a path; the product checks everything else.
  * @throws LabError 'input/invalid' with field `settings.KEY`
  */
 export function nameFrom({ settings }: Pick<ActionRequest, 'settings'>, key: string): string {
@@ -139,17 +150,19 @@ export function nameFrom({ settings }: Pick<ActionRequest, 'settings'>, key: str
   );
 }
 
-/** Checks the setting `name`, if it becomes an argument. */
+/** Validates the setting `name` of an action, see {@link readNameSetting}. */
 export const checkName = (lab: Pick<ActionRequest, 'settings'>): void => void nameFrom(lab, 'name');
 
-/** An instance, pool, network, image or volume; undefined if it does not exist or is unknown. */
+/**
+ * Finds an instance, pool, network, image or volume. Returns undefined if it does not exist or has not been observed.
+ */
 export function entityOf(lab: ActionRequest, kind: string, name: string): EntityView | undefined {
   return lab.view?.entities?.entities.find((one) => one.kind === kind && one.name === name);
 }
 
 /**
- * Checks that a name is free. Only then may the undo of an action remove what it created.
- * @returns null if it is unknown
+ * Checks that no entity of this kind has this name. Only then may an action's rollback delete the entity.
+ * @returns true if the name is free, null if that is unknown
  * @throws LabError 'input/taken' with field `settings.name`
  */
 export function isFree(lab: ActionRequest, kind: string, name: string): true | null {

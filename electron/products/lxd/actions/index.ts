@@ -13,7 +13,10 @@ import { roleActions } from './roles.ts';
 import { settingActions } from './settings.ts';
 import { volumeActions } from './volumes.ts';
 
-/** The tasks in LXD's documentation on clustering. Menus use this order, so each group must be in one place. */
+/**
+ * Returns all actions of an LXD or Incus lab, which cover the tasks in LXD's documentation on clustering. Menus use
+ * this order, so the actions of a group must be adjacent.
+ */
 export const lxdActions = (dialect: Dialect): readonly RecipeAction[] => [
   ...needing('dqlite', [
     ...settingActions(dialect),

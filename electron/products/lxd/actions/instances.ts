@@ -11,8 +11,8 @@ import { memberOn } from '../members.ts';
 import { checkName, isFree, nameFrom, peerOf, undoneBy } from './facts.ts';
 import { nodeInSetting } from '../../../core/recipes/node-in-setting.ts';
 
-/** A tiny image (busybox, 1 MB) in the node image, and its alias in LXD. */
-const tiny = { file: '/usr/local/share/quorate/tiny.tar.gz', alias: 'tiny' } as const;
+/** The small instance image (busybox, 1 MB) that ships inside the node image, and its alias in LXD. */
+const tinyImage = { file: '/usr/local/share/quorate/tiny.tar.gz', alias: 'tiny' } as const;
 
 const text = { type: 'text', max: 200, required: true } as const;
 const name: Parameter = { ...text, key: 'name', title: 'Name', help: 'Name of the instance.', default: 'c1' };
@@ -26,14 +26,18 @@ const target: Parameter = {
 };
 const group = 'Instances';
 
-/** False while the instances are unknown. */
+/** Whether the cluster is known to have no instances. False while they have not been observed. */
 const hasNoInstance = ({ view }: ActionRequest): boolean =>
   view?.entities?.answers === true && view.entities.entities.every(({ kind }) => kind !== 'instance');
 
-/** Tasks with instances. They work from any member. */
+/**
+ * Returns the actions that create, use, stop and delete the instances of an LXD or Incus cluster. They work from any
+ * member.
+ */
 export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
-  const say = (node: string, ...words: readonly string[]) => client(dialect, node, ...words);
-  const list = (peer: string) => commandsStep('list', 'List the instances of all members', [[say(peer, 'list')]]);
+  const clientCommand = (node: string, ...args: readonly string[]) => client(dialect, node, ...args);
+  const listStep = (peer: string) =>
+    commandsStep('list', 'List the instances of all members', [[clientCommand(peer, 'list')]]);
   return [
     {
       info: {
@@ -45,10 +49,10 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
         parameters: [name, target],
       },
       check: (lab) => {
-        refuseWithout(lab);
+        assertCanRunInstances(lab);
         checkName(lab);
       },
-      plan: (lab) => make(dialect, lab, 'launch'),
+      plan: (lab) => planInstanceCreation(dialect, lab, 'launch'),
     },
     {
       info: {
@@ -60,7 +64,7 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
         parameters: [name, target],
       },
       check: checkName,
-      plan: (lab) => make(dialect, lab, 'init'),
+      plan: (lab) => planInstanceCreation(dialect, lab, 'init'),
     },
     nodeAction({
       info: {
@@ -70,7 +74,7 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
         group,
         parameters: [],
       },
-      plan: (lab) => [list(lab.node)],
+      plan: (lab) => [listStep(lab.node)],
     }),
     nodeAction({
       info: {
@@ -92,8 +96,8 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
       hasNothingToDo: hasNoInstance,
       plan: (lab) => {
         const command = String(lab.settings.command ?? '').trim();
-        const words = [nameFrom(lab, 'name'), '--', ...command.split(/\s+/)];
-        return [commandsStep('exec', `Run the command from ${lab.node}`, [[say(lab.node, 'exec', ...words)]])];
+        const args = [nameFrom(lab, 'name'), '--', ...command.split(/\s+/)];
+        return [commandsStep('exec', `Run the command from ${lab.node}`, [[clientCommand(lab.node, 'exec', ...args)]])];
       },
     }),
     nodeAction({
@@ -113,7 +117,9 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
           .trim()
           .replace(/^\/*/, '/');
         const from = `${nameFrom(lab, 'name')}${path}`;
-        return [commandsStep('pull', `Pull ${path} to ${lab.node}`, [[say(lab.node, 'file', 'pull', from, '-')]])];
+        return [
+          commandsStep('pull', `Pull ${path} to ${lab.node}`, [[clientCommand(lab.node, 'file', 'pull', from, '-')]]),
+        ];
       },
     }),
     {
@@ -139,8 +145,10 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
         const peer = peerOf(lab);
         const force = lab.settings.force === true ? ['--force'] : [];
         return [
-          commandsStep('stop', `Stop ${nameFrom(lab, 'name')}`, [[say(peer, 'stop', nameFrom(lab, 'name'), ...force)]]),
-          list(peer),
+          commandsStep('stop', `Stop ${nameFrom(lab, 'name')}`, [
+            [clientCommand(peer, 'stop', nameFrom(lab, 'name'), ...force)],
+          ]),
+          listStep(peer),
         ];
       },
     },
@@ -158,26 +166,32 @@ export function instanceActions(dialect: Dialect): readonly RecipeAction[] {
       plan: (lab) => {
         const peer = peerOf(lab);
         return [
-          commandsStep('delete', `Delete ${nameFrom(lab, 'name')}`, [[say(peer, 'delete', nameFrom(lab, 'name'))]]),
-          list(peer),
+          commandsStep('delete', `Delete ${nameFrom(lab, 'name')}`, [
+            [clientCommand(peer, 'delete', nameFrom(lab, 'name'))],
+          ]),
+          listStep(peer),
         ];
       },
     },
   ];
 }
 
-/** A member of a cluster that was formed by hand can have any name, also that of a role. */
-function targetOf(lab: ActionRequest): string {
-  const word = nameFrom(lab, 'target');
+/**
+ * Returns the member that the setting `target` names, by its name, its node or its role (e.g. `leader`). A member's
+ * name takes precedence over a role, because members of a cluster that was formed by hand can have any name.
+ */
+function resolveTargetMember(lab: ActionRequest): string {
+  const targetName = nameFrom(lab, 'target');
   const isRole =
-    roleOf(word, lab.view?.databases) !== undefined && !lab.view?.members.some(({ name }) => name === word);
-  return memberOn(lab.view, isRole ? nodeInSetting(lab, 'target') : word);
+    roleOf(targetName, lab.view?.databases) !== undefined && !lab.view?.members.some(({ name }) => name === targetName);
+  return memberOn(lab.view, isRole ? nodeInSetting(lab, 'target') : targetName);
 }
 
-function make(dialect: Dialect, lab: ActionRequest, verb: 'launch' | 'init'): readonly Step[] {
+/** Plans the creation of an instance: `launch` also starts it, `init` does not. */
+function planInstanceCreation(dialect: Dialect, lab: ActionRequest, verb: 'launch' | 'init'): readonly Step[] {
   const peer = peerOf(lab);
   const instance = nameFrom(lab, 'name');
-  const where = String(lab.settings.target ?? '').trim() === '' ? [] : ['--target', targetOf(lab)];
+  const targetArgs = String(lab.settings.target ?? '').trim() === '' ? [] : ['--target', resolveTargetMember(lab)];
   const undo =
     isFree(lab, 'instance', instance) === true ? undoneBy([client(dialect, peer, 'delete', '--force', instance)]) : {};
   return [
@@ -185,22 +199,22 @@ function make(dialect: Dialect, lab: ActionRequest, verb: 'launch' | 'init'): re
     commandsStep(
       verb,
       `${verb === 'launch' ? 'Launch' : 'Create'} ${instance}`,
-      [[client(dialect, peer, verb, '-q', tiny.alias, instance, ...where)]],
+      [[client(dialect, peer, verb, '-q', tinyImage.alias, instance, ...targetArgs)]],
       undo,
     ),
     commandsStep('list', 'List the instances of all members', [[client(dialect, peer, 'list')]]),
   ];
 }
 
-/** A second import would fail, so this checks whether the image exists. */
+/** Builds the command that imports the busybox image unless it exists, because a second import would fail. */
 function importTiny({ client: program }: Dialect, peer: string): NodeCommand {
-  const { file, alias } = tiny;
+  const { file, alias } = tinyImage;
   const script = `${program} image show ${alias} >/dev/null 2>&1 || ${program} image import -q ${file} --alias ${alias}`;
   return on(peer, 'sh', '-c', script);
 }
 
-/** @throws LabError 'input/invalid' if the nodes of the lab cannot run instances */
-function refuseWithout({ request }: Pick<ActionRequest, 'request'>): void {
+/** @throws LabError 'input/invalid' if the lab was deployed without the privileges to run instances */
+function assertCanRunInstances({ request }: Pick<ActionRequest, 'request'>): void {
   if (request.settings.instances === true) return;
   throw new LabError(
     'input/invalid',

@@ -9,13 +9,19 @@ import type { Dialect } from '../dialect.ts';
 import { leaderOf, peerOf, quorumIn, undoneBy } from './facts.ts';
 import { killDaemon, startAgain, stopDaemon } from './daemon.ts';
 
-/** Milliseconds until a call succeeds again. After a kill of the node, 10 to 40 s were measured. */
-const outageTimeout = 150_000;
+/**
+ * How long to wait until an API call succeeds again. After a kill of the leader's node, outages of 10 to 40 s were
+ * measured.
+ */
+const outageTimeoutMs = 150_000;
 
-/** Number of calls while the leader stops. Each takes about 0.05 s, with 0.1 s in between. */
-const watchedCalls = 40;
+/** The number of API calls that are made while the leader stops. Each takes about 0.05 s, with 0.1 s in between. */
+const probeCallCount = 40;
 
-/** Three ways to lose the leader. Each shows the effect on a client that calls the API of another member. */
+/**
+ * Returns three actions that take down the dqlite leader: stopping its daemon, killing its daemon, and killing its
+ * node. Each shows the effect on a client that calls the API of another member.
+ */
 export function leaderActions(dialect: Dialect): readonly RecipeAction[] {
   const action = (
     id: string,
@@ -26,16 +32,16 @@ export function leaderActions(dialect: Dialect): readonly RecipeAction[] {
     info: { id, title, help, group: 'Failures', on: 'lab' as const, parameters: [] },
     plan: (lab: ActionRequest) => {
       const leader = leaderOf(lab, dialect);
-      refuseWithoutMajority(lab, leader);
+      assertQuorumWithoutLeader(lab, leader);
       const peer = peerOf(lab, leader);
-      return [...plan(leader, peer), newLeader(dialect, leader, peer)];
+      return [...plan(leader, peer), newLeaderStep(dialect, leader, peer)];
     },
   });
   return [
     action(
       'stop-leader',
       'Stop the leader gracefully',
-      `Sends SIGTERM, so the leader hands over before it ends. Meanwhile, ${watchedCalls} calls to another member show whether clients notice.`,
+      `Sends SIGTERM, so the leader hands over before it ends. Meanwhile, ${probeCallCount} calls to another member show whether clients notice.`,
       (leader, peer) => [
         {
           ...commandsStep('stop', `Stop ${leader} and call the API of ${peer} meanwhile`, []),
@@ -52,7 +58,7 @@ export function leaderActions(dialect: Dialect): readonly RecipeAction[] {
         commandsStep('kill', `Kill the daemon of ${leader}`, [killDaemon(dialect, leader)], {
           ...undoneBy(startAgain(dialect, leader)),
         }),
-        firstAnswer(dialect, peer),
+        measureOutageStep(dialect, peer),
       ],
     ),
     action(
@@ -61,13 +67,13 @@ export function leaderActions(dialect: Dialect): readonly RecipeAction[] {
       'The node vanishes with its address. The others wait for it, so the outage is much longer than after a kill of the daemon. Measures how long calls to another member fail.',
       (leader, peer) => [
         { kind: 'power-cut', id: 'cut', title: `Kill ${leader}`, timeout: 30_000, nodes: [leader] },
-        firstAnswer(dialect, peer),
+        measureOutageStep(dialect, peer),
       ],
     ),
   ];
 }
 
-function refuseWithoutMajority(lab: ActionRequest, leader: string): void {
+function assertQuorumWithoutLeader(lab: ActionRequest, leader: string): void {
   const quorum = quorumIn(lab.view);
   if (quorum?.state === 'quorum' && keepsQuorum(quorum, [leader])) return;
   throw new LabError('input/invalid', `Without ${leader} there is no majority, so no other member can lead.`, {
@@ -76,35 +82,43 @@ function refuseWithoutMajority(lab: ActionRequest, leader: string): void {
   });
 }
 
-/** Prints, e.g., `0 of 40 calls failed.` */
+/** Builds the command that calls the API repeatedly and prints, e.g., `0 of 40 calls failed.` */
 function countFailures({ client: program }: Dialect, peer: string): NodeCommand {
   const script =
-    `failed=0; for call in {1..${watchedCalls}}; do ` +
+    `failed=0; for call in {1..${probeCallCount}}; do ` +
     `timeout 2 ${program} query /1.0/cluster/members >/dev/null || failed=$((failed + 1)); sleep 0.1; done; ` +
-    `echo "$failed of ${watchedCalls} calls failed."`;
+    `echo "$failed of ${probeCallCount} calls failed."`;
   return on(peer, 'bash', '-c', script);
 }
 
-/** Repeats a call until it succeeds. Prints the duration and the last error. */
-function firstAnswer({ client: program }: Dialect, peer: string): Step {
+/**
+ * Returns the step that repeats an API call until it succeeds, and prints the duration of the outage and the last
+ * error.
+ */
+function measureOutageStep({ client: program }: Dialect, peer: string): Step {
   const script =
     `TIMEFORMAT='The API answered after %R s.'; ` +
     `time until said=$(timeout 2 ${program} query /1.0/cluster/members 2>&1); do last=\${said:-no answer within 2 s}; sleep 0.2; done; ` +
     `echo "The last one that failed: \${last:-none failed}"`;
   return commandsStep('away', `Call the API of ${peer} until it answers`, [[on(peer, 'bash', '-c', script)]], {
-    timeout: outageTimeout,
+    timeout: outageTimeoutMs,
   });
 }
 
-function newLeader(dialect: Dialect, old: string, peer: string): StepOf<'wait'> {
+/** Returns the step that waits until a member other than `oldLeader` leads. */
+function newLeaderStep(dialect: Dialect, oldLeader: string, peer: string): StepOf<'wait'> {
   return {
     kind: 'wait',
     id: 'leader',
     title: 'Wait until another member leads',
-    timeout: outageTimeout,
+    timeout: outageTimeoutMs,
     unmet: (view) => {
       const leader = quorumIn(view)?.leader ?? null;
-      return leader === null || leader === old ? (leader === null ? 'no leader yet' : `${leader} still leads`) : null;
+      return leader === null || leader === oldLeader
+        ? leader === null
+          ? 'no leader yet'
+          : `${leader} still leads`
+        : null;
     },
     tells: (view) => `${quorumIn(view)?.leader} is the new leader`,
     script: [client(dialect, peer, 'cluster', 'list')],

@@ -14,14 +14,17 @@ import { answered, databaseOf, knownQuorum, leaderOf, peerOf, undoneBy } from '.
 import { killDaemon, startAgain } from './daemon.ts';
 
 /**
- * dqlite's error while the leader changes the role of another server. Only one change is possible at a time
- * (RAFT_CANTCHANGE in src/raft.h).
+ * dqlite's error while the leader changes the role of another server. Only one configuration change is possible at a
+ * time (RAFT_CANTCHANGE in src/raft.h).
  */
-const changing = 'a configuration change is already in progress';
+const changeInProgressError = 'a configuration change is already in progress';
 
-const raftNodes = 'SELECT * FROM raft_nodes';
+const raftNodesQuery = 'SELECT * FROM raft_nodes';
 
-/** Creates a Raft server that is not a member of the cluster, and removes such a server. */
+/**
+ * Returns the actions for leftovers, i.e. servers that are in dqlite's Raft configuration but are not members of the
+ * LXD cluster. One creates a leftover as an exercise, and the other removes it.
+ */
 export function leftoverActions(dialect: Dialect): readonly RecipeAction[] {
   return [
     nodeAction({
@@ -33,7 +36,7 @@ export function leftoverActions(dialect: Dialect): readonly RecipeAction[] {
         parameters: [forceParameter],
         loses: 'The membership of the node, with all data that only it has.',
       },
-      plan: (lab) => leaveRaftNode(dialect, lab),
+      plan: (lab) => planLeftoverCreation(dialect, lab),
     }),
     {
       info: {
@@ -53,12 +56,12 @@ export function leftoverActions(dialect: Dialect): readonly RecipeAction[] {
           },
         ],
       },
-      plan: (lab) => removeRaftNode(dialect, lab),
+      plan: (lab) => planLeftoverRemoval(dialect, lab),
     },
   ];
 }
 
-function leaveRaftNode(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
+function planLeftoverCreation(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
   const { node } = lab;
   const { leader, canLose } = knownQuorum(lab, dialect);
   if (leader === node || canLose === 0) {
@@ -91,40 +94,44 @@ function leaveRaftNode(dialect: Dialect, lab: NodeActionRequest): readonly Step[
       unmet: ({ members }) => (members.some(({ name }) => name === member) ? `${member} is still in the list` : null),
       script: [client(dialect, peer, 'cluster', 'list')],
     },
-    // Other members drop it with the next heartbeat, which only contains members.
+    // Query the leader, because the other members drop the server from `raft_nodes` with the next heartbeat, which only
+    // lists members.
     commandsStep('show', 'Show that it is not a member but still in Raft', [
-      [client(dialect, peer, 'cluster', 'list'), sql(dialect, leaderOf(lab, dialect), 'local', raftNodes)],
+      [client(dialect, peer, 'cluster', 'list'), sql(dialect, leaderOf(lab, dialect), 'local', raftNodesQuery)],
     ]),
   ];
 }
 
-function removeRaftNode(dialect: Dialect, lab: ActionRequest): readonly Step[] {
+function planLeftoverRemoval(dialect: Dialect, lab: ActionRequest): readonly Step[] {
   const leader = leaderOf(lab, dialect);
-  const address = addressFrom(lab, leader);
+  const address = resolveLeftoverAddress(lab, leader);
   return [
-    commandsStep('before', 'Show the Raft servers', [[sql(dialect, leader, 'local', raftNodes)]]),
+    commandsStep('before', 'Show the Raft servers', [[sql(dialect, leader, 'local', raftNodesQuery)]]),
     commandsStep(
       'remove',
       `Remove ${address} from Raft on the leader`,
       [[answered(dialect, leader, 'remove-raft-node', address)]],
-      { busy: (output) => output.includes(changing) },
+      { busy: (output) => output.includes(changeInProgressError) },
     ),
     {
       kind: 'wait',
       id: 'gone',
       title: `Wait until ${address} is removed from Raft`,
       timeout: 60_000,
-      unmet: (view) => (serversOf(view, leader).includes(address) ? `${leader} still lists ${address}` : null),
-      script: [sql(dialect, leader, 'local', raftNodes)],
+      unmet: (view) => (listRaftAddresses(view, leader).includes(address) ? `${leader} still lists ${address}` : null),
+      script: [sql(dialect, leader, 'local', raftNodesQuery)],
     },
     commandsStep('after', 'Show the table of Raft servers, which is updated with the next heartbeat', [
-      [sql(dialect, leader, 'local', raftNodes)],
+      [sql(dialect, leader, 'local', raftNodesQuery)],
     ]),
   ];
 }
 
-/** @throws LabError 'input/invalid' if none was given, and there is not exactly one leftover */
-function addressFrom({ settings, view }: ActionRequest, leader: string): string {
+/**
+ * Returns the Raft address to remove: the setting `address`, or else the address of the only leftover.
+ * @throws LabError 'input/invalid' if no address was given and there is not exactly one leftover
+ */
+function resolveLeftoverAddress({ settings, view }: ActionRequest, leader: string): string {
   const given = String(settings.address ?? '').trim();
   const field = 'settings.address';
   if (given !== '') {
@@ -134,19 +141,25 @@ function addressFrom({ settings, view }: ActionRequest, leader: string): string 
       fix: 'E.g. 10.55.60.171:8443',
     });
   }
-  const members = new Set(view?.members.map((member) => plain(member.address)));
-  const left = serversOf(view, leader).filter((address) => !members.has(address));
-  const [only] = left;
-  if (only !== undefined && left.length === 1) return only;
-  throw left.length === 0
+  const members = new Set(view?.members.map((member) => stripScheme(member.address)));
+  const leftovers = listRaftAddresses(view, leader).filter((address) => !members.has(address));
+  const [only] = leftovers;
+  if (only !== undefined && leftovers.length === 1) return only;
+  throw leftovers.length === 0
     ? new LabError('input/invalid', 'There is no leftover: every Raft server is a member.', { field: actionField })
-    : new LabError('input/invalid', `There are ${left.length} leftovers.`, { field, fix: `One of ${left.join(', ')}` });
+    : new LabError('input/invalid', `There are ${leftovers.length} leftovers.`, {
+        field,
+        fix: `One of ${leftovers.join(', ')}`,
+      });
 }
 
-const serversOf = (view: LabView | null, node: string): readonly string[] =>
+const listRaftAddresses = (view: LabView | null, node: string): readonly string[] =>
   databaseOf(view)
     ?.replicas.find((replica) => replica.node === node)
-    ?.servers.map(({ address }) => plain(address)) ?? [];
+    ?.servers.map(({ address }) => stripScheme(address)) ?? [];
 
-/** Members are listed as `https://10.55.60.171:8443`, Raft servers as `10.55.60.171:8443`. */
-const plain = (address: string) => address.replace(/^\w+:\/\//, '').replace(/\/$/, '');
+/**
+ * Removes the scheme from an address: members are listed as `https://10.55.60.171:8443`, Raft servers as
+ * `10.55.60.171:8443`.
+ */
+const stripScheme = (address: string) => address.replace(/^\w+:\/\//, '').replace(/\/$/, '');

@@ -14,7 +14,11 @@ import { startAgain } from './daemon.ts';
 import { compareStep } from './recovery-losses.ts';
 import { recoveryInfo, refuseRecovery } from '../../../core/recipes/recover-quorum.ts';
 
-/** The documented way to recover if a majority of the voters is lost for good. */
+/**
+ * Returns the action that recovers a cluster which has permanently lost a majority of its voters, as LXD's
+ * documentation describes: `recover-from-quorum-loss` makes the chosen node the only voter, and the lost members are
+ * then removed by force.
+ */
 export function recoverAction(dialect: Dialect): RecipeAction {
   return nodeAction({
     info: {
@@ -32,17 +36,18 @@ export function recoverAction(dialect: Dialect): RecipeAction {
       loses:
         'The lost members. Their instances and volumes, and writes that had not reached this node, are only given up with Force.',
     },
-    givesUp: (lab) => lostNodes(lab, lab.node),
-    plan: (lab) => recover(dialect, lab),
+    givesUp: (lab) => listLostNodes(lab, lab.node),
+    plan: (lab) => planRecovery(dialect, lab),
   });
 }
 
-function recover(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
+function planRecovery(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
   const { node } = lab;
+  // An interrupted recovery has passed its checks already, and may have removed some of the lost members.
   const isResumed = lab.gaveUp !== undefined;
   if (!isResumed) refuseRecovery(lab);
-  const lost = lostNodes(lab, node);
-  const containers = lab.settings.containers === true && lost.length > 0;
+  const lost = listLostNodes(lab, node);
+  const removesContainers = lab.settings.containers === true && lost.length > 0;
   const members = isResumed && lab.view !== null ? byNode(lab.view).members : [];
   const isListed = (one: string) => members.length === 0 || members.some(({ name }) => name === one);
   return [
@@ -64,8 +69,8 @@ function recover(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
       { ...undoneBy(startAgain(dialect, node)), undoAtOnce: true },
     ),
     commandsStep('recover', `Make ${node} the only voter`, [[answered(dialect, node, 'recover-from-quorum-loss')]]),
-    // When it starts, the daemon contacts all others one after the other. A lost one whose address is gone takes up to
-    // 20 s (Incus 6.0.4).
+    // The timeout is long because a starting daemon contacts all other members in turn, and each lost one whose address
+    // is gone takes up to 20 s (Incus 6.0.4).
     commandsStep(
       'start',
       `Start the daemon of ${node}`,
@@ -89,20 +94,21 @@ function recover(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
       node,
       timeout: 60_000,
       unmet: (view) => {
-        const left = counted(view, lost, lab);
-        if (left.length > 0) return `${left.join(', ')} still ${left.length === 1 ? 'counts' : 'count'}`;
+        const stillPresent = listStillPresent(view, lost, lab);
+        if (stillPresent.length > 0)
+          return `${stillPresent.join(', ')} still ${stillPresent.length === 1 ? 'counts' : 'count'}`;
         const leader = quorumIn(view)?.leader ?? null;
         if (leader === node) return missingOnlineStatus(view, node);
         return leader === null ? 'no leader yet' : `${leader} leads`;
       },
       script: [client(dialect, node, 'cluster', 'list')],
     },
-    ...(containers ? removeNodes(lab, lost) : []),
+    ...(removesContainers ? removeContainerSteps(lab, lost) : []),
     commandsStep('after', 'List the members', [[client(dialect, node, 'cluster', 'list')]]),
   ];
 }
 
-function removeNodes(lab: ActionRequest, lost: readonly string[]): readonly Step[] {
+function removeContainerSteps(lab: ActionRequest, lost: readonly string[]): readonly Step[] {
   const nodes = lost.filter((one) => lab.found.nodes.some(({ node }) => node === one));
   if (nodes.length === 0) return [];
   return [
@@ -117,10 +123,10 @@ function removeNodes(lab: ActionRequest, lost: readonly string[]): readonly Step
 }
 
 /**
- * Which of these nodes are still members or database servers. Without a container, a server can only be recognized by
- * its address.
+ * Returns those of the `lost` nodes that are still members or Raft servers. A server whose container is gone can only
+ * be recognised by its address.
  */
-function counted(view: LabView, lost: readonly string[], { subnets }: ActionRequest): readonly string[] {
+function listStillPresent(view: LabView, lost: readonly string[], { subnets }: ActionRequest): readonly string[] {
   const servers = databaseOf(view)?.replicas.flatMap((replica) => (replica.answers ? replica.servers : [])) ?? [];
   return lost.filter((one) => {
     const addresses = Object.values(placeOf(one, subnets).address).map((host) => `${host}:${apiPort}`);
@@ -129,17 +135,20 @@ function counted(view: LabView, lost: readonly string[], { subnets }: ActionRequ
   });
 }
 
-/** Members that do not respond, and nodes that are not running. */
-function lostNodes(lab: ActionRequest, survivor: string): readonly string[] {
+/**
+ * Returns the nodes that the recovery gives up: those that are not running or whose replica does not respond. A resumed
+ * recovery keeps the list of its first run.
+ */
+function listLostNodes(lab: ActionRequest, survivor: string): readonly string[] {
   const { found, view, gaveUp } = lab;
   if (gaveUp !== undefined) return gaveUp;
-  const answering = new Set(
+  const responsive = new Set(
     databaseOf(view)
       ?.replicas.filter(({ answers }) => answers)
       .map(({ node }) => node),
   );
   const running = new Set(found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node));
   const members = view === null ? [] : byNode(view).members;
-  const known = new Set([...members.map(({ name }) => name), ...found.nodes.map(({ node }) => node)]);
-  return [...known].filter((one) => one !== survivor && !(running.has(one) && answering.has(one))).toSorted();
+  const allNodes = new Set([...members.map(({ name }) => name), ...found.nodes.map(({ node }) => node)]);
+  return [...allNodes].filter((one) => one !== survivor && !(running.has(one) && responsive.has(one))).toSorted();
 }

@@ -15,7 +15,8 @@ import type { Dialect } from '../dialect.ts';
 import { databaseOf } from './facts.ts';
 
 /**
- * Refuses a recovery without `force` if it would discard acknowledged writes, or the instances and volumes of the lost
+ * Returns the first step of a quorum recovery on `lab.node`. It compares the dqlite replicas on the nodes' disks, and
+ * fails without `force` if the recovery would discard acknowledged writes, or the instances and volumes of the `lost`
  * members.
  */
 export function compareStep(dialect: Dialect, lab: NodeActionRequest, lost: readonly string[]): Step {
@@ -29,21 +30,30 @@ export function compareStep(dialect: Dialect, lab: NodeActionRequest, lost: read
     ...lost.map((one): Change => ({ does: 'remove', node: one })),
   ];
   return procedureStep('compare', 'Compare the copies of the database', async (operator) => {
-    const found = await compare(operator, dialect, lab);
-    const better = typeof found === 'string' ? undefined : found.ahead.find((one) => !lost.includes(one));
+    const comparison = await compareReplicas(operator, dialect, lab);
+    const betterSurvivor =
+      typeof comparison === 'string' ? undefined : comparison.ahead.find((one) => !lost.includes(one));
     const instead =
-      better === undefined
+      betterSurvivor === undefined
         ? 'To keep everything, bring back enough members for a majority.'
-        : `${better} has these writes: ${quoted(lab.request.name, actionRemedy('recover-quorum', better))}.`;
-    const gone = await guard(operator, { changes, copies: copiesOf(found, lab), consent, instead });
-    return gone ?? `No other node has an acknowledged write that ${node} lacks`;
+        : `${betterSurvivor} has these writes: ${quoted(lab.request.name, actionRemedy('recover-quorum', betterSurvivor))}.`;
+    const acceptedLosses = await guard(operator, {
+      changes,
+      copies: createComparer(comparison, lab),
+      consent,
+      instead,
+    });
+    return acceptedLosses ?? `No other node has an acknowledged write that ${node} lacks`;
   });
 }
 
-/** The logs only tell together which writes were acknowledged, so they are compared once for all pairs. */
-function copiesOf(found: Comparison | string, lab: NodeActionRequest): Copies {
-  if (typeof found === 'string') return { lacks: () => Promise.resolve(found) };
-  const { ahead, lacks, uncertain, tables } = found;
+/**
+ * Adapts a finished comparison to the interface that the data-loss guard queries for each node. Only all Raft logs
+ * together show which writes were acknowledged, so they are compared once instead of pair by pair.
+ */
+function createComparer(comparison: Comparison | string, lab: NodeActionRequest): Copies {
+  if (typeof comparison === 'string') return { lacks: () => Promise.resolve(comparison) };
+  const { ahead, lacks, uncertain, tables } = comparison;
   return {
     lacks: async (_operator, { source, keeper }) => {
       if (uncertain.includes(source))
@@ -52,7 +62,7 @@ function copiesOf(found: Comparison | string, lab: NodeActionRequest): Copies {
       return `${listed(ahead)} ${plural(ahead.length, 'has', 'have')} acknowledged writes that ${keeper} lacks: ${lacks}`;
     },
     stored: async (_operator, node) => {
-      const stored = storedOn(tables, ({ name, address }) => (nodeAt(lab, address ?? '') ?? name) === node);
+      const stored = storedOn(tables, ({ name, address }) => (findNodeByAddress(lab, address ?? '') ?? name) === node);
       return stored === null
         ? null
         : { what: `${node} has the only copy of ${stored}`, instead: `Bring ${node} back.` };
@@ -60,33 +70,42 @@ function copiesOf(found: Comparison | string, lab: NodeActionRequest): Copies {
   };
 }
 
-/** @returns a sentence if the copies cannot be compared: that proves nothing, and must not defeat `force` */
-async function compare(operator: Operator, { folder }: Dialect, lab: NodeActionRequest): Promise<Comparison | string> {
-  const copies: Copy[] = [];
+/**
+ * Reads the Raft log of every node and compares the others with that of the survivor.
+ * @returns the comparison, or a sentence with the reason if the replicas cannot be compared. That is not thrown as an
+ *   error, so that `force` can override it
+ */
+async function compareReplicas(
+  operator: Operator,
+  { folder }: Dialect,
+  lab: NodeActionRequest,
+): Promise<Comparison | string> {
+  const replicas: Copy[] = [];
   const unreadable: string[] = [];
   for (const { node } of lab.found.nodes) {
     try {
       const log = readRaftLog((await operator.folder(node, `${folder}/database/global`)) ?? new Map());
-      // An empty folder may have been erased, so it says nothing about what its server had.
-      if (log.last > 0) copies.push({ node, log });
+      // An empty folder may have been erased, so it proves nothing about what its server had.
+      if (log.last > 0) replicas.push({ node, log });
     } catch (error) {
       if (!(error instanceof LabError || error instanceof RangeError)) throw error;
       unreadable.push(node);
     }
   }
-  const survivor = copies.find(({ node }) => node === lab.node);
-  const unknown = `It is not known which writes ${lab.node} lacks`;
-  if (survivor === undefined) return `${unknown}, because its database cannot be read`;
+  const survivor = replicas.find(({ node }) => node === lab.node);
+  const unknownPrefix = `It is not known which writes ${lab.node} lacks`;
+  if (survivor === undefined) return `${unknownPrefix}, because its database cannot be read`;
   try {
-    const others = copies.filter((one) => one !== survivor);
-    return compareCopies({ survivor, others, unreadable, nodeAt: (address) => nodeAt(lab, address) });
+    const others = replicas.filter((one) => one !== survivor);
+    return compareCopies({ survivor, others, unreadable, nodeAt: (address) => findNodeByAddress(lab, address) });
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    return `${unknown}, because a copy is damaged (${error.message})`;
+    return `${unknownPrefix}, because a copy is damaged (${error.message})`;
   }
 }
 
-function nodeAt({ view, found }: NodeActionRequest, address: string): string | null {
+/** Finds the node with this Raft address, by what the replicas report or else by the labels of the containers. */
+function findNodeByAddress({ view, found }: NodeActionRequest, address: string): string | null {
   const reported = databaseOf(view)?.replicas.find((one) => one.address === address);
   return (
     (reported ?? found.nodes.find((one) => [...labelledAddresses(one).values()].includes(hostOf(address))))?.node ??

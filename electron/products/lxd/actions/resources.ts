@@ -9,28 +9,34 @@ import type { Dialect } from '../dialect.ts';
 import { memberOn } from '../members.ts';
 import { checkName, entityOf, isFree, membersOf, nameFrom, requireMembers, peerOf, undoneBy } from './facts.ts';
 
-/** Something that is first defined on each member, and then created on all of them. */
-interface Resource {
+/**
+ * Describes storage pools or networks, which an LXD cluster creates in two phases: they are first defined on each
+ * member (`create --target`), where they are pending, and then created on all members by a final `create`.
+ */
+interface ResourceKind {
   readonly noun: 'storage pool' | 'network';
   readonly group: string;
   readonly verb: 'storage' | 'network';
   readonly id: string;
-  /** Default name. It does not exist in a new lab. */
+  /** The default name, which is not in use in a new lab. */
   readonly name: string;
-  /** Settings of the action, besides the name. */
+  /** The action's parameters other than the name. */
   readonly parameters: readonly Parameter[];
-  /** Arguments after the name, also in the definitions. @throws LabError 'input/invalid' if the lab cannot have it */
+  /**
+   * Returns the arguments that follow the name, both in the definitions and in the final command.
+   * @throws LabError 'input/invalid' if the lab does not support the chosen type
+   */
   readonly type: (lab: Pick<ActionRequest, 'settings' | 'request'>) => readonly string[];
   /**
-   * Settings that each member can have for itself: the keys of the product, by the keys of the action. They are only
+   * The settings that can differ between members, as a map from the action's key to the product's key. They are only
    * allowed in the definitions.
    */
   readonly memberConfig: Readonly<Record<string, string>>;
-  /** Settings that are not specific to a member. They are only allowed in the final command. */
+  /** The settings that are the same for all members. They are only allowed in the final command. */
   readonly config: readonly string[];
 }
 
-const pool: Resource = {
+const pool: ResourceKind = {
   noun: 'storage pool',
   group: 'Storage',
   verb: 'storage',
@@ -56,7 +62,7 @@ const pool: Resource = {
   config: [],
 };
 
-const network: Resource = {
+const network: ResourceKind = {
   noun: 'network',
   group: 'Networks',
   verb: 'network',
@@ -74,7 +80,7 @@ const network: Resource = {
   config: ['ipv6.address=none'],
 };
 
-/** A setting that can differ between members, see `perMember`. */
+/** Declares a text parameter that can differ between members, see `readPerMemberSetting`. */
 function perMemberText(key: string, help: string, example: string): Parameter {
   const title = key === 'externalInterfaces' ? 'bridge.external_interfaces' : key;
   const format = `One value for all members, or one for each, e.g. \`node-1=${example} node-2=${example}\`.`;
@@ -100,15 +106,17 @@ function poolDriver({ settings, request }: Pick<ActionRequest, 'settings' | 'req
   return [driver];
 }
 
-export const poolActions = (dialect: Dialect): readonly RecipeAction[] => actionsOf(dialect, pool);
-export const networkActions = (dialect: Dialect): readonly RecipeAction[] => actionsOf(dialect, network);
+/** Returns the actions that create and delete storage pools. */
+export const poolActions = (dialect: Dialect): readonly RecipeAction[] => buildResourceActions(dialect, pool);
+/** Returns the actions that create and delete networks. */
+export const networkActions = (dialect: Dialect): readonly RecipeAction[] => buildResourceActions(dialect, network);
 
-function actionsOf(dialect: Dialect, what: Resource): readonly RecipeAction[] {
-  const { noun, group, id } = what;
+function buildResourceActions(dialect: Dialect, resource: ResourceKind): readonly RecipeAction[] {
+  const { noun, group, id } = resource;
   const parameters: readonly Parameter[] = [
-    { key: 'name', title: 'Name', help: '', type: 'text', default: what.name, max: 63, required: true },
+    { key: 'name', title: 'Name', help: '', type: 'text', default: resource.name, max: 63, required: true },
   ];
-  const info = { group, on: 'lab' as const, parameters: [...parameters, ...what.parameters] };
+  const info = { group, on: 'lab' as const, parameters: [...parameters, ...resource.parameters] };
   return [
     {
       info: {
@@ -118,7 +126,7 @@ function actionsOf(dialect: Dialect, what: Resource): readonly RecipeAction[] {
         help: `Defines the ${noun} on every member, where it is pending, and then creates it on all of them.`,
       },
       check: checkName,
-      plan: (lab) => create(dialect, what, lab, false),
+      plan: (lab) => planCreation(dialect, resource, lab, false),
     },
     {
       info: {
@@ -128,7 +136,7 @@ function actionsOf(dialect: Dialect, what: Resource): readonly RecipeAction[] {
         help: `Tries to create the ${noun} before the last member has defined it, and shows the error. Then does it in the right order.`,
       },
       check: checkName,
-      plan: (lab) => create(dialect, what, lab, true),
+      plan: (lab) => planCreation(dialect, resource, lab, true),
     },
     {
       info: {
@@ -144,77 +152,91 @@ function actionsOf(dialect: Dialect, what: Resource): readonly RecipeAction[] {
         const peer = peerOf(lab);
         const name = nameFrom(lab, 'name');
         return [
-          commandsStep('delete', `Delete ${name}`, [[client(dialect, peer, what.verb, 'delete', name)]]),
-          commandsStep('list', `List the ${noun}s`, [[client(dialect, peer, what.verb, 'list')]]),
+          commandsStep('delete', `Delete ${name}`, [[client(dialect, peer, resource.verb, 'delete', name)]]),
+          commandsStep('list', `List the ${noun}s`, [[client(dialect, peer, resource.verb, 'list')]]),
         ];
       },
     },
   ];
 }
 
-function create(dialect: Dialect, what: Resource, lab: ActionRequest, early: boolean): readonly Step[] {
+/**
+ * Plans the definition on each member and the final creation. With `inWrongOrder`, it first tries the final command
+ * before the last member has its definition, to show the error.
+ */
+function planCreation(
+  dialect: Dialect,
+  resource: ResourceKind,
+  lab: ActionRequest,
+  inWrongOrder: boolean,
+): readonly Step[] {
   const peer = peerOf(lab);
   const name = nameFrom(lab, 'name');
   const members = membersOf(lab);
-  if (early && members.length < 2)
+  if (inWrongOrder && members.length < 2)
     throw new LabError('input/invalid', 'With a single member, there is no wrong order.', {
       field: actionField,
       fix: 'Add a node.',
     });
-  requireMembers(lab, members, `A ${what.noun} is created on all members`);
-  const say = (...words: string[]): NodeCommand => client(dialect, peer, what.verb, ...words);
-  const type = what.type(lab);
-  const own = Object.entries(what.memberConfig).map(([key, config]) => [config, perMember(lab, key)] as const);
-  const configOf = (member: string) =>
-    own.flatMap(([key, valueOf]) => {
-      const value = valueOf(member);
+  requireMembers(lab, members, `A ${resource.noun} is created on all members`);
+  const clientCommand = (...args: string[]): NodeCommand => client(dialect, peer, resource.verb, ...args);
+  const type = resource.type(lab);
+  const perMemberSettings = Object.entries(resource.memberConfig).map(
+    ([key, config]) => [config, readPerMemberSetting(lab, key)] as const,
+  );
+  const getMemberConfigArgs = (member: string) =>
+    perMemberSettings.flatMap(([key, getValue]) => {
+      const value = getValue(member);
       return value === null ? [] : [`${key}=${value}`];
     });
-  const define = (member: string) => say('create', '--target', member, name, ...type, ...configOf(member));
-  const final = say('create', name, ...type, ...what.config);
-  const there = entityOf(lab, what.noun, name);
-  // In a retry, some members have already defined it. The undo must only remove what did not exist before.
-  const pending = there?.pending === true;
-  const undo = !pending && isFree(lab, what.noun, name) === true ? undoneBy([say('delete', name)]) : {};
-  const isMissing = (member: string) => !pending || !there.on.some(({ node }) => memberOn(lab.view, node) === member);
-  const first = (early ? members.slice(0, -1) : members).filter(isMissing);
-  const last = early ? members.slice(-1).filter(isMissing) : [];
+  const define = (member: string) =>
+    clientCommand('create', '--target', member, name, ...type, ...getMemberConfigArgs(member));
+  const finalCommand = clientCommand('create', name, ...type, ...resource.config);
+  const existing = entityOf(lab, resource.noun, name);
+  // In a retry, the resource is pending and some members have already defined it. The rollback must only remove what
+  // did not exist before.
+  const pending = existing?.pending === true;
+  const undo = !pending && isFree(lab, resource.noun, name) === true ? undoneBy([clientCommand('delete', name)]) : {};
+  const isMissing = (member: string) =>
+    !pending || !existing.on.some(({ node }) => memberOn(lab.view, node) === member);
+  const definedFirst = (inWrongOrder ? members.slice(0, -1) : members).filter(isMissing);
+  const definedLate = inWrongOrder ? members.slice(-1).filter(isMissing) : [];
   return [
-    ...(first.length === 0
+    ...(definedFirst.length === 0
       ? []
-      : [commandsStep('define', `Define ${name} on ${first.join(', ')}`, [first.map(define)], undo)]),
-    commandsStep('pending', `Show that ${name} is pending`, [[say('list'), say('show', name)]]),
-    ...last.flatMap((member) => [
+      : [commandsStep('define', `Define ${name} on ${definedFirst.join(', ')}`, [definedFirst.map(define)], undo)]),
+    commandsStep('pending', `Show that ${name} is pending`, [[clientCommand('list'), clientCommand('show', name)]]),
+    ...definedLate.flatMap((member) => [
       commandsStep('refused', `Try to create ${name} without a definition on ${member}`, [
-        [{ ...final, refused: true as const }],
+        [{ ...finalCommand, refused: true as const }],
       ]),
       commandsStep('define-last', `Define ${name} on ${member}, too`, [[define(member)]]),
     ]),
-    commandsStep('create', `Create ${name} on all members`, [[final]]),
-    commandsStep('list', `List the ${what.noun}s`, [[say('list')]]),
+    commandsStep('create', `Create ${name} on all members`, [[finalCommand]]),
+    commandsStep('list', `List the ${resource.noun}s`, [[clientCommand('list')]]),
   ];
 }
 
 /**
- * A setting that can differ between members: one value for all, or e.g. `node-1=/srv/a node-2=/srv/b`. Returns the
- * value of a member, or null if it has none.
+ * Parses a setting that can differ between members: one value for all, or e.g. `node-1=/srv/a node-2=/srv/b`. Returns a
+ * function that gives the value for a member, or null if it has none.
  * @throws LabError 'input/invalid' with field `settings.KEY`
  */
-function perMember(lab: ActionRequest, key: string): (member: string) => string | null {
-  const words = String(lab.settings[key] ?? '')
+function readPerMemberSetting(lab: ActionRequest, key: string): (member: string) => string | null {
+  const entries = String(lab.settings[key] ?? '')
     .split(/\s+/)
     .filter((word) => word !== '');
   const members = membersOf(lab);
-  const given = words.map((word) => /^([\w.-]+)=(.+)$/.exec(word));
-  const [only] = words;
-  if (words.length === 1 && given[0] === null) return () => only ?? null;
+  const matches = entries.map((word) => /^([\w.-]+)=(.+)$/.exec(word));
+  const [only] = entries;
+  if (entries.length === 1 && matches[0] === null) return () => only ?? null;
   const values = new Map<string, string>();
-  for (const [index, match] of given.entries()) {
+  for (const [index, match] of matches.entries()) {
     const [, member = '', value = ''] = match ?? [];
     if (!members.includes(member) || values.has(member)) {
       const message =
         match === null
-          ? `"${words[index] ?? ''}" does not name a member.`
+          ? `"${entries[index] ?? ''}" does not name a member.`
           : values.has(member)
             ? `There are two values for ${member}.`
             : `There is no member ${member}.`;

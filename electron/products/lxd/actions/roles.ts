@@ -13,12 +13,15 @@ import { databaseOf, knownQuorum, peerOf, quorumIn, undoneBy } from './facts.ts'
 import { startAgain, stopOrKill } from './daemon.ts';
 
 /**
- * Milliseconds until the roles are final. With an offline threshold of 20 s, LXD 5.0 replaced a killed voter after 28
- * to 31 s.
+ * How long to wait until the database roles are reassigned. With an offline threshold of 20 s, LXD 5.0 replaced a
+ * killed voter after 28 to 31 s.
  */
-const rolesTimeout = 150_000;
+const rolesTimeoutMs = 150_000;
 
-/** Sets failure domains, and shows their effect on database roles. */
+/**
+ * Returns the actions that set a member's failure domain, and that stop a voter to show which member takes over its
+ * vote.
+ */
 export function roleActions(dialect: Dialect): readonly RecipeAction[] {
   return [
     nodeAction({
@@ -39,13 +42,13 @@ export function roleActions(dialect: Dialect): readonly RecipeAction[] {
           },
         ],
       },
-      check: (lab) => void domainFrom(lab),
+      check: (lab) => void readDomainSetting(lab),
       plan: (lab) => {
         const { node } = lab;
         const peer = peerOf(lab);
         return [
           commandsStep('edit', `Set the failure domain of ${node}`, [
-            editDomain(dialect, peer, memberOn(lab.view, node), domainFrom(lab)),
+            editDomain(dialect, peer, memberOn(lab.view, node), readDomainSetting(lab)),
           ]),
           commandsStep('list', 'List the members', [[client(dialect, peer, 'cluster', 'list')]]),
         ];
@@ -71,12 +74,15 @@ export function roleActions(dialect: Dialect): readonly RecipeAction[] {
           },
         ],
       },
-      plan: (lab) => moveRole(dialect, lab),
+      plan: (lab) => planRoleHandover(dialect, lab),
     }),
   ];
 }
 
-/** `show | sed | edit`, as in the documentation, because LXD 5.0 has no command that sets one property. */
+/**
+ * Builds `show | sed | edit` to set a failure domain, as in LXD's documentation, because LXD 5.0 has no command that
+ * sets a single property.
+ */
 function editDomain(dialect: Dialect, peer: string, member: string, domain: string): readonly NodeCommand[] {
   const capture = (name: string) => ({ name, secret: false });
   return [
@@ -90,8 +96,11 @@ function editDomain(dialect: Dialect, peer: string, member: string, domain: stri
   ];
 }
 
-/** Only characters that have no special meaning in `sed` and YAML. @throws LabError 'input/invalid' */
-function domainFrom({ settings }: Pick<ActionRequest, 'settings'>): string {
+/**
+ * Reads the setting `domain`, which may only have characters without a special meaning in `sed` and YAML.
+ * @throws LabError 'input/invalid'
+ */
+function readDomainSetting({ settings }: Pick<ActionRequest, 'settings'>): string {
   const domain = String(settings.domain ?? '').trim();
   if (/^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(domain)) return domain;
   throw new LabError('input/invalid', `"${domain}" is not a valid failure domain.`, {
@@ -100,16 +109,16 @@ function domainFrom({ settings }: Pick<ActionRequest, 'settings'>): string {
   });
 }
 
-function moveRole(dialect: Dialect, lab: NodeActionRequest) {
+function planRoleHandover(dialect: Dialect, lab: NodeActionRequest) {
   const { node } = lab;
   const peer = peerOf(lab, node);
   const { view } = lab;
   const quorum = knownQuorum(lab, dialect);
-  const before = votersIn(view);
-  if (!before.includes(node)) {
+  const votersBefore = listVoters(view);
+  if (!votersBefore.includes(node)) {
     throw new LabError('input/invalid', `${node} has no vote that another member could take over.`, {
       field: 'node',
-      ...(before.length === 0 ? {} : { fix: `Choose one of the voters: ${before.join(', ')}.` }),
+      ...(votersBefore.length === 0 ? {} : { fix: `Choose one of the voters: ${votersBefore.join(', ')}.` }),
     });
   }
   if (!keepsQuorum(quorum, [node])) {
@@ -118,60 +127,69 @@ function moveRole(dialect: Dialect, lab: NodeActionRequest) {
       fix: 'Add members, or start those that are down.',
     });
   }
-  const list = client(dialect, peer, 'cluster', 'list');
+  const listCommand = client(dialect, peer, 'cluster', 'list');
   return [
-    commandsStep('before', 'List the members', [[list]]),
+    commandsStep('before', 'List the members', [[listCommand]]),
     commandsStep('stop', `Stop ${node}`, [stopOrKill(dialect, node, lab.settings.how === 'kill')], {
       ...undoneBy(startAgain(dialect, node)),
     }),
-    settled(lab, node, before, list),
-    commandsStep('after', 'List the members', [[list]]),
+    voteTakeoverStep(lab, node, votersBefore, listCommand),
+    commandsStep('after', 'List the members', [[listCommand]]),
   ];
 }
 
-/** Waits until another member has taken over the vote, if there is one without a vote. */
-function settled(lab: ActionRequest, node: string, before: readonly string[], list: NodeCommand): StepOf<'wait'> {
+/**
+ * Returns the step that waits until another member leads and, if there is a running non-voter, until one has taken over
+ * the vote of `node`.
+ */
+function voteTakeoverStep(
+  lab: ActionRequest,
+  node: string,
+  votersBefore: readonly string[],
+  listCommand: NodeCommand,
+): StepOf<'wait'> {
   const { found, view } = lab;
   const others = found.nodes.filter((one) => one.state === 'running' && one.node !== node).map((one) => one.node);
-  const free = others.filter((other) => !before.includes(other));
-  const domain = domainOf(view, node);
-  const pickedIn = (now: LabView) => votersIn(now).filter((one) => one !== node && !before.includes(one));
+  const nonVoters = others.filter((other) => !votersBefore.includes(other));
+  const domain = findFailureDomain(view, node);
+  const listNewVoters = (currentView: LabView) =>
+    listVoters(currentView).filter((one) => one !== node && !votersBefore.includes(one));
   return {
     kind: 'wait',
     id: 'settled',
     title: `Wait until another member takes over the vote of ${node}`,
     node,
-    timeout: rolesTimeout,
-    unmet: (now) => {
-      const leader = quorumIn(now)?.leader ?? null;
+    timeout: rolesTimeoutMs,
+    unmet: (currentView) => {
+      const leader = quorumIn(currentView)?.leader ?? null;
       if (leader === null || leader === node) return 'no other member leads yet';
-      if (free.length === 0 || pickedIn(now).length > 0) return null;
-      return `${free.join(', ')} ${free.length === 1 ? 'has' : 'have'} no vote yet`;
+      if (nonVoters.length === 0 || listNewVoters(currentView).length > 0) return null;
+      return `${nonVoters.join(', ')} ${nonVoters.length === 1 ? 'has' : 'have'} no vote yet`;
     },
-    tells: (now) => {
-      const picked = pickedIn(now);
-      if (picked.length === 0)
+    tells: (currentView) => {
+      const newVoters = listNewVoters(currentView);
+      if (newVoters.length === 0)
         return `No member could take over the vote of ${node}: ${listed(others)} already had one`;
-      return picked
+      return newVoters
         .map((one) => {
-          const its = domainOf(now, one) ?? domainOf(view, one);
-          if (its === null || domain === null) return `${one} took over the vote of ${node}`;
-          return its === domain
-            ? `${one} took over the vote of ${node}, in the same failure domain (${its})`
-            : `${one} took over the vote of ${node}, in another failure domain (${its} instead of ${domain})`;
+          const newVoterDomain = findFailureDomain(currentView, one) ?? findFailureDomain(view, one);
+          if (newVoterDomain === null || domain === null) return `${one} took over the vote of ${node}`;
+          return newVoterDomain === domain
+            ? `${one} took over the vote of ${node}, in the same failure domain (${newVoterDomain})`
+            : `${one} took over the vote of ${node}, in another failure domain (${newVoterDomain} instead of ${domain})`;
         })
         .join('; ');
     },
-    script: [list],
+    script: [listCommand],
   };
 }
 
-function votersIn(view: LabView | null): readonly string[] {
+function listVoters(view: LabView | null): readonly string[] {
   const replicas = databaseOf(view)?.replicas ?? [];
   return replicas.filter(({ answers, votes }) => answers && votes === true).map(({ node }) => node);
 }
 
-function domainOf(view: LabView | null, node: string): string | null {
+function findFailureDomain(view: LabView | null, node: string): string | null {
   const members = view === null ? [] : byNode(view).members;
   return members.find(({ name }) => name === node)?.failureDomain ?? null;
 }

@@ -6,7 +6,7 @@ import { client } from '../commands.ts';
 import type { Dialect } from '../dialect.ts';
 import { peerOf } from './facts.ts';
 
-/** Settings of the whole cluster, with the values that LXD 5.0.2 and Incus 6.0.4 accept. */
+/** The cluster-wide settings that have an action, with the values that LXD 5.0.2 and Incus 6.0.4 accept. */
 const clusterSettings = [
   {
     id: 'max-voters',
@@ -34,11 +34,14 @@ const clusterSettings = [
   },
 ] as const;
 
-/** One action for each setting. The product checks the value, so that users see its own error message. */
+/**
+ * Returns one action for each cluster-wide setting. The value is left to the product to validate, so that users see its
+ * own error message.
+ */
 export function settingActions(dialect: Dialect): readonly RecipeAction[] {
   return clusterSettings.map(({ id, key, range, help }) => {
-    const standard = clusterDefaults[key];
-    const allowed = `Allowed: ${range}. Default: ${standard}.`;
+    const defaultValue = clusterDefaults[key];
+    const allowed = `Allowed: ${range}. Default: ${defaultValue}.`;
     return {
       info: {
         id,
@@ -47,7 +50,7 @@ export function settingActions(dialect: Dialect): readonly RecipeAction[] {
         group: 'Settings',
         on: 'lab',
         parameters: [
-          { key: 'value', title: key, help: allowed, type: 'text', default: standard, max: 40, required: true },
+          { key: 'value', title: key, help: allowed, type: 'text', default: defaultValue, max: 40, required: true },
         ],
       },
       plan: (lab) => {
@@ -55,7 +58,7 @@ export function settingActions(dialect: Dialect): readonly RecipeAction[] {
         const value = String(lab.settings.value ?? '');
         return [
           commandsStep('set', `Set ${key} to ${value}`, [[client(dialect, peer, 'config', 'set', `${key}=${value}`)]], {
-            explain: (output) => refusedSetting(output, allowed),
+            explain: (output) => explainRejectedValue(output, allowed),
           }),
           commandsStep('show', 'Show the new value and the members', [
             [client(dialect, peer, 'config', 'get', key), client(dialect, peer, 'cluster', 'list')],
@@ -67,10 +70,10 @@ export function settingActions(dialect: Dialect): readonly RecipeAction[] {
 }
 
 /**
- * The message in, e.g., `Error: cannot set 'cluster.max_voters' to '2': Value must be an odd number equal to or higher
- * than 3`.
+ * Extracts the product's message from output such as `Error: cannot set 'cluster.max_voters' to '2': Value must be an
+ * odd number equal to or higher than 3`. Returns null for other errors.
  */
-function refusedSetting(output: string, allowed: string): Explanation | null {
+function explainRejectedValue(output: string, allowed: string): Explanation | null {
   const message = /^Error: (cannot set .*|.*[Ii]nvalid value.*)$/m.exec(output)?.[1];
   return message === undefined ? null : { message, fix: allowed };
 }

@@ -14,12 +14,18 @@ import { serving } from '../members.ts';
 import { undoneBy } from './facts.ts';
 import { startAgain, stopDaemon } from './daemon.ts';
 
-/** The daemon logs this while other members have an older version (lxd/daemon.go, LXD 5.0, Incus 6.0 and 7.0). */
-const waits = 'Wait for other cluster nodes to upgrade their versions';
+/**
+ * The line that an upgraded daemon logs while other members have an older version (lxd/daemon.go, LXD 5.0, Incus 6.0
+ * and 7.0).
+ */
+const waitingLogLine = 'Wait for other cluster nodes to upgrade their versions';
 
-/** An upgrade replaces the container of a member by one with the next version and the same data. */
+/**
+ * Describes the two versions of LXD or Incus and the rolling upgrade between them. Upgrading a member replaces its
+ * container by one with the next version and the same data volume.
+ */
 export function versionsOf(dialect: Dialect): Versions {
-  const outdated =
+  const blockedStatusNote =
     dialect.kind === 'incus'
       ? 'Incus calls members with the older version Blocked'
       : 'LXD 5.0 should call members with the older version Blocked, but does not because of a bug';
@@ -27,17 +33,20 @@ export function versionsOf(dialect: Dialect): Versions {
     product: dialect.title,
     ...(dialect.kind === 'incus' ? { previous: '6.0', current: '7.0' } : { previous: '5.0.2', current: '5.0.2+git' }),
     other: { is: 'current', image: `${dialect.kind}-next` },
-    help: `Replaces the container by one with the next version and keeps the data. The member then waits until all others are upgraded, and serves no requests until then. ${outdated}.`,
+    help: `Replaces the container by one with the next version and keeps the data. The member then waits until all others are upgraded, and serves no requests until then. ${blockedStatusNote}.`,
     older: ({ found, upgraded = [] }) => found.nodes.map(({ node }) => node).filter((node) => !upgraded.includes(node)),
     steps: (lab, older) => [
-      ...upgrade(dialect, lab),
-      ...(older.every((one) => one === lab.node) ? [servingStep(lab)] : []),
+      ...planUpgrade(dialect, lab),
+      ...(older.every((one) => one === lab.node) ? [allServingStep(lab)] : []),
     ],
   };
 }
 
-/** The last member lets all others go on. Those that are stopped were left out by force. */
-function servingStep({ found, node }: NodeActionRequest): Step {
+/**
+ * Returns the step that follows the upgrade of the last member, which unblocks all others: it waits until every running
+ * member serves requests. Stopped members are ignored, because the user skipped them with `force`.
+ */
+function allServingStep({ found, node }: NodeActionRequest): Step {
   const running = found.nodes.filter((one) => one.state === 'running' || one.node === node).map((one) => one.node);
   const unmet = (view: LabView) => {
     const waiting = running.filter((one) => !serving(view).includes(one));
@@ -55,30 +64,34 @@ function servingStep({ found, node }: NodeActionRequest): Step {
   };
 }
 
-function upgrade(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
+/**
+ * Plans the upgrade of one member. If its container already has the next version, the plan only starts it and waits for
+ * its daemon.
+ */
+function planUpgrade(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
   const { node } = lab;
   const { request, nextImage, found, view, subnets } = lab;
   if (nextImage === undefined) throw new LabError('internal', `There is no next image of ${dialect.title}.`);
-  refuseWithoutData(lab, node);
-  const isDone = lab.upgraded?.includes(node) === true;
-  if (lab.again !== true && lab.settings.force !== true) refuseWithoutOthers(lab, node);
+  assertHasDataVolume(lab, node);
+  const isUpgraded = lab.upgraded?.includes(node) === true;
+  if (lab.again !== true && lab.settings.force !== true) assertOthersRespond(lab, node);
   const kind = { ...lxdNode(request, nextImage), takesOver: true };
-  const place = placeOf(node, subnets);
-  const others = found.nodes.length - 1;
-  const answering = serving(view);
-  // The node itself, unless its daemon is already down, e.g. after an interrupted upgrade.
-  const witness = answering.includes(node) ? node : answering[0];
-  const runs = found.nodes.some((one) => one.node === node && one.state === 'running');
-  const next = [
-    nodesStep(request, [place], kind),
+  const addresses = placeOf(node, subnets);
+  const otherNodeCount = found.nodes.length - 1;
+  const servingNodes = serving(view);
+  // Query the versions on the node itself, unless its daemon is already down, e.g. after an interrupted upgrade.
+  const queryNode = servingNodes.includes(node) ? node : servingNodes[0];
+  const isRunning = found.nodes.some((one) => one.node === node && one.state === 'running');
+  const startNextVersionSteps = [
+    nodesStep(request, [addresses], kind),
     commandsStep(
       'begun',
-      others === 0 ? `Wait until ${node} responds` : `Wait until ${node} responds, or waits for the others`,
-      [[answersOrWaits(dialect, node)]],
+      otherNodeCount === 0 ? `Wait until ${node} responds` : `Wait until ${node} responds, or waits for the others`,
+      [[waitUntilReadyOrBlocked(dialect, node)]],
       { timeout: 90_000 },
     ),
   ];
-  if (isDone) return next;
+  if (isUpgraded) return startNextVersionSteps;
   return [
     {
       kind: 'image',
@@ -89,18 +102,18 @@ function upgrade(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
       tag: nextImage,
       vm: request.vm,
     },
-    // When the last member is upgraded, no other responds, because they wait for it.
-    ...(witness === undefined
+    // Skip the query if no API responds, which happens when all other members wait for this last upgrade.
+    ...(queryNode === undefined
       ? []
       : [
           commandsStep(
             'versions',
             'Show the version of each member',
-            [[sql(dialect, witness, 'global', 'SELECT name, schema, api_extensions FROM nodes')]],
+            [[sql(dialect, queryNode, 'global', 'SELECT name, schema, api_extensions FROM nodes')]],
             { timeout: 20_000 },
           ),
         ]),
-    ...(runs
+    ...(isRunning
       ? [
           commandsStep('stop', `Stop the daemon of ${node}, which hands over its roles`, [stopDaemon(dialect, node)], {
             ...undoneBy(startAgain(dialect, node)),
@@ -114,27 +127,27 @@ function upgrade(dialect: Dialect, lab: NodeActionRequest): readonly Step[] {
       timeout: 60_000,
       nodes: [node],
       keepVolumes: true,
-      again: [nodeSpec(request, place, lxdNode(request, lab.image))],
+      again: [nodeSpec(request, addresses, lxdNode(request, lab.image))],
     },
-    ...next,
+    ...startNextVersionSteps,
   ];
 }
 
 /**
- * Refuses an upgrade while members do not respond, because the upgraded ones would wait for them. Members that are
- * upgraded and wait are fine.
+ * Refuses an upgrade while other members do not respond, because the upgraded ones would wait for them. Members that
+ * are already upgraded and waiting do not count.
  * @throws LabError 'input/invalid' with field `settings.force`
  */
-function refuseWithoutOthers({ found, view, upgraded = [] }: ActionRequest, node: string): void {
+function assertOthersRespond({ found, view, upgraded = [] }: ActionRequest, node: string): void {
   if (view === null) return;
-  const away = found.nodes
+  const unresponsive = found.nodes
     .map((one) => one.node)
     .filter((one) => one !== node && !upgraded.includes(one) && !serving(view).includes(one));
-  if (away.length === 0) return;
-  const names = listed(away);
+  if (unresponsive.length === 0) return;
+  const names = listed(unresponsive);
   throw new LabError(
     'input/invalid',
-    `${names} ${plural(away.length, 'does', 'do')} not respond. ${node} would wait for the upgrade of ${names} and serve no requests until then.`,
+    `${names} ${plural(unresponsive.length, 'does', 'do')} not respond. ${node} would wait for the upgrade of ${names} and serve no requests until then.`,
     {
       field: 'settings.force',
       fix: `Start ${names} first, or remove lost members by force. To upgrade ${node} anyway, turn on Force (\`--set force=true\`).`,
@@ -142,16 +155,22 @@ function refuseWithoutOthers({ found, view, upgraded = [] }: ActionRequest, node
   );
 }
 
-/** Prints `ready`, or the log line of a daemon that waits. */
-function answersOrWaits({ admin, log }: Dialect, node: string): NodeCommand {
-  const script = `until ${admin.join(' ')} waitready --timeout=1 2>/dev/null && echo ready || grep -m 1 '${waits}' ${log}; do sleep 0.2; done`;
+/**
+ * Builds the command that waits until the daemon is ready or is waiting for the upgrade of the others. It prints
+ * `ready` or that log line.
+ */
+function waitUntilReadyOrBlocked({ admin, log }: Dialect, node: string): NodeCommand {
+  const script = `until ${admin.join(' ')} waitready --timeout=1 2>/dev/null && echo ready || grep -m 1 '${waitingLogLine}' ${log}; do sleep 0.2; done`;
   return on(node, 'bash', '-c', script);
 }
 
-/** Labs of older versions of Quorate have their data in the container. */
-function refuseWithoutData({ found: { nodes } }: ActionRequest, node: string): void {
-  const found = nodes.find((one) => one.node === node);
-  if (found === undefined || found.labels[label.volumes] !== undefined) return;
+/**
+ * Refuses to upgrade a node without a data volume. Labs from older versions of Quorate keep their data in the
+ * container, which an upgrade deletes.
+ */
+function assertHasDataVolume({ found: { nodes } }: ActionRequest, node: string): void {
+  const container = nodes.find((one) => one.node === node);
+  if (container === undefined || container.labels[label.volumes] !== undefined) return;
   throw new LabError('input/invalid', `${node} has its data in its container, so an upgrade would delete it.`, {
     field: 'node',
     fix: 'Deploy a new lab. Its nodes have their data in volumes.',

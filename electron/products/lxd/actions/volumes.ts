@@ -24,9 +24,13 @@ const parameters: readonly Parameter[] = [
   { ...text, key: 'name', title: 'Name', default: 'web' },
 ];
 
-/** Creates two volumes with the same name on two members, which then need a target. */
+/**
+ * Returns the actions that create and delete two custom volumes with the same name on two members. They show that
+ * commands then need `--target`.
+ */
 export function volumeActions(dialect: Dialect): readonly RecipeAction[] {
-  const say = (peer: string, ...words: readonly string[]) => client(dialect, peer, 'storage', 'volume', ...words);
+  const volumeCommand = (peer: string, ...args: readonly string[]) =>
+    client(dialect, peer, 'storage', 'volume', ...args);
   return [
     {
       info: {
@@ -40,16 +44,17 @@ export function volumeActions(dialect: Dialect): readonly RecipeAction[] {
       check: checkName,
       plan: (lab) => {
         const [peer, pool, name] = [peerOf(lab), nameFrom(lab, 'pool'), nameFrom(lab, 'name')];
-        const two = twoMembers(lab);
-        const free = isFree(lab, 'custom volume', `${pool}/${name}`) === true;
-        const targeted = (verb: string) => two.map((member) => say(peer, verb, pool, name, '--target', member));
+        const members = chooseTwoMembers(lab);
+        const isNameFree = isFree(lab, 'custom volume', `${pool}/${name}`) === true;
+        const targeted = (verb: string) =>
+          members.map((member) => volumeCommand(peer, verb, pool, name, '--target', member));
         return [
-          commandsStep('create', `Create ${name} on ${two.join(' and ')}`, [targeted('create')], {
-            ...(free ? undoneBy(targeted('delete')) : {}),
+          commandsStep('create', `Create ${name} on ${members.join(' and ')}`, [targeted('create')], {
+            ...(isNameFree ? undoneBy(targeted('delete')) : {}),
           }),
-          commandsStep('list', 'List the volumes', [[say(peer, 'list', pool)]]),
+          commandsStep('list', 'List the volumes', [[volumeCommand(peer, 'list', pool)]]),
           commandsStep('refused', `Try to show ${name} without a target`, [
-            [{ ...say(peer, 'show', pool, name), refused: true as const }],
+            [{ ...volumeCommand(peer, 'show', pool, name), refused: true as const }],
           ]),
           commandsStep('show', 'Show each volume', [targeted('show')]),
         ];
@@ -67,25 +72,27 @@ export function volumeActions(dialect: Dialect): readonly RecipeAction[] {
       },
       plan: (lab) => {
         const [peer, pool, name] = [peerOf(lab), nameFrom(lab, 'pool'), nameFrom(lab, 'name')];
-        const held = entityOf(lab, 'custom volume', `${pool}/${name}`)?.on.map(({ node }) => memberOn(lab.view, node));
-        const holders = held ?? twoMembers(lab);
+        const knownHolders = entityOf(lab, 'custom volume', `${pool}/${name}`)?.on.map(({ node }) =>
+          memberOn(lab.view, node),
+        );
+        const holders = knownHolders ?? chooseTwoMembers(lab);
         requireMembers(lab, holders, 'A volume is deleted on each member that has it');
-        const commands = holders.map((member) => say(peer, 'delete', pool, name, '--target', member));
+        const commands = holders.map((member) => volumeCommand(peer, 'delete', pool, name, '--target', member));
         return [
           commandsStep('delete', `Delete ${name} on both members`, [commands]),
-          commandsStep('list', 'List the volumes', [[say(peer, 'list', pool)]]),
+          commandsStep('list', 'List the volumes', [[volumeCommand(peer, 'list', pool)]]),
         ];
       },
     },
   ];
 }
 
-function twoMembers(lab: ActionRequest): readonly string[] {
-  const away = absentMembers(lab);
-  const two = membersOf(lab)
-    .filter((name) => !away.includes(name))
+function chooseTwoMembers(lab: ActionRequest): readonly string[] {
+  const unavailable = absentMembers(lab);
+  const members = membersOf(lab)
+    .filter((name) => !unavailable.includes(name))
     .slice(0, 2);
-  if (two.length === 2) return two;
+  if (members.length === 2) return members;
   throw new LabError('input/invalid', 'This needs two members that respond.', {
     field: actionField,
     fix: 'Add or start a node.',

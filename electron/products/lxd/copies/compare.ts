@@ -3,115 +3,134 @@ import { agreeAt, termAt, votersAt, type RaftLog } from './raft-log.ts';
 import { pagesAt } from './replay.ts';
 import { readTables, type StoredRow, type Tables } from './tables.ts';
 
-/** The database on one node. */
+/** One node's replica of the dqlite database, as read from its disk. */
 export interface Copy {
   readonly node: string;
   readonly log: RaftLog;
 }
 
+/** The replicas that are compared before a quorum recovery. */
 export interface Copies {
-  /** The one that is kept. */
+  /** The replica that the recovery keeps. */
   readonly survivor: Copy;
   readonly others: readonly Copy[];
-  /** Nodes that may have a copy, which cannot be read. */
+  /** The nodes that may have a replica, but whose files cannot be read. */
   readonly unreadable: readonly string[];
-  /** The node of the lab with a Raft address; null if there is none. */
+  /** Returns the lab node with this Raft address, or null if there is none. */
   readonly nodeAt: (address: string) => string | null;
 }
 
+/** What a quorum recovery on the survivor would lose. */
 export interface Comparison {
   /** The nodes that have acknowledged writes that the survivor lacks. */
   readonly ahead: readonly string[];
-  /** These writes, e.g. `2 rows of profiles (a, b)`; null if there are none. */
+  /** A description of the missing writes, e.g. `2 rows of profiles (a, b)`, or null if there are none. */
   readonly lacks: string | null;
-  /** The unreadable nodes, if they can have acknowledged writes on their own. */
+  /**
+   * The unreadable voters, if the voters that were not read are a majority and so could have acknowledged writes on
+   * their own.
+   */
   readonly uncertain: readonly string[];
-  /** The newest acknowledged contents. */
+  /** The contents of the database after the last acknowledged write. */
   readonly tables: Tables;
 }
 
 /**
- * Finds the acknowledged writes that the survivor lacks. The logs say which entries were acknowledged, and the tables
- * what they changed: a cluster writes a heartbeat every few seconds, which is no loss.
- * @throws RangeError if a copy has an unknown format
+ * Finds the acknowledged writes that the survivor of a quorum recovery lacks. The Raft logs show which entries were
+ * acknowledged. The tables are then rebuilt and compared, because missing entries may only be heartbeats, which a
+ * cluster writes every few seconds and which are no loss.
+ * @throws RangeError if a replica has an unknown format
  */
-export function compareCopies(copies: Copies): Comparison {
-  const { survivor, others, unreadable, nodeAt } = copies;
-  const termOf = ({ log }: Copy) => termAt(log, log.last) ?? 0;
+export function compareCopies(replicaSet: Copies): Comparison {
+  const { survivor, others, unreadable, nodeAt } = replicaSet;
+  const getLastTerm = ({ log }: Copy) => termAt(log, log.last) ?? 0;
+  // The reference is the most up-to-date log by Raft's rule: the highest last term, then the highest index.
   const [{ log } = survivor] = [survivor, ...others].toSorted(
-    (a, b) => termOf(b) - termOf(a) || b.log.last - a.log.last,
+    (a, b) => getLastTerm(b) - getLastTerm(a) || b.log.last - a.log.last,
   );
-  const index = lastAcknowledged(log, copies);
+  const index = findLastAcknowledgedIndex(log, replicaSet);
   const tables = readTables(pagesAt(log, index));
-  let common = Math.min(index, survivor.log.last);
-  while (common > 0 && !agreeAt(survivor.log, log, common)) common--;
-  const lacks = common === index ? null : difference(tables, readTables(pagesAt(survivor.log, common)));
+  let commonIndex = Math.min(index, survivor.log.last);
+  while (commonIndex > 0 && !agreeAt(survivor.log, log, commonIndex)) commonIndex--;
+  const missingWrites =
+    commonIndex === index ? null : describeDifference(tables, readTables(pagesAt(survivor.log, commonIndex)));
   const voters = votersAt(log, log.last);
   const isRead = (address: string) => [survivor, ...others].some(({ node }) => node === nodeAt(address));
   const unread = voters.filter((address) => !isRead(address));
   return {
-    ahead: lacks === null ? [] : others.filter((one) => agreeAt(one.log, log, index)).map(({ node }) => node),
-    lacks,
+    ahead: missingWrites === null ? [] : others.filter((one) => agreeAt(one.log, log, index)).map(({ node }) => node),
+    lacks: missingWrites,
     uncertain: unread.length * 2 > voters.length ? unreadable.filter((node) => unread.map(nodeAt).includes(node)) : [],
     tables,
   };
 }
 
-/** A write is acknowledged once a majority of the voters has it. A voter whose copy is not known may have had it. */
-function lastAcknowledged(log: RaftLog, { survivor, others, nodeAt }: Copies): number {
-  const floor = log.snapshot?.index ?? 0;
-  for (let index = log.last; index > floor; index--) {
+/**
+ * Returns the index of the last entry of `log` that may have been acknowledged, i.e. that a majority of the voters has.
+ * A voter whose replica was not read is assumed to have had the entry.
+ */
+function findLastAcknowledgedIndex(log: RaftLog, { survivor, others, nodeAt }: Copies): number {
+  const snapshotIndex = log.snapshot?.index ?? 0;
+  for (let index = log.last; index > snapshotIndex; index--) {
     const voters = votersAt(log, index);
     const holders = voters.filter((address) => {
-      const copy = [survivor, ...others].find(({ node }) => node === nodeAt(address));
-      return copy === undefined || agreeAt(copy.log, log, index);
+      const replica = [survivor, ...others].find(({ node }) => node === nodeAt(address));
+      return replica === undefined || agreeAt(replica.log, log, index);
     });
     if (holders.length * 2 > voters.length) return index;
   }
-  return floor;
+  return snapshotIndex;
 }
 
-/** What the daemons write by themselves, and write again. */
+/** The tables and the column that the daemons rewrite by themselves. Differences in them are no loss. */
 const bookkeeping = { tables: ['warnings', 'operations', 'sqlite_sequence'], column: 'heartbeat' };
 
-/** The rows that were added, changed or deleted, in words; null if there are none. */
-function difference(newer: Tables, older: Tables): string | null {
-  const text = (row: StoredRow | undefined) =>
+/**
+ * Describes the rows that were added, changed or deleted between two states of the database, or returns null if there
+ * are none.
+ */
+function describeDifference(newer: Tables, older: Tables): string | null {
+  const serialise = (row: StoredRow | undefined) =>
     JSON.stringify(row, (key, value: unknown) => (key === bookkeeping.column ? undefined : value));
   const parts = [...new Set([...newer.keys(), ...older.keys()])]
     .filter((table) => !bookkeeping.tables.includes(table))
     .toSorted()
     .flatMap((table) => {
-      const [now, before] = [newer.get(table), older.get(table)];
-      const rows = [...new Set([...(now?.keys() ?? []), ...(before?.keys() ?? [])])]
-        .filter((id) => text(now?.get(id)) !== text(before?.get(id)))
-        .map((id) => now?.get(id) ?? before?.get(id) ?? {});
+      const [newRows, oldRows] = [newer.get(table), older.get(table)];
+      const rows = [...new Set([...(newRows?.keys() ?? []), ...(oldRows?.keys() ?? [])])]
+        .filter((id) => serialise(newRows?.get(id)) !== serialise(oldRows?.get(id)))
+        .map((id) => newRows?.get(id) ?? oldRows?.get(id) ?? {});
       const names = rows.flatMap((row) => row['name'] ?? row['key'] ?? []);
       return rows.length === 0
         ? []
-        : [`${rows.length} ${plural(rows.length, 'row', 'rows')} of ${table}${some(names)}`];
+        : [`${rows.length} ${plural(rows.length, 'row', 'rows')} of ${table}${formatSampleNames(names)}`];
     });
   return parts.length === 0 ? null : listed(parts);
 }
 
 /**
- * The instances and custom volumes on a member, in words; null if it has none.
- * @param isMember gets its row of the table `nodes`
+ * Describes the instances and custom volumes of a member, or returns null if it has none.
+ * @param isMember selects the member's row in the table `nodes`
  */
 export function storedOn(tables: Tables, isMember: (row: StoredRow) => boolean): string | null {
   const [id] = [...(tables.get('nodes') ?? [])].find(([, row]) => isMember(row)) ?? [];
-  const on = (table: string) => [...(tables.get(table)?.values() ?? [])].filter((row) => row['node_id'] === String(id));
-  const kinds = { instance: on('instances'), volume: on('storage_volumes').filter(({ type }) => type === '2') };
+  const listMemberRows = (table: string) =>
+    [...(tables.get(table)?.values() ?? [])].filter((row) => row['node_id'] === String(id));
+  const kinds = {
+    instance: listMemberRows('instances'),
+    volume: listMemberRows('storage_volumes').filter(({ type }) => type === '2'),
+  };
   const parts = Object.entries(kinds)
     .filter(([, rows]) => rows.length > 0)
     .map(
       ([kind, rows]) =>
-        `${rows.length} ${plural(rows.length, kind, `${kind}s`)}${some(rows.flatMap(({ name }) => name ?? []))}`,
+        `${rows.length} ${plural(rows.length, kind, `${kind}s`)}${formatSampleNames(rows.flatMap(({ name }) => name ?? []))}`,
     );
   return parts.length === 0 ? null : listed(parts);
 }
 
-function some(all: readonly string[]): string {
-  const names = [...new Set(all)];
+/** Formats up to five distinct names in parentheses. */
+function formatSampleNames(allNames: readonly string[]): string {
+  const names = [...new Set(allNames)];
   return names.length === 0 ? '' : ` (${[...names.slice(0, 5), ...(names.length > 5 ? ['…'] : [])].join(', ')})`;
 }

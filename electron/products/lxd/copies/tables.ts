@@ -1,95 +1,107 @@
 import type { Pages } from './replay.ts';
 
 /**
- * By column. Numbers are text, and blobs and floats hexadecimal digits. An `INTEGER PRIMARY KEY` is null, since it is
- * the id of the row.
+ * A table row, by column name. Integers are given as text, and blobs and floats as hexadecimal digits. An
+ * `INTEGER PRIMARY KEY` is null, because SQLite stores it as the row ID.
  */
 export type StoredRow = Readonly<Record<string, string | null>>;
 
-/** The rows of each table, by its name and their id. */
+/** The contents of a database: the rows of each table, by table name and row ID. */
 export type Tables = ReadonlyMap<string, ReadonlyMap<number, StoredRow>>;
 
 /**
- * Reads all tables of an SQLite database (sqlite.org/fileformat2.html, sections 1.6 and 2). Node 20 has no SQLite, and
- * a stopped node runs none.
- * @throws RangeError if a page is missing or has another format
+ * Parses all tables from the raw pages of an SQLite database (sqlite.org/fileformat2.html, sections 1.6 and 2). The
+ * format is parsed here because Node 20 has no SQLite module, and a stopped lab node cannot run `sqlite3`.
+ * @throws RangeError if a page is missing or has an unknown format
  */
 export function readTables(pages: Pages): Tables {
   if (pages.size === 0) return new Map();
-  const schema = [...rowsOf(pages, 1, ['type', 'name', 'table', 'root', 'sql']).values()];
+  const schema = [...readRows(pages, 1, ['type', 'name', 'table', 'root', 'sql']).values()];
   return new Map(
     schema
       .filter(({ type }) => type === 'table')
-      .map(({ name, root, sql }) => [name ?? '', rowsOf(pages, Number(root), columnsOf(sql ?? ''))]),
+      .map(({ name, root, sql }) => [name ?? '', readRows(pages, Number(root), parseColumnNames(sql ?? ''))]),
   );
 }
 
 /**
- * The first word of each part of `CREATE TABLE name (…)`. Constraints follow the columns, so no value gets their names.
+ * Returns the first word of each comma-separated part of `CREATE TABLE name (…)`. Table constraints are included but
+ * harmless: they follow the columns, so no value is matched with them.
  */
-function columnsOf(sql: string): readonly string[] {
+function parseColumnNames(sql: string): readonly string[] {
   const parts = sql.slice(sql.indexOf('(') + 1).replace(/\([^()]*\)/g, '');
   return parts.split(',').map((part) => /\w+/.exec(part)?.[0] ?? '');
 }
 
-function rowsOf(pages: Pages, root: number, columns: readonly string[]): ReadonlyMap<number, StoredRow> {
+/**
+ * Reads all rows of the table whose B-tree starts at the page `root`. Page type 5 is an interior page and 13 a leaf;
+ * page 1 begins with the 100-byte file header.
+ */
+function readRows(pages: Pages, root: number, columns: readonly string[]): ReadonlyMap<number, StoredRow> {
   const rows = new Map<number, StoredRow>();
-  // A set, so that a damaged tree with a circle ends.
-  const tree = new Set([root]);
-  for (const number of tree) {
-    const page = pageOf(pages, number);
-    const head = number === 1 ? 100 : 0;
-    const kind = page.readUInt8(head);
+  // The pages to visit. A set visits each page once, so the loop ends even if a damaged tree has a cycle.
+  const pageNumbers = new Set([root]);
+  for (const number of pageNumbers) {
+    const page = getPage(pages, number);
+    const headerOffset = number === 1 ? 100 : 0;
+    const kind = page.readUInt8(headerOffset);
     if (kind !== 5 && kind !== 13) throw new RangeError(`page ${number} is not part of a table`);
     const isLeaf = kind === 13;
-    for (let n = 0; n < page.readUInt16BE(head + 3); n++) {
-      const cell = page.readUInt16BE(head + (isLeaf ? 8 : 12) + 2 * n);
-      if (!isLeaf) tree.add(page.readUInt32BE(cell));
+    for (let n = 0; n < page.readUInt16BE(headerOffset + 3); n++) {
+      const cell = page.readUInt16BE(headerOffset + (isLeaf ? 8 : 12) + 2 * n);
+      if (!isLeaf) pageNumbers.add(page.readUInt32BE(cell));
       else {
-        const [size, afterSize] = varint(page, cell);
-        const [id, start] = varint(page, afterSize);
-        const values = readRecord(payloadOf(pages, page, start, size));
+        const [size, afterSize] = readVarint(page, cell);
+        const [id, start] = readVarint(page, afterSize);
+        const values = readRecord(readPayload(pages, page, start, size));
         rows.set(id, Object.fromEntries(values.map((value, at) => [columns[at] ?? String(at), value])));
       }
     }
-    if (!isLeaf) tree.add(page.readUInt32BE(head + 8));
+    if (!isLeaf) pageNumbers.add(page.readUInt32BE(headerOffset + 8));
   }
   return rows;
 }
 
-/** What does not fit into its page continues in a chain of others. */
-function payloadOf(pages: Pages, page: Buffer, start: number, size: number): Buffer {
-  const most = page.length - 35;
-  if (size <= most) return page.subarray(start, start + size);
-  const least = Math.floor(((page.length - 12) * 32) / 255) - 23;
-  const filling = least + ((size - least) % (page.length - 4));
-  const local = filling <= most ? filling : least;
-  const parts = [page.subarray(start, start + local)];
-  for (let left = size - local, next = page.readUInt32BE(start + local); left > 0; left -= page.length - 4) {
-    const more = pageOf(pages, next);
-    parts.push(more.subarray(4));
-    next = more.readUInt32BE(0);
+/** Returns the payload of a cell. The part that does not fit into its page continues in a chain of overflow pages. */
+function readPayload(pages: Pages, page: Buffer, start: number, size: number): Buffer {
+  const maxLocalBytes = page.length - 35;
+  if (size <= maxLocalBytes) return page.subarray(start, start + size);
+  const minLocalBytes = Math.floor(((page.length - 12) * 32) / 255) - 23;
+  const candidateLocalBytes = minLocalBytes + ((size - minLocalBytes) % (page.length - 4));
+  const localBytes = candidateLocalBytes <= maxLocalBytes ? candidateLocalBytes : minLocalBytes;
+  const parts = [page.subarray(start, start + localBytes)];
+  for (
+    let remainingBytes = size - localBytes, next = page.readUInt32BE(start + localBytes);
+    remainingBytes > 0;
+    remainingBytes -= page.length - 4
+  ) {
+    const overflowPage = getPage(pages, next);
+    parts.push(overflowPage.subarray(4));
+    next = overflowPage.readUInt32BE(0);
   }
   return Buffer.concat(parts, size);
 }
 
-/** Bytes of the serial types below 12. */
-const widths = [0, 1, 2, 3, 4, 6, 8, 8, 0, 0];
+/**
+ * The sizes in bytes of SQLite's serial types 0 to 9. Types from 12 on are blobs and texts, whose size follows from the
+ * type.
+ */
+const serialTypeBytes = [0, 1, 2, 3, 4, 6, 8, 8, 0, 0];
 
 function readRecord(record: Buffer): readonly (string | null)[] {
   const values: (string | null)[] = [];
-  const [headSize, first] = varint(record, 0);
+  const [headSize, first] = readVarint(record, 0);
   for (let at = first, body = headSize; at < headSize;) {
-    const [type, next] = varint(record, at);
-    const bytes = record.subarray(body, body + (widths[type] ?? Math.floor((type - 12) / 2)));
-    values.push(valueOf(type, bytes));
+    const [type, next] = readVarint(record, at);
+    const bytes = record.subarray(body, body + (serialTypeBytes[type] ?? Math.floor((type - 12) / 2)));
+    values.push(decodeValue(type, bytes));
     at = next;
     body += bytes.length;
   }
   return values;
 }
 
-function valueOf(type: number, bytes: Buffer): string | null {
+function decodeValue(type: number, bytes: Buffer): string | null {
   if (type === 0) return null;
   if (type < 6) return String(bytes.readIntBE(0, bytes.length));
   if (type === 6) return String(bytes.readBigInt64BE(0));
@@ -97,8 +109,8 @@ function valueOf(type: number, bytes: Buffer): string | null {
   return bytes.toString(type > 12 && type % 2 === 1 ? 'utf8' : 'hex');
 }
 
-/** @returns the number, and where it ends */
-function varint(data: Buffer, start: number): readonly [number, number] {
+/** Reads a variable-length integer. @returns its value, and the offset after it */
+function readVarint(data: Buffer, start: number): readonly [number, number] {
   let value = 0;
   for (let at = start; at < start + 8; at++) {
     const byte = data.readUInt8(at);
@@ -108,7 +120,7 @@ function varint(data: Buffer, start: number): readonly [number, number] {
   return [value * 256 + data.readUInt8(start + 8), start + 9];
 }
 
-function pageOf(pages: Pages, number: number): Buffer {
+function getPage(pages: Pages, number: number): Buffer {
   const page = pages.get(number);
   if (page === undefined) throw new RangeError(`page ${number} is missing`);
   return page;

@@ -4,33 +4,37 @@ import { text } from 'node:stream/consumers';
 import { LabError } from '../../../../shared/errors.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 
+/** A request to the REST API of an LXD or Incus daemon. */
 export interface Question {
   readonly path: string;
-  /** Sent as JSON with POST. Without a body the request is a GET. */
+  /** The body, sent as JSON with POST. A request without a body or a method is a GET. */
   readonly body?: unknown;
   readonly method?: 'DELETE';
-  /** Milliseconds until the complete response must have arrived. */
+  /** The time in milliseconds within which the complete response must arrive. */
   readonly timeout: number;
 }
 
 /**
  * Sends a request to a daemon over its unix socket.
- * @returns `metadata` of the response (doc/rest-api.md of LXD 5.0: `{"type": "sync", "metadata": …}`)
- * @throws LabError 'source/silent' if nobody listens, or if the response is not complete in time; 'source/unreadable'
- *   with the daemon's own message if it refuses, or if the response has another format
+ * @returns the `metadata` of the response (doc/rest-api.md of LXD 5.0: `{"type": "sync", "metadata": …}`)
+ * @throws LabError 'source/silent' if nothing listens, or if the response is not complete in time; 'source/unreadable'
+ *   with the daemon's own message if it returns an error, or if the response has an unknown format
  */
-export function askDaemon(sockets: NodeSockets, socket: string, question: Question): Promise<unknown> {
-  return askOver(() => sockets.stream(socket), { ...question, timeout: question.timeout * sockets.timeoutFactor });
+export function askDaemon(sockets: NodeSockets, socket: string, daemonRequest: Question): Promise<unknown> {
+  return askOver(() => sockets.stream(socket), {
+    ...daemonRequest,
+    timeout: daemonRequest.timeout * sockets.timeoutFactor,
+  });
 }
 
-/** {@link askDaemon} over any connection, which it closes. */
-export async function askOver(createConnection: () => Duplex, question: Question): Promise<unknown> {
-  const { path, body, timeout } = question;
-  const answer = await new Promise<string>((resolve, reject) => {
-    const sent = request(
+/** Like {@link requestDaemon}, but over any connection, which is closed afterwards. */
+export async function askOver(createConnection: () => Duplex, daemonRequest: Question): Promise<unknown> {
+  const { path, body, timeout: timeoutMs } = daemonRequest;
+  const responseBody = await new Promise<string>((resolve, reject) => {
+    const httpRequest = request(
       {
         path,
-        method: question.method ?? (body === undefined ? 'GET' : 'POST'),
+        method: daemonRequest.method ?? (body === undefined ? 'GET' : 'POST'),
         headers: { host: 'unix', connection: 'close', 'content-type': 'application/json' },
         createConnection,
       },
@@ -40,35 +44,37 @@ export async function askOver(createConnection: () => Duplex, question: Question
     );
     const timer = setTimeout(() => {
       fail(
-        new LabError('source/silent', `${path}: no response within ${timeout / 1000} s.`, { reason: 'no-response' }),
+        new LabError('source/silent', `${path}: no response within ${timeoutMs / 1000} s.`, { reason: 'no-response' }),
       );
-      sent.destroy();
-    }, timeout);
+      httpRequest.destroy();
+    }, timeoutMs);
     timer.unref();
     const fail = (error: unknown) => {
       clearTimeout(timer);
       reject(error instanceof LabError ? error : new LabError('source/silent', `${path}: ${String(error)}`));
     };
-    sent.on('error', fail);
-    sent.on('close', () => clearTimeout(timer));
-    sent.end(body === undefined ? undefined : JSON.stringify(body));
+    httpRequest.on('error', fail);
+    httpRequest.on('close', () => clearTimeout(timer));
+    httpRequest.end(body === undefined ? undefined : JSON.stringify(body));
   });
-  return readAnswer(answer);
+  return readAnswer(responseBody);
 }
 
 /**
- * `metadata` of a response.
- * @throws LabError 'source/unreadable'; if the daemon refused, with the HTTP status as detail
+ * Parses the body of a response and returns its `metadata`.
+ * @throws LabError 'source/unreadable'; for an error response, with the HTTP status as its detail
  */
-export function readAnswer(answer: string): unknown {
+export function readAnswer(responseBody: string): unknown {
   let value: unknown = null;
   try {
-    value = JSON.parse(answer);
+    value = JSON.parse(responseBody);
   } catch {
-    // Reported below.
+    // Invalid JSON is reported below as an unknown format.
   }
   if (typeof value !== 'object' || value === null || !('type' in value))
-    throw new LabError('source/unreadable', 'The response of the daemon has an unknown format.', { detail: answer });
+    throw new LabError('source/unreadable', 'The response of the daemon has an unknown format.', {
+      detail: responseBody,
+    });
   if (value.type === 'error')
     throw new LabError(
       'source/unreadable',

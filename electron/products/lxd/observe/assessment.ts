@@ -11,61 +11,68 @@ import type { Lasting, Lasts } from '../../../core/observers/lasting.ts';
 import { rollingUpgrade, type RollingUpgrade } from './rolling-upgrade.ts';
 import type { Row } from './sql-results.ts';
 
+/** Everything that was observed about an LXD or Incus cluster, as the input of {@link assessCluster}. */
 export interface AssessmentFacts {
   /** Name of the lab. */
   readonly lab: string;
   readonly config: ClusterConfig;
-  /** E.g. `LXD`. */
+  /** The product's name, e.g. `LXD`. */
   readonly product: string;
   readonly about: Omit<DatabaseView, 'replicas'>;
   readonly servers: readonly Server[];
-  /** Rows of the table `nodes`; null while unknown. */
+  /** The rows of the table `nodes`, or null while they are unknown. */
   readonly rows: readonly Row[] | null;
-  /** The product's own list; null while unknown. */
+  /** The product's own member list, or null while it is unknown. */
   readonly members: readonly ClusterMember[] | null;
   /** Addresses of members that the leader cannot reach. */
   readonly unreachable: ReadonlySet<string>;
   readonly evidence: Evidence;
-  /** Path of dqlite's folder. */
+  /** The path of dqlite's data directory. */
   readonly folder: string;
-  /** The same object in each call for a lab. */
+  /**
+   * Debounces conditions that must persist before they are reported. It must be the same object in each call for a lab.
+   */
   readonly lasting: Lasting;
   readonly now: Millis;
 }
 
+/** The state of the dqlite database after the reports of all sources have been cross-checked. */
 export interface Assessment {
   /** The database as its servers, the leader and the table of members report it. */
   readonly reported: DatabaseView;
-  /** Why servers that respond cannot vote, by node. */
+  /** The reason why a server that responds cannot vote, by node. */
   readonly impairments: ReadonlyMap<string, MemberFault>;
-  /** Null if nobody waits for an upgrade. */
+  /** The rolling upgrade in progress, or null if no member waits for an upgrade. */
   readonly upgrade: RollingUpgrade | null;
-  /** The database without the votes that do not count. */
+  /** The database with its impairments applied, so that only effective votes count, and with any outage of the API. */
   readonly database: DatabaseView;
 }
 
-/** Compares what the servers report with what the leader and the product know. */
+/**
+ * Cross-checks what each dqlite server reports against what the leader and the product know, to find the members whose
+ * votes do not count.
+ */
 export function assess(facts: AssessmentFacts): Assessment {
   const isComplete = facts.rows !== null && leaderServerList(facts.servers) !== null;
-  return facts.lasting.round(facts.now, (lasts) => compare(facts, lasts), { isComplete });
+  return facts.lasting.round(facts.now, (lasts) => crossCheck(facts, lasts), { isComplete });
 }
 
-function compare(facts: AssessmentFacts, lasts: Lasts): Assessment {
+function crossCheck(facts: AssessmentFacts, lasts: Lasts): Assessment {
   const { lab, config, product, about, servers, rows, members, unreachable, evidence, folder } = facts;
   const reported = databaseView({ servers, rows, lasts, about });
-  const nodeWith = (address: string) => nodeAt(servers, address);
+  const findNode = (address: string) => nodeAt(servers, address);
   const upgrade = rollingUpgrade({
     notServing: servers
       .filter(({ api, daemon }) => daemon?.answers === true && !api.answers)
       .map(({ node }) => node.node),
     rows,
-    nodeAt: nodeWith,
+    nodeAt: findNode,
   });
   const impairments = impairmentsOf({
     lab,
     offlineThreshold: Number(config['cluster.offline_threshold']),
     database: reported,
-    nodeAt: nodeWith,
+    nodeAt: findNode,
     product,
     members,
     unreachable,
@@ -77,14 +84,17 @@ function compare(facts: AssessmentFacts, lasts: Lasts): Assessment {
     folder,
     lasts,
   });
-  const serves = servers.some(({ api, daemon }) => api.answers && daemon?.self !== null);
-  const database = withImpairments(reported, impairments, serves);
-  const outage = serves || upgrade !== null ? null : startOutage(product, servers, database);
+  const isAnyMemberServing = servers.some(({ api, daemon }) => api.answers && daemon?.self !== null);
+  const database = withImpairments(reported, impairments, isAnyMemberServing);
+  const outage = isAnyMemberServing || upgrade !== null ? null : findStartupOutage(product, servers, database);
   return { reported, impairments, upgrade, database: outage === null ? database : { ...database, outage } };
 }
 
-/** After a restart, the databases of the members have a leader some seconds before any member serves requests. */
-function startOutage(product: string, servers: readonly Server[], database: DatabaseView): Outage | null {
+/**
+ * Returns the outage during startup, or null if there is none. After a restart, dqlite has a leader some seconds before
+ * any member serves API requests.
+ */
+function findStartupOutage(product: string, servers: readonly Server[], database: DatabaseView): Outage | null {
   if (quorumOf(database).state !== 'quorum' || servers.some(({ api }) => api.asking === true)) return null;
   return { why: `${product} is still starting on all members` };
 }

@@ -3,6 +3,7 @@ import { hostOf } from '../../../engines/nodes/addresses.ts';
 import type { KnownCause } from '../../../core/recipes/causes.ts';
 import { logged, outOfDate, untrusted, withOtherCertificate, type Evidence } from './evidence.ts';
 
+/** What is needed to find the cause of an LXD error and to advise on it. */
 export interface CauseFacts {
   /** Name of the lab. */
   readonly lab: string;
@@ -10,6 +11,7 @@ export interface CauseFacts {
   readonly leader: string | null;
 }
 
+/** Returns the advice for member certificates that are missing from the trust store. */
 export const trustAdvice = (lab: string): Advice =>
   advise(
     lab,
@@ -17,45 +19,51 @@ export const trustAdvice = (lab: string): Advice =>
     actionRemedy('trust-members'),
   );
 
+/** Returns the advice for a node whose cluster certificate differs from that of the others. */
 export const clusterCertificateAdvice = (lab: string, node: string): Advice =>
   advise(lab, `Give ${node} the certificate of the others`, actionRemedy('copy-certificate', node));
 
+/** Returns the advice for a node whose server certificate is outside its period of validity. */
 export const renewalAdvice = (lab: string, node: string): Advice =>
   advise(lab, `If the clock is right, give ${node} a new one`, actionRemedy('renew-certificate', node));
 
-/** A node gets the addresses that it was created with at each start. */
+/**
+ * Returns the advice for a node that lacks an address. A restart only helps if the node was created with that address
+ * (`isOwnAddress`), because each start assigns those addresses again.
+ */
 export const addressAdvice = (lab: string, node: string, isOwnAddress: boolean): Advice =>
   isOwnAddress
     ? advise(lab, `Add the address again, or let ${node} start with it`, { do: 'restart', nodes: [node] })
     : { fix: `Add the address to ${node}, or correct the setting that names it.` };
 
+/** Returns the advice for a node to which packets are lost or delayed. */
 export const networkAdvice = (node: string): Advice => ({
   fix: `Packets to ${node} are lost or late. Check routes, firewall rules and delays on the way.`,
 });
 
 /**
- * The errors of LXD 5.0 and Incus 6.0 that have one known cause, for a problem of this node. A repair needs other
- * evidence to agree.
+ * Returns the errors of LXD 5.0 and Incus 6.0 that have one known cause, each with the advice for a problem on `node`.
+ * An error only leads to a repair action if the other evidence confirms the cause.
  */
 export function knownCauses({ lab, evidence, leader }: CauseFacts, node: string): readonly KnownCause[] {
-  const refused = /403 Forbidden|Invalid client certificate|not authorized/;
-  const [expired] = outOfDate(evidence);
-  const [other] = withOtherCertificate(evidence, leader);
-  const when = (applies: boolean, pattern: RegExp, advice: () => Advice) => (applies ? [{ pattern, advice }] : []);
-  const copyCertificate = () => clusterCertificateAdvice(lab, other ?? node);
+  const refusedPattern = /403 Forbidden|Invalid client certificate|not authorized/;
+  const [expiredNode] = outOfDate(evidence);
+  const [mismatchedNode] = withOtherCertificate(evidence, leader);
+  const causeIf = (applies: boolean, pattern: RegExp, advice: () => Advice) => (applies ? [{ pattern, advice }] : []);
+  const copyCertificate = () => clusterCertificateAdvice(lab, mismatchedNode ?? node);
   return [
-    ...when(expired !== undefined, refused, () => renewalAdvice(lab, expired ?? node)),
-    ...when(untrusted(evidence).length > 0 || hasFallenBack(evidence), refused, () => trustAdvice(lab)),
+    ...causeIf(expiredNode !== undefined, refusedPattern, () => renewalAdvice(lab, expiredNode ?? node)),
+    ...causeIf(untrusted(evidence).length > 0 || hasFallenBack(evidence), refusedPattern, () => trustAdvice(lab)),
     {
       pattern: /certificate has expired or is not yet valid/,
       advice: () => ({ fix: 'Compare the clocks of the members with the dates in `cluster.crt`.' }),
     },
-    ...when(other !== undefined, /x509: /, copyCertificate),
-    ...(other === undefined ? [] : [{ reason: 'other-certificate' as const, advice: copyCertificate }]),
+    ...causeIf(mismatchedNode !== undefined, /x509: /, copyCertificate),
+    ...(mismatchedNode === undefined ? [] : [{ reason: 'other-certificate' as const, advice: copyCertificate }]),
     { pattern: /version is behind/, advice: () => advise(lab, '', actionRemedy('upgrade', node)) },
     { pattern: /no space left on device|disk is full/i, advice: () => ({ fix: `Free space on the disk of ${node}.` }) },
-    // Without another member that leads, this copy may be the last one.
-    ...when(leader !== null && leader !== node, /raft_start\(\): .*(?:load|corrupt)/, () =>
+    // Only advise replacing the node if another member leads; otherwise its replica may be the last one.
+    ...causeIf(leader !== null && leader !== node, /raft_start\(\): .*(?:load|corrupt)/, () =>
       advise(lab, `Its Raft log is damaged. Save its instances, then replace ${node}`, {
         do: 'replace-member',
         node,
@@ -74,7 +82,10 @@ export function knownCauses({ lab, evidence, leader }: CauseFacts, node: string)
   ];
 }
 
-/** A daemon that started without any trusted member logs in with the cluster certificate, which the others refuse. */
+/**
+ * Whether a log shows a daemon that authenticates with the cluster certificate, which the others refuse. A daemon falls
+ * back to that certificate if it starts without any trusted member.
+ */
 const hasFallenBack = (evidence: Evidence): boolean =>
   evidence.members.some(({ node, address, clusterCertificate }) => {
     const fromOther = (text: string) =>

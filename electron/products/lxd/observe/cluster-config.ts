@@ -1,8 +1,8 @@
 import { textOf, type Row } from './sql-results.ts';
 
 /**
- * Settings about the database roles and images of the whole cluster, with the values of LXD 5.0 and Incus 6 if they are
- * not set (lxd/cluster/config).
+ * The cluster-wide settings for database roles and images, with the defaults of LXD 5.0 and Incus 6
+ * (lxd/cluster/config).
  */
 export const clusterDefaults = {
   'cluster.max_voters': '3',
@@ -12,11 +12,14 @@ export const clusterDefaults = {
   'cluster.images_minimal_replica': '3',
 } as const;
 
-/** The values as they are now. */
+/** The current values of the settings in `clusterDefaults`. */
 export type ClusterConfig = Readonly<Record<keyof typeof clusterDefaults, string>>;
 
-/** @param rows of the table `config`, which has only those that were set */
+/**
+ * Returns the effective cluster settings.
+ * @param rows the rows of the table `config`, which only has the settings that were set explicitly
+ */
 export function clusterConfig(rows: readonly Row[]): ClusterConfig {
-  const set = rows.map((row) => [textOf(row, 'key'), textOf(row, 'value')] as const);
-  return { ...clusterDefaults, ...Object.fromEntries(set.filter(([key]) => Object.hasOwn(clusterDefaults, key))) };
+  const entries = rows.map((row) => [textOf(row, 'key'), textOf(row, 'value')] as const);
+  return { ...clusterDefaults, ...Object.fromEntries(entries.filter(([key]) => Object.hasOwn(clusterDefaults, key))) };
 }

@@ -8,9 +8,9 @@ import { textOf, type Row } from './sql-results.ts';
 /** A member as listed by `GET /1.0/cluster/members?recursion=1` (LXD 5.0, Incus 6). */
 export interface ClusterMember {
   readonly name: string;
-  /** E.g. `172.28.31.12:8443`. */
+  /** The cluster address, e.g. `172.28.31.12:8443`. */
   readonly address: string;
-  /** E.g. `database-leader`, `database`, `database-standby`; empty for a spare. */
+  /** LXD's roles, e.g. `database-leader`, `database`, `database-standby`; empty for a spare. */
   readonly roles: readonly string[];
   readonly status: string;
   readonly message: string;
@@ -20,7 +20,8 @@ export interface ClusterMember {
 }
 
 /**
- * LXD's names for the database roles in its list of members. Newer versions use `database-voter` instead of `database`.
+ * Maps the database roles in LXD's member list to the roles that Quorate shows. Newer versions use `database-voter`
+ * instead of `database`.
  */
 const databaseRoles = [
   ['database-leader', 'leader'],
@@ -29,7 +30,7 @@ const databaseRoles = [
   ['database-standby', 'stand-by'],
 ] as const;
 
-/** Members in the metadata of a response. @throws LabError 'source/unreadable' */
+/** Parses the member list from the `metadata` of the API response. @throws LabError 'source/unreadable' */
 export function readClusterMembers(metadata: unknown): readonly ClusterMember[] {
   if (!Array.isArray(metadata))
     throw new LabError('source/unreadable', 'The list of members has an unknown format.', {
@@ -52,31 +53,31 @@ export function readClusterMembers(metadata: unknown): readonly ClusterMember[] 
   });
 }
 
-/** What else is known about the members in the list. */
+/** The facts from other sources that complete an entry of the member list. */
 export interface MemberSources {
   readonly observed: Observed;
-  /** Servers of the database according to the most credible node. */
+  /** The Raft servers according to the most credible node. */
   readonly raft: readonly RaftNode[];
-  /** Rows of the table `nodes`. */
+  /** The rows of the table `nodes`. */
   readonly rows: readonly Row[];
-  /** Nodes that wait for the upgrade of others. The list calls them Online, but they serve no requests. */
+  /** The nodes that wait for the upgrade of others. The list reports them as Online, but they serve no requests. */
   readonly waiting: readonly string[];
-  /** Nodes that respond, and that nothing keeps from voting. */
+  /** The nodes that respond and are able to vote. If the list reports one as Offline, that status is out of date. */
   readonly sound?: readonly string[];
-  /** Node of the lab that has this address. */
+  /** Returns the lab node that has this address, or null. */
   readonly nodeAt: (address: string) => string | null;
 }
 
 /**
- * A member in LXD's words. `role` is its database role as in `lxd cluster show`, because the list has no word for a
- * spare.
+ * Builds the view of one member, with LXD's own status and message. `role` is its database role as in
+ * `lxd cluster show`, because the member list has no role name for a spare.
  */
 export function memberView(member: ClusterMember, sources: MemberSources): MemberView {
   const { observed, raft, rows, waiting, sound = [], nodeAt } = sources;
   const node = nodeAt(member.address);
   const server = raft.find(({ address }) => address === member.address);
   const row = rows.find((one) => textOf(one, 'name') === member.name);
-  const own = member.roles.filter((role) => !databaseRoles.some(([name]) => name === role));
+  const nonDatabaseRoles = member.roles.filter((role) => !databaseRoles.some(([name]) => name === role));
   const facts: Fact[] = [
     { label: 'Roles', value: member.roles.join(', ') },
     { label: 'Raft ID', value: server?.id ?? '' },
@@ -92,7 +93,10 @@ export function memberView(member: ClusterMember, sources: MemberSources): Membe
     ...(member.failureDomain === '' ? {} : { failureDomain: member.failureDomain }),
     ...(node === null || node === member.name ? {} : { node }),
     address: member.address,
-    role: databaseRole(member.roles) ?? server?.role ?? (own.length === member.roles.length ? 'spare' : ''),
+    role:
+      findDatabaseRole(member.roles) ??
+      server?.role ??
+      (nonDatabaseRoles.length === member.roles.length ? 'spare' : ''),
     status: member.status,
     ...(member.status === 'Offline' && sound.includes(node ?? '') ? { outdated: true as const } : {}),
     message: node !== null && waiting.includes(node) ? 'Waits for the upgrade of the others' : member.message,
@@ -100,7 +104,10 @@ export function memberView(member: ClusterMember, sources: MemberSources): Membe
   };
 }
 
-/** E.g. `leader` for `["database-leader", "database"]`; null if there is no database role. */
-function databaseRole(roles: readonly string[]): string | null {
+/**
+ * Returns the highest database role among LXD's roles, e.g. `leader` for `["database-leader", "database"]`, or null if
+ * there is none.
+ */
+function findDatabaseRole(roles: readonly string[]): string | null {
   return databaseRoles.find(([name]) => roles.includes(name))?.[1] ?? null;
 }

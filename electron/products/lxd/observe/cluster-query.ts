@@ -2,61 +2,63 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { Millis, Observed } from '../../../../shared/model/observed.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 
-/** Milliseconds without an event, a change or a failure, after which a cluster is calm. */
-const calmAfter = 15_000;
+/** A cluster counts as idle, and is polled less often, after this time without an event, a change or a failure. */
+const idleAfterMs = 15_000;
 
-/**
- * Milliseconds: between two questions, the same in a calm cluster, for a response, and after a failure until another
- * node is asked.
- */
+/** The timing of a polled query, in milliseconds. */
 export interface Pace {
+  /** The interval between two polls. */
   readonly every: number;
+  /** The interval while the cluster is idle. */
   readonly calm: number;
+  /** The timeout for a response. */
   readonly answer: number;
+  /** The delay after a failure until another node is queried. */
   readonly retry: number;
 }
 
 export interface ClusterQueryOptions<N, T> {
-  /** Shown as the source, e.g. `GET /1.0/cluster/members`. */
+  /** The text that is shown as the source, e.g. `GET /1.0/cluster/members`. */
   readonly source: string;
   readonly pace: Pace;
   readonly now: () => Millis;
-  /** Nodes that can be asked, the best one first. */
+  /** Returns the nodes that can be queried, the best one first. */
   readonly nodes: () => readonly N[];
-  /** @throws LabError if the node does not respond */
+  /** Runs the query on one node. @throws LabError if the node does not respond */
   readonly ask: (node: N, timeout: number) => Promise<T>;
   readonly onChange: () => void;
 }
 
 /**
- * A question that any member can answer for the whole cluster. It is repeated, because LXD sends no events about the
- * leader or offline members.
+ * Polls a query that any member can serve for the whole cluster, and fails over to another node if one does not
+ * respond. Polling is needed because LXD sends no events about the leader or offline members. `N` is the type of a node
+ * and `T` that of the result.
  */
 export class ClusterQuery<N, T> {
   #value: T | null = null;
   #observedAt: Millis | null = null;
   #answers = false;
   #hasTried = false;
-  #isAsking = false;
-  #askAgain = false;
-  /** The nodes that have failed since the last response, in that order. */
-  #failed: readonly N[] = [];
-  #responded: N | null = null;
+  #isPolling = false;
+  #isPollRequested = false;
+  /** The nodes that have failed since the last response, in the order of their failures. */
+  #failedNodes: readonly N[] = [];
+  #lastResponder: N | null = null;
   #error: string | null = null;
-  #newsAt: Millis = 0;
+  #lastActivityAt: Millis = 0;
   #stopTimer: () => void = () => {};
   #closed = false;
 
   constructor(private readonly options: ClusterQueryOptions<N, T>) {}
 
-  /** The last response; null before the first. */
+  /** The last response, or null before the first. */
   get value(): T | null {
     return this.#value;
   }
 
-  /** The node whose question failed last, and its error; null after a response. */
+  /** The node whose query failed last, with its error. Null after a successful response. */
   get failure(): { readonly node: N; readonly text: string } | null {
-    const node = this.#failed.at(-1);
+    const node = this.#failedNodes.at(-1);
     return node === undefined || this.#error === null ? null : { node, text: this.#error };
   }
 
@@ -64,19 +66,19 @@ export class ClusterQuery<N, T> {
     return { source: this.options.source, observedAt: this.#observedAt, answers: this.#answers };
   }
 
-  /** True once a node was asked and has responded or failed to, and also if there is no node to ask. */
+  /** True once a query has succeeded or failed, or if there is no node to query. */
   get settled(): boolean {
     return this.#hasTried || this.options.nodes().length === 0;
   }
 
   /**
-   * Asks now. If a response is still pending, it may be older than the reason for this call, so it asks once more
-   * afterwards.
+   * Polls immediately. If a query is in flight, its response may predate the reason for this call, so another poll
+   * follows it.
    */
   now(): void {
-    this.#newsAt = this.options.now();
-    if (this.#isAsking) this.#askAgain = true;
-    else void this.#ask();
+    this.#lastActivityAt = this.options.now();
+    if (this.#isPolling) this.#isPollRequested = true;
+    else void this.#poll();
   }
 
   close(): void {
@@ -84,56 +86,62 @@ export class ClusterQuery<N, T> {
     this.#stopTimer();
   }
 
-  async #ask(): Promise<void> {
-    if (this.#closed || this.#isAsking) return;
+  async #poll(): Promise<void> {
+    if (this.#closed || this.#isPolling) return;
     this.#stopTimer();
     const { pace, now, ask } = this.options;
     const node = this.#nextNode();
     if (node === undefined) {
-      this.#end(false);
+      this.#recordOutcome(false);
       return;
     }
-    this.#isAsking = true;
-    this.#askAgain = false;
-    const hasMissed = this.#failed.length > 0;
-    let next = pace.every;
+    this.#isPolling = true;
+    this.#isPollRequested = false;
+    const hadFailures = this.#failedNodes.length > 0;
+    let nextDelayMs = pace.every;
     try {
       const value = await ask(node, pace.answer);
       const hasChanged = JSON.stringify(value) !== JSON.stringify(this.#value);
-      if (hasChanged || hasMissed) this.#newsAt = now();
-      if (now() - this.#newsAt >= calmAfter) next = pace.calm;
+      if (hasChanged || hadFailures) this.#lastActivityAt = now();
+      if (now() - this.#lastActivityAt >= idleAfterMs) nextDelayMs = pace.calm;
       this.#value = value;
       this.#observedAt = now();
-      this.#failed = [];
-      this.#responded = node;
-      this.#end(true, hasChanged);
+      this.#failedNodes = [];
+      this.#lastResponder = node;
+      this.#recordOutcome(true, hasChanged);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      this.#failed = [...this.#failed.filter((one) => one !== node), node];
+      this.#failedNodes = [...this.#failedNodes.filter((one) => one !== node), node];
       this.#error = error.message;
-      next = pace.retry;
-      // If a better node was found in the meantime, the first failure means nothing.
-      if (!this.#askAgain || hasMissed) this.#end(false);
+      nextDelayMs = pace.retry;
+      // Do not report a first failure if another poll is already requested, because a better node may have been found
+      // in the meantime.
+      if (!this.#isPollRequested || hadFailures) this.#recordOutcome(false);
     } finally {
-      this.#isAsking = false;
+      this.#isPolling = false;
     }
     if (this.#closed) return;
-    if (this.#askAgain) void this.#ask();
-    else this.#stopTimer = nodeTimers.after(next, () => void this.#ask());
+    if (this.#isPollRequested) void this.#poll();
+    else this.#stopTimer = nodeTimers.after(nextDelayMs, () => void this.#poll());
   }
 
   /**
-   * The best node. After a failure the one that responded last, and then all in turn: two members can hang while a
-   * third works.
+   * Chooses the node to query: normally the best one. After a failure, it is the one that responded last, and then each
+   * in turn, because two members can hang while a third works.
    */
   #nextNode(): N | undefined {
-    const all = this.options.nodes();
-    if (this.#failed.length === 0) return all[0];
-    const others = all.filter((one) => !this.#failed.includes(one));
-    return others.find((one) => one === this.#responded) ?? others[0] ?? this.#failed.find((one) => all.includes(one));
+    const candidates = this.options.nodes();
+    if (this.#failedNodes.length === 0) return candidates[0];
+    const untried = candidates.filter((one) => !this.#failedNodes.includes(one));
+    return (
+      untried.find((one) => one === this.#lastResponder) ??
+      untried[0] ??
+      this.#failedNodes.find((one) => candidates.includes(one))
+    );
   }
 
-  #end(answers: boolean, hasChanged = false): void {
+  /** Records the outcome of a poll, and calls `onChange` if the value or the reachability has changed. */
+  #recordOutcome(answers: boolean, hasChanged = false): void {
     const isNew = answers !== this.#answers || !this.#hasTried;
     this.#answers = answers;
     this.#hasTried ||= this.options.nodes().length > 0;
