@@ -10,36 +10,42 @@ import { inspectTimeout, readLab, type LabWithRecipe } from './read-lab.ts';
 import { refuseDuringRecovery } from './recovery/retained-nodes.ts';
 import { refuseAnyCut } from './refuse-cuts.ts';
 
+/** Whether the lab's nodes are joined into a cluster. True unless the recipe says otherwise for this request. */
 const formsCluster = ({ recipe, request }: LabWithRecipe) => recipe.formsCluster?.(request) ?? true;
 
 /**
- * Reads a lab that a node is to join. An election is waited for, since it ends by itself.
- * @param isSettling a member has just left, so any other obstacle is waited for, too
+ * Reads the lab that a new node is about to join. If an election blocks the join, waits for it first, since elections
+ * end by themselves.
+ * @param isSettling whether a member has just left. If so, every other obstacle to the join is waited for as well
  */
 export async function readForJoin(deps: RunsDeps, name: string, isSettling = false): Promise<LabWithRecipe> {
   const lab = await readLab(deps, name);
   const isElecting = ({ databases }: LabView) =>
     databases.map(tallyOf).some(({ state, votes }) => votes && state === 'no-leader');
-  const unmet = (view: LabView) => (isSettling || isElecting(view) ? whyNoJoin(view) : null);
-  if (lab.view === null || !formsCluster(lab) || unmet(lab.view) === null) return lab;
+  const findObstacle = (view: LabView) => (isSettling || isElecting(view) ? whyNoJoin(view) : null);
+  if (lab.view === null || !formsCluster(lab) || findObstacle(lab.view) === null) return lab;
   try {
-    await deps.labs.waitFor(name, unmet, { timeout: inspectTimeout, signal: new AbortController().signal });
+    await deps.labs.waitFor(name, findObstacle, { timeout: inspectTimeout, signal: new AbortController().signal });
   } catch (error) {
-    // The guard names what is still wrong.
+    // Ignore the timeout: the guard in `buildJoinSteps` reports what still blocks the join.
     if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
   }
   return readLab(deps, name);
 }
 
-/** The steps by which a node joins, the checks first. @throws LabError 'input/invalid' if it cannot */
+/**
+ * Builds the steps that add `node` to the lab's cluster: the checks, then the image build if one is needed, then the
+ * changes.
+ * @throws LabError 'input/invalid' if the node cannot join
+ */
 export async function joinSteps(deps: RunsDeps, lab: LabWithRecipe, node: string): Promise<readonly Step[]> {
-  const { recipe, ...present } = lab;
-  const { request, found, view } = present;
+  const { recipe, ...labState } = lab;
+  const { request, found, view } = labState;
   refuseAnyCut(request.name, found, 'A node cannot be added');
   await refuseDuringRecovery(deps, request.name);
-  const { image, build } = await imageFor(deps, lab);
+  const { image, build } = await chooseImage(deps, lab);
   if (view !== null && formsCluster(lab)) refuseJoin(view);
-  const steps = recipe.addMember({ ...present, image, node });
+  const steps = recipe.addMember({ ...labState, image, node });
   refuseUnavailable(lab, steps, node);
   const changes = steps.filter((step) => !isCheck(step));
   return [
@@ -49,36 +55,41 @@ export async function joinSteps(deps: RunsDeps, lab: LabWithRecipe, node: string
   ];
 }
 
+/** Adds a guard to a join step, so that its undo is refused while the cluster still depends on the new node. */
 function withUndoGuard(step: Step, node: string): Step {
   if (step.kind === 'nodes') return { ...step, undoGuard: (view) => whyStillNeeded(view, node) };
-  // An undo that runs at once only starts what its step has stopped.
-  const leaves = step.kind === 'commands' && step.undo !== undefined && step.undoAtOnce !== true;
-  return leaves ? { ...step, undoGuard: (view) => whyCannotLeave(view, node) } : step;
+  // An undo with `undoAtOnce` only restarts what its step stopped. It does not remove the node from the cluster, so it
+  // needs no guard.
+  const undoLeavesCluster = step.kind === 'commands' && step.undo !== undefined && step.undoAtOnce !== true;
+  return undoLeavesCluster ? { ...step, undoGuard: (view) => whyCannotLeave(view, node) } : step;
 }
 
-async function imageFor(deps: RunsDeps, lab: LabWithRecipe): Promise<{ image: string; build: readonly Step[] }> {
-  const kept = await keptImage(deps.engine, lab.recipe, lab);
-  if (kept !== null) return { image: kept, build: [] };
+async function chooseImage(deps: RunsDeps, lab: LabWithRecipe): Promise<{ image: string; build: readonly Step[] }> {
+  const retainedImage = await keptImage(deps.engine, lab.recipe, lab);
+  if (retainedImage !== null) return { image: retainedImage, build: [] };
   const image = imageForNewNode(lab.found.nodes, await imagesOf(deps, lab.recipe, lab));
-  // Another version of Quorate can have deployed the lab, with other images.
+  // The image may be missing, because another version of Quorate, with other images, may have deployed the lab.
   const { vm } = lab.request;
   return { image: image.tag, build: !vm && (await deps.engine.images.has(image.tag)) ? [] : [imageStep(image, vm)] };
 }
 
-/** E.g. the node with the certificate authority. */
+/**
+ * Refuses the join if a step needs an existing node that is not running, such as the node that holds the certificate
+ * authority.
+ */
 function refuseUnavailable({ request, found }: LabWithRecipe, steps: readonly Step[], joining: string): void {
   for (const step of steps.filter(({ kind }) => kind !== 'wait')) {
     const needed = nodesOf(step).filter((node) => node !== joining);
-    const stateOf = (name: string) => found.nodes.find(({ node }) => node === name)?.state;
-    const node = needed.find((one) => stateOf(one) !== 'running');
+    const getNodeState = (name: string) => found.nodes.find(({ node }) => node === name)?.state;
+    const node = needed.find((one) => getNodeState(one) !== 'running');
     if (node === undefined) continue;
-    const remedy = { do: stateOf(node) === 'paused' ? 'resume' : 'start', nodes: [node] } as const;
+    const remedy = { do: getNodeState(node) === 'paused' ? 'resume' : 'start', nodes: [node] } as const;
     throw new LabError(
       'input/invalid',
       `No node can join, because "${step.title}" needs ${node}, which is not running.`,
       {
         field: 'node',
-        ...(stateOf(node) !== undefined && { fix: quoted(request.name, remedy) }),
+        ...(getNodeState(node) !== undefined && { fix: quoted(request.name, remedy) }),
       },
     );
   }

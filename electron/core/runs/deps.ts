@@ -4,22 +4,24 @@ import type { Labs } from '../labs/labs.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
 import type { OpenChanges } from './recovery/open-changes.ts';
 
-/** The parts of the backend that a run uses. */
+/** The backend services needed to plan and execute a run (a sequence of steps that changes a lab). */
 export interface RunsDeps {
   /** The engine of the lab that the run changes. */
   readonly engine: Engine;
   readonly labs: Pick<Labs, 'find' | 'inspect' | 'hold' | 'waitFor' | 'setRun' | 'record'>;
   readonly images: Pick<Images, 'tag' | 'ensure'>;
   readonly recipes: Catalogue;
-  /** Without it, `finish` knows of no interrupted change. */
+  /**
+   * The store of multi-step changes in progress. If it is absent, `quorate finish` cannot detect an interrupted change.
+   */
   readonly openChanges?: OpenChanges;
   /** Removes what this computer has stored for a lab that no longer exists. */
   readonly onDestroyed?: (lab: string) => Promise<void>;
   /**
    * Keeps the terminals of a lab open while its nodes are replaced by new ones with the same names.
-   * @returns a function that ends this
+   * @returns a function that releases the hold
    */
   readonly holdTerminals?: (lab: string) => () => void;
-  /** @returns the number of closed terminals */
+  /** Closes the terminals of one node, or of the whole lab. @returns the number of closed terminals */
   readonly closeTerminals: (lab: string, node?: string) => number;
 }

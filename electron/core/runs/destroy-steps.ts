@@ -6,41 +6,45 @@ import type { Step } from '../steps/step.ts';
 import type { Inventory } from './lab-inventory.ts';
 
 /**
- * Milliseconds in which Docker ends the save of a node that was removed meanwhile. It has no call or event that says
- * whether one is running.
+ * How long Docker needs to finish saving a node that was removed during the save. Docker has no call or event that
+ * reports whether a save is in progress, so the destroy waits for this long.
  */
-const lateSave = 3000;
+const pendingSaveGraceMs = 3000;
 
-/** Removes everything in the inventory. There is no step for a kind of object that the lab does not have. */
+/**
+ * Builds the steps that destroy a lab by removing everything in its inventory. A step is omitted if the lab has no
+ * object of that kind.
+ */
 export function destroySteps(engine: Engine, lab: string, inventory: Inventory): readonly Step[] {
   const { found, volumes, snapshots, sidecars } = inventory;
   const nodes = found.nodes.map(({ node }) => node);
   const networks = found.networks.map(({ name }) => name);
-  const timeout = 120_000;
+  const timeoutMs = 120_000;
   const steps: readonly Step[] = [
     {
       kind: 'work',
       id: 'sidecars',
       title: 'Remove the sidecars',
-      timeout,
+      timeout: timeoutMs,
       lines: sidecars.map((name) => ({ on: 'engine', line: engine.traits.lines.removeNode(name, true) })),
       run: () => allEnded(sidecars.map((name) => engine.sidecars.remove(name))),
     },
-    { kind: 'remove-nodes', id: 'nodes', title: 'Remove the nodes', timeout, nodes },
-    { kind: 'remove-networks', id: 'networks', title: 'Remove the networks', timeout, networks },
-    { kind: 'remove-volumes', id: 'volumes', title: 'Remove the volumes', timeout, volumes },
+    { kind: 'remove-nodes', id: 'nodes', title: 'Remove the nodes', timeout: timeoutMs, nodes },
+    { kind: 'remove-networks', id: 'networks', title: 'Remove the networks', timeout: timeoutMs, networks },
+    { kind: 'remove-volumes', id: 'volumes', title: 'Remove the volumes', timeout: timeoutMs, volumes },
     {
       kind: 'work',
       id: 'snapshots',
       title: 'Remove the snapshots',
-      timeout,
+      timeout: timeoutMs,
       lines: snapshots.map((name) => ({
         on: 'engine',
         line: engine.traits.lines.record('remove', recordVolume({ lab, name })),
       })),
       run: async ({ signal }) => {
-        // The engine continues to save nodes for a process that was killed.
-        if (volumes.includes(snapshotNote(lab))) await setTimeout(lateSave, undefined, { signal });
+        // The marker volume shows that a snapshot was being taken. The engine keeps saving nodes even if the process
+        // that requested it was killed, so let it finish.
+        if (volumes.includes(snapshotNote(lab))) await setTimeout(pendingSaveGraceMs, undefined, { signal });
         for (const name of snapshots) await engine.snapshots.remove({ lab, name });
       },
     },

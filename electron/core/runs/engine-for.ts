@@ -6,30 +6,30 @@ import type { Ability, Lack } from '../../engines/specs.ts';
 import { runsContainers } from '../../engines/traits.ts';
 import type { Step } from '../steps/step.ts';
 
-/** What decides whether an engine can run a new lab. */
+/** The facts about a lab that is yet to be deployed which decide whether an engine can run it. */
 export interface NewLab {
   readonly request: LabRequest;
-  /** Whether the deploy joins its nodes, so that they have to reach each other. */
+  /** Whether the deploy joins the nodes into a cluster, in which case they must be able to reach each other. */
   readonly forms: boolean;
-  /** The steps of its deploy. */
+  /** Returns the steps of the lab's deploy. */
   plan(): Promise<readonly Step[]>;
 }
 
 /**
- * The engine of a new lab: the one that the request names, otherwise the default one, or another container engine if
- * only that one can run it.
- * @throws LabError 'engine/refused' with the fix if a note of `quorate doctor` means that this deploy would fail;
- *   'input/*' | 'engine/*'
+ * Chooses the engine for a new lab: the one that the request names, otherwise the default one. If the default engine
+ * lacks a required feature and another container engine has it, that one is chosen.
+ * @throws LabError 'engine/refused', with the fix, if a problem that `quorate doctor` reports would make this deploy
+ *   fail; 'input/*' | 'engine/*'
  */
 export async function engineFor(engines: Engines, lab: NewLab): Promise<Engine> {
   const { on, vm } = lab.request;
   const engine = await engines.at(on);
   if (vm) await engine.nodes.checkMachines?.();
-  const lack = await currentObstacle(engines, engine, lab);
-  if (lack === undefined) return engine;
+  const unsupported = await findCurrentObstacle(engines, engine, lab);
+  if (unsupported === undefined) return engine;
   const { others, dockerFix } = on === undefined ? await engines.alternatives() : { others: [], dockerFix: null };
-  for (const other of others) if ((await currentObstacle(engines, other, lab)) === undefined) return other;
-  const refusal = refusalOf(lack);
+  for (const other of others) if ((await findCurrentObstacle(engines, other, lab)) === undefined) return other;
+  const refusal = refusalOf(unsupported);
   if (dockerFix === null) throw refusal;
   const fix =
     refusal.fix === undefined
@@ -39,32 +39,40 @@ export async function engineFor(engines: Engines, lab: NewLab): Promise<Engine> 
 }
 
 /**
- * An app stays open while its user runs a fix, or while Docker starts and changes the packet filter that Podman depends
- * on.
+ * Like `findObstacle`, but repeats the health check first if the engine is Podman or the cached result shows an
+ * obstacle. The cached result can be stale: while the app stays open, the user may apply a fix, or Docker may start and
+ * change the packet filter that Podman depends on.
  */
-async function currentObstacle(engines: Engines, engine: Engine, lab: NewLab): Promise<Lack | undefined> {
-  if (engine.traits.kind !== 'podman' && (await obstacle(engines, engine, lab)) === undefined) return undefined;
+async function findCurrentObstacle(engines: Engines, engine: Engine, lab: NewLab): Promise<Lack | undefined> {
+  if (engine.traits.kind !== 'podman' && (await findObstacle(engines, engine, lab)) === undefined) return undefined;
   await engine.health();
-  return obstacle(engines, engine, lab);
+  return findObstacle(engines, engine, lab);
 }
 
-/** What the last health check has found that would make this deploy fail. */
-async function obstacle(engines: Engines, engine: Engine, lab: NewLab): Promise<Lack | undefined> {
-  // Other engines get their images from the container engine.
+/**
+ * Returns the unsupported feature, according to the last health check, that would make this deploy fail on the engine,
+ * or undefined if there is none.
+ */
+async function findObstacle(engines: Engines, engine: Engine, lab: NewLab): Promise<Lack | undefined> {
+  // Engines that do not run containers get their images from the container engine, so that one must be able to
+  // download.
   const builder = runsContainers(engine.traits) ? engine : await engines.at();
-  const noDownloads = builderLack(builder);
-  if (noDownloads === undefined && (engine.traits.lacks ?? []).length === 0) return undefined;
+  const downloadObstacle = findDownloadObstacle(builder);
+  if (downloadObstacle === undefined && (engine.traits.lacks ?? []).length === 0) return undefined;
   const steps = await lab.plan();
-  const lack = lackOf(engine, abilitiesFor(steps, lab.forms));
-  if (lack !== undefined || noDownloads === undefined) return lack;
+  const unsupported = lackOf(engine, listRequiredAbilities(steps, lab.forms));
+  if (unsupported !== undefined || downloadObstacle === undefined) return unsupported;
   for (const step of steps)
     if (step.kind === 'image' && !(await builder.images.has(step.tag)) && !(await engine.images.has(step.tag)))
-      return noDownloads;
+      return downloadObstacle;
   return undefined;
 }
 
-/** A lab whose image exists also runs while no container engine responds. */
-function builderLack(builder: Engine): Lack | undefined {
+/**
+ * Returns the reason why the engine that builds images cannot download, if any. An unreachable engine is not an
+ * obstacle, because a lab whose image already exists can run without it.
+ */
+function findDownloadObstacle(builder: Engine): Lack | undefined {
   try {
     return lackOf(builder, ['downloads']);
   } catch (error) {
@@ -73,17 +81,17 @@ function builderLack(builder: Engine): Lack | undefined {
   }
 }
 
-/** What these steps ask of an engine, apart from building images. */
-function abilitiesFor(steps: readonly Step[], forms: boolean): readonly Ability[] {
+/** Lists the engine capabilities that these steps require, apart from building images. */
+function listRequiredAbilities(steps: readonly Step[], forms: boolean): readonly Ability[] {
   const nodes = steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes : []));
   const networks = steps.flatMap((step) => (step.kind === 'networks' ? step.networks : []));
-  const shared = networks.filter(
+  const sharedNetworks = networks.filter(
     ({ name }) => forms && nodes.filter((node) => node.networks.some((one) => one.name === name)).length > 1,
   );
   return [
     'networks',
     'nodes',
     ...nodes.flatMap(({ needs }) => needs),
-    ...shared.map(({ internal }): Ability => (internal ? 'internal-traffic' : 'traffic')),
+    ...sharedNetworks.map(({ internal }): Ability => (internal ? 'internal-traffic' : 'traffic')),
   ];
 }

@@ -2,22 +2,27 @@ import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { Engines, LabListing } from '../../engines/engine.ts';
 
-/** Names of all labs in the engine. @throws LabError 'engine/unreachable' | 'engine/denied' with the fix */
+/**
+ * Lists the names of all labs in the engine.
+ * @throws LabError 'engine/unreachable' | 'engine/denied', with the fix, if the listing is incomplete
+ */
 export async function engineNames(engine: LabListing): Promise<readonly string[]> {
   let found = await engine.list();
   if (found.missing.length > 0) {
     const health = await engine.health();
-    // The search for an engine was still running, and has ended now.
+    // The first listing may have come while engine discovery was still in progress. The health check waits for it, so
+    // list again.
     if (health.state === 'ready') found = await engine.list();
-    if (found.missing.length > 0) throwMissing(health, found.missing);
+    if (found.missing.length > 0) throwIncompleteListing(health, found.missing);
   }
   return [...new Set([...found.nodes, ...found.networks].map((one) => one.lab))];
 }
 
 /**
- * Names that a new lab cannot have. They include those of destroyed labs with snapshots.
+ * Lists the names that a new lab cannot use: those of existing labs, and those of destroyed labs that still have
+ * snapshots.
  * @param requested the name that the user chose
- * @throws LabError 'input/taken' if it is that of a destroyed lab with snapshots | 'engine/*'
+ * @throws LabError 'input/taken' if `requested` belongs to a destroyed lab with snapshots | 'engine/*'
  */
 export async function takenNames(
   engine: LabListing & Pick<Engines, 'snapshots'>,
@@ -33,7 +38,8 @@ export async function takenNames(
   return [...names, ...new Set(destroyed)];
 }
 
-function throwMissing({ state, message, fix }: EngineHealth, missing: readonly string[]): never {
+/** Throws the error for an incomplete listing. `missing` describes what could not be listed. */
+function throwIncompleteListing({ state, message, fix }: EngineHealth, missing: readonly string[]): never {
   const why = state === 'ready' ? 'The engine is running, but could not list its labs.' : message;
   throw new LabError(state === 'denied' ? 'engine/denied' : 'engine/unreachable', why, {
     detail: missing.join('\n'),

@@ -4,9 +4,9 @@ import type { Step } from '../steps/step.ts';
 import { writeStates, type FollowUpList } from './recovery/follow-up-states.ts';
 
 /**
- * The actions that a run performs after the deploy. Their states are stored on the nodes, so that a later run can
- * continue if the backend is killed. In all methods, `done` is the number of actions that this run has already
- * completed.
+ * Tracks the follow-up actions that a run performs after the deploy. Their states are stored on the nodes, so that a
+ * later run can continue if the backend is killed. In all methods, `done` is the number of actions that this run has
+ * already completed.
  */
 export class FollowUps {
   #states: readonly FollowUpState[];
@@ -18,26 +18,26 @@ export class FollowUps {
     /** Index of the first action to run. Earlier ones are skipped. */
     private readonly from: number,
     before: Pick<FollowUpList, 'actions' | 'seq'>,
-    /** Plans an action from what exists now. */
+    /** Plans the action at `index` from the lab's current state. */
     private readonly plan: (index: number) => Promise<readonly Step[]>,
   ) {
-    const skipped = (state: FollowUpState) => (state === 'done' ? state : ('left' as const));
-    this.#states = before.actions.map(({ state }, index) => (index < from ? skipped(state) : 'todo'));
+    const toSkippedState = (state: FollowUpState) => (state === 'done' ? state : ('left' as const));
+    this.#states = before.actions.map(({ state }, index) => (index < from ? toSkippedState(state) : 'todo'));
     this.#seq = before.seq;
   }
 
-  /** The steps of the next action; null if there are no more. */
+  /** Returns the steps of the next action, or null if there are no more actions. */
   async steps(done: number): Promise<readonly Step[] | null> {
     return this.from + done < this.#states.length ? this.plan(this.from + done) : null;
   }
 
-  /** Stores that no action has started. Called as soon as the nodes run. */
+  /** Stores the initial states, in which no action has started. Called as soon as the nodes are running. */
   async ready(): Promise<void> {
     await this.#write(this.#states);
   }
 
   /**
-   * Stores the state of the next action, before its first command and after its last one.
+   * Stores the state of the next action: 'begun' before its first command, 'done' after its last.
    * @throws LabError if no node can store it
    */
   async mark(done: number, state: 'begun' | 'done'): Promise<void> {
@@ -45,7 +45,7 @@ export class FollowUps {
   }
 
   async #write(states: readonly FollowUpState[]): Promise<void> {
-    // Set this first: if writing fails, the next attempt includes this change.
+    // Update the states in memory first: if the write fails, the next write still includes this change.
     this.#states = states;
     await writeStates(this.engine, this.lab, { seq: ++this.#seq, states });
   }

@@ -3,13 +3,13 @@ import { nodeLimits } from '../../../shared/model/request.ts';
 import type { Found } from '../../engines/found.ts';
 
 /**
- * The lowest free name for a new node.
- * @param left nodes that the cluster still lists although their containers are gone. With one of them, a lab does not
- *   become healthy after a node was added
- * @throws LabError 'input/invalid' if there is such a node, or if the lab already has the maximum number of nodes
+ * Returns the lowest unused node name (`node-<number>`) for a new node.
+ * @param staleMembers nodes that the cluster still lists as members although their containers are gone. While there is
+ *   one, the lab would not become healthy after a node was added
+ * @throws LabError 'input/invalid' if there is a stale member, or if the lab already has the maximum number of nodes
  */
-export function freeNode(found: Found, left: readonly string[], max: number = nodeLimits.usual): string {
-  const [first] = left;
+export function freeNode(found: Found, staleMembers: readonly string[], max: number = nodeLimits.usual): string {
+  const [first] = staleMembers;
   if (first !== undefined) {
     throw new LabError('input/invalid', `${first} is still a member of the cluster, but its container is gone.`, {
       field: 'node',

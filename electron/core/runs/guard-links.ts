@@ -9,13 +9,19 @@ import { linksFound, type LinkEdit } from '../../engines/links.ts';
 import type { ChangeOf } from '../recipes/guard/changes.ts';
 import { copiesOf, guardNow, type GuardDeps } from './guard-now.ts';
 
-/** From this percentage of loss, or round trip in milliseconds, a manager may give a node up. */
-const tooBad = { loss: 20, roundTrip: 500 } as const;
+/**
+ * The packet loss and round-trip time from which a failover manager (Patroni, Sentinel, Pacemaker) may consider a node
+ * dead.
+ */
+const partitionThreshold = { lossPercent: 20, roundTripMs: 500 } as const;
 
 /**
- * The guard in front of a change of links. The end of a timed fault is judged when it is set.
- * @returns whether such an end has to be judged again when it comes (`guard-timed-links.ts`)
- * @throws LabError 'input/invalid' if a manager would get a node back that it promotes with its old data
+ * Checks a change of link faults (network impairments) for data loss before it is applied. Removing a fault can
+ * reconnect a stale replica, which a failover manager may then promote. The expiry of a timed fault is checked here
+ * too, when the fault is set.
+ * @returns whether there is a timed fault whose expiry must be checked again when it is due (see
+ *   `guard-timed-links.ts`)
+ * @throws LabError 'input/invalid' if a failover manager would regain a node and promote it with its old data
  */
 export async function guardLinks(deps: GuardDeps, lab: string, edit: LinkEdit, howToForce: string): Promise<boolean> {
   const found = await deps.labs.find(lab);
@@ -29,37 +35,49 @@ export async function guardLinks(deps: GuardDeps, lab: string, edit: LinkEdit, h
   return isTimed;
 }
 
-/** The nodes that a manager gets back when these faults replace those before, or when they end by themselves. */
+/**
+ * Lists the nodes that a failover manager regains when the faults in `after` replace those in `before`, or when the
+ * timed faults in `after` expire. Databases that elect their own leader by vote are skipped.
+ */
 export function reunions(
   view: LabView,
   before: readonly LabLink[],
   after: readonly LabLink[],
 ): readonly ChangeOf<'reunite'>[] {
-  const lasting = after.filter(({ until }) => until === undefined);
-  const [wasApart, isApart, staysApart] = [apartBy(view, before), apartBy(view, after), apartBy(view, lasting)];
+  const untimedFaults = after.filter(({ until }) => until === undefined);
+  const [wasPartitioned, isPartitioned, staysPartitioned] = [
+    createPartitionTest(view, before),
+    createPartitionTest(view, after),
+    createPartitionTest(view, untimedFaults),
+  ];
   const isUp = (node: string) => view.nodes.some((one) => one.name === node && one.state === 'running' && !one.cut);
   return view.databases.flatMap((database) => {
     if (hasVotes(database)) return [];
     const members = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
     const up = members.filter(isUp);
-    const mayKeepQuorum = (node: string) => 2 * up.filter((one) => !isApart(node, one)).length >= members.length;
-    const current = inSync(database).map(({ node }) => node);
+    const mayKeepQuorum = (node: string) => 2 * up.filter((one) => !isPartitioned(node, one)).length >= members.length;
+    const inSyncNodes = inSync(database).map(({ node }) => node);
     return up.flatMap((node): readonly ChangeOf<'reunite'>[] => {
       const change = { does: 'reunite', database, node } as const;
-      const isBack = !current.includes(node) && up.some((one) => wasApart(node, one) && !isApart(node, one));
-      const heirs = up.filter((one) => isApart(node, one) && !staysApart(node, one) && mayKeepQuorum(one));
-      return [...(isBack ? [change] : []), ...(heirs.length > 0 ? [{ ...change, after: heirs }] : [])];
+      const rejoinsStale =
+        !inSyncNodes.includes(node) && up.some((one) => wasPartitioned(node, one) && !isPartitioned(node, one));
+      // Nodes that may be promoted while a timed fault separates them from this one, and that it meets again at the
+      // expiry.
+      const candidates = up.filter(
+        (one) => isPartitioned(node, one) && !staysPartitioned(node, one) && mayKeepQuorum(one),
+      );
+      return [...(rejoinsStale ? [change] : []), ...(candidates.length > 0 ? [{ ...change, after: candidates }] : [])];
     });
   });
 }
 
-/** Whether these faults keep the managers on two nodes from each other. */
-function apartBy(view: LabView, faults: readonly LabLink[]): (a: string, b: string) => boolean {
+/** Returns a predicate that tells whether these faults partition the failover managers on two nodes from each other. */
+function createPartitionTest(view: LabView, faults: readonly LabLink[]): (a: string, b: string) => boolean {
   const links = new KnownLinks(viewWithLinks(view, faults));
-  const kinds = [{}, ...view.databases.filter(hasVotes).map((one) => peerTraffic(one, { address: null }))];
+  const trafficKinds = [{}, ...view.databases.filter(hasVotes).map((one) => peerTraffic(one, { address: null }))];
   return (a, b) =>
-    kinds.some((traffic) => {
+    trafficKinds.some((traffic) => {
       const { loss, roundTrip } = links.between(a, b, traffic);
-      return loss >= tooBad.loss || roundTrip >= tooBad.roundTrip;
+      return loss >= partitionThreshold.lossPercent || roundTrip >= partitionThreshold.roundTripMs;
     });
 }

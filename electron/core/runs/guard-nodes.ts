@@ -8,11 +8,12 @@ import { copiesOf, guardNow, type GuardDeps } from './guard-now.ts';
 import { refuseSecondCluster } from './recovery/retained-nodes.ts';
 
 /**
- * The guard in front of starting, restarting, resuming or reconnecting nodes. It only looks at a lab whose recipe knows
- * a way in which that loses writes, because looking takes longer than a start.
- * @param names without them, all nodes of the lab
- * @param isImplied the start is a part of another command
- * @throws LabError 'input/invalid' if an emptier copy would become the source of the others
+ * Checks for data loss before nodes are started, restarted, resumed or reconnected. It inspects the lab only if the
+ * recipe declares a way in which a returning node can lose writes, because the inspection takes longer than the start
+ * itself.
+ * @param names the nodes to act on; by default all nodes of the lab
+ * @param isImplied whether the start is part of another command rather than requested directly
+ * @throws LabError 'input/invalid' if a replica with less data would become the replication source of the others
  */
 export async function guardReturn(
   deps: GuardDeps,
@@ -30,59 +31,64 @@ export async function guardReturn(
     deps,
     lab,
     returning.map(({ node }) => node),
-    howToForce(lab, action, names),
+    formatForceCommand(lab, action, names),
   );
   const copies = await copiesOf(deps, lab, found);
   if (copies === null) return;
-  const canLose = ({ keepsMemory }: (typeof returning)[number]) =>
+  const canLoseWrites = ({ keepsMemory }: (typeof returning)[number]) =>
     copies.takesOver !== undefined ||
     copies.givenUp !== undefined ||
     (isImplied && copies.isDiskUnknown === true) ||
     (!keepsMemory && (copies.startsEmpty !== undefined || (action === 'restart' && copies.unsaved !== undefined)));
-  if (!returning.some(canLose)) return;
-  await guardNow(deps, { lab, found, copies }, howToForce(lab, action, names), ({ databases }) =>
+  if (!returning.some(canLoseWrites)) return;
+  await guardNow(deps, { lab, found, copies }, formatForceCommand(lab, action, names), ({ databases }) =>
     databases.flatMap((database) => returning.map((one): Change => ({ does: 'start', database, ...one }))),
   );
 }
 
 /**
- * The guard in front of shutting nodes down, which users expect to keep their data.
- * @param names without them, all nodes of the lab
- * @throws LabError 'input/invalid' if writes are only in the memory of these nodes
+ * Checks for data loss before nodes are shut down, since users expect a clean shutdown to keep their data.
+ * @param names the nodes to stop; by default all nodes of the lab
+ * @throws LabError 'input/invalid' if some writes exist only in the memory of these nodes
  */
 export async function guardStop(deps: GuardDeps, lab: string, names?: readonly string[]): Promise<void> {
   const found = await deps.labs.find(lab);
   const copies = await copiesOf(deps, lab, found);
   if (copies === null) return;
-  // Not every engine can read the records of a manager in stopped machines, so the next start is judged now.
-  const judgesStart = copies.takesOver !== undefined && hasMachines(labelledRequest(lab, found));
-  if (!judgesStart && copies.startsEmpty === undefined && copies.unsaved === undefined) return;
+  // Not every engine can read a failover manager's state from a stopped virtual machine, so check now whether the next
+  // start would be safe.
+  const checksNextStart = copies.takesOver !== undefined && hasMachines(labelledRequest(lab, found));
+  if (!checksNextStart && copies.startsEmpty === undefined && copies.unsaved === undefined) return;
   const nodes = found.nodes
     .filter(({ node, state }) => (names?.includes(node) ?? true) && (state === 'running' || state === 'paused'))
     .map(({ node }) => node);
   if (nodes.length === 0) return;
-  await guardNow(deps, { lab, found, copies }, howToForce(lab, 'stop', names), ({ databases }) =>
+  await guardNow(deps, { lab, found, copies }, formatForceCommand(lab, 'stop', names), ({ databases }) =>
     databases.flatMap((database): readonly Change[] => {
       const stopsPrimary = database.replicas.some(
         ({ node, leads, answers }) => answers && leads && nodes.includes(node),
       );
-      const away = judgesStart && stopsPrimary ? database.replicas.filter(({ answers }) => !answers) : [];
+      const unresponsive = checksNextStart && stopsPrimary ? database.replicas.filter(({ answers }) => !answers) : [];
       return [
         { does: 'stop', database, nodes },
-        ...away.map(({ node }): Change => ({ does: 'reunite', database, node })),
+        ...unresponsive.map(({ node }): Change => ({ does: 'reunite', database, node })),
       ];
     }),
   );
 }
 
-function howToForce(lab: string, action: NodeAction, names: readonly string[] = []): string {
+/** Formats the command that performs the action despite the guard, for the fix of a refusal. */
+function formatForceCommand(lab: string, action: NodeAction, names: readonly string[] = []): string {
   return `\`${['quorate', action, lab, ...(names.length === 1 ? names : []), '--force'].join(' ')}\` in a shell`;
 }
 
-/** @param isWholeLab starting a lab also resumes its paused nodes */
-function comesBack(node: FoundNode, way: WayBack, isWholeLab: boolean): boolean {
+/**
+ * Whether the action brings this node back, given its current state.
+ * @param isWholeLab whether the action applies to the whole lab. Starting a whole lab also resumes its paused nodes
+ */
+function comesBack(node: FoundNode, action: WayBack, isWholeLab: boolean): boolean {
   const { state } = node;
-  if (way === 'reconnect') return state === 'running' && isCut(node);
-  if (state === 'paused') return way === 'resume' || (way === 'start' && isWholeLab);
-  return state === 'stopped' ? way !== 'resume' : state === 'running' && way === 'restart';
+  if (action === 'reconnect') return state === 'running' && isCut(node);
+  if (state === 'paused') return action === 'resume' || (action === 'start' && isWholeLab);
+  return state === 'stopped' ? action !== 'resume' : state === 'running' && action === 'restart';
 }

@@ -11,13 +11,20 @@ import { plainOperator } from '../steps/plain-operator.ts';
 import type { RunsDeps } from './deps.ts';
 import { imageTags, networkRoles } from './read-lab.ts';
 
-/** What the guard needs for a change that has no plan. */
+/**
+ * The services that the data-loss guard needs to check a direct change: one that has no plan, such as starting a node.
+ */
 export type GuardDeps = Pick<RunsDeps, 'engine' | 'labs' | 'images' | 'recipes' | 'openChanges'>;
 
-/** Milliseconds for the nodes to respond. One that hangs must not keep a repair waiting for long. */
-const lookTimeout = 10_000;
+/**
+ * How long the guard waits for the nodes to respond. It is short, so that a hung node does not delay a repair for long.
+ */
+const inspectTimeoutMs = 10_000;
 
-/** How the recipe of a lab reads its copies. Null if it has none that a single node could overrule. Asks no node. */
+/**
+ * Returns the recipe's means of comparing the lab's replicas, without querying any node. Returns null if the recipe has
+ * none, or if all its databases decide by vote, so that no single node could overwrite the others.
+ */
 export async function copiesOf(deps: GuardDeps, lab: string, found: Found): Promise<Copies | null> {
   const request = labelledRequest(lab, found);
   const recipe = knownRecipeOf(deps.recipes, request, found);
@@ -28,15 +35,16 @@ export async function copiesOf(deps: GuardDeps, lab: string, found: Found): Prom
 }
 
 /**
- * Looks at a lab, and asks the guard about a change that has no plan.
- * @throws LabError 'input/invalid' if it would lose writes
+ * Inspects the lab, then runs the data-loss guard on a direct change (one that has no plan).
+ * @param listChanges describes the change to the guard, given the current view of the lab
+ * @throws LabError 'input/invalid' if the change would lose writes
  */
 export async function guardNow(
   deps: GuardDeps,
   { lab, found, copies }: { readonly lab: string; readonly found: Found; readonly copies: Copies },
   howToForce: string,
-  changesOf: (view: LabView) => readonly Change[],
+  listChanges: (view: LabView) => readonly Change[],
 ): Promise<void> {
-  const changes = changesOf(await deps.labs.inspect(lab, { timeout: lookTimeout }));
+  const changes = listChanges(await deps.labs.inspect(lab, { timeout: inspectTimeoutMs }));
   await guard(plainOperator(deps.engine, found), { changes, copies, consent: { force: false, howToForce } });
 }

@@ -7,54 +7,57 @@ import { guardLinks } from './guard-links.ts';
 import type { GuardDeps } from './guard-now.ts';
 
 /**
- * In ms. `lead`: how long before an end the guard begins to look, which has to cover a node that hangs. The others are
- * pauses.
+ * `lead` is how long before an expiry the guard starts checking, which must be enough even if a node hangs. `near` and
+ * `far` are the polling intervals inside and outside that window.
  */
-const times = { lead: 20_000, near: 500, far: 2000 } as const;
+const timingMs = { lead: 20_000, near: 500, far: 2000 } as const;
 
-/** What the job judges and waits with. Tests pass their own. */
-const usualTools = {
+/** The guard and the sleep function that `guardTimedLinks` uses. Tests pass their own. */
+const defaultTools = {
   guard: guardLinks,
   sleep: (milliseconds: number, signal: AbortSignal): Promise<void> => setTimeout(milliseconds, undefined, { signal }),
 };
 
-const withoutTimed: LinkEdit = (now) => now.filter(({ until }) => until === undefined);
+const removeTimedFaults: LinkEdit = (links) => links.filter(({ until }) => until === undefined);
 
 /**
- * Judges the end of timed faults as it comes, since the user can change a manager's rules while they last. Resolves
- * when the lab has none left. After a failure it tries again, for as long as a fault can still be in effect.
+ * A background job that checks the expiry of timed link faults for data loss shortly before it happens. The check made
+ * when the fault was set is not enough, since the user can reconfigure a failover manager in the meantime. Resolves
+ * when the lab has no timed faults left. After a failure it retries for as long as a fault can still be in effect.
  * @param connect finds the engine of the lab. It is called again after each failure
- * @param keep makes them last, so that only `heal` ends them, behind the guard
- * @throws LabError 'input/unknown' if the lab is destroyed; the last failure if the last fault has ended unchecked
+ * @param makePermanent removes the expiry from the faults, so that only `heal`, which is guarded, can end them
+ * @throws LabError 'input/unknown' if the lab is destroyed; the last failure if the last fault expired unchecked
  */
 export async function guardTimedLinks(
   connect: () => Promise<GuardDeps>,
   lab: string,
-  keep: () => Promise<unknown>,
+  makePermanent: () => Promise<unknown>,
   signal: AbortSignal,
-  { guard, sleep } = usualTools,
+  { guard, sleep } = defaultTools,
 ): Promise<void> {
-  // A process that keeps the lock for this long has seen the new faults, too.
-  const release = await takeProcessLock(`timed links of ${lab}`, 2 * times.far);
+  // If another process holds the lock for two polling intervals, it has seen the new faults too, and will guard them.
+  const release = await takeProcessLock(`timed links of ${lab}`, 2 * timingMs.far);
   if (release === null) return;
-  const latestPossibleEnd = Date.now() + linkLimits.seconds * 1000;
-  let lastEnd: number | undefined;
+  const latestPossibleExpiryAt = Date.now() + linkLimits.seconds * 1000;
+  let lastExpiryAt: number | undefined;
   let deps: GuardDeps | undefined;
   try {
     for (;;) {
       try {
         deps ??= await connect();
-        const ends = await comingEnds(deps, lab);
-        if (ends.length === 0) return;
-        lastEnd = Math.max(lastEnd ?? 0, ...ends);
-        const isNear = Math.min(...ends) - Date.now() < times.lead;
-        if (isNear && (await endLosesData(guard, deps, lab))) await keep();
-        else await sleep(isNear ? times.near : times.far, signal);
+        const expiries = await listExpiries(deps, lab);
+        if (expiries.length === 0) return;
+        lastExpiryAt = Math.max(lastExpiryAt ?? 0, ...expiries);
+        const isNear = Math.min(...expiries) - Date.now() < timingMs.lead;
+        if (isNear && (await wouldExpiryLoseData(guard, deps, lab))) await makePermanent();
+        else await sleep(isNear ? timingMs.near : timingMs.far, signal);
       } catch (error) {
-        // A failing engine also shows as a failed command or a timeout, so every other error is retried.
-        if (toWireError(error).code === 'input/unknown' || Date.now() > (lastEnd ?? latestPossibleEnd)) throw error;
+        // An engine failure can also appear as a failed command or a timeout, so retry every error except an unknown
+        // lab.
+        if (toWireError(error).code === 'input/unknown' || Date.now() > (lastExpiryAt ?? latestPossibleExpiryAt))
+          throw error;
         deps = undefined;
-        await sleep(times.near, signal);
+        await sleep(timingMs.near, signal);
       }
     }
   } finally {
@@ -63,21 +66,21 @@ export async function guardTimedLinks(
 }
 
 /**
- * When the timed faults end.
- * @throws LabError 'engine/unreachable' if none is seen, but an unreachable node may have one
+ * Lists the times (epoch milliseconds) at which the lab's timed faults will expire.
+ * @throws LabError 'engine/unreachable' if none is found, but an unreachable node may have one
  */
-async function comingEnds({ labs }: GuardDeps, lab: string): Promise<readonly number[]> {
+async function listExpiries({ labs }: GuardDeps, lab: string): Promise<readonly number[]> {
   const found = await labs.find(lab);
-  const ends = linksFound(found).flatMap(({ until = 0 }) => (until > Date.now() ? until : []));
+  const expiries = linksFound(found).flatMap(({ until = 0 }) => (until > Date.now() ? until : []));
   const unreachable = found.nodes.find(({ state }) => state === 'unreachable');
-  if (ends.length === 0 && unreachable !== undefined)
+  if (expiries.length === 0 && unreachable !== undefined)
     throw new LabError('engine/unreachable', `The engine does not report the faults of ${unreachable.node}.`);
-  return ends;
+  return expiries;
 }
 
-async function endLosesData(guard: typeof guardLinks, deps: GuardDeps, lab: string): Promise<boolean> {
+async function wouldExpiryLoseData(guard: typeof guardLinks, deps: GuardDeps, lab: string): Promise<boolean> {
   try {
-    await guard(deps, lab, withoutTimed, '');
+    await guard(deps, lab, removeTimedFaults, '');
     return false;
   } catch (error) {
     if (toWireError(error).reason === 'loses-data') return true;

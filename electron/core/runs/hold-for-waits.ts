@@ -3,11 +3,11 @@ import type { Labs } from '../labs/labs.ts';
 import type { LiveRun } from './live-run.ts';
 
 /**
- * Keeps the status sources of a lab open during a run. They are opened one step before the first wait: early enough for
- * the wait to find them open, and late enough not to slow down the steps before. Without a wait they are open from the
- * start, because actions and drills can need them. A deploy opens them only with its first wait: following a cluster
- * while it forms costs more time than this saves.
- * @returns a function that ends this
+ * Keeps a lab's status sources open during a run, so that its wait steps can observe the lab. The sources are opened
+ * one step before the first wait: early enough to be ready for it, and late enough not to slow down the earlier steps.
+ * A run without a wait opens them at the start, because actions and drills may need them. A deploy opens them only at
+ * its first wait, since observing a cluster while it forms costs more time than it saves.
+ * @returns a function that releases the sources
  */
 export function observeDuringRun(
   run: Pick<LiveRun, 'kind' | 'lab' | 'record' | 'watch'>,
@@ -23,8 +23,11 @@ export function observeDuringRun(
   };
 }
 
-/** Whether the step has started that comes `lead` steps before the first wait. */
-function isWaitNear(steps: readonly StepRecord[], lead: number): boolean {
-  const first = steps.findIndex(({ step }) => step.kind === 'wait');
-  return first < 1 || steps[first - lead]?.state !== 'todo';
+/**
+ * Whether the step that comes `leadSteps` before the first wait has started. Also true if there is no wait, or if it is
+ * the first step.
+ */
+function isWaitNear(steps: readonly StepRecord[], leadSteps: number): boolean {
+  const firstWait = steps.findIndex(({ step }) => step.kind === 'wait');
+  return firstWait < 1 || steps[firstWait - leadSteps]?.state !== 'todo';
 }

@@ -5,17 +5,18 @@ import type { ExecutionRecord } from '../steps/execution-record.ts';
 
 type Item = Receipt['removed'][number];
 
-/** Everything with a lab's label in the engine. */
+/** All objects in the engine that carry a lab's label. */
 export interface Inventory {
   readonly found: Found;
-  /** Names. */
+  /** The names of the lab's volumes. */
   readonly volumes: readonly string[];
-  /** Names. */
+  /** The names of the lab's snapshots. */
   readonly snapshots: readonly string[];
-  /** Full names. */
+  /** The full container names of the lab's sidecars. */
   readonly sidecars: readonly string[];
 }
 
+/** Lists the nodes, networks, volumes, snapshots and sidecars that the engine has for a lab. */
 export async function takeInventory(engine: Engine, lab: string): Promise<Inventory> {
   const [found, volumes, snapshots, sidecars] = await Promise.all([
     engine.list(lab),
@@ -26,20 +27,23 @@ export async function takeInventory(engine: Engine, lab: string): Promise<Invent
   return { found, volumes, snapshots: snapshots.map(({ name }) => name), sidecars };
 }
 
-/** What was removed between two inventories, and what remains, with the reason from the run's record. */
+/**
+ * Compares the inventories from before and after a removal, for its receipt. Each object that remains gets a reason
+ * from the run's record.
+ */
 export function compare(
   before: Inventory,
   after: Inventory,
   record: ExecutionRecord | null,
 ): Pick<Receipt, 'removed' | 'remained'> {
-  const remaining = new Map(itemsOf(after).map((item) => [key(item), item]));
+  const remaining = new Map(listItems(after).map((item) => [getItemKey(item), item]));
   return {
-    removed: itemsOf(before).filter((item) => !remaining.has(key(item))),
-    remained: [...remaining.values()].map((item) => ({ ...item, why: reason(item, record) })),
+    removed: listItems(before).filter((item) => !remaining.has(getItemKey(item))),
+    remained: [...remaining.values()].map((item) => ({ ...item, why: explainWhyRemaining(item, record) })),
   };
 }
 
-function itemsOf({ found, volumes, snapshots, sidecars }: Inventory): readonly Item[] {
+function listItems({ found, volumes, snapshots, sidecars }: Inventory): readonly Item[] {
   return [
     ...found.nodes.map(({ name }) => ({ kind: 'container' as const, name })),
     ...sidecars.map((name) => ({ kind: 'container' as const, name })),
@@ -49,9 +53,10 @@ function itemsOf({ found, volumes, snapshots, sidecars }: Inventory): readonly I
   ];
 }
 
-const key = ({ kind, name }: Item) => `${kind} ${name}`;
+const getItemKey = ({ kind, name }: Item) => `${kind} ${name}`;
 
-function reason({ name }: Item, record: ExecutionRecord | null): string {
+/** Returns the output of the failed command that names this object, or a generic reason if there is none. */
+function explainWhyRemaining({ name }: Item, record: ExecutionRecord | null): string {
   const commands = record?.steps.flatMap((step) => step.commands) ?? [];
   const failed = commands.find(({ state, line }) => state === 'failed' && line.split(' ').includes(name));
   return failed === undefined ? 'it was not removed' : failed.output.trim();

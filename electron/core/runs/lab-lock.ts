@@ -3,31 +3,32 @@ import type { Warning } from '../../../shared/model/warning.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { isProcessLocked, takeProcessLock } from '../../lib/state/process-lock.mjs';
 
-/** Milliseconds to wait for a run that is just ending. */
-const timeout = 200;
+/** How long to wait for the lock, in case the run that holds it is about to end. */
+const lockTimeoutMs = 200;
 
-/** Takes a lab for one run. @returns a function that releases it; null if another process has it */
+/** Locks a lab for one run. @returns a function that releases the lock, or null if another process holds it */
 export type LockLab = (engine: Engine, lab: string) => Promise<(() => void) | null>;
 
 const lockName = (engine: Engine, lab: string) => `runs of ${lab} on ${engine.traits.cli}`;
 
 /**
- * Among the processes of this machine. Two runs that each go back after a failure can otherwise start two primaries.
+ * Locks a lab against the runs of all other processes on this machine. Without the lock, two runs that each roll back
+ * after a failure could start two primaries.
  */
-export const lockLab: LockLab = (engine, lab) => takeProcessLock(lockName(engine, lab), timeout);
+export const lockLab: LockLab = (engine, lab) => takeProcessLock(lockName(engine, lab), lockTimeoutMs);
 
-/** Whether a run of any process on this machine has the lab. */
+/** Whether a run of any process on this machine holds the lab's lock. */
 export const isLabLocked = (engine: Engine, lab: string): Promise<boolean> => isProcessLocked(lockName(engine, lab));
 
 const fix = 'Wait until it has ended, or cancel it there.';
 
-/** For the view of a lab that another process has locked. */
+/** Builds the warning shown for a lab that another process has locked. */
 export const changingWarning = (lab: string): Warning => ({
   code: 'change/running',
   message: `Another Quorate process is changing ${lab}.`,
   fix,
 });
 
-/** For a run in such a lab. */
+/** Builds the error for a run that cannot start because another process has locked the lab. */
 export const changedElsewhere = (lab: string): LabError =>
   new LabError('lab/busy', changingWarning(lab).message, { fix });

@@ -12,10 +12,13 @@ import { requestOf } from '../labs/request-of.ts';
 import type { SubnetChoice } from './subnet-choice.ts';
 import { recipeOf } from '../recipes/catalogue.ts';
 
-/** The plan of a lab, or of a recipe's default lab where name and subnets are free now, as a POSIX shell script. */
+/**
+ * Exports a deploy plan as a POSIX shell script. The target is either an existing lab, or a recipe, whose default lab
+ * is planned with a name and subnets that are currently free.
+ */
 export async function labScript(
   deps: Omit<RunsDeps, 'engine'> & { readonly engine: Engines },
-  free: SubnetChoice,
+  subnetChoice: SubnetChoice,
   target: { readonly lab: string } | Pick<RequestInput, 'recipe' | 'recipeVersion'>,
 ): Promise<string> {
   const { engine, labs, recipes } = deps;
@@ -24,25 +27,25 @@ export async function labScript(
     'recipe' in target
       ? readRequest(target, { recipes, taken: await engineNames(engine) })
       : requestOf(target.lab, found);
-  const steps = await planDeploy(deps, free, request, found);
+  const steps = await planDeploy(deps, subnetChoice, request, found);
   const { traits } = await ('lab' in target ? engine.of(target.lab) : engine.at());
   const { title } = recipeOf(recipes, request, found).info;
   return toScript(steps, { lab: request.name, lines: traits.script, title: `${title}: ${request.nodes} nodes` });
 }
 
 /**
- * The steps that would deploy a lab now. Reserves nothing.
- * @param found the lab whose subnets are used, or null for free ones
- * @throws LabError 'input/*' for mistakes that only the recipe finds, e.g. in a preseed
+ * Returns the steps that would deploy a lab now, without reserving anything.
+ * @param found the existing lab whose subnets to use, or null to choose free subnets
+ * @throws LabError 'input/*' for validation errors that only the recipe can find, e.g. in a preseed
  */
 export async function planDeploy(
   { images, recipes }: Pick<RunsDeps, 'images' | 'recipes'>,
-  free: SubnetChoice,
+  subnetChoice: SubnetChoice,
   request: LabRequest,
   found: Found | null = null,
 ): Promise<readonly Step[]> {
   const recipe = recipeOf(recipes, request, found);
   const roles = networkRoles(recipe, request);
-  const subnets = (found === null ? null : subnetsOf(found, roles)) ?? (await free.free(roles, []));
+  const subnets = (found === null ? null : subnetsOf(found, roles)) ?? (await subnetChoice.free(roles, []));
   return recipe.deploy({ ...emptyLab, request, subnets, ...(await imageTags(images, recipe, request)) });
 }

@@ -12,17 +12,23 @@ import type { Conducted, RunPlan } from './run-plan.ts';
 import { withCause } from './with-cause.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 
+/**
+ * The services that one `LiveRun` needs: those for executing steps, and `record`, which adds an event to the lab's
+ * flight recorder.
+ */
 export interface RunDeps extends StepDeps {
   readonly record: (lab: string, event: Omit<LabEvent, 'timestamp'>) => void;
-  /** The warnings of a lab, for the cause of a failure. */
+  /** Returns the current warnings of a lab, which may explain why a step failed. */
   readonly warningsOf?: ((lab: string) => Promise<readonly Warning[]>) | undefined;
 }
 
-/** What these runs have done stays when they are cancelled. */
-const withoutUndo: readonly RunKind[] = ['destroy', 'remove-node', 'restore-snapshot'];
+/** The kinds of run that are not undone when they are cancelled. */
+const kindsWithoutUndo: readonly RunKind[] = ['destroy', 'remove-node', 'restore-snapshot'];
 
 /**
- * A run, also after it has ended. Pushes a new {@link RunView} after changes, at most one per turn of the event loop.
+ * One run: executes the steps of a plan, tracks their state, and can be cancelled, retried, kept or undone. The object
+ * outlives the execution. After changes it sends a new {@link RunView} to its watchers, at most once per turn of the
+ * event loop.
  */
 export class LiveRun {
   readonly startedAt = Date.now();
@@ -37,7 +43,7 @@ export class LiveRun {
   #abort = new AbortController();
   #settled = deferred();
   #view: RunView | null = null;
-  #pushing = false;
+  #isNotifyScheduled = false;
   readonly #listeners = new Set<(view: RunView) => void>();
 
   constructor(
@@ -46,7 +52,7 @@ export class LiveRun {
     private readonly deps: RunDeps,
   ) {
     this.record = new ExecutionRecord(plan.steps, deps.engine.traits.lines, plan.lab);
-    this.#steps = this.#stepsOf(plan);
+    this.#steps = this.#createPlannedSteps(plan);
     this.asRemedy = plan.asRemedy;
   }
 
@@ -58,7 +64,7 @@ export class LiveRun {
     return this.plan.kind;
   }
 
-  /** A run that repairs what this one left broken. */
+  /** The plan of a follow-up run that repairs what this one left broken, or null if there is none. */
   get after(): RunPlan | null {
     return this.plan.after?.() ?? null;
   }
@@ -67,39 +73,42 @@ export class LiveRun {
     return this.#state;
   }
 
-  /** True while it changes the lab. */
+  /** Whether the run is changing the lab: running or being undone. */
   get isBusy(): boolean {
     return this.#state === 'running' || this.#state === 'undoing';
   }
 
-  /** It has failed, and can be retried, kept or undone. */
+  /**
+   * Whether the run has failed and can be retried, kept or undone. A run whose steps are added by a conductor (see
+   * `Conducted`) never can.
+   */
   get canResume(): boolean {
     return this.plan.conducted === undefined && (this.#state === 'failed' || this.#state === 'kept');
   }
 
   view(): RunView {
-    this.#view ??= this.#build();
+    this.#view ??= this.#buildView();
     return this.#view;
   }
 
-  /** Passes on the current view, then each change. @returns a function that ends this */
+  /** Calls `onValue` with the current view, then after each change. @returns a function that unsubscribes */
   watch(onValue: (view: RunView) => void): () => void {
     this.#listeners.add(onValue);
     onValue(this.view());
     return () => this.#listeners.delete(onValue);
   }
 
-  /** Resolves when it is neither running nor being undone. */
+  /** Resolves with the view once the run is neither running nor being undone. */
   async settled(): Promise<RunView> {
     while (this.isBusy) await this.#settled.promise;
     return this.view();
   }
 
-  /** Runs all steps. Never throws: the result is its state. */
+  /** Executes all steps. Never throws: the outcome is reported in `state`. */
   async run(): Promise<void> {
-    this.#record('start');
+    this.#recordEvent('start');
     if (this.plan.conducted !== undefined) return this.#conduct(this.plan.conducted);
-    // Terminals end with their nodes, so they have to be counted before.
+    // Terminals die with their nodes, so close and count them before the nodes are removed.
     if (this.kind === 'destroy') this.#closedTerminals += this.plan.closeTerminals();
     try {
       await this.#steps.run(this.#abort.signal);
@@ -107,7 +116,7 @@ export class LiveRun {
         for (const step of this.record.steps) step.isFinal = true;
         this.plan = await this.plan.becomes();
         this.record.replan(this.plan.steps);
-        this.#steps = this.#stepsOf(this.plan);
+        this.#steps = this.#createPlannedSteps(this.plan);
         if (this.plan.conducted !== undefined) return await this.#conduct(this.plan.conducted);
         await this.#steps.run(this.#abort.signal);
       }
@@ -119,9 +128,9 @@ export class LiveRun {
     } catch (thrown) {
       const error = asLabError(thrown);
       if (error.code !== 'cancelled') {
-        this.#error = await this.#advised(await this.#steps.goBack(await this.#explained(error)));
+        this.#error = await this.#addAdvice(await this.#steps.goBack(await this.#addCause(error)));
         this.#end('failed');
-      } else if (withoutUndo.includes(this.kind)) {
+      } else if (kindsWithoutUndo.includes(this.kind)) {
         this.#end('cancelled');
       } else {
         await this.undo();
@@ -129,12 +138,12 @@ export class LiveRun {
     }
   }
 
-  /** Runs the remaining steps, by a new plan. Never throws: the result is its state. */
+  /** Plans the remaining steps again and executes them. Never throws: the outcome is reported in `state`. */
   async retry(): Promise<void> {
     this.#abort = new AbortController();
     this.#error = null;
     this.#endedAt = null;
-    this.#become('running');
+    this.#setState('running');
     try {
       await this.#steps.replan();
     } catch (thrown) {
@@ -145,10 +154,10 @@ export class LiveRun {
     await this.run();
   }
 
-  /** Cancels the run. Resolves when nothing of it is still running, and it was undone. */
+  /** Cancels the run. Resolves when none of its work is still running and any undo has finished. */
   async cancel(): Promise<void> {
     if (this.#state === 'running') this.#abort.abort();
-    if (this.#state === 'running' && this.plan.conducted !== undefined) this.#become('undoing');
+    if (this.#state === 'running' && this.plan.conducted !== undefined) this.#setState('undoing');
     await this.settled();
   }
 
@@ -159,20 +168,20 @@ export class LiveRun {
 
   /** Undoes the steps of this run, newest first, and checks what remains. */
   async undo(): Promise<void> {
-    this.#become('undoing');
+    this.#setState('undoing');
     this.#error = null;
     try {
-      const begun = Date.now();
+      const startedAt = Date.now();
       const before = await takeInventory(this.deps.engine, this.lab);
       const made = new Set(this.record.steps.flatMap((step) => step.made));
       this.#closedTerminals += this.plan.closeTerminals();
-      const failures = await undoExecution(this.record, this.deps, () => this.#changed());
-      // A container that the undo has recreated could be the only one, and has no states of the actions after the
-      // deploy.
+      const failures = await undoExecution(this.record, this.deps, () => this.#notifyWatchers());
+      // A container that the undo recreated does not have the stored states of the follow-up actions, and may be the
+      // lab's only node, so write them again.
       if (this.record.steps.some(({ step }) => step.kind === 'remove-nodes' && step.again !== undefined))
         await this.plan.nodesMade?.().catch(() => undefined);
-      // The others create nothing in the engine. Their steps show what was undone.
-      if (this.kind !== 'action' && this.kind !== 'take-snapshot') await this.#takeReceipt(before, begun, made);
+      // Actions and snapshots get no receipt of removed objects. Their steps show what was undone.
+      if (this.kind !== 'action' && this.kind !== 'take-snapshot') await this.#takeReceipt(before, startedAt, made);
       const [failure] = failures;
       this.#error =
         failure === undefined ? null : new LabError('engine/refused', `Not everything could be undone: ${failure.why}`);
@@ -182,6 +191,7 @@ export class LiveRun {
     this.#end(this.#error === null ? 'undone' : 'failed');
   }
 
+  /** Executes a plan whose conductor adds steps as it goes, and restores the lab itself. */
   async #conduct(conducted: Conducted): Promise<void> {
     try {
       await conducted.conduct({
@@ -198,111 +208,117 @@ export class LiveRun {
     }
   }
 
-  /** Before anything is undone, which could remove the cause. */
-  async #explained(error: LabError): Promise<LabError> {
+  /**
+   * Adds the likely cause, from the lab's warnings, to an error. Call it before any rollback, which could remove the
+   * cause.
+   */
+  async #addCause(error: LabError): Promise<LabError> {
     const { warningsOf } = this.deps;
     if (warningsOf === undefined || this.kind === 'destroy') return error;
     return withCause(error, this.record.steps, () => warningsOf(this.lab));
   }
 
-  async #advised(error: LabError): Promise<LabError> {
-    // If the engine cannot be asked, the error of the run is the one to report.
+  async #addAdvice(error: LabError): Promise<LabError> {
+    // If the advice cannot be computed (e.g. the engine is unreachable), report the run's own error unchanged.
     const advice = (await this.plan.advice?.().catch(() => null)) ?? null;
     if (advice === null) return error;
     const fix = error.fix === undefined ? advice : `${error.fix} ${advice}`;
     return new LabError(error.code, error.message, { ...toWireError(error), fix, cause: error });
   }
 
-  #stepsOf(plan: RunPlan): PlannedSteps {
+  #createPlannedSteps(plan: RunPlan): PlannedSteps {
     return new PlannedSteps(plan, this.record, this.deps, {
-      changed: () => this.#changed(),
-      onStep: ({ step, state }) => this.#record('step', { step: step.id, state }),
+      changed: () => this.#notifyWatchers(),
+      onStep: ({ step, state }) => this.#recordEvent('step', { step: step.id, state }),
     });
   }
 
-  /** Compares what the engine has now. @param made names of what had to be removed; by default everything of the lab */
-  async #takeReceipt(before: Inventory, begun: number, made?: ReadonlySet<string>): Promise<void> {
+  /**
+   * Builds the receipt of a removal by comparing `before` with what the engine has now.
+   * @param made the names of the objects that should have been removed; by default everything of the lab
+   */
+  async #takeReceipt(before: Inventory, startedAt: number, made?: ReadonlySet<string>): Promise<void> {
     const after = await takeInventory(this.deps.engine, this.lab);
     const compared = compare(before, this.plan.keepsSnapshots ? { ...after, snapshots: [] } : after, this.record);
     const remained = compared.remained.filter(({ name }) => made === undefined || made.has(name));
     this.#closedTerminals += this.plan.closeTerminals();
-    const kept = this.plan.keepsSnapshots ? after.snapshots : [];
+    const keptSnapshots = this.plan.keepsSnapshots ? after.snapshots : [];
     this.#receipt = {
       ...compared,
       remained,
-      ...(kept.length === 0 ? {} : { keptSnapshots: kept }),
+      ...(keptSnapshots.length === 0 ? {} : { keptSnapshots: keptSnapshots }),
       closedTerminals: this.#closedTerminals,
-      ms: Date.now() - begun,
+      ms: Date.now() - startedAt,
     };
-    const [left] = this.#receipt.remained;
-    if (this.kind === 'destroy' && left !== undefined) {
-      this.#error = new LabError('engine/refused', `${left.name} still exists: ${left.why}`);
+    const [firstRemaining] = this.#receipt.remained;
+    if (this.kind === 'destroy' && firstRemaining !== undefined) {
+      this.#error = new LabError('engine/refused', `${firstRemaining.name} still exists: ${firstRemaining.why}`);
     }
   }
 
   #end(state: RunState): void {
     this.#endedAt = Date.now();
-    this.#become(state);
-    this.#record('end', {
+    this.#setState(state);
+    this.#recordEvent('end', {
       state,
-      ...(refusalOf(this.#build()) === null ? {} : { refused: 'true' }),
+      ...(refusalOf(this.#buildView()) === null ? {} : { refused: 'true' }),
       ...(this.#error === null ? {} : { error: this.record.secrets.mask(this.#error.message) }),
     });
   }
 
-  #become(state: RunState): void {
-    const was = this.isBusy;
+  #setState(state: RunState): void {
+    const wasBusy = this.isBusy;
     this.#state = state;
-    this.#changed();
-    if (was && !this.isBusy) {
+    this.#notifyWatchers();
+    if (wasBusy && !this.isBusy) {
       this.#settled.resolve();
-    } else if (!was && this.isBusy) {
+    } else if (!wasBusy && this.isBusy) {
       this.#settled = deferred();
     }
   }
 
-  #changed(): void {
+  #notifyWatchers(): void {
     this.#view = null;
-    if (this.#pushing) return;
-    this.#pushing = true;
+    if (this.#isNotifyScheduled) return;
+    this.#isNotifyScheduled = true;
     setImmediate(() => {
-      this.#pushing = false;
+      this.#isNotifyScheduled = false;
       for (const listener of this.#listeners) listener(this.view());
     });
   }
 
-  get #snapshot(): { readonly snapshot?: string } {
+  get #snapshotField(): { readonly snapshot?: string } {
     const { snapshot } = this.plan;
     return snapshot === undefined ? {} : { snapshot };
   }
 
-  #record(action: 'start' | 'step' | 'end', attributes: Readonly<Record<string, string>> = {}): void {
+  #recordEvent(action: 'start' | 'step' | 'end', attributes: Readonly<Record<string, string>> = {}): void {
     this.deps.record(this.lab, {
       type: 'run',
       action,
       actor_id: this.id,
       actor_name: this.plan.title,
-      attributes: { kind: publicKind(this.kind), ...this.#snapshot, ...attributes },
+      attributes: { kind: publicKind(this.kind), ...this.#snapshotField, ...attributes },
     });
   }
 
-  #build(): RunView {
+  #buildView(): RunView {
     const { record } = this;
-    const made = (kind: 'nodes' | 'networks') =>
+    const countCreated = (kind: 'nodes' | 'networks') =>
       record.steps.filter(({ step }) => step.kind === kind).reduce((sum, step) => sum + step.made.length, 0);
     return {
       id: this.id,
       lab: this.lab,
       kind: this.kind,
       title: this.plan.title,
-      ...this.#snapshot,
+      ...this.#snapshotField,
       state: this.#state,
       startedAt: this.startedAt,
       endedAt: this.#endedAt,
       steps: record.views(),
       ...(this.plan.conducted === undefined ? {} : { addsSteps: true }),
       ...(this.#error === null ? {} : { error: record.maskError(toWireError(this.#error)) }),
-      made: { containers: made('nodes'), networks: made('networks') },
+      made: { containers: countCreated('nodes'), networks: countCreated('networks') },
       ...(this.#receipt === null ? {} : { receipt: this.#receipt }),
       ...(this.plan.drill === undefined ? {} : { drill: this.plan.drill() }),
       ...(this.plan.experiment === undefined ? {} : { experiment: this.plan.experiment() }),

@@ -14,40 +14,49 @@ import { refuseUnapproved } from './approval.ts';
 import type { Step } from '../steps/step.ts';
 
 /** How many ended runs are kept in memory. */
-const remembered = 50;
+const maxEndedRuns = 50;
 
-/** Makes the plan of a run. The dependencies have the engine of its lab. */
+/** Creates the plan of a run. `deps.engine` is the engine of the run's lab. */
 export type Prepare = (plans: Plans, deps: RunsDeps) => Promise<RunPlan>;
 
-/** What the runs of a lab have to do about its trial, which can be that of another process. */
+/** The hooks through which runs coordinate with a trial on the same lab. The trial may belong to another process. */
 export interface TrialRules {
-  /** Whether a trial has made this lab for itself, and was interrupted. `finish` then destroys it. */
+  /** Whether the lab was created by a trial that was then interrupted. `quorate finish` destroys such a lab. */
   isAbandoned(lab: string): Promise<boolean>;
-  /** What `finish` does after an interrupted trial. Null if there was none. */
+  /**
+   * Plans what `quorate finish` does to clean up after an interrupted trial. Returns null if no trial was interrupted.
+   */
   planEnd(deps: RunsDeps, plans: Plans, lab: string): Promise<RunPlan | null>;
-  /** @throws LabError 'lab/busy' if a trial would take a change for the effect of its faults */
+  /**
+   * Refuses a change during a trial.
+   * @throws LabError 'lab/busy' if a running trial would mistake the change for an effect of its faults
+   */
   refuseWhileRunning(deps: RunsDeps, lab: string): Promise<void>;
-  /** Is called before a run changes the lab. */
+  /** Called before a run changes the lab. */
   changed(deps: RunsDeps, lab: string): Promise<void>;
-  /** Returns when clients that keep writing are ready for a run. */
+  /** Announces a run to the clients of Keep writing, and resolves when they are ready for it. */
   announce(deps: RunsDeps, lab: string, kind: RunKind): Promise<void>;
-  /** The step that removes the rows which such clients have left. Null if there are none. */
+  /** Returns the step that removes the rows left behind by the clients of Keep writing, or null if there are none. */
   leftRows(deps: RunsDeps, lab: string): Promise<Step | null>;
-  /** Is called when the lab was destroyed. */
+  /** Called after the lab was destroyed. */
   destroyed(lab: string): Promise<void>;
 }
 
+/** The dependencies of `LiveRuns`. Unlike in `RunsDeps`, `engine` covers all engines, not that of one lab. */
 export interface RunsParts extends Omit<RunsDeps, 'engine'> {
   readonly engine: Engines;
-  /** Gets each run before it starts, for the command history. */
+  /** Called with each run before it starts, so that the command history can record it. */
   readonly onRun?: (run: LiveRun) => void;
-  /** Without it, only the runs of this backend take turns. */
+  /** Locks a lab across processes. If it is absent, only the runs of this backend exclude each other. */
   readonly lockLab?: LockLab;
   readonly trials?: TrialRules;
   readonly warningsOf?: RunDeps['warningsOf'];
 }
 
-/** The runs of this backend. A lab has one at a time, which can be watched, cancelled, retried and undone. */
+/**
+ * The registry of this backend's runs. It allows one active run per lab, and lets callers watch, cancel, retry and undo
+ * runs by id.
+ */
 export class LiveRuns {
   readonly #runs = new Map<string, LiveRun>();
   /** Labs whose next run is being planned. */
@@ -59,7 +68,7 @@ export class LiveRuns {
     this.subnets = new SubnetChoice(deps.engine);
   }
 
-  /** Resolves when the run has stopped and was undone. */
+  /** Cancels a run. Resolves when it has stopped and any undo has finished. */
   async cancel(runId: string): Promise<void> {
     await this.runOf(runId).cancel();
   }
@@ -71,7 +80,7 @@ export class LiveRuns {
   }
 
   async keep(runId: string): Promise<void> {
-    this.#failed(runId).keep();
+    this.#getFailedRun(runId).keep();
   }
 
   async undo(runId: string): Promise<void> {
@@ -79,19 +88,26 @@ export class LiveRuns {
     await ended;
   }
 
-  /** One command of a step, with its secrets. @throws LabError 'input/unknown' */
+  /**
+   * Returns the line and output of one command of a step, with its secrets unmasked.
+   * @throws LabError 'input/unknown'
+   */
   reveal(runId: string, step: string, command: number): { readonly line: string; readonly output: string } {
     const record = this.runOf(runId).record.steps.find((one) => one.step.id === step)?.commands[command];
     if (record === undefined) throw new LabError('input/unknown', `Step ${step} has no command ${command}.`);
     return { line: record.line, output: record.output };
   }
 
-  /** Passes on the current view, then each change. @returns a function that ends this */
+  /** Calls `onValue` with the run's current view, then after each change. @returns a function that unsubscribes */
   watch(runId: string, onValue: (run: RunView) => void): () => void {
     return this.runOf(runId).watch(onValue);
   }
 
-  /** Passes on the runs that are active or wait for the user. @returns a function that ends this */
+  /**
+   * Calls `onValue` with the runs that are active or have failed and await the user's decision, at once and after each
+   * change.
+   * @returns a function that unsubscribes
+   */
   watchAll(onValue: (runs: readonly RunView[]) => void): () => void {
     this.#listeners.add(onValue);
     onValue(this.open());
@@ -104,9 +120,10 @@ export class LiveRuns {
   }
 
   /**
-   * Makes a plan and runs it. If there is no plan, there is no run.
-   * @param options `at`: the engine of a new lab. `always`: also while another process changes the lab, since a destroy
-   *   has to work, and the engine itself refuses a second lab with the same name
+   * Locks the lab, creates a plan and starts a run for it. If planning fails, no run is created.
+   * @param options `at` is the engine of a new lab. `always` starts the run even while another process holds the lab's
+   *   lock: a destroy must always work, and for a deploy the engine itself refuses a second lab with the same name
+   * @returns the id of the run
    * @throws LabError 'lab/busy'
    */
   protected async begin(
@@ -122,9 +139,9 @@ export class LiveRuns {
       unlock = await this.#lock(deps, lab, always);
       const plan = await prepare(new Plans(deps, this.subnets), deps);
       const approve = (steps: readonly Step[]) => refuseUnapproved(deps.recipes, steps, () => deps.engine.list(lab));
-      // The run checks its steps itself. This way a refusal leaves no failed run behind.
+      // The run checks the approval again itself. Checking here first means that a refusal leaves no failed run behind.
       await approve(plan.steps);
-      // After another run has changed the lab, an earlier failed one can no longer be retried or undone.
+      // Once another run changes the lab, an earlier failed run cannot safely be retried or undone, so mark it as kept.
       for (const run of this.#runs.values()) if (run.lab === lab) run.keep();
       const { engine, images, labs, warningsOf } = deps;
       const record = labs.record.bind(labs);
@@ -138,9 +155,9 @@ export class LiveRuns {
       });
       this.#runs.set(run.id, run);
       this.#forgetOld();
-      run.watch(() => this.#changed());
+      run.watch(() => this.#notifyWatchers());
       this.deps.onRun?.(run);
-      this.#follow(run, run.run(), unlock);
+      this.#trackRun(run, run.run(), unlock);
       return run.id;
     } catch (error) {
       unlock();
@@ -150,24 +167,27 @@ export class LiveRuns {
     }
   }
 
-  /** @returns a function that releases the lab @throws LabError 'lab/busy' */
+  /** Takes the lab's cross-process lock. @returns a function that releases it @throws LabError 'lab/busy' */
   async #lock(deps: RunsDeps, lab: string, always = false): Promise<() => void> {
     const unlock = await this.deps.lockLab?.(deps.engine, lab);
     if (unlock !== null || always) return unlock ?? (() => {});
-    // These say what the other process does.
+    // Prefer the more specific errors, which say what the other process is doing.
     await refuseDuringProof(deps.engine, lab);
     await this.deps.trials?.refuseWhileRunning(deps, lab);
     throw changedElsewhere(lab);
   }
 
-  /** Continues a failed run in one way or the other. @returns its end */
-  async #resume(runId: string, how: (run: LiveRun) => Promise<void>): Promise<{ readonly ended: Promise<void> }> {
-    const { lab } = this.#failed(runId);
+  /**
+   * Locks the lab again and continues a failed run with `resume` (a retry or an undo).
+   * @returns a promise for the end of the run, wrapped so that it is not awaited here
+   */
+  async #resume(runId: string, resume: (run: LiveRun) => Promise<void>): Promise<{ readonly ended: Promise<void> }> {
+    const { lab } = this.#getFailedRun(runId);
     const unlock = await this.#lock(await this.depsOf(lab), lab);
     try {
-      const run = this.#failed(runId);
-      const ended = how(run);
-      this.#follow(run, ended, unlock);
+      const run = this.#getFailedRun(runId);
+      const ended = resume(run);
+      this.#trackRun(run, ended, unlock);
       return { ended };
     } catch (error) {
       unlock();
@@ -175,17 +195,20 @@ export class LiveRuns {
     }
   }
 
-  /** With the engine of this lab. */
+  /** Returns the run dependencies with the engine that hosts this lab. */
   async depsOf(lab: string): Promise<RunsDeps> {
     return { ...this.deps, engine: await this.deps.engine.of(lab) };
   }
 
-  /** Labs that are being changed, or whose run is being planned. */
+  /** Lists the labs that a run is changing, or whose run is being planned. */
   protected busyLabs(): readonly string[] {
     return [...this.#preparing, ...[...this.#runs.values()].filter((run) => run.isBusy).map((run) => run.lab)];
   }
 
-  #follow(run: LiveRun, running: Promise<void>, unlock: () => void): void {
+  /**
+   * Marks the lab as changed by this run, and releases the lock, sources, terminals and subnets when `running` ends.
+   */
+  #trackRun(run: LiveRun, running: Promise<void>, unlock: () => void): void {
     const { labs } = this.deps;
     labs.setRun(run.lab, run.id, { isDeploy: run.kind === 'deploy' });
     const release = run.kind === 'destroy' ? () => undefined : observeDuringRun(run, labs);
@@ -202,12 +225,12 @@ export class LiveRuns {
     });
   }
 
-  /** Whether a run of another process has a lab. */
+  /** Whether a run of another process holds the lab's lock. */
   async isChangedElsewhere(lab: string, engine: Engine): Promise<boolean> {
     return this.deps.lockLab !== undefined && (await isLabLocked(engine, lab)) && !this.busyLabs().includes(lab);
   }
 
-  /** Whether a run of any process has a lab, or is being planned. */
+  /** Whether a run of any process is changing the lab, or is being planned for it. */
   async isChanging(lab: string, engine: Engine): Promise<boolean> {
     if (this.busyLabs().includes(lab)) return true;
     const unlock = await this.deps.lockLab?.(engine, lab);
@@ -215,7 +238,7 @@ export class LiveRuns {
     return unlock === null;
   }
 
-  /** @throws LabError 'lab/busy' while a run of this backend changes the lab */
+  /** Refuses if the lab is busy. @throws LabError 'lab/busy' while a run of this backend changes the lab */
   refuseBusy(lab: string): void {
     const busy = [...this.#runs.values()].find((run) => run.lab === lab && run.isBusy);
     if (busy === undefined && !this.#preparing.has(lab)) return;
@@ -224,8 +247,8 @@ export class LiveRuns {
     });
   }
 
-  /** @throws LabError 'input/invalid' if the run has not failed */
-  #failed(runId: string): LiveRun {
+  /** Returns a failed run that can be resumed. @throws LabError 'input/invalid' if the run has not failed */
+  #getFailedRun(runId: string): LiveRun {
     const run = this.runOf(runId);
     this.refuseBusy(run.lab);
     if (run.canResume) return run;
@@ -234,7 +257,7 @@ export class LiveRuns {
     });
   }
 
-  /** @throws LabError 'input/unknown' */
+  /** Returns the run with this id. @throws LabError 'input/unknown' */
   runOf(runId: string): LiveRun {
     const run = this.#runs.get(runId);
     if (run === undefined) throw new LabError('input/unknown', `There is no run ${runId}.`, { field: 'runId' });
@@ -245,7 +268,7 @@ export class LiveRuns {
     return [...this.#runs.values()].filter((run) => run.isBusy || run.state === 'failed').map((run) => run.view());
   }
 
-  #changed(): void {
+  #notifyWatchers(): void {
     if (this.#listeners.size === 0) return;
     const open = this.open();
     for (const listener of this.#listeners) listener(open);
@@ -253,6 +276,6 @@ export class LiveRuns {
 
   #forgetOld(): void {
     const ended = [...this.#runs.values()].filter((run) => !run.isBusy && run.state !== 'failed');
-    for (const run of ended.slice(0, Math.max(0, ended.length - remembered))) this.#runs.delete(run.id);
+    for (const run of ended.slice(0, Math.max(0, ended.length - maxEndedRuns))) this.#runs.delete(run.id);
   }
 }

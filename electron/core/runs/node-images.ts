@@ -8,49 +8,58 @@ import { imageOf } from '../recipes/node-setup.ts';
 import type { Lab } from '../recipes/lab.ts';
 import type { Recipe } from '../recipes/recipe.ts';
 
-/** An image of a recipe. */
+/** A node image that a recipe uses. */
 export interface NodeImage {
-  /** In `resources/images/`. */
+  /** The folder in `resources/images/` from which the image is built. */
   readonly folder: string;
-  /** Its name in the engine. */
+  /** The image's tag in the engine. */
   readonly tag: string;
 }
 
-/** The images that nodes of a lab can have, and the nodes that have the next version. */
+/**
+ * The images that a lab's nodes can run: the recipe's usual one, and the one that an upgrade switches to. `upgraded`
+ * names the nodes that already run the latter.
+ */
 export interface LabImages {
   readonly usual: NodeImage;
-  /** Null if the recipe has no upgrade. */
+  /** The image of the next version, or null if the recipe has no upgrade. */
   readonly next: NodeImage | null;
   readonly upgraded: readonly string[];
 }
 
+/** Resolves the tags of a lab's images, and finds which of its nodes have been upgraded. */
 export async function imagesOf(
   { engine, images }: { readonly engine: Pick<Engine, 'images'>; readonly images: Pick<Images, 'tag'> },
   recipe: Pick<Recipe, 'image' | 'upgrade' | 'versions'>,
   { request, found }: Pick<Lab, 'request'> & { readonly found: Pick<Found, 'nodes'> },
 ): Promise<LabImages> {
-  const named = async (folder: string): Promise<NodeImage> => ({ folder, tag: await images.tag(folder) });
-  const usual = await named(imageOf(recipe, request));
+  const resolveImage = async (folder: string): Promise<NodeImage> => ({ folder, tag: await images.tag(folder) });
+  const usual = await resolveImage(imageOf(recipe, request));
   if (recipe.upgrade === undefined) return { usual, next: null, upgraded: [] };
-  const next = await named(recipe.upgrade.image);
+  const next = await resolveImage(recipe.upgrade.image);
   return { usual, next, upgraded: nodesWithImage(found.nodes, await engine.images.list(), next) };
 }
 
-const repository = (tag: string) => tag.replace(/:[^:]*$/, '');
+const getRepository = (tag: string) => tag.replace(/:[^:]*$/, '');
 
-/** The nodes that were created from this image, or from an earlier build of it. */
+/**
+ * Lists the nodes that were created from this image, or from an earlier build of it (another tag of the same
+ * repository).
+ */
 export function nodesWithImage(
   nodes: readonly FoundNode[],
   images: readonly FoundImage[],
   { tag }: NodeImage,
 ): readonly string[] {
-  const builds = images.filter((image) => repository(image.tag) === repository(tag)).flatMap(({ usedBy }) => usedBy);
-  return nodes.filter(({ name }) => builds.includes(name)).map(({ node }) => node);
+  const containerNames = images
+    .filter((image) => getRepository(image.tag) === getRepository(tag))
+    .flatMap(({ usedBy }) => usedBy);
+  return nodes.filter(({ name }) => containerNames.includes(name)).map(({ node }) => node);
 }
 
 /**
- * The image for a new node. It has the version of the other nodes, because a cluster does not accept members of another
- * version.
+ * Chooses the image for a new node. It must have the same version as the other nodes, because a cluster does not accept
+ * members of another version.
  * @throws LabError 'input/invalid' with field `node` in the middle of an upgrade
  */
 export function imageForNewNode(nodes: readonly FoundNode[], { usual, next, upgraded }: LabImages): NodeImage {
@@ -65,7 +74,7 @@ export function imageForNewNode(nodes: readonly FoundNode[], { usual, next, upgr
   );
 }
 
-/** Builds an image if it is missing. */
+/** The step that builds a node image if the engine does not have it yet. */
 export const imageStep = ({ folder, tag }: NodeImage, vm?: true): Step => ({
   kind: 'image',
   id: 'image',
@@ -77,9 +86,10 @@ export const imageStep = ({ folder, tag }: NodeImage, vm?: true): Step => ({
 });
 
 /**
- * The tag of the image that the nodes of a lab have, if its recipe is a folder. New nodes get the same: the folder may
- * be gone, and an update of Quorate changes the parent image. Null if there is none.
- * @param lab `image`: the tag for a new lab
+ * For a lab from a recipe folder, finds the tag of the image that its existing nodes run. New nodes must reuse it,
+ * because the folder may be gone, and an update of Quorate changes the parent image. Returns null for a built-in
+ * recipe, or if no node runs such an image.
+ * @param lab `image` is the tag that a newly deployed lab would get
  */
 export async function keptImage(
   engine: Pick<Engine, 'images'>,
@@ -87,6 +97,6 @@ export async function keptImage(
   lab: { readonly found: Pick<Found, 'nodes'>; readonly image: string },
 ): Promise<string | null> {
   if (version === undefined) return null;
-  const builds = (await engine.images.list()).filter(({ tag }) => repository(tag) === repository(lab.image));
+  const builds = (await engine.images.list()).filter(({ tag }) => getRepository(tag) === getRepository(lab.image));
   return builds.find(({ usedBy }) => lab.found.nodes.some(({ name }) => usedBy.includes(name)))?.tag ?? null;
 }

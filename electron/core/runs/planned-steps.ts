@@ -6,26 +6,27 @@ import { execute, undoExecution } from '../steps/execute.ts';
 import type { Step } from '../steps/step.ts';
 import type { RunPlan } from './run-plan.ts';
 
-/** How many subnets a run tries if they turn out to be in use. */
-const mostSubnets = 8;
+/** How many times a run chooses subnets before it gives up, if they keep turning out to be in use. */
+const maxSubnetAttempts = 8;
 
+/** The services for executing steps, plus an approval check. */
 export interface StepDeps extends ExecutionDeps {
-  /** Gets the steps that are about to run, however they were planned. @throws LabError if they must not */
+  /** Called with the steps that are about to run, however they were planned. @throws LabError if they must not run */
   readonly approve?: (steps: readonly Step[]) => Promise<void>;
 }
 
 /**
- * Runs the steps of a plan, and then the actions after the deploy, each of which is planned when the previous one is
- * done.
+ * Executes the steps of a plan on behalf of a `LiveRun`, and then the follow-up actions of a deploy. Each follow-up
+ * action is planned only when the previous one is done.
  */
 export class PlannedSteps {
-  /** What the engine has of the lab, if that is known. The first step changes it. */
+  /** The lab's nodes and networks at planning time, if known. Used once only, because the first step makes it stale. */
   #found: Found | undefined;
-  /** The number of completed actions of `plan.next`. */
+  /** The number of completed follow-up actions (`plan.next`). */
   #nextDone = 0;
-  /** Whether the record already contains the steps of the next action. */
+  /** Whether the record already contains the steps of the current follow-up action. */
   #nextPlanned = false;
-  #noted: Promise<void> | null = null;
+  #nodesMadeHook: Promise<void> | null = null;
 
   constructor(
     private readonly plan: RunPlan,
@@ -38,25 +39,25 @@ export class PlannedSteps {
 
   /** Runs all steps that are not done. @throws LabError of the failed step, or 'cancelled' */
   async run(signal: AbortSignal): Promise<void> {
-    await this.#runOwn(signal);
+    await this.#runPlanSteps(signal);
     const { next } = this.plan;
     if (next === undefined) return;
     for (;;) {
-      // Count it as done even if no node can store that: a retry continues with the next one.
-      const ended = this.#nextPlanned ? this.#nextDone++ : null;
+      // Count the action as done even if no node can store that, so that a retry continues with the next one.
+      const completedIndex = this.#nextPlanned ? this.#nextDone++ : null;
       this.#nextPlanned = false;
-      if (ended !== null) await next.mark(ended, 'done');
+      if (completedIndex !== null) await next.mark(completedIndex, 'done');
       const steps = await next.steps(this.#nextDone);
       if (steps === null) return;
       await next.mark(this.#nextDone, 'begun');
       this.record.append(steps);
       this.#nextPlanned = true;
-      await this.#runOpen(signal);
+      await this.#runPendingSteps(signal);
     }
   }
 
   /**
-   * Adds steps, and runs only these. If one fails, what they have stopped is started again.
+   * Appends steps to the run, and executes only those. If one fails, whatever they stopped is started again.
    * @throws LabError of the failed step, or 'cancelled'
    */
   async add(steps: readonly Step[], signal: AbortSignal): Promise<void> {
@@ -69,7 +70,11 @@ export class PlannedSteps {
     }
   }
 
-  /** Starts what failed steps have stopped. @returns their error, which also says if that has failed */
+  /**
+   * Runs the immediate undos (`undoAtOnce`) after a failure, which restart what the steps from index `from` on have
+   * stopped.
+   * @returns `error`, or an error that also reports the failure of the rollback
+   */
   async goBack<E>(error: E, from = 0): Promise<E | LabError> {
     const [failure] = await undoExecution(this.record, this.deps, this.hooks.changed, 'at once', from).catch(
       (thrown: unknown) => [{ why: toWireError(thrown).message }],
@@ -79,33 +84,34 @@ export class PlannedSteps {
     return new LabError('command/failed', message, { ...toWireError(error), cause: error });
   }
 
-  /** Plans the remaining steps again, from what exists now. @throws LabError */
+  /** Plans the remaining steps again from the lab's current state. @throws LabError */
   async replan(): Promise<void> {
-    this.#noted = null;
+    this.#nodesMadeHook = null;
     const steps = await this.plan.replan(null);
     this.#nextPlanned = false;
     if (steps !== null) this.record.replan(steps);
   }
 
-  async #runOwn(signal: AbortSignal): Promise<void> {
+  async #runPlanSteps(signal: AbortSignal): Promise<void> {
     for (let attempts = 1; ; attempts++) {
       try {
-        await this.#runOpen(signal);
-        await this.#noted;
+        await this.#runPendingSteps(signal);
+        await this.#nodesMadeHook;
         return;
       } catch (thrown) {
-        // Two backends can choose the same subnet at the same time. Then the engine refuses the second network.
-        const taken = thrown instanceof LabError && thrown.code === 'engine/subnet-taken' ? thrown : null;
-        if (taken === null || attempts === mostSubnets) throw thrown;
+        // Two backends can choose the same subnet at the same time. The engine then refuses the second network, so undo
+        // everything and plan again with other subnets.
+        const subnetConflict = thrown instanceof LabError && thrown.code === 'engine/subnet-taken' ? thrown : null;
+        if (subnetConflict === null || attempts === maxSubnetAttempts) throw thrown;
         await undoExecution(this.record, this.deps, () => undefined);
-        const steps = await this.plan.replan(taken);
+        const steps = await this.plan.replan(subnetConflict);
         if (steps === null) throw thrown;
         this.record.replan(steps);
       }
     }
   }
 
-  async #runOpen(signal: AbortSignal): Promise<void> {
+  async #runPendingSteps(signal: AbortSignal): Promise<void> {
     await this.deps.approve?.(this.record.steps.filter(({ state }) => state !== 'done').map(({ step }) => step));
     const found = this.#found;
     this.#found = undefined;
@@ -115,20 +121,21 @@ export class PlannedSteps {
       onStep: (record) => {
         this.hooks.onStep(record);
         const { step, state } = record;
-        const isOwn = this.#nextDone === 0 && !this.#nextPlanned;
-        if (isOwn && step.kind === 'nodes' && (state === 'done' || state === 'skipped')) this.#note();
+        const isPlanStep = this.#nextDone === 0 && !this.#nextPlanned;
+        if (isPlanStep && step.kind === 'nodes' && (state === 'done' || state === 'skipped'))
+          this.#startNodesMadeHook();
       },
       ...(found === undefined ? {} : { found }),
     });
   }
 
   /**
-   * Starts `nodesMade` as soon as nodes are running. If the backend is killed from now on, they know that no action has
-   * started.
+   * Calls the plan's `nodesMade` hook as soon as the nodes are running. If the backend is killed after that, the nodes
+   * have a record that no follow-up action has started.
    */
-  #note(): void {
-    this.#noted ??= this.plan.nodesMade?.() ?? null;
-    // `#runOwn` awaits it, and throws its error.
-    this.#noted?.catch(() => undefined);
+  #startNodesMadeHook(): void {
+    this.#nodesMadeHook ??= this.plan.nodesMade?.() ?? null;
+    // Avoid an unhandled rejection. `#runPlanSteps` awaits the promise and throws its error.
+    this.#nodesMadeHook?.catch(() => undefined);
   }
 }

@@ -36,7 +36,10 @@ import { joinSteps, readForJoin } from './add-member.ts';
 import { recoveryAdvice, resumed, withRecoveryRecord } from './recovery/retained-nodes.ts';
 import { endReplacements } from './snapshots/replaced-disks.ts';
 
-/** Plans each kind of run, from what the engine has now and, if needed, from a fresh view of the lab. */
+/**
+ * Creates the plan (`RunPlan`) for each kind of run, from the lab's current objects in the engine and, where needed, a
+ * fresh view of the lab.
+ */
 export class Plans {
   constructor(
     private readonly deps: RunsDeps,
@@ -44,8 +47,8 @@ export class Plans {
   ) {}
 
   /**
-   * A new lab, and the actions after its deploy. If it is planned again, it chooses other subnets, or completes what
-   * exists.
+   * Plans the deploy of a new lab, and its follow-up actions. On a replan it chooses other subnets if nothing exists
+   * yet, and otherwise completes what exists.
    */
   async deploy(request: LabRequest): Promise<RunPlan> {
     const lab = request.name;
@@ -53,7 +56,7 @@ export class Plans {
     const avoid: string[] = [];
     const roles = networkRoles(recipe, request);
     const waited = new Set<string>();
-    const choose = async () => {
+    const planWithFreeSubnets = async () => {
       const [subnets, tags] = await Promise.all([
         this.subnets.choose(lab, roles, avoid),
         imageTags(this.deps.images, recipe, request),
@@ -61,30 +64,34 @@ export class Plans {
       return recipe.deploy({ ...emptyLab, request, subnets, ...tags });
     };
     const replan = async (failed: LabError | null) => {
-      const taken = this.subnets.of(lab);
-      if (failed !== null && taken.length > 0) await this.subnets.whenListed(taken);
+      const previousSubnets = this.subnets.of(lab);
+      if (failed !== null && previousSubnets.length > 0) await this.subnets.whenListed(previousSubnets);
       if (!(await this.#isEmpty(lab))) {
-        // This run was undone, so another backend is deploying a lab with this name.
+        // This run has undone its own objects, so what exists belongs to another backend that is deploying a lab with
+        // the same name.
         if (failed !== null) throw new LabError('input/taken', `A lab named ${lab} already exists.`, { field: 'name' });
         return finishSteps(this.deps, this.subnets, lab, waited);
       }
-      avoid.push(...taken);
-      return choose();
+      avoid.push(...previousSubnets);
+      return planWithFreeSubnets();
     };
-    const next = this.#followUps(request, 0, newFollowUps(request));
+    const followUpFields = this.#followUps(request, 0, newFollowUps(request));
     return {
       kind: 'deploy',
       lab,
       title: `Deploy ${lab}`,
-      steps: await choose(),
+      steps: await planWithFreeSubnets(),
       replan,
-      ...next,
+      ...followUpFields,
       found: emptyLab.found,
       closeTerminals: () => this.deps.closeTerminals(lab),
     };
   }
 
-  /** Completes a lab; `recovery/finish.ts` explains how. */
+  /**
+   * Plans the completion of a partly deployed lab; see `recovery/finish.ts`.
+   * @param from the number of the follow-up action to continue with, starting at 1
+   */
   async finish(lab: string, from?: number): Promise<RunPlan> {
     await clearInterrupted(this.deps.engine, lab);
     refuseAnyCut(lab, await this.deps.engine.list(lab), 'The lab cannot be finished');
@@ -104,7 +111,7 @@ export class Plans {
     };
   }
 
-  /** The actions after the deploy of a lab, with their states. */
+  /** Lists the follow-up actions of a lab's deploy, with their states. */
   async followUps(lab: string): Promise<readonly FollowUp[]> {
     return (await readFollowUps(this.deps, lab)).actions;
   }
@@ -126,7 +133,7 @@ export class Plans {
     return { next, nodesMade: () => next.ready() };
   }
 
-  /** The steps of one action after the deploy. */
+  /** Plans the steps of one follow-up action. */
   async #followUpSteps(request: LabRequest, action: NextAction, index: number): Promise<readonly Step[]> {
     const { name: lab } = request;
     if (action.do === memberActions.add.id) return this.#addSteps(lab, nodeAddedBy(request, index));
@@ -141,13 +148,17 @@ export class Plans {
   }
 
   async #removeSteps(lab: string, leaving: Leaving): Promise<readonly Step[]> {
-    const { recipe, ...present } = await readLab(this.deps, lab);
-    const removal = { ...present, ...leaving };
-    const steps = removalWithinCuts(present.view, recipe.removeMember(removal), leaving);
+    const { recipe, ...labState } = await readLab(this.deps, lab);
+    const removal = { ...labState, ...leaving };
+    const steps = removalWithinCuts(labState.view, recipe.removeMember(removal), leaving);
     return [...foreignVoterGuard(removal), ...steps];
   }
 
-  /** New containers lack what the nodes store about their lab. @returns a function that writes it to them */
+  /**
+   * Reads the records that the nodes store about their lab, since containers that these steps create will not have
+   * them.
+   * @returns a function that writes the records to the new containers
+   */
   async #preserveRecords(lab: string, steps: readonly Step[]): Promise<() => Promise<void>> {
     if (!steps.some(({ kind }) => kind === 'nodes')) return () => Promise.resolve();
     const { engine } = this.deps;
@@ -155,7 +166,7 @@ export class Plans {
     return async () => void (await Promise.all(writers.map((write) => write())));
   }
 
-  /** @param isSettling see {@link readForJoin} */
+  /** Plans adding a node to the cluster. @param isSettling see {@link readLabForJoin} */
   async addMember(lab: string, node: string, isSettling = false): Promise<RunPlan> {
     const steps = () => this.#addSteps(lab, node, isSettling);
     const planned = await steps();
@@ -171,7 +182,7 @@ export class Plans {
     };
   }
 
-  /** @throws LabError 'input/invalid' if a database would lose its quorum */
+  /** Plans removing a node from the cluster. @throws LabError 'input/invalid' if a database would lose its quorum */
   async removeMember(lab: string, leaving: Leaving): Promise<RunPlan> {
     const { node } = leaving;
     const steps = () => this.#removeSteps(lab, leaving);
@@ -186,13 +197,13 @@ export class Plans {
   }
 
   /**
-   * An action of the recipe. A recovery that was interrupted is resumed.
+   * Plans an action of the recipe. If the action is a recovery that was interrupted, the plan resumes it.
    * @throws LabError 'input/*' before anything runs
    */
-  async action(lab: string, asked: ActionInput): Promise<RunPlan> {
-    const planNow = async (more: Pick<ActionRequest, 'again'>) => {
-      const planned = await this.actionSteps(lab, asked, { ...more, ...(await resumed(this.deps, lab, asked)) });
-      return { ...planned, steps: withRecoveryRecord(this.deps, lab, asked, planned) };
+  async action(lab: string, input: ActionInput): Promise<RunPlan> {
+    const planNow = async (overrides: Pick<ActionRequest, 'again'>) => {
+      const planned = await this.actionSteps(lab, input, { ...overrides, ...(await resumed(this.deps, lab, input)) });
+      return { ...planned, steps: withRecoveryRecord(this.deps, lab, input, planned) };
     };
     const { title, steps, gaveUp } = await planNow({});
     const replan = async () => {
@@ -211,25 +222,28 @@ export class Plans {
     };
   }
 
-  /** See `RecipeAction.caution`. @throws LabError 'input/*' if the action is not possible now */
-  async caution(lab: string, asked: ActionInput): Promise<string | null> {
-    const { action, node, settings } = await this.readAction(lab, asked);
-    const request = { ...(await this.actionRequest(lab)), ...(await resumed(this.deps, lab, asked)), node, settings };
+  /**
+   * Returns the warning to confirm before an action, or null; see `RecipeAction.caution`.
+   * @throws LabError 'input/*' if the action is not possible now
+   */
+  async caution(lab: string, input: ActionInput): Promise<string | null> {
+    const { action, node, settings } = await this.readAction(lab, input);
+    const request = { ...(await this.actionRequest(lab)), ...(await resumed(this.deps, lab, input)), node, settings };
     planAction(action, request);
     return action.caution?.(request) ?? null;
   }
 
-  /** The steps of an action, for the lab as it is now. @throws LabError 'input/*' */
+  /** Plans the steps of an action for the lab's current state. @throws LabError 'input/*' */
   async actionSteps(
     lab: string,
-    asked: ActionInput,
-    more: Pick<ActionRequest, 'again' | 'gaveUp'> = {},
+    input: ActionInput,
+    overrides: Pick<ActionRequest, 'again' | 'gaveUp'> = {},
   ): Promise<{ readonly title: string; readonly steps: readonly Step[]; readonly gaveUp?: readonly string[] }> {
-    const { title, action, node, settings } = await this.readAction(lab, asked);
-    const present = await this.actionRequest(lab);
+    const { title, action, node, settings } = await this.readAction(lab, input);
+    const labState = await this.actionRequest(lab);
     const role =
-      present.view === null || node === null ? undefined : bringBack(present.view, node, [action.info])?.backAs;
-    const request = { ...present, ...more, node, settings };
+      labState.view === null || node === null ? undefined : bringBack(labState.view, node, [action.info])?.backAs;
+    const request = { ...labState, ...overrides, node, settings };
     return {
       title: role === undefined || node === null ? title : bringBackTitle(node, role),
       steps: planAction(action, request),
@@ -237,52 +251,53 @@ export class Plans {
     };
   }
 
-  /** Everything that the plans of actions depend on, apart from the user's input. */
+  /** Reads everything that the plan of an action depends on, apart from the user's input. */
   async actionRequest(lab: string): Promise<LabWithRecipe & Omit<ActionRequest, 'node' | 'settings'>> {
-    const present = await readLab(this.deps, lab);
-    const { next, upgraded } = await imagesOf(this.deps, present.recipe, present);
-    return { ...present, ...(next === null ? {} : { nextImage: next.tag, upgraded }) };
+    const labState = await readLab(this.deps, lab);
+    const { next, upgraded } = await imagesOf(this.deps, labState.recipe, labState);
+    return { ...labState, ...(next === null ? {} : { nextImage: next.tag, upgraded }) };
   }
 
-  /** Ids of the actions that can be started now on a node, or without a node for the whole lab. */
+  /** Lists the ids of the actions that can be started now on a node, or on the whole lab if `node` is null. */
   async possibleActions(lab: string, node: string | null): Promise<readonly string[]> {
-    const present = await this.actionRequest(lab);
-    return present.recipe.actions
-      .filter((action) => isOffered(action, { ...present, node }))
+    const labState = await this.actionRequest(lab);
+    return labState.recipe.actions
+      .filter((action) => isOffered(action, { ...labState, node }))
       .map(({ info }) => info.id);
   }
 
   /**
-   * Checks an action before the nodes are asked, which can take long if one does not respond.
+   * Validates a requested action without querying the nodes, which can take long if one is unresponsive.
    * @throws LabError 'input/*'
    */
   async readAction(
     lab: string,
-    asked: ActionInput,
+    input: ActionInput,
   ): Promise<ReturnType<typeof readAction> & { readonly title: string }> {
-    const there = await this.deps.labs.find(lab);
-    const request = requestOf(lab, there);
-    const read = readAction(recipeOf(this.deps.recipes, request, there), there, asked);
+    const found = await this.deps.labs.find(lab);
+    const request = requestOf(lab, found);
+    const read = readAction(recipeOf(this.deps.recipes, request, found), found, input);
     const { action, node, settings } = read;
     action.check?.({ request, settings });
     return { ...read, title: actionTitle(action.info, node) };
   }
 
-  /** Removes everything with the lab's label. */
+  /** Plans the removal of everything that carries the lab's label. */
   async destroy(lab: string, keepSnapshots = false): Promise<RunPlan> {
     const { engine } = this.deps;
-    const look = async () => {
-      const there = await takeInventory(engine, lab);
-      return keepSnapshots ? { ...there, snapshots: [] } : there;
+    const readInventory = async () => {
+      const inventory = await takeInventory(engine, lab);
+      return keepSnapshots ? { ...inventory, snapshots: [] } : inventory;
     };
-    const before = await look();
+    const before = await readInventory();
+    // If the engine has nothing of the lab, `find` throws the error for an unknown lab.
     if (before.found.nodes.length + before.found.networks.length === 0) await this.deps.labs.find(lab);
     return {
       kind: 'destroy',
       lab,
       title: `Destroy ${lab}`,
       steps: destroySteps(engine, lab, before),
-      replan: async () => destroySteps(engine, lab, await look()),
+      replan: async () => destroySteps(engine, lab, await readInventory()),
       found: before.found,
       before,
       ...(keepSnapshots ? { keepsSnapshots: true } : {}),

@@ -10,24 +10,28 @@ import { canWrite } from '../../../shared/verdict/can-write.ts';
 
 type Settings = Readonly<Record<string, Setting>>;
 
-/** The steps of an action. @throws LabError 'input/*' if it is not possible now, also because of cut links */
-export function planAction(action: RecipeAction, asked: ActionRequest): readonly Step[] {
-  const steps = action.plan(asked);
-  return action.onlyReads === true ? steps : withinCuts(asked.view, steps, asked.node);
+/**
+ * Plans the steps of a recipe action.
+ * @throws LabError 'input/*' if the action is not possible now, which includes being blocked by cut links
+ */
+export function planAction(action: RecipeAction, request: ActionRequest): readonly Step[] {
+  const steps = action.plan(request);
+  return action.onlyReads === true ? steps : withinCuts(request.view, steps, request.node);
 }
 
 /**
- * Whether an action could be started now, and has something to do. Its plan is made for this, and not run, so menus
- * know the same as the action itself. It is possible if the plan works with the default settings, or with one choice or
- * switch changed. Text and numbers are entered by the user later: an error about a setting does not count.
+ * Whether an action could be started now and would have something to do. To find out, the action is planned but not
+ * run, so that menus apply the same rules as the action itself. It counts as possible if planning succeeds with the
+ * default settings, or with a single choice or switch changed. An error about a setting does not count as a failure,
+ * because the user enters text and numbers later.
  */
-export function isPossible(action: RecipeAction, asked: Omit<ActionRequest, 'settings'>): boolean {
-  if (lacksDatabase(action, asked)) return false;
-  return settingsToTry(action.info.parameters).some((settings) => {
+export function isPossible(action: RecipeAction, request: Omit<ActionRequest, 'settings'>): boolean {
+  if (isNeededDatabaseUnavailable(action, request)) return false;
+  return listSettingsToTry(action.info.parameters).some((settings) => {
     try {
-      action.check?.({ request: asked.request, settings });
-      planAction(action, { ...asked, settings });
-      return action.hasNothingToDo?.({ ...asked, settings }) !== true;
+      action.check?.({ request: request.request, settings });
+      planAction(action, { ...request, settings });
+      return action.hasNothingToDo?.({ ...request, settings }) !== true;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       return error.field?.startsWith('settings.') === true;
@@ -35,27 +39,34 @@ export function isPossible(action: RecipeAction, asked: Omit<ActionRequest, 'set
   });
 }
 
-/** Whether a menu offers this action now. An action on all nodes runs beside test clients, so writes have to work. */
-export function isOffered(action: RecipeAction, asked: Omit<ActionRequest, 'settings'>): boolean {
-  const { node, view } = asked;
-  if (action.info.on === (node === null ? 'lab' : 'node')) return isPossible(action, asked);
+/**
+ * Whether a menu should offer this action now. A node action that is offered for the whole lab (`forAll`) runs
+ * alongside test clients, so it also requires the lab to accept writes.
+ */
+export function isOffered(action: RecipeAction, request: Omit<ActionRequest, 'settings'>): boolean {
+  const { node, view } = request;
+  if (action.info.on === (node === null ? 'lab' : 'node')) return isPossible(action, request);
   if (action.info.forAll === undefined || view === null || !canWrite(view, []).can) return false;
-  return view.nodes.some(({ name }) => isPossible(action, { ...asked, node: name }));
+  return view.nodes.some(({ name }) => isPossible(action, { ...request, node: name }));
 }
 
-function lacksDatabase({ needs }: RecipeAction, { view }: Pick<ActionRequest, 'view'>): boolean {
+/**
+ * Whether the database that the action needs is unavailable: it has no quorum, no replicas or no primary, or the lab
+ * could not be observed.
+ */
+function isNeededDatabaseUnavailable({ needs }: RecipeAction, { view }: Pick<ActionRequest, 'view'>): boolean {
   const database = view?.databases.find(({ id }) => id === needs);
   if (database === undefined) return needs !== undefined && view === null;
   const quorum = quorumOf(database);
-  // An election ends by itself within seconds.
+  // A voting database without a leader does not count as unavailable, since an election ends by itself within seconds.
   return quorum.votes ? stopsWrites(database, quorum) || hasNoCopies(database) : quorum.leaders.length === 0;
 }
 
-function settingsToTry(parameters: readonly Parameter[]): readonly Settings[] {
+function listSettingsToTry(parameters: readonly Parameter[]): readonly Settings[] {
   const defaults: Settings = Object.fromEntries(parameters.map(({ key, default: value }) => [key, value]));
-  const others = parameters.flatMap((parameter): readonly Settings[] => {
+  const variations = parameters.flatMap((parameter): readonly Settings[] => {
     if (parameter.type === 'boolean') return [{ [parameter.key]: !parameter.default }];
     return parameter.type === 'choice' ? parameter.choices.map(({ value }) => ({ [parameter.key]: value })) : [];
   });
-  return [defaults, ...others.map((other) => ({ ...defaults, ...other }))];
+  return [defaults, ...variations.map((variation) => ({ ...defaults, ...variation }))];
 }

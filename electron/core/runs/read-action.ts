@@ -5,20 +5,20 @@ import type { Recipe, RecipeAction } from '../recipes/recipe.ts';
 import { readRequestedAction, type ActionInput } from '../requests/read-next.ts';
 
 /**
- * Finds the requested action, and checks its node and settings. Missing settings get their defaults.
+ * Finds the requested action in the recipe, and validates its node and settings. Missing settings get their defaults.
  * @throws LabError 'input/unknown' | 'input/invalid' with fields `actionField`, `node`, `settings.KEY`
  */
 export function readAction(
   recipe: Recipe,
   found: Found,
-  asked: ActionInput,
+  input: ActionInput,
 ): {
   readonly action: RecipeAction;
   readonly node: string | null;
   readonly settings: Readonly<Record<string, Setting>>;
 } {
   const nodes = found.nodes.map(({ node }) => node);
-  const { info, node, settings } = readRequestedAction(recipe.info, nodes, asked);
+  const { info, node, settings } = readRequestedAction(recipe.info, nodes, input);
   const action = recipe.actions.find((one) => one.info.id === info.id);
   if (action === undefined) throw new LabError('internal', `${recipe.info.title} has no plan for ${info.id}.`);
   return { action, node, settings };

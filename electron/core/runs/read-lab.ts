@@ -14,22 +14,23 @@ import { knownRecipeOf, recipeOf } from '../recipes/catalogue.ts';
 import { imageOf } from '../recipes/node-setup.ts';
 
 /**
- * Milliseconds for the nodes of a lab to respond before a plan is made. 10 s were not enough on a busy machine, and a
- * plan needs the whole view.
+ * How long the nodes of a lab have to respond before a plan is made. A plan needs the complete view, and 10 s is too
+ * short on a busy machine.
  */
 export const inspectTimeout = 30_000;
 
-/** A lab that does not exist yet. */
+/** The state of a lab that does not exist yet, for planning its deploy. */
 export const emptyLab: LabNow = { found: { nodes: [], networks: [], missing: [] }, view: null };
 
+/** A lab's current state together with its recipe. */
 export interface LabWithRecipe extends Lab {
   readonly recipe: Recipe;
 }
 
 /**
- * Reads everything that the plan for a change needs.
- * @throws LabError 'engine/not-found' if its networks are missing, 'input/unknown' for its recipe, 'source/unreadable'
- *   for its labels
+ * Reads everything that is needed to plan a change to a lab.
+ * @throws LabError 'engine/not-found' if its networks are missing, 'input/unknown' if its recipe is unknown,
+ *   'source/unreadable' if its labels cannot be read
  */
 export async function readLab(deps: RunsDeps, lab: string): Promise<LabWithRecipe> {
   const { found, view } = await inspectLab(deps, lab);
@@ -44,7 +45,10 @@ export async function readLab(deps: RunsDeps, lab: string): Promise<LabWithRecip
   return { recipe, request, subnets, found, view, ...(await imageTags(deps.images, recipe, request)) };
 }
 
-/** What the engine has of a lab, and a fresh view. Also works if its recipe is unknown or its networks are missing. */
+/**
+ * Returns a lab's objects in the engine and a fresh view of it. Works even if its recipe is unknown or its networks are
+ * missing.
+ */
 export async function inspectLab(
   deps: Pick<RunsDeps, 'labs' | 'recipes'>,
   lab: string,
@@ -57,7 +61,7 @@ export async function inspectLab(
   return { found, view: subnets === null ? view : withNodeNames(view, subnets) };
 }
 
-/** The names in the engine of a recipe's images. */
+/** Resolves the engine's tags for a recipe's images. */
 export async function imageTags(
   images: Pick<Images, 'tag'>,
   recipe: Pick<Recipe, 'image' | 'otherImages' | 'versions'>,
@@ -68,7 +72,7 @@ export async function imageTags(
   return { image: await images.tag(imageOf(recipe, request)), otherImages: new Map(await Promise.all(tags)) };
 }
 
-/** The roles of a lab's networks. Each network has its own subnet. */
+/** Lists the roles of a lab's networks. Each network has its own subnet. */
 export function networkRoles(recipe: Pick<Recipe, 'networks'>, request: LabRequest): readonly string[] {
   return recipe.networks(request).map(({ role }) => role);
 }

@@ -12,19 +12,19 @@ import { nodesOf, type Step } from '../steps/step.ts';
 import type { Leaving } from '../recipes/lab.ts';
 
 /**
- * Passes a plan that an operator could carry out with these links: all its nodes are on one side, and that side has the
- * quorums.
- * @param about the node that the plan is for
- * @param otherwise a sentence with another way than healing
- * @throws LabError 'input/invalid'
+ * Returns `steps` unchanged if they can be carried out despite the lab's cut links: all nodes involved must be on one
+ * side of the partition, and that side must have the quorums.
+ * @param subject the node that the plan is about, if any
+ * @param alternative a sentence for the fix, which offers an alternative to healing the links
+ * @throws LabError 'input/invalid' otherwise
  */
 export function withinCuts(
   view: LabView | null,
   steps: readonly Step[],
-  about: string | null,
-  otherwise?: string,
+  subject: string | null,
+  alternative?: string,
 ): readonly Step[] {
-  const nodes = [...new Set([...(about === null ? [] : [about]), ...steps.flatMap(nodesOf)])];
+  const nodes = [...new Set([...(subject === null ? [] : [subject]), ...steps.flatMap(nodesOf)])];
   const [first] = nodes;
   if (view === null || first === undefined) return steps;
   for (const node of nodes) {
@@ -33,21 +33,22 @@ export function withinCuts(
       throw cutError(
         view.name,
         `This needs ${node}, but cut links keep it from a quorum of ${database.short}`,
-        otherwise,
+        alternative,
       );
   }
-  const far = beyondCut(view, first).filter((node) => nodes.includes(node));
-  if (far.length === 0) return steps;
+  const unreachable = beyondCut(view, first).filter((node) => nodes.includes(node));
+  if (unreachable.length === 0) return steps;
   throw cutError(
     view.name,
-    `This needs ${first} and ${someNodes(far)}, which are on different sides of a cut`,
-    otherwise,
+    `This needs ${first} and ${someNodes(unreachable)}, which are on different sides of a cut`,
+    alternative,
   );
 }
 
 /**
- * {@link withinCuts} for removing a node. With `force`, the others remove it without asking it.
- * @throws LabError 'input/invalid', also if the voters that are left could not reach each other
+ * Like {@link checkStepsAgainstCuts}, for the removal of a node. With `force`, the other nodes remove it without
+ * contacting it.
+ * @throws LabError 'input/invalid', also if the remaining voters could not reach each other
  */
 export function removalWithinCuts(
   view: LabView | null,
@@ -61,15 +62,16 @@ export function removalWithinCuts(
     if (tally.members.includes(node) && votersLeft(database, tally, [node]).length < afterLeaving(tally, node).needed)
       throw cutError(view.name, `Without ${node}, too few voters of ${database.short} would reach each other`);
   }
-  const isAsked = !force && view.nodes.some(({ name, state }) => name === node && state === 'running');
-  const byForce = `Or remove it without its help: ${quoted(view.name, { do: 'remove-member', node, force: true })}`;
-  const canForce = isAsked && quorumBeyondCut(view, node) !== undefined;
-  return withinCuts(view, steps, isAsked ? node : null, canForce ? byForce : undefined);
+  const isContacted = !force && view.nodes.some(({ name, state }) => name === node && state === 'running');
+  const forceAdvice = `Or remove it without its help: ${quoted(view.name, { do: 'remove-member', node, force: true })}`;
+  const canForce = isContacted && quorumBeyondCut(view, node) !== undefined;
+  return withinCuts(view, steps, isContacted ? node : null, canForce ? forceAdvice : undefined);
 }
 
 /**
- * For changes that need all members. A new node would also reach both sides, and so change the fault.
- * @param what e.g. `A node cannot be added`
+ * Refuses a change that needs all members while any link is cut. A new node would also reach both sides of the
+ * partition, and so alter the fault.
+ * @param what the start of the message, e.g. `A node cannot be added`
  * @throws LabError 'input/invalid' if a link is cut
  */
 export function refuseAnyCut(lab: string, found: Found, what: string): void {

@@ -16,43 +16,47 @@ import { joinSteps, readForJoin } from './add-member.ts';
 import { whenNodesRespond } from './recovery/finish.ts';
 import { keepDiskSteps, replacementAdvice } from './snapshots/replaced-disks.ts';
 
-/** What such a run is called. */
+/** Formats the title of the run that replaces a node. */
 export const replaceTitle = (lab: string, node: string): string => `Replace ${node} in ${lab}`;
 
-const numberOf = (node: string) => Number(/^node-([1-9]\d*)$/.exec(node)?.[1]);
+const parseNodeNumber = (node: string) => Number(/^node-([1-9]\d*)$/.exec(node)?.[1]);
 
 /**
- * Removes a node, then lets an empty one with its name join. If the lab has lost that node altogether, it is only
- * added. The join is planned and checked before the removal, and the old disk is kept until the new node works.
- * @throws LabError 'input/*' before anything is changed, also for what would only fail after the removal
+ * Plans the replacement of a node: it is removed, then an empty node with the same name joins. If the lab has lost the
+ * node altogether, it is only added. The join is planned and checked before the removal, and the old disk is retained
+ * until the new node works.
+ * @throws LabError 'input/*' before anything is changed, even for problems that would only appear after the removal
  */
 export async function planReplace(deps: RunsDeps, plans: Plans, lab: string, leaving: Leaving): Promise<RunPlan> {
   const { node } = leaving;
   const title = replaceTitle(lab, node);
-  const { recipe, ...present } = await readForJoin(deps, lab);
-  const { found, view } = present;
+  const { recipe, ...labState } = await readForJoin(deps, lab);
+  const { found, view } = labState;
   const names = found.nodes.map((one) => one.node);
   const isKnown = names.includes(node) || (view !== null && membersWithoutContainer(found, view).includes(node));
-  const isOpen = (await deps.openChanges?.of(lab, () => Promise.resolve(found)))?.title === title;
-  const highest = Math.max(requestOf(lab, found).nodes, ...names.map(numberOf).filter(Number.isFinite));
-  if (!isKnown && !isOpen && !(numberOf(node) <= highest)) throw unknownNode(lab, node, found.nodes);
+  const isResumed = (await deps.openChanges?.of(lab, () => Promise.resolve(found)))?.title === title;
+  const highestNumber = Math.max(requestOf(lab, found).nodes, ...names.map(parseNodeNumber).filter(Number.isFinite));
+  if (!isKnown && !isResumed && !(parseNodeNumber(node) <= highestNumber)) throw unknownNode(lab, node, found.nodes);
   refuseAnyCut(lab, found, 'A node cannot be replaced');
   if (!isKnown) return planJoin(deps, plans, lab, node, false);
-  await refuseUnapproved(deps.recipes, recipe.deploy({ ...present, ...emptyLab }), () => Promise.resolve(found));
-  const old = found.nodes.find((one) => one.node === node)?.id;
+  await refuseUnapproved(deps.recipes, recipe.deploy({ ...labState, ...emptyLab }), () => Promise.resolve(found));
+  const oldContainerId = found.nodes.find((one) => one.node === node)?.id;
   const removal = await plans.removeMember(lab, { ...leaving, isReplaced: true });
-  const checked = async (now: LabWithRecipe, steps: readonly Step[]): Promise<readonly Step[]> => [
-    ...(await joinSteps(deps, afterRemoval(now, node), node))
+  const withJoinChecks = async (currentLab: LabWithRecipe, steps: readonly Step[]): Promise<readonly Step[]> => [
+    ...(await joinSteps(deps, predictAfterRemoval(currentLab, node), node))
       .filter((step) => isCheck(step) || step.kind === 'image')
       .map((step) => ({ ...step, id: `before:${step.id}` })),
-    ...steps.flatMap((step) => (step.kind === 'remove-nodes' ? [...keepDiskSteps(deps, now, node), step] : step)),
+    ...steps.flatMap((step) =>
+      step.kind === 'remove-nodes' ? [...keepDiskSteps(deps, currentLab, node), step] : step,
+    ),
   ];
   return {
     ...removal,
     title,
-    steps: await checked({ recipe, ...present }, removal.steps),
-    replan: async (failed) => checked(await readForJoin(deps, lab), (await removal.replan(failed)) ?? removal.steps),
-    open: { title, containers: containersOf(found, [node]), rest: { do: 'replace-member', node, old } },
+    steps: await withJoinChecks({ recipe, ...labState }, removal.steps),
+    replan: async (failed) =>
+      withJoinChecks(await readForJoin(deps, lab), (await removal.replan(failed)) ?? removal.steps),
+    open: { title, containers: containersOf(found, [node]), rest: { do: 'replace-member', node, old: oldContainerId } },
     advice: () => replacementAdvice(deps, lab, node),
     becomes: () => {
       removal.closeTerminals();
@@ -62,8 +66,8 @@ export async function planReplace(deps: RunsDeps, plans: Plans, lab: string, lea
 }
 
 /**
- * What `finish` does once the old container is gone. Null if the new one has to be started first, as the usual `finish`
- * does.
+ * Plans what `quorate finish` does for an interrupted replacement once the old container is gone. Returns null if the
+ * new container must be started first, which the ordinary `finish` plan does.
  */
 export async function planRestOfReplace(
   deps: RunsDeps,
@@ -90,12 +94,13 @@ async function planJoin(
 }
 
 /**
- * The lab as the new node will find it. The old node's replicas still count, since the plan of the removal makes sure
- * of a quorum and a primary without them. Only its side of a split ends with it.
+ * Predicts the lab's state after the removal, as the new node will find it. The old node's replicas still count, since
+ * the removal plan ensures a quorum and a primary without them. They are dropped only from a split-brain database,
+ * because the removal ends that side of the split.
  */
-function afterRemoval(lab: LabWithRecipe, node: string): LabWithRecipe {
+function predictAfterRemoval(lab: LabWithRecipe, node: string): LabWithRecipe {
   const { found, view } = lab;
-  const unsplit = (database: DatabaseView): DatabaseView =>
+  const resolveSplit = (database: DatabaseView): DatabaseView =>
     tallyOf(database).state === 'split'
       ? { ...database, replicas: database.replicas.filter((one) => one.node !== node) }
       : database;
@@ -105,7 +110,7 @@ function afterRemoval(lab: LabWithRecipe, node: string): LabWithRecipe {
     view: view && {
       ...view,
       members: view.members.filter((member) => (member.node ?? member.name) !== node),
-      databases: view.databases.map(unsplit),
+      databases: view.databases.map(resolveSplit),
     },
   };
 }

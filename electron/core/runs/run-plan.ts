@@ -11,67 +11,71 @@ import type { Inventory } from './lab-inventory.ts';
 import type { Remedy } from '../../../shared/verdict/remedy.ts';
 import type { OpenChange } from './recovery/open-changes.ts';
 
-/** Adds steps to a run and runs them. Their ids must be new. */
+/** Lets a conducted run append steps to itself and execute them. The ids of the steps must be new within the run. */
 export interface Conductor {
-  /** @throws LabError of the failed step, or 'cancelled' */
+  /** Executes the steps, and stops if the run is cancelled. @throws LabError of the failed step, or 'cancelled' */
   run(steps: readonly Step[]): Promise<void>;
-  /** Also runs them to their end if the run is cancelled. @throws LabError of the failed step */
+  /** Executes the steps to their end even if the run is cancelled. @throws LabError of the failed step */
   finish(steps: readonly Step[]): Promise<void>;
 }
 
 /**
- * A run whose steps depend on the results of earlier ones. It is never retried or undone: it puts the lab back itself
- * before it throws.
+ * The logic of a run whose steps depend on the results of earlier ones, so that they cannot be planned in advance. Such
+ * a run is never retried or undone: `conduct` restores the lab itself before it throws.
  */
 export interface Conducted {
   conduct(conductor: Conductor): Promise<void>;
-  /** False if putting the lab back has failed. */
+  /** Whether the lab is in its original state. False if restoring it has failed. */
   isBack(): boolean;
-  /** The advice for that case, unless it is `quorate finish`. */
+  /** The advice to give if restoring the lab has failed. By default the user is told to run `quorate finish`. */
   readonly wayBack?: string;
 }
 
-/** Everything a run needs to start. */
+/** Everything a run needs in order to start: its steps, and the hooks that `LiveRun` calls around them. */
 export interface RunPlan {
   readonly kind: RunKind;
   readonly lab: string;
-  /** E.g. `Deploy microovn-1`. */
+  /** The title shown to the user, e.g. `Deploy microovn-1`. */
   readonly title: string;
-  /** The same change as a warning would offer it. */
+  /** This change expressed as a remedy, i.e. in the form in which a warning would offer it. */
   readonly asRemedy?: Remedy;
-  /** The name of the snapshot that it takes or restores. */
+  /** The name of the snapshot that the run takes or restores. */
   readonly snapshot?: string;
   readonly steps: readonly Step[];
   /**
-   * Plans the remaining steps again, from what exists now.
-   * @param failed the error because of which the plan must change, e.g. a subnet that is in use; null for a retry by
-   *   the user
+   * Plans the remaining steps again from the lab's current state.
+   * @param failed the error that forces the plan to change, e.g. a subnet that is in use; null for a retry by the user
    * @returns null if the steps stay the same
    */
   readonly replan: (failed: LabError | null) => Promise<readonly Step[] | null>;
-  /** What `finish` has to do if it is interrupted. Stored before its first step. */
+  /** What `quorate finish` must do if the run is interrupted. It is stored before the first step. */
   readonly open?: OpenChange;
-  /** After a failure: what is kept and how to go on, in whole sentences. Null if there is nothing to say. */
+  /**
+   * Returns advice after a failure, in full sentences: what was retained and how to continue. Null if there is none.
+   */
   readonly advice?: () => Promise<string | null>;
-  /** The plan after these steps, if it can only be made then. Its undo leaves these steps as they are. */
+  /**
+   * Returns the plan that the run continues with after these steps, if it can only be made then. Undoing that plan does
+   * not undo these steps.
+   */
   readonly becomes?: () => Promise<RunPlan>;
-  /** Takes the place of `steps`. */
+  /** For a run that decides its steps as it goes. It is used instead of `steps`. */
   readonly conducted?: Conducted;
-  /** The actions of a lab file after the deploy. Each is planned when the previous one is done. */
+  /** The follow-up actions of a lab file, which run after the deploy. Each is planned when the previous one is done. */
   readonly next?: FollowUps;
   /** Called as soon as the nodes of this plan are running, to store data on them. */
   readonly nodesMade?: () => Promise<void>;
   /** Called when all steps are done. */
   readonly ended?: () => Promise<void>;
-  /** What the engine had of the lab when the plan was made, if that is known. */
+  /** The lab's nodes and networks at the time the plan was made, if known. */
   readonly found?: Found;
-  /** For a destroy: what it has to remove. */
+  /** For a destroy: the objects that it has to remove. */
   readonly before?: Inventory;
-  /** A destroy that keeps the snapshots of its lab. */
+  /** For a destroy: set if the lab's snapshots are retained. */
   readonly keepsSnapshots?: true;
   /** For a drill: its measurements so far. */
   readonly drill?: () => DrillView;
-  /** For a drill: a run that repairs the broken node; null if nothing is broken. */
+  /** For a drill: returns the plan that repairs the broken node, or null if nothing is broken. */
   readonly after?: () => RunPlan | null;
   /** For an experiment: its report so far. */
   readonly experiment?: () => ExperimentView;
@@ -79,6 +83,6 @@ export interface RunPlan {
   readonly proof?: () => ProofView;
   /** For a load: its result, once it has succeeded. */
   readonly loaded?: () => LoadResult | null;
-  /** Closes the terminals that cannot be used after this run. @returns their number */
+  /** Closes the terminals that cannot be used after this run. @returns the number of closed terminals */
   readonly closeTerminals: () => number;
 }

@@ -33,39 +33,43 @@ import { diskTitle } from '../../../shared/model/disk.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { breakSteps, type DiskBreak } from './disks/break-disks.ts';
 
-/** Everything that users can ask to be changed in a lab. */
+/**
+ * The entry point for every change that a user can request for a lab: deploy, finish, membership changes, actions,
+ * snapshots, disk faults and destroy. Most methods validate the request, start a run and return its id. `LiveRuns`
+ * manages the runs once they have started.
+ */
 export class Runs extends LiveRuns {
   /**
-   * Checks a request and its plan, and fills in its defaults, without creating anything.
+   * Validates a deploy request and its plan, and fills in the defaults, without creating anything.
    * @throws LabError 'input/*' | 'engine/*'
    */
   async check(input: RequestInput): Promise<LabRequest> {
-    const request = this.#read(input, await takenNames(this.deps.engine, input.name));
-    await this.#engineFor(request);
+    const request = this.#readRequest(input, await takenNames(this.deps.engine, input.name));
+    await this.#chooseEngine(request);
     const steps = await planDeploy(this.deps, this.subnets, request);
     await refuseUnapproved(this.deps.recipes, steps, () => Promise.resolve(emptyLab.found));
     return request;
   }
 
-  /** @throws LabError 'input/*' | 'engine/*', before anything is created */
+  /** Starts the deploy of a new lab. @throws LabError 'input/*' | 'engine/*', before anything is created */
   async deploy(input: RequestInput): Promise<{ readonly runId: string; readonly lab: string }> {
     const names = await takenNames(this.deps.engine, input.name);
-    // No await from here until the name is reserved.
-    const request = this.#read(input, names);
+    // There must be no await between here and `begin`, which reserves the name.
+    const request = this.#readRequest(input, names);
     const lab = request.name;
     const runId = await this.begin(lab, (plans) => plans.deploy(request), {
-      at: this.#engineFor(request),
+      at: this.#chooseEngine(request),
       always: true,
     });
     return { runId, lab };
   }
 
   /**
-   * Completes a lab after its backend was killed, or after a failed run. Then runs the remaining actions after the
+   * Completes a lab after its backend was killed or a run failed, then runs the remaining follow-up actions of its
    * deploy.
-   * @param from number of the action to continue with, starting with 1. By default the first one that has not run
-   * @throws LabError 'input/invalid' with field `from` if an action was interrupted, because the user has to decide
-   *   about it
+   * @param from the number of the action to continue with, starting at 1. By default the first one that has not run
+   * @throws LabError 'input/invalid' with field `from` if an action was interrupted, because the user must decide
+   *   whether to repeat it
    */
   async finish(lab: string, from?: number): Promise<{ readonly runId: string }> {
     if ((await this.deps.trials?.isAbandoned(lab)) === true) return this.destroy(lab);
@@ -73,29 +77,33 @@ export class Runs extends LiveRuns {
       await refuseDuringProof(deps.engine, lab, 'running');
       await this.deps.trials?.announce(deps, lab, 'finish');
       const run = { kind: 'finish', lab, title: `Finish ${lab}` } as const;
-      const afterRows = async (): Promise<RunPlan> => {
+      const planFinishAfterRowRemoval = async (): Promise<RunPlan> => {
         const step = (await this.deps.trials?.leftRows(deps, lab)) ?? null;
         const becomes = () => plans.finish(lab, from);
         if (step === null) return becomes();
         return { ...run, steps: [step], replan: () => Promise.resolve(null), becomes, closeTerminals: () => 0 };
       };
+      // The first that applies: clean up after a trial, roll back, complete an interrupted change, complete the deploy.
       const plan = async () =>
         (await this.deps.trials?.planEnd(deps, plans, lab)) ??
         (await planWayBack(deps, lab)) ??
         (await planRest(deps, plans, lab)) ??
-        afterRows();
+        planFinishAfterRowRemoval();
       const planned = await planWhenIdle(deps, run, plan);
       return { ...planned, asRemedy: { do: 'finish' } };
     });
     return { runId };
   }
 
-  /** The actions after the deploy of a lab, with their states. */
+  /** Lists the follow-up actions of a lab's deploy, with their states. */
   async followUps(lab: string): Promise<readonly FollowUp[]> {
-    return (await this.#plansOf(lab)).followUps(lab);
+    return (await this.#getPlans(lab)).followUps(lab);
   }
 
-  /** @throws LabError 'input/invalid' if the lab has the maximum number of nodes, or a member without a container */
+  /**
+   * Adds a node with the lowest free name.
+   * @throws LabError 'input/invalid' if the lab has the maximum number of nodes, or a member without a container
+   */
   async addMember(lab: string): Promise<{ readonly runId: string; readonly node: string }> {
     this.refuseBusy(lab);
     const { found, view } = await inspectLab(this.deps, lab);
@@ -109,12 +117,13 @@ export class Runs extends LiveRuns {
   }
 
   /**
+   * Removes a node from the cluster.
    * @throws LabError 'input/unknown' | 'input/invalid' (a database would lose its quorum), before anything is changed
    */
   async removeMember(lab: string, node: string, force: boolean): Promise<{ readonly runId: string }> {
     const found = await this.deps.labs.find(lab);
-    const isThere = found.nodes.some((one) => one.node === node);
-    if (!isThere && !membersWithoutContainer(found, (await inspectLab(this.deps, lab)).view).includes(node))
+    const hasContainer = found.nodes.some((one) => one.node === node);
+    if (!hasContainer && !membersWithoutContainer(found, (await inspectLab(this.deps, lab)).view).includes(node))
       throw unknownNode(lab, node, found.nodes);
     const plan = (plans: Plans) => plans.removeMember(lab, { node, force });
     const asRemedy = { do: 'remove-member', node, ...(force ? { force } : {}) } as const;
@@ -123,31 +132,34 @@ export class Runs extends LiveRuns {
     };
   }
 
-  /** @throws LabError as {@link removeMember} */
+  /** Replaces a node with an empty one of the same name. @throws LabError as {@link removeMember} */
   async replaceMember(lab: string, node: string, force: boolean): Promise<{ readonly runId: string }> {
     const asRemedy = { do: 'replace-member', node, ...(force ? { force } : {}) } as const;
     const run = { kind: 'remove-node', lab, title: replaceTitle(lab, node), asRemedy } as const;
     return { runId: await this.change(run, (plans, deps) => planReplace(deps, plans, lab, { node, force })) };
   }
 
-  /** See `RecipeAction.caution`. @throws LabError 'input/*' */
-  async caution(lab: string, asked: ActionInput): Promise<string | null> {
-    return (await this.#plansOf(lab)).caution(lab, asked);
+  /**
+   * Returns the warning to confirm before an action, or null; see `RecipeAction.caution`.
+   * @throws LabError 'input/*'
+   */
+  async caution(lab: string, input: ActionInput): Promise<string | null> {
+    return (await this.#getPlans(lab)).caution(lab, input);
   }
 
   /** Runs an action of the recipe. @throws LabError 'input/*' before anything runs */
-  async action(lab: string, asked: ActionInput): Promise<{ readonly runId: string }> {
-    const { title } = await (await this.#plansOf(lab)).readAction(lab, asked);
-    const asRemedy = actionRemedy(asked.action, asked.node ?? undefined);
-    return { runId: await this.change({ kind: 'action', lab, title, asRemedy }, (plans) => plans.action(lab, asked)) };
+  async action(lab: string, input: ActionInput): Promise<{ readonly runId: string }> {
+    const { title } = await (await this.#getPlans(lab)).readAction(lab, input);
+    const asRemedy = actionRemedy(input.action, input.node ?? undefined);
+    return { runId: await this.change({ kind: 'action', lab, title, asRemedy }, (plans) => plans.action(lab, input)) };
   }
 
-  /** Ids of the actions that can be started now on a node, or without a node for the whole lab. */
+  /** Lists the ids of the actions that can be started now on a node, or on the whole lab if `node` is null. */
   async possibleActions(lab: string, node: string | null): Promise<readonly string[]> {
-    return (await this.#plansOf(lab)).possibleActions(lab, node);
+    return (await this.#getPlans(lab)).possibleActions(lab, node);
   }
 
-  /** Removes everything with the lab's label. */
+  /** Removes everything that carries the lab's label. */
   async destroy(lab: string, keepSnapshots = false): Promise<{ readonly runId: string }> {
     const ended = async () => {
       await this.deps.trials?.destroyed(lab);
@@ -161,7 +173,7 @@ export class Runs extends LiveRuns {
     return { runId: await this.begin(lab, plan, { always: true }) };
   }
 
-  /** The snapshots of one lab or of all labs, newest first. Includes those of destroyed labs. */
+  /** Lists the snapshots of one lab or of all labs, newest first, including those of destroyed labs. */
   snapshots(lab?: string): Promise<readonly Snapshot[]> {
     return listSnapshots(this.deps.engine, this.deps.recipes, lab);
   }
@@ -169,14 +181,14 @@ export class Runs extends LiveRuns {
   /** Saves all nodes of a lab at the same moment. @throws LabError 'input/*' before anything is saved */
   async takeSnapshot(
     lab: string,
-    asked?: string,
+    requestedName?: string,
     force = false,
   ): Promise<{ readonly runId: string; readonly name: string }> {
     this.refuseBusy(lab);
     const engine = await this.deps.engine.of(lab);
     await refuseDuringProof(engine, lab);
     await clearInterrupted(engine, lab);
-    const name = await nameOfNew(engine, lab, asked);
+    const name = await nameOfNew(engine, lab, requestedName);
     const runId = await this.change(
       { kind: 'take-snapshot', lab, title: takeTitle(lab, name), snapshot: name },
       (_plans, deps) => planTake(deps, lab, name, force),
@@ -185,7 +197,7 @@ export class Runs extends LiveRuns {
   }
 
   /**
-   * Replaces a lab by a snapshot, or creates it again if it was destroyed.
+   * Replaces a lab with a snapshot of it, or recreates the lab if it was destroyed.
    * @throws LabError 'input/*' | 'engine/*' before anything is changed
    */
   async restoreSnapshot(lab: string, name: string): Promise<{ readonly runId: string }> {
@@ -197,51 +209,54 @@ export class Runs extends LiveRuns {
     return { runId: await this.begin(lab, plan) };
   }
 
-  /** @throws LabError 'input/unknown', 'lab/busy' */
+  /** Deletes a snapshot. @throws LabError 'input/unknown', 'lab/busy' */
   async removeSnapshot(lab: string, name: string): Promise<void> {
     this.refuseBusy(lab);
     const engine = await this.deps.engine.of(lab);
     await engine.snapshots.remove(await findSnapshot(engine, lab, name));
   }
 
-  /** Gives disks a fault, or cuts the power of nodes. @throws LabError 'input/*' before anything is changed */
-  async breakDisks(lab: string, asked: DiskBreak): Promise<{ readonly runId: string }> {
-    const run = { kind: 'action', lab, title: diskTitle(asked.fault, listed(asked.nodes)) } as const;
+  /**
+   * Injects a disk fault into nodes, or simulates a power cut.
+   * @throws LabError 'input/*' before anything is changed
+   */
+  async breakDisks(lab: string, input: DiskBreak): Promise<{ readonly runId: string }> {
+    const run = { kind: 'action', lab, title: diskTitle(input.fault, listed(input.nodes)) } as const;
     const plan: Prepare = async (_plans, deps) => {
-      const steps = () => breakSteps(deps, lab, asked);
+      const steps = () => breakSteps(deps, lab, input);
       return { ...run, steps: await steps(), replan: steps, closeTerminals: () => 0 };
     };
     return { runId: await this.change(run, plan) };
   }
 
-  /** See {@link guardStop} and {@link guardReturn}. */
+  /** Checks a node action for data loss; see {@link guardStop} and {@link guardNodeReturn}. */
   async guardNodes(lab: string, action: NodeAction, nodes?: readonly string[]): Promise<void> {
     const deps = await this.depsOf(lab);
     await (action === 'stop' ? guardStop(deps, lab, nodes) : guardReturn(deps, lab, action, nodes));
   }
 
-  /** See {@link guardLinks}. */
+  /** Checks a change of link faults for data loss; see {@link guardLinks}. */
   async guardLinks(lab: string, edit: LinkEdit, howToForce: string): Promise<boolean> {
     return guardLinks(await this.depsOf(lab), lab, edit, howToForce);
   }
 
   /**
-   * For a change without a run.
-   * @throws LabError 'lab/busy' while a trial of any process would take it for the effect of its faults
+   * Refuses a direct change (one that has no run) during a trial.
+   * @throws LabError 'lab/busy' while a trial of any process would mistake the change for an effect of its faults
    */
   async refuseDuringTrial(lab: string): Promise<void> {
     await this.deps.trials?.refuseWhileRunning(await this.depsOf(lab), lab);
   }
 
-  /** The plan of a lab, or of a recipe's default lab, as a POSIX shell script. */
+  /** Exports the deploy plan of a lab, or of a recipe's default lab, as a POSIX shell script. */
   async script(target: Parameters<typeof labScript>[2]): Promise<string> {
     return labScript(this.deps, this.subnets, target);
   }
 
   /**
-   * Starts a run whose plan depends on the nodes.
-   * @param run its title is for the time until it is planned
-   * @returns its id
+   * Starts a run that changes an existing lab, and whose plan depends on the state of the nodes.
+   * @param run describes the run until its plan exists
+   * @returns the id of the run
    */
   change(run: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot' | 'asRemedy'>, plan: Prepare): Promise<string> {
     const { lab, asRemedy } = run;
@@ -257,17 +272,20 @@ export class Runs extends LiveRuns {
     });
   }
 
-  /** Also refuses the names of labs that are being deployed and are not in the engine yet. */
-  #read(input: RequestInput, names: readonly string[]): LabRequest {
+  /**
+   * Validates a deploy request. The names of labs that are being deployed, and are not in the engine yet, count as
+   * taken too.
+   */
+  #readRequest(input: RequestInput, names: readonly string[]): LabRequest {
     return readRequest(input, { recipes: this.deps.recipes, taken: [...names, ...this.busyLabs()] });
   }
 
-  #engineFor(request: LabRequest): Promise<Engine> {
+  #chooseEngine(request: LabRequest): Promise<Engine> {
     const forms = recipeOf(this.deps.recipes, request).formsCluster?.(request) ?? true;
     return engineFor(this.deps.engine, { request, forms, plan: () => planDeploy(this.deps, this.subnets, request) });
   }
 
-  async #plansOf(lab: string): Promise<Plans> {
+  async #getPlans(lab: string): Promise<Plans> {
     return new Plans(await this.depsOf(lab), this.subnets);
   }
 }

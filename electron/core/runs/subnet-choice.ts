@@ -3,21 +3,24 @@ import { chooseSubnets, chosenRange, hostSubnets, overlaps } from '../../engines
 import type { Subnets } from '../../engines/subnets.ts';
 
 /**
- * Chooses the subnets of new labs. Remembers them until the engine has the networks, so that two labs that are deployed
- * at once get different ones.
+ * Chooses the subnets of new labs. It reserves them in memory until the engine has created the networks, so that two
+ * labs that are deployed at the same time get different ones.
  */
 export class SubnetChoice {
   readonly #chosen = new Map<string, Subnets>();
 
   constructor(private readonly engine: Pick<Engines, 'networks'>) {}
 
-  /** The subnets chosen for a lab, as CIDRs. */
+  /** Returns the subnets reserved for a lab, as CIDRs. */
   of(lab: string): readonly string[] {
     const subnets = this.#chosen.get(lab);
     return Object.values(subnets ?? {}).map((prefix) => `${prefix}.0/24`);
   }
 
-  /** Chooses a free subnet for each network, and remembers them. @param avoid CIDRs */
+  /**
+   * Chooses a free subnet for each network role, and reserves them for the lab.
+   * @param avoid CIDRs that must not be chosen
+   */
   async choose(lab: string, roles: readonly string[], avoid: readonly string[]): Promise<Subnets> {
     const others = [...this.#chosen.keys()].filter((other) => other !== lab).flatMap((other) => this.of(other));
     const subnets = await this.free(roles, [...others, ...avoid]);
@@ -25,28 +28,35 @@ export class SubnetChoice {
     return subnets;
   }
 
-  /** A subnet for each network that neither this machine nor the engine uses. @param avoid CIDRs */
+  /**
+   * Finds a subnet for each network role that neither this machine nor the engine uses, without reserving it.
+   * @param avoid CIDRs that must not be chosen
+   */
   async free(roles: readonly string[], avoid: readonly string[]): Promise<Subnets> {
-    const chosen = chosenRange();
+    const configuredRange = chosenRange();
     const [host, engine] = await Promise.all([hostSubnets(), this.engine.networks.subnets()]);
     const others = avoid.map((subnet) => ({ subnet, name: 'another lab' }));
-    if (chosen === null) return chooseSubnets([...host, ...engine, ...others], roles);
-    // Who names a range knows the routes.
-    return chooseSubnets([...engine, ...others], roles, [chosen]);
+    if (configuredRange === null) return chooseSubnets([...host, ...engine, ...others], roles);
+    // With `QUORATE_SUBNETS` set, skip the check against host routes.
+    return chooseSubnets([...engine, ...others], roles, [configuredRange]);
   }
 
   /**
-   * Waits until the engine lists the network that uses one of these CIDRs, for a second at most. The engine refuses a
-   * subnet a moment before it lists the network that took it.
+   * Waits for at most a second until the engine lists a network that uses one of these CIDRs. The engine starts
+   * refusing a subnet a moment before it lists the network that took it.
    */
   async whenListed(taken: readonly string[]): Promise<void> {
-    for (const until = Date.now() + 1000; Date.now() < until; await new Promise((resolve) => setTimeout(resolve, 50))) {
+    for (
+      const deadlineAt = Date.now() + 1000;
+      Date.now() < deadlineAt;
+      await new Promise((resolve) => setTimeout(resolve, 50))
+    ) {
       const subnets = (await this.engine.networks.subnets()).map(({ subnet }) => subnet);
       if (taken.some((cidr) => overlaps(cidr, subnets))) return;
     }
   }
 
-  /** The lab has its networks now, or will not get any. */
+  /** Releases the lab's reservation, because its networks exist or will not be created. */
   forget(lab: string): void {
     this.#chosen.delete(lab);
   }

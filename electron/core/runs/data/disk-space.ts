@@ -4,7 +4,7 @@ import { listed } from '../../../../shared/text/sentences.ts';
 import { on } from '../../recipes/commands.ts';
 import type { Operator } from '../../steps/step.ts';
 
-/** What must stay free, because database servers stop when their disk is full. */
+/** The disk space that must stay free after a load, because database servers stop when their disk is full. */
 const reserveBytes = 64 * 2 ** 20;
 
 /** A file system, and the nodes that write to it. */
@@ -14,7 +14,8 @@ export interface SharedDisk {
 }
 
 /**
- * Containers with the same kernel and the same size of file system share one disk. Each virtual machine has its own.
+ * Measures the free disk space of nodes, grouped by the file system that they share. Containers with the same kernel
+ * (boot id) and the same file system size are taken to share one disk. Each virtual machine has its own.
  */
 export async function readDisks(
   operator: Pick<Operator, 'run'>,
@@ -30,7 +31,10 @@ export async function readDisks(
   return [...disks.values()];
 }
 
-/** @throws LabError 'input/invalid' unless each node can write this many bytes more */
+/**
+ * Checks that there is enough disk space to load the file `name`.
+ * @throws LabError 'input/invalid' unless each node can write `bytesPerNode` more
+ */
 export function refuseFullDisk(name: string, bytesPerNode: number, disks: readonly SharedDisk[]): void {
   for (const { nodes, freeBytes } of disks) {
     const needed = bytesPerNode * nodes.length + reserveBytes;

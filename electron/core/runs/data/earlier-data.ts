@@ -5,9 +5,12 @@ import { LabError } from '../../../../shared/errors.ts';
 import { hasCode, replaceFile } from '../../../lib/files/drafts.ts';
 import type { ByteChunks } from '../../../engines/nodes/stream-file.ts';
 
-const folderIn = (stateFolder: string): string => join(stateFolder, 'earlier-data');
+const getBackupFolder = (stateFolder: string): string => join(stateFolder, 'earlier-data');
 
-/** The file with the data that one load replaces, `earlier-data/LAB-MILLISECONDS.db` in the state folder. */
+/**
+ * The backup of the data that a load (`quorate data`) replaces, used for the rollback. It is stored as
+ * `earlier-data/LAB-MILLISECONDS.db` in the state folder.
+ */
 export class EarlierData {
   readonly path: string;
   isWritten = false;
@@ -16,13 +19,13 @@ export class EarlierData {
     private readonly stateFolder: string,
     private readonly lab: string,
   ) {
-    this.path = join(folderIn(stateFolder), `${lab}-${Date.now()}.db`);
+    this.path = join(getBackupFolder(stateFolder), `${lab}-${Date.now()}.db`);
   }
 
-  /** The file only appears when it is complete. @throws LabError */
+  /** Writes the backup atomically: the file appears only when it is complete. @throws LabError */
   async write(content: ByteChunks): Promise<void> {
     try {
-      await mkdir(folderIn(this.stateFolder), { recursive: true, mode: 0o700 });
+      await mkdir(getBackupFolder(this.stateFolder), { recursive: true, mode: 0o700 });
       await replaceFile(this.path, content, 0o600);
       const file = await open(this.path, 'r+');
       await file.sync().finally(() => file.close());
@@ -38,21 +41,21 @@ export class EarlierData {
     yield* createReadStream(this.path, { highWaterMark: 2 ** 19 });
   }
 
-  /** For a load that has not replaced the data in the end. */
+  /** Deletes the backup, for a load that did not replace the data after all. */
   async remove(): Promise<void> {
     await rm(this.path, { force: true });
     this.isWritten = false;
   }
 
-  /** Removes the files of the lab's earlier loads. */
+  /** Deletes the backups of the lab's earlier loads. */
   removeOlder(): Promise<void> {
     return removeEarlierData(this.stateFolder, this.lab, this.path);
   }
 }
 
-/** Removes the files of a lab. @param except the path of one that stays */
+/** Deletes the data backups of a lab. @param except the path of a backup to retain */
 export async function removeEarlierData(stateFolder: string, lab: string, except?: string): Promise<void> {
-  const folder = folderIn(stateFolder);
+  const folder = getBackupFolder(stateFolder);
   const names = await readdir(folder).catch((error: unknown) => {
     if (hasCode(error, 'ENOENT', 'ENOTDIR')) return [];
     throw error;

@@ -14,11 +14,15 @@ export interface LabDatabase {
   readonly lab: Lab;
   readonly data: RecipeData;
   readonly title: string;
-  /** The node that takes its writes. */
+  /** The node that accepts the database's writes. */
   readonly writer: string;
 }
 
-/** @param checkRecipe called before the nodes are queried, which can take long @throws LabError 'input/*' */
+/**
+ * Observes a lab, and returns the database that `quorate data` works on together with the node that accepts its writes.
+ * @param checkRecipe called before the nodes are queried, which can take long
+ * @throws LabError 'input/*'
+ */
 export async function findDatabase(
   deps: RunsDeps,
   name: string,

@@ -8,20 +8,26 @@ import { missingAfterSnapshotRestore, settledIn } from '../snapshots/settled.ts'
 import type { EarlierData } from './earlier-data.ts';
 import { findWriter } from './refusals.ts';
 
-/** Milliseconds until all servers have the new data. Those that were too busy with it may have to elect a leader. */
-const settleTimeout = 180_000;
+/**
+ * How long to wait until all servers have the new data. Servers that were overloaded by it may first have to elect a
+ * leader.
+ */
+const settleTimeoutMs = 180_000;
 
-const mostAttempts = 3;
+const maxRollbackAttempts = 3;
 
 /**
- * Loads a file. After a failure or a cancel, the database gets its earlier contents back.
- * @param database its id
- * @param earlier stays after a successful load, after a failed rollback, and if this process is killed
+ * Builds the logic of the run that loads data into a database. After a failure or a cancellation, the database is
+ * rolled back to its earlier contents.
+ * @param database the id of the database
+ * @param before the view of the lab before the load
+ * @param earlier the backup of the earlier contents. It is retained after a successful load, after a failed rollback,
+ *   and if this process is killed
  */
 export function loadOrRollBack(load: DataLoad, database: string, before: LabView, earlier: EarlierData): Conducted {
-  let isBack = true;
+  let isRestored = true;
   return {
-    isBack: () => isBack,
+    isBack: () => isRestored,
     wayBack: `Repair the lab, then load its earlier data from \`${earlier.path}\`.`,
     conduct: async (conductor) => {
       try {
@@ -31,7 +37,7 @@ export function loadOrRollBack(load: DataLoad, database: string, before: LabView
       } catch (cause) {
         if (!earlier.isWritten) throw cause;
         await rollBack(conductor, load, database).catch((error: unknown) => {
-          isBack = false;
+          isRestored = false;
           const message = `${toWireError(cause).message} The earlier data could not be restored: ${toWireError(error).message}`;
           throw new LabError('command/failed', message, { cause });
         });
@@ -43,47 +49,53 @@ export function loadOrRollBack(load: DataLoad, database: string, before: LabView
   };
 }
 
-/** The load may have failed because its server has, so each attempt asks who takes the writes now. */
+/**
+ * Restores the earlier data, in several attempts. The load may have failed because its server did, so each attempt
+ * first finds the node that currently accepts writes.
+ */
 async function rollBack(conductor: Conductor, load: DataLoad, database: string, attempt = 1): Promise<void> {
   if (load.rollBack('').length === 0) return;
-  const since = Date.now();
+  const startedAt = Date.now();
   let writer = '';
   const unmet = (view: LabView) => {
-    const now = view.databases.find(({ id }) => id === database);
+    const databaseView = view.databases.find(({ id }) => id === database);
     writer = findWriter(view, database) ?? '';
-    const hasAnswered = now?.replicas.some(({ node, observedAt }) => node === writer && (observedAt ?? 0) > since);
-    return hasAnswered === true ? null : 'no single server takes writes';
+    const hasResponded = databaseView?.replicas.some(
+      ({ node, observedAt }) => node === writer && (observedAt ?? 0) > startedAt,
+    );
+    return hasResponded === true ? null : 'no single server takes writes';
   };
   const run = (steps: readonly Step[]) =>
     conductor.finish(steps.map((step) => ({ ...step, id: `${step.id}:${attempt}` })));
   const title = 'Find the server that takes the writes';
-  await run([{ kind: 'wait', id: 'writer', title, timeout: settleTimeout, unmet, script: [] }]);
+  await run([{ kind: 'wait', id: 'writer', title, timeout: settleTimeoutMs, unmet, script: [] }]);
   await run(load.rollBack(writer)).catch((error: unknown) => {
-    if (attempt === mostAttempts) throw error;
+    if (attempt === maxRollbackAttempts) throw error;
     return rollBack(conductor, load, database, attempt + 1);
   });
 }
 
+/** The step that waits until the lab is as healthy as in `before`, with as many replicas in sync. */
 function settleStep(before: LabView, database: string): Step {
-  const since = Date.now();
+  const startedAt = Date.now();
   const settled = settledIn(before);
-  const lagging = (view: LabView) =>
-    view.databases.find((now) =>
-      before.databases.some((old) => old.id === now.id && inSync(now).length < inSync(old).length),
+  const findLaggingDatabase = (view: LabView) =>
+    view.databases.find((current) =>
+      before.databases.some((old) => old.id === current.id && inSync(current).length < inSync(old).length),
     );
   return {
     kind: 'wait',
     id: 'settled',
     title: 'Wait until everything works as before',
-    timeout: settleTimeout,
+    timeout: settleTimeoutMs,
     unmet: (view) => {
-      // An observation from before the switch says nothing about the new data.
+      // An observation from before the switch to the new data says nothing about that data.
       const { replicas = [] } = view.databases.find(({ id }) => id === database) ?? {};
-      const stale = replicas.find(({ answers, observedAt }) => answers && (observedAt ?? 0) <= since);
+      const stale = replicas.find(({ answers, observedAt }) => answers && (observedAt ?? 0) <= startedAt);
       if (stale !== undefined) return `${stale.node} has not responded since the load`;
-      const behind = lagging(view);
-      const copying = behind === undefined ? null : `not all copies of ${behind.short} are in sync yet`;
-      return missingAfterSnapshotRestore(settled, view) ?? copying;
+      const lagging = findLaggingDatabase(view);
+      const lagMessage = lagging === undefined ? null : `not all copies of ${lagging.short} are in sync yet`;
+      return missingAfterSnapshotRestore(settled, view) ?? lagMessage;
     },
     script: [],
   };

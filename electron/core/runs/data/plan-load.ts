@@ -15,11 +15,14 @@ import { loadOrRollBack } from './load.ts';
 import { dataOf, findWriter, refuseDataLoss, refuseUnwritable } from './refusals.ts';
 import { required, type DataTransfer } from './transfer.ts';
 
-/** The kind and the title of the run that loads these files. */
+/** Returns the kind and title of the run that loads the files of this transfer. */
 export const loadRun = ({ name, request: { lab, add } }: DataTransfer) =>
   ({ kind: 'load-data', lab, title: add ? `Add ${name} to ${lab}` : `Load ${name} into ${lab}` }) as const;
 
-/** Plans the load of checked files into the lab as it is now. @throws LabError 'input/*' */
+/**
+ * Plans the run that loads a transfer's files into a lab. The files must have been checked by `DataTransfer.preview`.
+ * @throws LabError 'input/*'
+ */
 export async function planLoad(
   deps: RunsDeps,
   transfer: DataTransfer,
@@ -31,19 +34,19 @@ export async function planLoad(
   const { lab, data, writer } = await findDatabase(deps, run.lab);
   refuseUnwritable(viewOf(lab));
   const earlierData = new EarlierData(stateFolder, run.lab);
-  const open = { title: run.title, containers: containersOf(lab.found), rest: { do: 'load-data' } } as const;
+  const openChange = { title: run.title, containers: containersOf(lab.found), rest: { do: 'load-data' } } as const;
   let result: LoadResult = { ...checked.preview, earlierData: earlierData.path };
   const load = checked.plan({
     lab,
     writer,
     earlierData,
     openWorkspace: (node) => transfer.openWorkspace(node, lab),
-    report: (found) => {
-      if (!ignoreErrors) refuseDataLoss(transfer.name, found);
-      result = withFindings(result, found);
+    report: (findings) => {
+      if (!ignoreErrors) refuseDataLoss(transfer.name, findings);
+      result = withFindings(result, findings);
     },
     noteSwitch: async (hasBegun) =>
-      hasBegun ? deps.openChanges?.note(run.lab, open) : deps.openChanges?.forget(run.lab),
+      hasBegun ? deps.openChanges?.note(run.lab, openChange) : deps.openChanges?.forget(run.lab),
   });
   transfer.checked = null;
   const conducted = loadOrRollBack(load, data.database, viewOf(lab), earlierData);
@@ -69,18 +72,18 @@ export async function planLoad(
   };
 }
 
-/** Completes a load whose members had begun to switch to the new data. */
+/** Plans the completion of a load that was interrupted after the members had begun to switch to the new data. */
 export async function planRestOfLoad(deps: RunsDeps, lab: string, title: string): Promise<RunPlan> {
-  const { recipe, ...present } = await readLab(deps, lab);
-  const away = present.found.nodes.filter(({ state }) => state !== 'running').map(({ node }) => node);
+  const { recipe, ...labState } = await readLab(deps, lab);
+  const notRunning = labState.found.nodes.filter(({ state }) => state !== 'running').map(({ node }) => node);
   const { database, switchOver } = dataOf(recipe, lab);
-  if (switchOver !== undefined && away.length > 0)
-    throw new LabError('input/invalid', `The load needs all nodes, also ${listed(away)}.`, {
+  if (switchOver !== undefined && notRunning.length > 0)
+    throw new LabError('input/invalid', `The load needs all nodes, also ${listed(notRunning)}.`, {
       fix: 'Start or resume them first.',
     });
   const unmet = (view: LabView) => (findWriter(view, database) === null ? 'no single server takes writes' : null);
   const steps: readonly Step[] = [
-    ...(switchOver?.(present) ?? []),
+    ...(switchOver?.(labState) ?? []),
     { kind: 'wait', id: 'writer', title: 'Wait until a server takes writes', timeout: 180_000, unmet, script: [] },
   ];
   const ended = async () => deps.openChanges?.forget(lab);

@@ -8,12 +8,15 @@ import { writingNode } from '../../../../shared/verdict/roles.ts';
 import type { RecipeData } from '../../recipes/data/data.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 
-/** MiB to which the advice is rounded up. */
-const memoryStep = 128;
-/** The need is only an estimate, and the user will go on to work with the data. */
-const headroom = 1.5;
+/** The suggested `--memory` value is rounded up to a multiple of this. */
+const memoryStepMiB = 128;
+/**
+ * The factor applied to the memory that a load needs, because that is only an estimate, and the user will go on to work
+ * with the data.
+ */
+const headroomFactor = 1.5;
 
-/** @throws LabError 'input/invalid' if the recipe cannot save and load */
+/** Returns the recipe's support for saving and loading data. @throws LabError 'input/invalid' if it has none */
 export function dataOf({ info, data }: Pick<Recipe, 'info' | 'data'>, lab: string): RecipeData {
   if (data !== undefined) return data;
   throw new LabError(
@@ -26,7 +29,11 @@ export function dataOf({ info, data }: Pick<Recipe, 'info' | 'data'>, lab: strin
   );
 }
 
-/** @throws LabError 'input/invalid' if the recipe cannot load several files, a folder, or on top of its data */
+/**
+ * Checks that the recipe supports this kind of load.
+ * @throws LabError 'input/invalid' if it cannot load several files, load a folder, or add to its existing data, and the
+ *   request needs that
+ */
 export function refuseUnsupported(recipe: Pick<Recipe, 'info' | 'data'>, { lab, inputs, add }: DataRequest): void {
   const { accepts } = dataOf(recipe, lab);
   const refusal = (why: string, fix: string) =>
@@ -42,7 +49,10 @@ export function refuseUnsupported(recipe: Pick<Recipe, 'info' | 'data'>, { lab, 
     throw refusal(`loads a file, but ${folder.name} is a folder`, 'Choose the file in it.');
 }
 
-/** @throws LabError 'input/invalid' with the errors that lose data, if there are any */
+/**
+ * Refuses a load that would skip some of the file's data.
+ * @throws LabError 'input/invalid' listing the errors that lose data, if there are any
+ */
 export function refuseDataLoss(name: string, { errors, fix }: Pick<DataPreview, 'errors' | 'fix'>): void {
   const losses = errors.filter(({ losesData }) => losesData);
   if (losses.length === 0) return;
@@ -57,16 +67,22 @@ export function refuseDataLoss(name: string, { errors, fix }: Pick<DataPreview, 
   );
 }
 
-/** A server that has all writes of the database with this id; null if there is none, or if the cluster is split. */
+/**
+ * Finds a node that has all writes of the database with this id. Returns null if there is none, or if the cluster has a
+ * split brain.
+ */
 export function findWriter(view: LabView, id: string): string | null {
   const database = view.databases.find((one) => one.id === id);
   if (database === undefined) return null;
   // A leader that cannot commit still has the newest data, which is worth saving.
-  const [leader = null, another] = tallyOf(database).leaders;
-  return writingNode(view, database) ?? (another === undefined ? leader : null);
+  const [leader = null, secondLeader] = tallyOf(database).leaders;
+  return writingNode(view, database) ?? (secondLeader === undefined ? leader : null);
 }
 
-/** The same. @throws LabError 'input/invalid' if there is none, or several */
+/**
+ * Like `findWriter`, but throws instead of returning null.
+ * @throws LabError 'input/invalid' if no server accepts writes, or several do
+ */
 export function requireWriter(view: LabView, id: string): string {
   const writer = findWriter(view, id);
   if (writer !== null) return writer;
@@ -80,7 +96,10 @@ export function requireWriter(view: LabView, id: string): string {
   );
 }
 
-/** @throws LabError 'input/invalid' if a write would fail, or would have no effect */
+/**
+ * Checks that the lab accepts writes.
+ * @throws LabError 'input/invalid' if a write would fail, or would have no effect
+ */
 export function refuseUnwritable(view: LabView): void {
   const writability = canWrite(view, []);
   if (writability.can) return;
@@ -90,27 +109,34 @@ export function refuseUnwritable(view: LabView): void {
   });
 }
 
-/** @param needed MiB for each node @throws LabError 'input/invalid' with the `--memory` that would do */
+/**
+ * Checks that the nodes have enough memory to load a file.
+ * @param neededMiB the memory that each node needs
+ * @throws LabError 'input/invalid', with a sufficient `--memory` value in the fix
+ */
 export function refuseTooLarge(
   file: string,
-  needed: number,
+  neededMiB: number,
   { name, recipe }: Pick<LabRequest, 'name' | 'recipe'>,
   nodes: readonly Pick<LabView['nodes'][number], 'auxiliary' | 'memoryLimitMiB'>[],
 ): void {
   // An engine reports 0 for a node without a limit.
   const limited = nodes.filter(({ auxiliary, memoryLimitMiB }) => auxiliary === undefined && memoryLimitMiB > 0);
   const memoryMiB = Math.min(...limited.map(({ memoryLimitMiB }) => memoryLimitMiB));
-  if (needed <= memoryMiB) return;
-  const enough = Math.min(memoryLimits.max, Math.ceil((needed * headroom) / memoryStep) * memoryStep);
+  if (neededMiB <= memoryMiB) return;
+  const suggestedMiB = Math.min(
+    memoryLimits.max,
+    Math.ceil((neededMiB * headroomFactor) / memoryStepMiB) * memoryStepMiB,
+  );
   throw new LabError(
     'input/invalid',
-    `${file} needs about ${needed} MiB of memory in each node, and those of ${name} have ${memoryMiB} MiB. Nothing was changed.`,
+    `${file} needs about ${neededMiB} MiB of memory in each node, and those of ${name} have ${memoryMiB} MiB. Nothing was changed.`,
     {
       field: 'file',
       fix:
-        needed > memoryLimits.max
+        neededMiB > memoryLimits.max
           ? `No lab is large enough: \`--memory\` can be at most ${memoryLimits.max}.`
-          : `Deploy a lab with more memory, on Home or with \`quorate deploy ${recipe} --memory ${enough}\``,
+          : `Deploy a lab with more memory, on Home or with \`quorate deploy ${recipe} --memory ${suggestedMiB}\``,
     },
   );
 }

@@ -23,13 +23,14 @@ import { findDatabase, type LabDatabase } from './find-database.ts';
 import { refuseTooLarge, refuseUnsupported, refuseUnwritable } from './refusals.ts';
 
 /**
- * One save or load, from the first byte to the removal of its workspaces. No file is ever whole in the backend's
- * memory.
+ * One save or load of a lab's data (`quorate data`), from the first byte to the removal of its workspaces (temporary
+ * folders in nodes). A load calls `write`, then `preview`; a save calls `save`, then `read`. Files are streamed, and
+ * never held whole in the backend's memory.
  */
 export class DataTransfer {
   /** The names of the user's files, for messages. */
   readonly name: string;
-  /** The result of {@link preview}. */
+  /** The result of {@link preview}, or null before it has run and once the load has been planned. */
   checked: (Pick<CheckedData, 'plan'> & { readonly preview: DataPreview }) | null = null;
   readonly #workspaces: DataWorkspace[] = [];
   readonly #listeners = new Set<(text: string) => void>();
@@ -47,7 +48,10 @@ export class DataTransfer {
     this.name = inputWords(request.inputs.map(({ name }) => name));
   }
 
-  /** @throws LabError 'input/*' for all that is known before the files are sent */
+  /**
+   * Opens a transfer, with a workspace on the node that accepts writes.
+   * @throws LabError 'input/*' for every problem that can be detected before the files are sent
+   */
   static async open(deps: RunsDeps, request: DataRequest): Promise<DataTransfer> {
     const database = await findDatabase(deps, request.lab, (recipe) => refuseUnsupported(recipe, request));
     const transfer = new DataTransfer(deps, database, request);
@@ -60,13 +64,16 @@ export class DataTransfer {
     return transfer;
   }
 
-  /** Calls the listener with what the node is doing. @returns a function that removes it */
+  /**
+   * Calls the listener with progress messages about what the node is doing.
+   * @returns a function that removes the listener
+   */
   watch(listener: (text: string) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** Resolves when the node has room for more. @throws LabError */
+  /** Streams one part of the user's files into the node. Resolves when the node is ready for more. @throws LabError */
   async write({ entry, base64 }: DataPart): Promise<void> {
     const copy = required(this.#copy);
     if (entry !== undefined) {
@@ -76,7 +83,10 @@ export class DataTransfer {
     if (base64 !== '') await copy.send(copyFrame('B', 0, Buffer.from(base64, 'base64')));
   }
 
-  /** Has the product read the files that were written. @throws LabError 'input/*' if the lab cannot load them */
+  /**
+   * Ends the upload, lets the product check the files, and returns a preview of the load.
+   * @throws LabError 'input/*' if the lab cannot load them
+   */
   async preview(): Promise<DataPreview> {
     const { name, request } = this;
     const { data, lab, title } = this.database;
@@ -101,22 +111,25 @@ export class DataTransfer {
     return this.checked.preview;
   }
 
-  /** Has the product write its file, which {@link read} then returns. @throws LabError 'command/*' */
+  /**
+   * Lets the product dump its data to a file, which {@link read} then returns in parts.
+   * @throws LabError 'command/*'
+   */
   async save(): Promise<SavedData> {
     const { data, title } = this.database;
     this.#server.note(`Saving the data on ${this.#server.workspace.node}`);
     const { format, has, leftOut, notes, content } = await data.save(this.#server);
-    this.#saved = base64Parts(content);
+    this.#saved = encodeBase64Chunks(content);
     return { database: title, format, has, leftOut, notes };
   }
 
-  /** The next part of the saved file in Base64, or null at its end. @throws LabError */
+  /** Returns the next part of the saved file in Base64, or null at its end. @throws LabError */
   async read(): Promise<string | null> {
     const next = await required(this.#saved).next();
     return next.done === true ? null : next.value;
   }
 
-  /** Opens a workspace that is closed with this transfer. @throws LabError */
+  /** Opens a workspace in the named node. It is closed together with this transfer. @throws LabError */
   async openWorkspace(name: string, { found } = this.database.lab): Promise<DataWorkspace> {
     const node = found.nodes.find((one) => one.node === name);
     if (node === undefined) throw new LabError('engine/not-found', `${name} does not exist.`);
@@ -125,7 +138,10 @@ export class DataTransfer {
     return workspace;
   }
 
-  /** Ends what still runs, and removes the workspaces. Later calls get the same result. @throws LabError 'command/*' */
+  /**
+   * Cancels whatever is still running, and removes the workspaces. Later calls return the same promise.
+   * @throws LabError 'command/*'
+   */
   close(): Promise<void> {
     const close = async () => {
       this.#closing.abort();
@@ -152,17 +168,17 @@ export class DataTransfer {
 }
 
 /**
- * The result of an earlier call of a transfer.
- * @throws LabError 'input/invalid' if the client has not made that call
+ * Returns a value that an earlier call on a transfer must have produced.
+ * @throws LabError 'input/invalid' if it is null, which means that the client has not made that call
  */
 export function required<T>(value: T | null): T {
   if (value === null) throw new LabError('input/invalid', 'The calls of this transfer are out of order.');
   return value;
 }
 
-async function* base64Parts(content: ByteChunks): AsyncGenerator<string> {
+async function* encodeBase64Chunks(content: ByteChunks): AsyncGenerator<string> {
   const { chunkBytes } = uploadLimits;
   for await (const { buffer, byteOffset, length } of content)
-    for (let at = 0; at < length; at += chunkBytes)
-      yield Buffer.from(buffer, byteOffset, length).toString('base64', at, at + chunkBytes);
+    for (let offset = 0; offset < length; offset += chunkBytes)
+      yield Buffer.from(buffer, byteOffset, length).toString('base64', offset, offset + chunkBytes);
 }

@@ -5,17 +5,22 @@ import type { Runs } from '../runs.ts';
 import { loadRun, planLoad } from './plan-load.ts';
 import { DataTransfer } from './transfer.ts';
 
-/** How long a transfer waits for the next call. Its user may be reading the question, or may have closed the page. */
+/**
+ * How long an idle transfer waits for the next call before it is closed. The user may be reading the confirmation
+ * prompt, or may have closed the page.
+ */
 const idleTimeoutMs = 30 * 60_000;
 
 interface OpenTransfer {
   readonly transfer: DataTransfer;
   idleTimer?: NodeJS.Timeout;
-  /** Resolves when the run that loads its files has ended. */
+  /** Resolves when the run that loads the transfer's files has ended. */
   loaded?: Promise<void>;
 }
 
-/** The saves and loads that clients have begun, by id. */
+/**
+ * The registry of open data transfers (saves and loads), by id. A client drives a transfer through several RPC calls.
+ */
 export class DataTransfers {
   readonly #open = new Map<string, OpenTransfer>();
 
@@ -24,7 +29,7 @@ export class DataTransfers {
     private readonly stateFolder: string,
   ) {}
 
-  /** @returns its id @throws LabError 'input/*' */
+  /** Opens a transfer. @returns its id @throws LabError 'input/*' */
   async open(request: DataRequest, signal: AbortSignal): Promise<string> {
     if (request.inputs.length > 0) this.runs.refuseBusy(request.lab);
     const id = randomUUID();
@@ -32,10 +37,13 @@ export class DataTransfers {
     return this.use(id, signal, async () => id);
   }
 
-  /** Runs one call of a transfer. Its signal ends the whole transfer. @throws LabError */
+  /**
+   * Runs one call on a transfer, and restarts its idle timer. Aborting `signal` closes the whole transfer.
+   * @throws LabError
+   */
   async use<T>(id: string, signal: AbortSignal, call: (transfer: DataTransfer) => Promise<T>): Promise<T> {
     const open = this.#find(id);
-    // If the client is still there, its `data.close` gets the error.
+    // Ignore a failure to close. If the client is still connected, its `data.close` call reports the error.
     const abandon = () => void open.transfer.close().catch(() => undefined);
     clearTimeout(open.idleTimer);
     signal.addEventListener('abort', abandon);
@@ -48,7 +56,7 @@ export class DataTransfers {
     }
   }
 
-  /** See {@link DataTransfer.watch}. */
+  /** Subscribes to a transfer's progress messages; see {@link DataTransfer.watch}. */
   watch(id: string, listener: (text: string | null) => void): () => void {
     listener(null);
     return this.#find(id).transfer.watch(listener);
@@ -56,7 +64,7 @@ export class DataTransfers {
 
   /**
    * Starts the run that loads the checked files.
-   * @returns its id
+   * @returns the id of the run
    * @throws LabError 'input/*' before anything is changed
    */
   async load(id: string, ignoreErrors: boolean): Promise<string> {
@@ -66,13 +74,16 @@ export class DataTransfers {
     const starting = this.runs.change(loadRun(transfer), (_plans, deps) => planLoad(deps, transfer, options));
     open.loaded = starting.then(
       (runId) => this.#whenEnded(runId),
-      // The caller gets this error.
+      // The caller gets this error through `starting`.
       () => undefined,
     );
     return starting;
   }
 
-  /** Waits for the end of its load, if there is one. Does nothing for an unknown id. @throws LabError 'command/*' */
+  /**
+   * Closes a transfer, after waiting for its load to end if one has started. Does nothing for an unknown id.
+   * @throws LabError 'command/*'
+   */
   async close(id: string): Promise<void> {
     const open = this.#open.get(id);
     this.#open.delete(id);

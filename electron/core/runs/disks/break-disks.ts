@@ -19,18 +19,22 @@ import type { RunsDeps } from '../deps.ts';
 import { readLab } from '../read-lab.ts';
 import { wipeSteps } from './wipe.ts';
 
-/** What the user asks for. */
+/** A request to inject a disk fault into some nodes. */
 export interface DiskBreak {
   readonly nodes: readonly string[];
   readonly fault: DiskFault;
   readonly force?: boolean | undefined;
 }
 
-/** @returns the recipe's disk @throws LabError 'input/invalid' if the fault would not be real in this lab */
+/**
+ * Checks that a disk fault can be simulated faithfully in this lab.
+ * @returns the recipe's description of where its servers store data
+ * @throws LabError 'input/invalid' if the fault would not be realistic
+ */
 export function diskFor({ info, disk }: Pick<Recipe, 'info' | 'disk'>, request: LabRequest, { is }: DiskFault): Disk {
   const refusal = (message: string, fix?: string) =>
     new LabError('input/invalid', message, { field: 'lab', ...(fix && { fix }) });
-  // A machine that is killed loses its page cache.
+  // A virtual machine that is killed loses its page cache, so it needs no fault injection.
   if (is === 'power' && hasMachines(request)) return disk ?? { parts: [] };
   if (disk === undefined)
     throw refusal(
@@ -51,7 +55,10 @@ export function diskFor({ info, disk }: Pick<Recipe, 'info' | 'disk'>, request: 
   return disk;
 }
 
-/** The steps of a fault. @throws LabError 'input/*' before anything is changed */
+/**
+ * Builds the steps that inject a disk fault: a power cut, a wipe or a failing disk.
+ * @throws LabError 'input/*' before anything is changed
+ */
 export async function breakSteps(
   deps: RunsDeps,
   lab: string,
@@ -79,10 +86,12 @@ export async function breakSteps(
 }
 
 /**
- * The node undoes its writes when its servers start again. One that had ended before has had the time to write
- * everything.
+ * The step that simulates a power cut. It kills the nodes, and leaves a marker file in each container, which makes the
+ * node discard its unsynced writes when its servers start again. Nodes that had already stopped are skipped, since they
+ * had time to write everything.
+ * @param isVm whether the nodes are virtual machines, which need no marker
  */
-function powerStep({ engine }: RunsDeps, targets: readonly FoundNode[], isReal: boolean): Step {
+function powerStep({ engine }: RunsDeps, targets: readonly FoundNode[], isVm: boolean): Step {
   const up = targets.filter(({ state }) => state === 'running' || state === 'paused');
   return {
     kind: 'work',
@@ -95,7 +104,7 @@ function powerStep({ engine }: RunsDeps, targets: readonly FoundNode[], isReal: 
         const killing = engine.nodes.kill(id);
         for (const line of nodeLines(engine.traits.lines.actions, 'kill', name, [])) onCommand(line, killing);
         await killing;
-        if (!isReal && auxiliaryRole(labels) === null)
+        if (!isVm && auxiliaryRole(labels) === null)
           await engine.copyInto(id, [{ path: diskFiles.power, content: randomUUID(), mode: 0o644 }]);
       });
       await allEnded(cutting);

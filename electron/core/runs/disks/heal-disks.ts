@@ -5,9 +5,11 @@ import { hasDiskFaults } from '../../recipes/disk.ts';
 import type { RunsDeps } from '../deps.ts';
 
 /**
- * Ends the faults of disks, also on nodes that are stopped or paused.
- * @param only these nodes; by default all
- * @returns the nodes that had one @throws LabError 'engine/*'
+ * Clears the injected disk faults of a lab by emptying each node's fault file. This works even on nodes that are
+ * stopped or paused.
+ * @param only the nodes to heal; by default all
+ * @returns the nodes that had a fault
+ * @throws LabError 'engine/*'
  */
 export async function healDisks(
   { engine, labs }: Pick<RunsDeps, 'engine'> & { readonly labs: Pick<RunsDeps['labs'], 'find'> },

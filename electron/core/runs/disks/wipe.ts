@@ -11,7 +11,11 @@ import { viewOf } from '../../recipes/lab-objects.ts';
 import type { Step } from '../../steps/step.ts';
 import type { LabWithRecipe } from '../read-lab.ts';
 
-/** Erases the data of running nodes, which then crash and start without it. @throws LabError 'input/invalid' */
+/**
+ * Builds the steps that erase the data of running nodes, then kill the nodes and start them again with empty data
+ * folders.
+ * @throws LabError 'input/invalid' if that would lose writes and `force` is not set
+ */
 export function wipeSteps(lab: LabWithRecipe, disk: Disk, nodes: readonly string[], force: boolean): readonly Step[] {
   const { request, recipe } = lab;
   const { databases } = viewOf(lab);
@@ -22,15 +26,15 @@ export function wipeSteps(lab: LabWithRecipe, disk: Disk, nodes: readonly string
     null,
   );
   const changes = databases.flatMap((database) => nodes.map((node) => ({ does: 'erase', database, node }) as const));
-  const erasing = (node: string) =>
+  const buildEraseCommands = (node: string) =>
     disk.parts.flatMap(({ folders, user }) => {
       const asUser = user === null ? [] : ['setpriv', `--reuid=${user}`, `--regid=${user}`, '--init-groups'];
-      // A running server creates files meanwhile, so `rm` cannot remove every folder at its first attempt.
+      // A running server keeps creating files, so the first attempt may not remove every folder.
       const script =
         'cd "$0" 2>/dev/null || exit 0; for _ in 1 2 3; do find . -xdev -mindepth 1 -delete && exit; done; ! find . -xdev -type f | grep .';
       return folders.map((folder) => on(node, ...asUser, 'sh', '-c', script, folder));
     });
-  const act = (action: 'kill' | 'start', title: string) =>
+  const buildNodeSteps = (action: 'kill' | 'start', title: string) =>
     nodes.map((node): Step => ({
       kind: 'node',
       id: `${action}:${node}`,
@@ -43,13 +47,18 @@ export function wipeSteps(lab: LabWithRecipe, disk: Disk, nodes: readonly string
   return [
     ...guardSteps('compare', { changes, copies: recipe.copies?.(lab), consent }),
     ...nodes.flatMap((node) => disk.beforeWipe?.({ ...lab, node, force }, consent) ?? []),
-    commandsStep('wipe', `Erase the data of ${listed(nodes)}`, nodes.map(erasing), { noWayBack: { mustFinish: true } }),
-    ...act('kill', 'Kill'),
-    ...act('start', 'Start'),
+    commandsStep('wipe', `Erase the data of ${listed(nodes)}`, nodes.map(buildEraseCommands), {
+      noWayBack: { mustFinish: true },
+    }),
+    ...buildNodeSteps('kill', 'Kill'),
+    ...buildNodeSteps('start', 'Start'),
   ];
 }
 
-/** Unlike a removal, a wipe hands nothing over, and the cluster goes on counting the node. */
+/**
+ * Lists what a database would lose if these nodes were wiped: the primary's latest writes, or a majority of its
+ * replicas. Unlike a removal, a wipe performs no switchover, and the cluster continues to count the node as a member.
+ */
 export function lossesOf(database: DatabaseView, nodes: readonly string[]): readonly Loss[] {
   const { short, withoutQuorum } = database;
   const { members, voting, leaders, needed } = quorumOf(database);
@@ -60,11 +69,11 @@ export function lossesOf(database: DatabaseView, nodes: readonly string[]): read
         what: `${node} is ${copyWords(database).theActive} of ${short}, so its last writes are on no other node, and the others may copy it when it is empty`,
         instead: `Wipe a ${copyWords(database).backup} instead.`,
       }));
-  const left = voting.filter((node) => !nodes.includes(node)).length;
-  if (withoutQuorum !== undefined || left >= needed || !members.some((node) => nodes.includes(node))) return [];
+  const intactVoters = voting.filter((node) => !nodes.includes(node)).length;
+  if (withoutQuorum !== undefined || intactVoters >= needed || !members.some((node) => nodes.includes(node))) return [];
   return [
     {
-      what: `Fewer than a majority of ${short} would keep their copy: ${left} of ${members.length}`,
+      what: `Fewer than a majority of ${short} would keep their copy: ${intactVoters} of ${members.length}`,
       instead: 'Repair or add a member first.',
     },
   ];

@@ -20,17 +20,17 @@ import { listed, plural } from '../../../../shared/text/sentences.ts';
 import { diskFiles } from '../../../engines/nodes/disk-files.ts';
 import { healDisks } from '../disks/heal-disks.ts';
 
-/** What can refuse a change of links. Each throws LabError. */
+/** The checks that can refuse a change of link faults. Each refuses by throwing a LabError. */
 interface LinkChecks {
   refuseDuringTrial(lab: string): Promise<void>;
   guardLinks(lab: string, edit: LinkEdit, howToForce: string): Promise<boolean>;
-  /** Begins to guard the end of timed faults, also for when this process has ended. */
+  /** Starts the background job that guards the expiry of timed faults. The job outlives this process. */
   guardEnd(lab: string): Promise<void>;
 }
 
 /**
- * The changes of a lab that need no plan, each with its entry in the history. One that is refused or changes nothing
- * has none.
+ * Performs the changes to a lab that need no plan (node actions such as stop or kill, link faults, healing), and
+ * records each in the command history. A change that is refused or has no effect leaves no entry.
  */
 export class DirectChanges {
   constructor(
@@ -39,31 +39,31 @@ export class DirectChanges {
     private readonly checks?: LinkChecks,
   ) {}
 
-  /** See {@link actOnNode}. */
+  /** Performs an action on one node; see {@link actOnNode}. */
   onNode(lab: string, node: string, action: NodeAction): Promise<void> {
-    return this.#act(lab, `${nodeVerbs[action]} ${node}`, (deps) => actOnNode(deps, lab, node, action));
+    return this.#runNodeAction(lab, `${nodeVerbs[action]} ${node}`, (deps) => actOnNode(deps, lab, node, action));
   }
 
-  /** See {@link actOnLab}. */
+  /** Stops, starts or restarts all nodes; see {@link actOnLab}. */
   onLab(lab: string, action: 'stop' | 'start' | 'restart'): Promise<void> {
-    return this.#act(lab, `${nodeVerbs[action]} all nodes`, (deps) => actOnLab(deps, lab, action));
+    return this.#runNodeAction(lab, `${nodeVerbs[action]} all nodes`, (deps) => actOnLab(deps, lab, action));
   }
 
-  /** See {@link setLinks}. */
+  /** Sets link faults; see {@link setLinks}. */
   setLinks(input: CallInput<'links.set'>, signal: AbortSignal): Promise<LinksChanged> {
     return this.#changeLinks(input, '`quorate link` with `--force`', signal, (deps, options) =>
       setLinks(deps, input, options),
     );
   }
 
-  /** See {@link partitionLab}. */
+  /** Partitions the lab's network; see {@link partitionLab}. */
   partition(input: CallInput<'links.partition'>, signal: AbortSignal): Promise<LinksChanged> {
     return this.#changeLinks(input, '`quorate partition` with `--force`', signal, (deps, options) =>
       partitionLab(deps, input, options),
     );
   }
 
-  /** See {@link healDisks} and {@link healLinks}. */
+  /** Clears all disk faults and link faults; see {@link healDisks} and {@link healLinks}. */
   async heal(input: CallInput<'links.heal'>, signal: AbortSignal): Promise<LinksChanged> {
     const { lab } = input;
     await this.checks?.refuseDuringTrial(lab);
@@ -81,14 +81,14 @@ export class DirectChanges {
     return disks.length === 0 ? changed : { ...changed, disks };
   }
 
-  /** See {@link keepLinks}. */
+  /** Makes timed link faults permanent; see {@link keepLinks}. */
   keepLinks(lab: string, signal: AbortSignal): Promise<LinksChanged> {
     return this.#withEntry(lab, { signal }, (deps, options) => keepLinks(deps, lab, options));
   }
 
   async #changeLinks(
     { lab, force }: CallInput<'links.heal'>,
-    forced: string,
+    forceCommand: string,
     signal: AbortSignal,
     work: (deps: LinkDeps, options: LinkOptions) => Promise<LinksChanged>,
   ): Promise<LinksChanged> {
@@ -96,7 +96,7 @@ export class DirectChanges {
     await checks?.refuseDuringTrial(lab);
     let isTimed = false;
     const check = async (edit: LinkEdit) => {
-      isTimed = force !== true && (await checks?.guardLinks(lab, edit, `${forced} in a shell`)) === true;
+      isTimed = force !== true && (await checks?.guardLinks(lab, edit, `${forceCommand} in a shell`)) === true;
     };
     const changed = await this.#withEntry(lab, { signal, check }, work);
     if (isTimed) await checks?.guardEnd(lab);
@@ -115,32 +115,35 @@ export class DirectChanges {
     return entry.until(work(deps, { ...options, onCommand, onTitle: (title) => entry.rename(title) }));
   }
 
-  async #act(lab: string, title: string, work: (deps: NodeActionDeps) => Promise<void>): Promise<void> {
+  async #runNodeAction(lab: string, title: string, work: (deps: NodeActionDeps) => Promise<void>): Promise<void> {
     const { engine, labs } = this.deps;
     const found = await labs.find(lab);
     const { traits, nodes, snapshots } = await engine.of(lab);
     const entry = new DirectEntry(title, (next) => this.history.keep(lab, next));
-    /** Makes one call of the engine, with the line that does the same. */
-    const call = (action: NodeAction, id: string, calling: Promise<void>, network = '', address = '') => {
+    /** Records an engine call that is in progress, with the equivalent command line, and returns its promise. */
+    const recordCall = (action: NodeAction, id: string, pending: Promise<void>, network = '', address = '') => {
       const name = found.nodes.find((node) => node.id === id)?.name ?? id;
-      const ends = [{ network, address, connected: action === 'cut' }];
-      entry.add(nodeLines(traits.lines.actions, action, name, ends), calling);
-      return calling;
+      const endpoints = [{ network, address, connected: action === 'cut' }];
+      entry.add(nodeLines(traits.lines.actions, action, name, endpoints), pending);
+      return pending;
     };
-    const noting: NodeActionDeps['engine']['nodes'] = {
+    const recordingNodes: NodeActionDeps['engine']['nodes'] = {
       start: (id) =>
-        call(
+        recordCall(
           'start',
           id,
           nodes.start(id, (line, done) => entry.add([line], done)),
         ),
-      stop: (id, seconds) => call('stop', id, nodes.stop(id, seconds)),
-      kill: (id) => call('kill', id, nodes.kill(id)),
-      pause: (id) => call('pause', id, nodes.pause(id)),
-      unpause: (id) => call('resume', id, nodes.unpause(id)),
-      connect: (id, network, address) => call('reconnect', id, nodes.connect(id, network, address), network, address),
-      disconnect: (id, network) => call('cut', id, nodes.disconnect(id, network), network),
+      stop: (id, seconds) => recordCall('stop', id, nodes.stop(id, seconds)),
+      kill: (id) => recordCall('kill', id, nodes.kill(id)),
+      pause: (id) => recordCall('pause', id, nodes.pause(id)),
+      unpause: (id) => recordCall('resume', id, nodes.unpause(id)),
+      connect: (id, network, address) =>
+        recordCall('reconnect', id, nodes.connect(id, network, address), network, address),
+      disconnect: (id, network) => recordCall('cut', id, nodes.disconnect(id, network), network),
     };
-    await entry.until(work({ engine: { nodes: noting, snapshots }, labs: { find: () => Promise.resolve(found) } }));
+    await entry.until(
+      work({ engine: { nodes: recordingNodes, snapshots }, labs: { find: () => Promise.resolve(found) } }),
+    );
   }
 }

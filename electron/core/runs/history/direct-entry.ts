@@ -2,50 +2,56 @@ import { randomUUID } from 'node:crypto';
 import { toWireError } from '../../../../shared/errors.ts';
 import type { HistoryEntry, HistoryRow } from '../../../../shared/model/history.ts';
 
-/** The entry of a change without a plan. It is kept from its first command on. */
+/**
+ * Builds the command history entry of a direct change (one that has no plan). The entry is stored only once it has its
+ * first command.
+ */
 export class DirectEntry {
   #entry: HistoryEntry;
 
   constructor(
     title: string,
-    private readonly keep: (entry: HistoryEntry) => void,
+    private readonly store: (entry: HistoryEntry) => void,
   ) {
     const id = `action-${randomUUID().slice(0, 8)}`;
     this.#entry = { id, kind: 'action', title, state: 'running', startedAt: Date.now(), endedAt: null, rows: [] };
   }
 
   rename(title: string): void {
-    this.#change({ title });
+    this.#update({ title });
   }
 
-  /** Adds a call of the engine that has begun. Its failure is left to the caller. */
-  add(lines: readonly string[], calling: Promise<unknown>): void {
+  /**
+   * Adds a row for an engine call that is in progress, and updates it when the call settles. Handling a failure is left
+   * to the caller.
+   */
+  add(lines: readonly string[], pending: Promise<unknown>): void {
     const row: HistoryRow = { on: 'engine', lines: [...lines], state: 'running', startedAt: Date.now(), endedAt: null };
     const end = (state: HistoryRow['state']) =>
-      this.#change({
+      this.#update({
         rows: this.#entry.rows.map((one) => (one === row ? { ...row, state, endedAt: Date.now() } : one)),
       });
-    this.#change({ rows: [...this.#entry.rows, row] });
-    calling.then(
+    this.#update({ rows: [...this.#entry.rows, row] });
+    pending.then(
       () => end('done'),
       () => end('failed'),
     );
   }
 
-  /** Ends the entry as the work ends. */
+  /** Awaits `work`, then marks the entry as done or failed. */
   async until<T>(work: Promise<T>): Promise<T> {
     try {
       const result = await work;
-      this.#change({ state: 'done', endedAt: Date.now() });
+      this.#update({ state: 'done', endedAt: Date.now() });
       return result;
     } catch (thrown) {
-      this.#change({ state: 'failed', endedAt: Date.now(), error: toWireError(thrown).message });
+      this.#update({ state: 'failed', endedAt: Date.now(), error: toWireError(thrown).message });
       throw thrown;
     }
   }
 
-  #change(next: Partial<HistoryEntry>): void {
+  #update(next: Partial<HistoryEntry>): void {
     this.#entry = { ...this.#entry, ...next };
-    if (this.#entry.rows.length > 0) this.keep(this.#entry);
+    if (this.#entry.rows.length > 0) this.store(this.#entry);
   }
 }

@@ -4,50 +4,47 @@ import type { HistoryEntry, LabHistory } from '../../../../shared/model/history.
 import { StateFile } from '../../../lib/state/state-file.ts';
 import { entriesOf, withEntry } from './history-file.ts';
 
-/**
- * Milliseconds for which the progress of a running change is collected before it is written. Its end is written at
- * once.
- */
-const progressDelay = 500;
+/** How long updates to a running entry are batched before they are written. The final update is written at once. */
+const progressDelayMs = 500;
 
-/** Milliseconds between two looks at whether the process of a running change still exists. */
-const aliveInterval = 2000;
+/** How often a watcher polls whether the process of a running entry still exists. */
+const livenessPollIntervalMs = 2000;
 
-/** The command history of all labs: a file for each in a folder that all processes of the user share. */
+/** The command history of all labs: one file per lab, in a folder that all of the user's Quorate processes share. */
 export class History {
-  /** What is not written yet, by the id of the entry. */
-  readonly #waiting = new Map<string, { readonly lab: string; readonly entry: HistoryEntry }>();
+  /** The entries that are not written yet, by id. */
+  readonly #pending = new Map<string, { readonly lab: string; readonly entry: HistoryEntry }>();
   readonly #errors = new Map<string, WireError>();
-  readonly #watchers = new Set<{ readonly lab: string; readonly look: () => void }>();
+  readonly #watchers = new Set<{ readonly lab: string; readonly poll: () => void }>();
   #timer: NodeJS.Timeout | undefined;
   #writing: Promise<void> = Promise.resolve();
 
-  /** @param folder absolute */
+  /** @param folder the absolute path of the history folder */
   constructor(private readonly folder: string) {}
 
   /**
-   * Adds an entry, or replaces the one with its id. Never throws: a change does not fail because its history cannot be
-   * written.
+   * Adds an entry, or replaces the one with the same id. Never throws: a change must not fail because its history
+   * cannot be written.
    */
   keep(lab: string, entry: HistoryEntry): void {
-    this.#waiting.set(entry.id, { lab, entry });
+    this.#pending.set(entry.id, { lab, entry });
     if (entry.state !== 'running') void this.written();
-    else this.#timer ??= setTimeout(() => void this.written(), progressDelay).unref();
+    else this.#timer ??= setTimeout(() => void this.written(), progressDelayMs).unref();
   }
 
-  /** Removes the history of a lab, if it no longer exists. */
+  /** Removes the history of a lab if `isGone` confirms that the lab no longer exists. */
   forget(lab: string, isGone: () => Promise<boolean>): void {
     void this.written();
     this.#queue(lab, async (file) => ((await isGone()) ? file.remove() : undefined));
   }
 
-  /** Writes what is waiting, and resolves when everything is written. */
+  /** Writes the pending entries, and resolves when all writes have finished. */
   written(): Promise<void> {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    for (const { lab, entry } of this.#waiting.values())
+    for (const { lab, entry } of this.#pending.values())
       this.#queue(lab, (file) => file.change((text) => withEntry(text, entry)));
-    this.#waiting.clear();
+    this.#pending.clear();
     return this.#writing;
   }
 
@@ -57,32 +54,36 @@ export class History {
       const error = this.#errors.get(lab);
       return error === undefined ? { entries } : { entries, error };
     } catch (thrown) {
-      return { entries: [], error: failure('read', thrown) };
+      return { entries: [], error: historyError('read', thrown) };
     }
   }
 
-  /** Passes on the history now, and after each change by any process. @returns a function that stops this */
+  /**
+   * Calls `onHistory` with the current history, and again after each change by any process.
+   * @returns a function that unsubscribes
+   */
   watch(lab: string, onHistory: (history: LabHistory) => void): () => void {
-    let last = '';
-    let again: NodeJS.Timeout | undefined;
-    let looking = Promise.resolve();
-    const pass = async () => {
+    let lastJson = '';
+    let pollTimer: NodeJS.Timeout | undefined;
+    let polling = Promise.resolve();
+    const readAndNotify = async () => {
       const history = await this.read(lab);
       if (!this.#watchers.has(watcher)) return;
-      clearTimeout(again);
-      if (history.entries.some(({ state }) => state === 'running')) again = setTimeout(look, aliveInterval).unref();
+      clearTimeout(pollTimer);
+      if (history.entries.some(({ state }) => state === 'running'))
+        pollTimer = setTimeout(poll, livenessPollIntervalMs).unref();
       const text = JSON.stringify(history);
-      if (text !== last) onHistory(history);
-      last = text;
+      if (text !== lastJson) onHistory(history);
+      lastJson = text;
     };
-    const look = () => void (looking = looking.then(pass));
-    const watcher = { lab, look };
+    const poll = () => void (polling = polling.then(readAndNotify));
+    const watcher = { lab, poll };
     this.#watchers.add(watcher);
-    const unwatch = this.#file(lab).watch(look);
-    look();
+    const unwatch = this.#file(lab).watch(poll);
+    poll();
     return () => {
       this.#watchers.delete(watcher);
-      clearTimeout(again);
+      clearTimeout(pollTimer);
       unwatch();
     };
   }
@@ -92,11 +93,11 @@ export class History {
       try {
         await work(this.#file(lab));
       } catch (thrown) {
-        const error = failure('written', thrown);
+        const error = historyError('written', thrown);
         if (!this.#errors.has(lab)) process.stderr.write(`${error.message}\n`);
         this.#errors.set(lab, error);
       }
-      for (const watcher of this.#watchers) if (watcher.lab === lab) watcher.look();
+      for (const watcher of this.#watchers) if (watcher.lab === lab) watcher.poll();
     });
   }
 
@@ -105,7 +106,7 @@ export class History {
   }
 }
 
-const failure = (what: string, thrown: unknown): WireError => ({
+const historyError = (participle: string, thrown: unknown): WireError => ({
   code: 'internal',
-  message: `The command history could not be ${what}: ${toWireError(thrown).message}`,
+  message: `The command history could not be ${participle}: ${toWireError(thrown).message}`,
 });

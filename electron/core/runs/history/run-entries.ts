@@ -13,10 +13,12 @@ import type { LiveRun } from '../live-run.ts';
 import type { History } from './history.ts';
 import { repairKey } from '../../../../shared/verdict/remedy.ts';
 
-/** Steps whose lines describe one piece of work, which has only one duration. */
-const timedAsOne: readonly Step['kind'][] = ['work', 'copy'];
+/**
+ * The kinds of step whose lines describe a single operation with one duration, and so become one row of the history.
+ */
+const singleRowKinds: readonly Step['kind'][] = ['work', 'copy'];
 
-const states: Readonly<Record<RunState, HistoryState>> = {
+const historyStates: Readonly<Record<RunState, HistoryState>> = {
   running: 'running',
   undoing: 'running',
   done: 'done',
@@ -26,47 +28,62 @@ const states: Readonly<Record<RunState, HistoryState>> = {
   cancelled: 'cancelled',
 };
 
-/** Keeps a run in the history of its lab, and removes that history if the run leaves no lab. */
+/**
+ * Records a run in the command history of its lab as it progresses. Removes that history if the lab no longer exists
+ * after the run.
+ */
 export function keepRun(history: History, engine: Pick<Engine, 'list'>, run: LiveRun): void {
   if (run.kind === 'take-snapshot' && stepOfSnapshot(run.view().snapshot ?? '') !== null) return;
   const isGone = async () => {
-    // If the engine does not say, the lab may still exist.
+    // If the engine does not respond, assume that the lab still exists.
     const found = await engine.list(run.lab).catch(() => null);
     return found !== null && found.nodes.length + found.networks.length + found.missing.length === 0;
   };
   let hasFailed = false;
   run.watch((view) => {
     if (view.kind === 'destroy' && view.state === 'done') return history.forget(view.lab, () => Promise.resolve(true));
-    const together = run.record.steps.filter(({ step }) => timedAsOne.includes(step.kind)).map(({ step }) => step.id);
-    // A refusal has tried nothing. An undo clears the error, but the repair has still failed.
+    const singleRowStepIds = run.record.steps
+      .filter(({ step }) => singleRowKinds.includes(step.kind))
+      .map(({ step }) => step.id);
+    // An 'input/*' error is a refusal, not a failed attempt. An undo clears the error, but the repair has still failed,
+    // so keep the earlier value then.
     if (view.state !== 'undoing' && view.state !== 'undone')
       hasFailed = view.error !== undefined && !view.error.code.startsWith('input/');
     const repair = hasFailed && run.asRemedy !== undefined ? { failedRepair: repairKey(run.asRemedy) } : {};
-    history.keep(view.lab, { ...entryOf(view, together), ...repair });
+    history.keep(view.lab, { ...toHistoryEntry(view, singleRowStepIds), ...repair });
     if (view.state === 'undone') history.forget(view.lab, isGone);
   });
 }
 
-function entryOf(view: RunView, together: readonly string[]): HistoryEntry {
+function toHistoryEntry(view: RunView, singleRowStepIds: readonly string[]): HistoryEntry {
   const { id, kind, title, state, startedAt, endedAt, error, steps } = view;
-  const rows = steps.flatMap((step) => rowsOf(step, together.includes(step.id)));
-  const why = error === undefined ? {} : { error: error.message };
+  const rows = steps.flatMap((step) => toStepRows(step, singleRowStepIds.includes(step.id)));
+  const errorField = error === undefined ? {} : { error: error.message };
   const sorted = rows.toSorted((a, b) => a.startedAt - b.startedAt);
-  return { id, kind: publicKind(kind), title, state: states[state], startedAt, endedAt, ...why, rows: sorted };
+  return {
+    id,
+    kind: publicKind(kind),
+    title,
+    state: historyStates[state],
+    startedAt,
+    endedAt,
+    ...errorField,
+    rows: sorted,
+  };
 }
 
-function rowsOf({ commands }: StepView, isOne: boolean): readonly HistoryRow[] {
-  const rows = commands.flatMap(rowOf);
+function toStepRows({ commands }: StepView, isSingleRow: boolean): readonly HistoryRow[] {
+  const rows = commands.flatMap(toCommandRows);
   const [first] = rows;
-  if (!isOne || first === undefined) return rows;
+  if (!isSingleRow || first === undefined) return rows;
   const { state } = rows.find((row) => row.state !== 'done') ?? first;
-  const ends = rows.map(({ endedAt }) => endedAt).filter((at) => at !== null);
-  const endedAt = ends.length < rows.length ? null : Math.max(...ends);
+  const endTimes = rows.map(({ endedAt }) => endedAt).filter((at) => at !== null);
+  const endedAt = endTimes.length < rows.length ? null : Math.max(...endTimes);
   return [{ ...first, lines: rows.flatMap(({ lines }) => lines), state, endedAt }];
 }
 
-/** None for a command that never began. */
-function rowOf({ on, line, state, startedAt, endedAt }: CommandView): readonly HistoryRow[] {
+/** Converts a command to a history row. Returns none for a command that never started. */
+function toCommandRows({ on, line, state, startedAt, endedAt }: CommandView): readonly HistoryRow[] {
   if (startedAt === null || state === 'todo' || state === 'skipped') return [];
   return [{ on, lines: [line], state, startedAt, endedAt }];
 }

@@ -4,8 +4,8 @@ import type { Engine } from '../../../engines/engine.ts';
 import { readNewest, writeEverywhere } from './node-records.ts';
 
 /**
- * The actions that `quorate apply` has added to those in the labels of a lab. A snapshot includes the file, so it is
- * right after a restore.
+ * The file on each node that records the actions which `quorate apply` has run in addition to those in the lab's
+ * labels. Snapshots include the file, so it is still correct after a restore.
  */
 const path = '/var/lib/quorate/applied.json';
 
@@ -15,26 +15,28 @@ const schema = v.object({
   interrupted: v.exactOptional(v.literal(true)),
 });
 
+/** The record of the actions that `quorate apply` has run on a lab. */
 export interface Applied {
-  /** Increases with each change. */
+  /** A sequence number that increases with each change. */
   readonly seq: number;
   readonly actions: readonly NextAction[];
-  /** The action after these was started, and has not ended. */
+  /** Set if the action that follows `actions` was started but did not finish. */
   readonly interrupted?: true;
 }
 
+/** Reads the newest record from the lab's nodes. Returns an empty record if none has one. */
 export async function readApplied(engine: Pick<Engine, 'list' | 'copyFrom'>, lab: string): Promise<Applied> {
   return (await readNewest(engine, await engine.list(lab), path, schema)) ?? { seq: 0, actions: [] };
 }
 
-/** @throws LabError if no node can store it */
+/** Writes the record to every node of the lab. @throws LabError if no node can store it */
 export const writeApplied = (engine: Pick<Engine, 'list' | 'copyInto'>, lab: string, applied: Applied): Promise<void> =>
   writeEverywhere(engine, lab, path, applied);
 
 /**
- * Reads the record before a run creates containers, which start without it. The others may be replaced or removed
- * later.
- * @returns a function that writes it to all nodes
+ * Reads the record before a run creates containers. New containers start without it, and the nodes that have it may
+ * later be replaced or removed.
+ * @returns a function that writes the record to all nodes
  */
 export async function preserveApplied(
   engine: Pick<Engine, 'list' | 'copyFrom' | 'copyInto'>,

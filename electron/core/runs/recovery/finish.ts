@@ -21,19 +21,20 @@ import { recipeOf } from '../../recipes/catalogue.ts';
  * Plans how to complete a lab whose deploy, or another change, was interrupted. This is what happens after a `kill -9`
  * of the backend:
  *
- * 1. Nothing, until the user asks for it. The labels in the engine say what exists, so the next backend shows the lab
- *    as incomplete. `quorate finish` and the Finish button start a run.
- * 2. The run waits until the commands of the killed backend have ended (`running-commands.ts`).
- * 3. After a trial, the run puts the lab back (`trials/end-trial.ts`), and after a restore it restores again
- *    (`way-back.ts`). That is all then.
- * 4. It starts stopped nodes unless that would split or empty a database (`second-active.ts`, `guard-nodes.ts`), and
- *    recreates missing ones whose data still exists (`recreate-nodes.ts`).
- * 5. It waits for the nodes to respond, because only they know who is a member of the cluster.
- * 6. It plans the deploy again. The recipe leaves out what already exists, so the plan contains the rest.
- * 7. Finally it runs the actions that a lab file lists for after the deploy, starting with the first one that has not
- *    run (`follow-up-states.ts`).
+ * 1. Nothing, until the user asks for it. The labels in the engine record what exists, so the next backend shows the
+ *    lab as incomplete. `quorate finish` and the Finish button start a run.
+ * 2. The run waits until the commands that the killed backend started have exited (`running-commands.ts`).
+ * 3. After an interrupted trial the run restores the lab (`trials/end-trial.ts`), and after an interrupted restore it
+ *    repeats the restore (`way-back.ts`). In both cases it ends there.
+ * 4. It starts stopped nodes, unless that would cause a split brain or empty a database (`second-active.ts`,
+ *    `guard-nodes.ts`), and recreates missing nodes whose data still exists (`recreate-nodes.ts`).
+ * 5. It waits for the nodes to respond, because only they know the cluster's membership.
+ * 6. It plans the deploy again. The recipe omits what already exists, so the plan contains only what remains to be
+ *    done.
+ * 7. Finally it runs the follow-up actions of the lab file, starting with the first one that has not run
+ *    (`follow-up-states.ts`).
  *
- * Steps 4 to 6 are here. They are also used if a user retries a failed deploy.
+ * This function performs steps 4 to 6. It is also used when a user retries a failed deploy.
  * @param reused see {@link reuseVolumes}
  */
 export async function finishSteps(
@@ -45,25 +46,26 @@ export async function finishSteps(
   const { engine, images, labs, recipes } = deps;
   await startStopped(deps, lab);
   await recreateMissing(deps, lab);
-  // Changes no fault, but removes the sidecars that apply none, e.g. of a change that was interrupted.
+  // This changes no fault, but removes sidecars that apply none, such as those left by an interrupted change.
   await engine.links.change(lab, (links) => links, { signal: new AbortController().signal });
   const [found, volumes] = await Promise.all([engine.list(lab), engine.volumes.list(lab)]);
   const request = requestOf(lab, found);
   const recipe = recipeOf(recipes, request, found);
-  const view = isRunning(found) ? await whenNodesRespond(labs, lab, recipe) : null;
+  const view = hasRunningNode(found) ? await whenNodesRespond(labs, lab, recipe) : null;
   const roles = networkRoles(recipe, request);
   const subnets = subnetsOf(found, roles) ?? (await subnetChoice.choose(lab, roles, []));
-  const present = { request, subnets, found, view, ...(await imageTags(images, recipe, request)) };
-  const kept = await keptImage(engine, recipe, present);
+  const labState = { request, subnets, found, view, ...(await imageTags(images, recipe, request)) };
+  const imageInUse = await keptImage(engine, recipe, labState);
   const plan =
-    kept === null
-      ? recipe.deploy(present)
-      : recipe.deploy({ ...present, image: kept }).filter(({ kind }) => kind !== 'image');
+    imageInUse === null
+      ? recipe.deploy(labState)
+      : recipe.deploy({ ...labState, image: imageInUse }).filter(({ kind }) => kind !== 'image');
   const steps = reuseVolumes(plan, { found, volumes }, reused);
-  // In the middle of an upgrade the lab cannot become healthy: upgraded nodes wait for the others.
+  // In the middle of an upgrade the lab cannot become healthy, because upgraded nodes wait for the others. So only
+  // create the nodes.
   const { upgraded } = await imagesOf(deps, recipe, { request, found });
-  const isMixed = upgraded.length > 0 && upgraded.length < found.nodes.length;
-  return isMixed ? steps.filter(({ kind }) => kind === 'nodes') : steps;
+  const hasMixedVersions = upgraded.length > 0 && upgraded.length < found.nodes.length;
+  return hasMixedVersions ? steps.filter(({ kind }) => kind === 'nodes') : steps;
 }
 
 async function startStopped(deps: RunsDeps, lab: string): Promise<void> {
@@ -73,7 +75,7 @@ async function startStopped(deps: RunsDeps, lab: string): Promise<void> {
   if (stopped.length === 0) return;
   const recipe = recipeOf(recipes, requestOf(lab, found), found);
   if (recipe.startsActive !== undefined) {
-    const view = isRunning(found) ? await labs.inspect(lab, { timeout: inspectTimeout }) : null;
+    const view = hasRunningNode(found) ? await labs.inspect(lab, { timeout: inspectTimeout }) : null;
     await refuseSecondActive(engine, { lab, recipe, nodes: found.nodes, view });
   }
   await guardReturn(
@@ -97,24 +99,24 @@ export async function recreateMissing(deps: RunsDeps, lab: string): Promise<void
   const images = await imagesOf(deps, recipe, { request, found });
   const remains = { recipe, request, subnets, found, volumes, images };
   if (!needsRecreation(remains)) return;
-  const view = isRunning(found) ? await whenNodesRespond(deps.labs, lab, recipe) : null;
+  const view = hasRunningNode(found) ? await whenNodesRespond(deps.labs, lab, recipe) : null;
   const responds = view?.nodes.some(({ answers }) => answers.answers) === true;
   const members = responds ? countedNodes(view, subnets) : null;
   await recreateNodes(deps, { ...remains, members: found.nodes.length === 0 ? [] : members });
 }
 
-const isRunning = ({ nodes }: Found): boolean => nodes.some(({ state }) => state === 'running');
+const hasRunningNode = ({ nodes }: Found): boolean => nodes.some(({ state }) => state === 'running');
 
 /**
- * Milliseconds for a node to respond if its daemons listen, or from the start of the node until they do. Needed on a
- * busy machine.
+ * How long a node may take to respond once its daemons listen, and how long after its start the daemons may take to
+ * listen. A busy machine needs this much.
  */
-const responseTimeout = 10_000;
+const responseTimeoutMs = 10_000;
 
 /**
- * Returns a view of the lab when all its running nodes have responded, or the time for that is over. A node that has
- * been running for a while and does not listen belongs to no cluster yet, and is not waited for, unless nodes of this
- * recipe always listen. The recipe decides what it means if a node does not respond.
+ * Waits until all running nodes of a lab have responded or have timed out, and returns a view of the lab. A node that
+ * has been running for a while without listening belongs to no cluster yet, and is not waited for, unless nodes of this
+ * recipe always listen (`respondsUnformed`). What an unresponsive node means is left to the recipe.
  * @throws LabError 'input/unknown' | 'engine/unreachable'
  */
 export async function whenNodesRespond(
@@ -122,33 +124,36 @@ export async function whenNodesRespond(
   lab: string,
   recipe: Pick<Recipe, 'respondsUnformed'>,
 ): Promise<LabView> {
-  const until = Date.now() + inspectTimeout;
-  const unmet = (now: LabView) => {
-    const names = silentNodes(now).map(({ name }) => name);
+  const deadlineAt = Date.now() + inspectTimeout;
+  const unmet = (current: LabView) => {
+    const names = listUnresponsiveNodes(current).map(({ name }) => name);
     return names.length === 0 ? null : `${names.join(', ')} not responding`;
   };
   for (;;) {
     const view = await labs.inspect(lab, { timeout: inspectTimeout });
-    const longest = Math.max(0, ...silentNodes(view).map((node) => timeLeft(node, recipe)));
-    const timeout = Math.min(longest, until - Date.now());
-    if (timeout <= 0) return view;
+    const longestWaitMs = Math.max(0, ...listUnresponsiveNodes(view).map((node) => getRemainingWaitMs(node, recipe)));
+    const timeoutMs = Math.min(longestWaitMs, deadlineAt - Date.now());
+    if (timeoutMs <= 0) return view;
     try {
-      await labs.waitFor(lab, unmet, { timeout, signal: new AbortController().signal });
+      await labs.waitFor(lab, unmet, { timeout: timeoutMs, signal: new AbortController().signal });
     } catch (error) {
       if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
       return labs.inspect(lab, { timeout: inspectTimeout });
     }
-    // Look again: on a busy machine, a node that has just responded can be late with its next response.
+    // Inspect again: on a busy machine, a node that has just responded can be late with its next response.
   }
 }
 
-const silentNodes = ({ nodes }: LabView) =>
+const listUnresponsiveNodes = ({ nodes }: LabView) =>
   nodes.filter(({ state, answers }) => state === 'running' && !answers.answers);
 
-/** Milliseconds that a node still gets to respond. */
-function timeLeft({ answers, since }: NodeView, { respondsUnformed }: Pick<Recipe, 'respondsUnformed'>): number {
+/** Returns how much longer to wait for an unresponsive node. */
+function getRemainingWaitMs(
+  { answers, since }: NodeView,
+  { respondsUnformed }: Pick<Recipe, 'respondsUnformed'>,
+): number {
   const listens = respondsUnformed === true || answers.asking === true || answers.observedAt !== null;
-  if (listens) return responseTimeout;
+  if (listens) return responseTimeoutMs;
   const now = Date.now();
-  return (since ?? now) + responseTimeout - now;
+  return (since ?? now) + responseTimeoutMs - now;
 }

@@ -18,32 +18,33 @@ import { readNewest, writeEverywhere } from './node-records.ts';
 import { knownRecipeOf } from '../../recipes/catalogue.ts';
 
 /**
- * Stores which of the actions after a deploy have run. A label of the lab lists the actions, but labels cannot be
- * changed. So their states are in this file on every node. It is outside of `/var/lib/lxd` etc., because these folders
- * belong to the products.
+ * The file on every node that records which follow-up actions (those after a deploy) have run. A label of the lab lists
+ * the actions, but labels cannot be changed, so their states need a file. It is outside `/var/lib/lxd` and the like,
+ * because those folders belong to the products.
  */
 const path = '/var/lib/quorate/follow-ups.json';
 
 const schema = v.object({
-  /** Increases with each change. A node that missed a change has a lower number. */
+  /** A sequence number that increases with each change. A node that missed a change has a lower number. */
   seq: v.pipe(v.number(), v.integer()),
   states: v.array(v.picklist(followUpStates)),
 });
 
-/** The actions after the deploy of a lab, with their states. */
+/** The follow-up actions of a lab's deploy, with their states. */
 export interface FollowUpList {
   readonly request: LabRequest;
   readonly actions: readonly FollowUp[];
-  /** Of the latest change. */
+  /** The sequence number of the latest stored change. */
   readonly seq: number;
 }
 
-/** Milliseconds for a lab to say whether it is complete. */
-const inspectTimeout = 10_000;
+/** How long to wait for the inspection that shows whether a lab is complete. */
+const inspectTimeoutMs = 10_000;
 
 /**
- * The states as stored on the nodes. They are written as soon as the nodes run, and are lost with their containers. So
- * if the lab is complete, but no node has the file, the states are unknown.
+ * Reads a lab's follow-up actions, with the states stored on its nodes. The states are written as soon as the nodes
+ * run, and are lost with their containers. So if the lab is complete but no node has the file, every state is
+ * 'unknown'.
  */
 export async function readFollowUps(
   { labs, engine, recipes }: Pick<RunsDeps, 'labs' | 'engine' | 'recipes'>,
@@ -56,16 +57,16 @@ export async function readFollowUps(
   const recipe = knownRecipeOf(recipes, request, found);
   const stored = await readNewest(engine, found, path, schema);
   const isUnknown = stored === null && (await couldHaveStarted({ labs, engine }, lab, found, recipe?.upgrade?.image));
-  const known = recipe === undefined ? [] : actionsToFollow(recipe.info);
+  const knownActions = recipe === undefined ? [] : actionsToFollow(recipe.info);
   const states = actions.map((action, index) => ({
     ...action,
-    title: known.find(({ id }) => id === action.do)?.title ?? action.do,
+    title: knownActions.find(({ id }) => id === action.do)?.title ?? action.do,
     state: stored?.states[index] ?? (isUnknown ? 'unknown' : 'todo'),
   }));
   return { request, actions: states, seq: stored?.seq ?? 0 };
 }
 
-/** The actions of a lab that does not exist yet. */
+/** Returns the follow-up actions of a lab that does not exist yet, all in the state 'todo'. */
 export function newFollowUps(request: LabRequest): FollowUpList {
   const actions = (request.then ?? []).map((action) => ({ ...action, title: action.do, state: 'todo' as const }));
   return { request, actions, seq: 0 };
@@ -81,7 +82,7 @@ export async function writeStates(
 }
 
 /**
- * Reads the states before a container is replaced, which could be the last one that has them.
+ * Reads the states before a container is replaced, since it could be the last one that has them.
  * @returns a function that writes them to all nodes afterwards. If that fails on all nodes, the states are lost
  */
 export async function preserveStates(
@@ -96,7 +97,8 @@ export async function preserveStates(
 }
 
 /**
- * Whether an action could have been started although no node has the states. Impossible if the lab was never set up.
+ * Whether a follow-up action could have been started although no node has the states. That is impossible if the lab was
+ * never fully deployed.
  */
 async function couldHaveStarted(
   { labs, engine }: Pick<RunsDeps, 'labs' | 'engine'>,
@@ -110,39 +112,40 @@ async function couldHaveStarted(
     const next = { folder: nextImage, tag: `quorate/${nextImage}:any` };
     if (nodesWithImage(nodes, await engine.images.list(), next).length > 0) return true;
   }
-  // Recreated by a run that was killed before it could write the states.
+  // The node was recreated by a run that was killed before it could write the states.
   if (nodes.some(({ labels }) => labels[label.again] !== undefined)) return true;
   if (nodes.some(({ state }) => state === 'created')) return false;
-  return (await labs.inspect(lab, { timeout: inspectTimeout })).state !== 'incomplete';
+  return (await labs.inspect(lab, { timeout: inspectTimeoutMs })).state !== 'incomplete';
 }
 
 /**
- * The index of the action that `quorate finish` continues with.
- * @param from number of the action that the user chose, starting with 1; one more than there are actions skips all
+ * Returns the index of the follow-up action that `quorate finish` continues with.
+ * @param from the number of the action that the user chose, starting at 1; one more than the number of actions skips
+ *   them all
  * @throws LabError 'input/invalid' with field `from` if there is no such action, or if the user must choose one because
  *   an action was interrupted or the states are unknown
  */
 export function firstToRun({ request, actions }: FollowUpList, from: number | undefined): number {
   const refuse = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'from', fix });
   const count = actions.length;
-  const finish = (at: number) => quoted(request.name, { do: 'finish', from: at });
+  const finishCommand = (at: number) => quoted(request.name, { do: 'finish', from: at });
   if (from !== undefined) {
     if (from >= 1 && from <= count + 1) return from - 1;
     throw count === 0
       ? refuse(`${request.name} has no actions after the deploy.`, 'Leave out `--from`.')
       : refuse(`There is no action ${from}.`, `Use 1 to ${count}, or ${count + 1} to skip all.`);
   }
-  const begun = actions.findIndex(({ state }) => state === 'begun');
-  if (begun >= 0) {
+  const interruptedIndex = actions.findIndex(({ state }) => state === 'begun');
+  if (interruptedIndex >= 0) {
     throw refuse(
-      `"${actions[begun]?.title}" was interrupted. It is unknown how much of it was done.`,
-      `To repeat it: ${finish(begun + 1)}. To skip it: ${finish(begun + 2)}`,
+      `"${actions[interruptedIndex]?.title}" was interrupted. It is unknown how much of it was done.`,
+      `To repeat it: ${finishCommand(interruptedIndex + 1)}. To skip it: ${finishCommand(interruptedIndex + 2)}`,
     );
   }
   if (actions.some(({ state }) => state === 'unknown')) {
     throw refuse(
       `It is unknown which actions ran after the deploy: ${actions.map(({ title }) => title).join(', ')}.`,
-      `Choose where to continue, from 1 to ${count}, e.g. ${finish(1)}. To skip all: ${finish(count + 1)}`,
+      `Choose where to continue, from 1 to ${count}, e.g. ${finishCommand(1)}. To skip all: ${finishCommand(count + 1)}`,
     );
   }
   const next = actions.findIndex(({ state }) => state === 'todo');

@@ -3,14 +3,14 @@ import type { Engine } from '../../../engines/engine.ts';
 import type { Found } from '../../../engines/found.ts';
 
 /**
- * What changes about a lab cannot be a label. It is a JSON file on every node, with a number that increases with each
- * change.
+ * Mutable state of a lab. Labels cannot be changed, so such state is stored as a JSON file on every node. `seq`
+ * increases with each change, and identifies the newest copy.
  */
 interface NodeRecord {
   readonly seq: number;
 }
 
-/** @throws LabError if this fails on all nodes */
+/** Writes a record to `path` on every node of the lab. @throws LabError only if this fails on all nodes */
 export async function writeEverywhere(
   engine: Pick<Engine, 'list' | 'copyInto'>,
   lab: string,
@@ -26,7 +26,9 @@ export async function writeEverywhere(
   if (failed !== undefined && written.every(({ status }) => status === 'rejected')) throw failed.reason;
 }
 
-/** The latest one on any node that can be read. Null if there is none. */
+/**
+ * Reads a record from all nodes that can be read, and returns the one with the highest `seq`, or null if there is none.
+ */
 export async function readNewest<T extends NodeRecord>(
   engine: Pick<Engine, 'copyFrom'>,
   { nodes }: Pick<Found, 'nodes'>,
@@ -37,7 +39,7 @@ export async function readNewest<T extends NodeRecord>(
     try {
       return [v.parse(schema, JSON.parse(Buffer.from(content).toString('utf8')))];
     } catch {
-      // Only partly written. The other nodes have it, too.
+      // Ignore a partly written file. The other nodes have the record too.
       return [];
     }
   };

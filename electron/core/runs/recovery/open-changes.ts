@@ -7,21 +7,21 @@ import { labRecordFiles, type LabRecords } from '../../../lib/state/lab-records.
 
 const names = v.pipe(v.array(v.string()), v.readonly());
 
-const record = v.object({
-  /** Of its run. */
+const openChangeSchema = v.object({
+  /** The title of the change's run. */
   title: v.string(),
   /**
-   * The ids of the containers that the lab has from its point of no return. With any others, it has not got there, or
-   * the user has gone on.
+   * The ids of the containers that the lab has once the change is past its point of no return. If the lab has any other
+   * set, the change never got that far or the user has moved on, and the record does not apply.
    */
   containers: names,
   /**
-   * The containers that a recovery deletes last. One whose state has changed after `since` may have new writes, which
-   * voids the record.
+   * The containers that a quorum recovery deletes last. If the state of one has changed after `since`, it may have new
+   * writes, which invalidates the record.
    */
   retained: v.optional(v.array(v.object({ id: v.string(), since: v.nullable(v.number()) }))),
   rest: v.variant('do', [
-    /** `old`: the id of the container that is replaced. */
+    /** `rest` describes what remains to be done. `old` is the id of the container that is being replaced. */
     v.object({ do: v.literal('replace-member'), node: v.string(), old: v.optional(v.string()) }),
     v.object({
       do: v.literal('action'),
@@ -34,52 +34,58 @@ const record = v.object({
   ]),
 });
 
-/** A change that cannot be undone from some point on, so that `finish` has to complete it. */
-export type OpenChange = v.InferOutput<typeof record>;
+/**
+ * The record of a change in progress that cannot be undone after a certain point, so that `quorate finish` must
+ * complete it if it is interrupted.
+ */
+export type OpenChange = v.InferOutput<typeof openChangeSchema>;
 
-/** The ids of a lab's containers, without those of some nodes. */
+/** Lists the sorted ids of a lab's containers, leaving out those of the nodes in `without`. */
 export const containersOf = ({ nodes }: Pick<Found, 'nodes'>, without: readonly string[] = []): readonly string[] =>
   nodes.flatMap(({ node, id }) => (without.includes(node) ? [] : id)).toSorted();
 
-/** A time that differs after each start of a node. */
+/** Returns a timestamp that changes with each start of a node, or null if the engine reports none. */
 export const changedAt = ({ since, lastStartedAt }: FoundNode): number | null => since ?? lastStartedAt ?? null;
 
-/** Whether a change has yet to delete this container, or has created it. */
-function isPartOf({ retained = [], rest }: OpenChange, found: FoundNode): boolean {
+/** Whether the change has yet to delete this container, or has created it. */
+function isAffectedByChange({ retained = [], rest }: OpenChange, found: FoundNode): boolean {
   const { id, node } = found;
   if (rest.do === 'replace-member') return node === rest.node && rest.old !== undefined && id !== rest.old;
   return retained.some((one) => one.id === id && one.since === changedAt(found));
 }
 
 /**
- * The changes that have not ended, as a file for each lab. The lock of a lab keeps two processes from writing one at
- * the same time.
+ * Stores the record of each lab's unfinished change, in one file per lab. The lab's lock keeps two processes from
+ * writing the same file at once.
  */
 export class OpenChanges {
   readonly #records: LabRecords<OpenChange>;
 
-  /** @param state the user's state folder */
-  constructor(state: string) {
-    this.#records = labRecordFiles(join(state, 'changes'));
+  /** @param stateFolder the user's state folder */
+  constructor(stateFolder: string) {
+    this.#records = labRecordFiles(join(stateFolder, 'changes'));
   }
 
-  /** The record of a lab, whether or not it still applies. */
+  /** Returns the stored record of a lab, whether or not it still applies, or null if there is none. */
   async stored(lab: string): Promise<OpenChange | null> {
-    const read = v.safeParse(record, await this.#records.read(lab));
-    return read.success ? read.output : null;
+    const parsed = v.safeParse(openChangeSchema, await this.#records.read(lab));
+    return parsed.success ? parsed.output : null;
   }
 
-  /** Null if the lab has none that is past its point of no return. @param find is only called if there is a record */
+  /**
+   * Returns the lab's unfinished change if it is past its point of no return, otherwise null.
+   * @param find lists the lab's nodes. It is called only if there is a record
+   */
   async of(lab: string, find: () => Promise<Pick<Found, 'nodes'>>): Promise<OpenChange | null> {
     const change = await this.stored(lab);
     if (change === null) return null;
-    const nodes = (await find()).nodes.filter((node) => !isPartOf(change, node));
+    const nodes = (await find()).nodes.filter((node) => !isAffectedByChange(change, node));
     return containersOf({ nodes }).join() === change.containers.join() ? change : null;
   }
 
   /**
-   * The node of a replacement that has ended before its container was removed, or null. It may have left its cluster by
-   * then.
+   * Returns the node of a replacement that was interrupted before the old container was removed, or null. That node may
+   * already have left its cluster.
    */
   async notYetRemoved(lab: string, find: () => Promise<Pick<Found, 'nodes'>>): Promise<string | null> {
     const rest = (await this.stored(lab))?.rest;
@@ -87,7 +93,7 @@ export class OpenChanges {
     return (await find()).nodes.some(({ id }) => id === rest.old) ? rest.node : null;
   }
 
-  /** @throws Error of the file system */
+  /** Stores the record of a lab's change. @throws Error of the file system */
   note(lab: string, change: OpenChange): Promise<void> {
     return this.#records.write(lab, change);
   }
@@ -97,7 +103,7 @@ export class OpenChanges {
   }
 }
 
-/** The warning about such a change, when no process runs it any more. */
+/** Builds the warning about an unfinished change that no process is running any more. */
 export const interruptedWarning = (lab: string, { title }: OpenChange): Warning => ({
   code: 'change/interrupted',
   message: `"${title}" has not run to its end.`,

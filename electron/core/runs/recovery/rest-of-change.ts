@@ -7,15 +7,18 @@ import type { RunPlan } from '../run-plan.ts';
 import { inspectLab } from '../read-lab.ts';
 
 /**
- * Before a run changes a lab. A record that does not apply now is removed, since this run could make it apply by
- * chance.
+ * Stores the plan's record of an unfinished change, if it has one, before the run starts. Otherwise removes a stored
+ * record that does not apply now, since this run could make it apply by chance.
  */
 export async function noteOpenChange({ openChanges, labs }: RunsDeps, lab: string, { open }: RunPlan): Promise<void> {
   if (open !== undefined) await openChanges?.note(lab, open);
   else if ((await openChanges?.of(lab, () => labs.find(lab))) === null) await openChanges?.forget(lab);
 }
 
-/** What `finish` does after a change that was interrupted past its point of no return. Null if there was none. */
+/**
+ * Plans what `quorate finish` does to complete a change that was interrupted past its point of no return. Returns null
+ * if there is no such change.
+ */
 export async function planRest(deps: RunsDeps, plans: Plans, lab: string): Promise<RunPlan | null> {
   const { rest, title = '' } = (await deps.openChanges?.of(lab, () => deps.labs.find(lab))) ?? {};
   switch (rest?.do) {
@@ -33,7 +36,9 @@ export async function planRest(deps: RunsDeps, plans: Plans, lab: string): Promi
 }
 
 /**
- * A node that a replacement has taken out of a cluster cannot come back with its data. The guard judges the rest again.
+ * Handles a replacement that was interrupted after the node had left its cluster, but before its container was removed.
+ * Such a node cannot rejoin with its data, so the replacement is planned again, including its guard. Returns null if
+ * the node is still a member.
  */
 async function planHalfRemoved(deps: RunsDeps, plans: Plans, lab: string): Promise<RunPlan | null> {
   const node = (await deps.openChanges?.notYetRemoved(lab, () => deps.labs.find(lab))) ?? null;

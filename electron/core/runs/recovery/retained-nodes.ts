@@ -10,28 +10,32 @@ import type { RunsDeps } from '../deps.ts';
 import { inspectTimeout } from '../read-lab.ts';
 import { changedAt, containersOf } from './open-changes.ts';
 
-// The recovery of a quorum deletes the lost nodes last. Until then, its record keeps them from coming back as a second
-// cluster.
+// A quorum recovery rebuilds a cluster from one survivor, and deletes the lost nodes last. Until then these nodes are
+// "retained", and the recovery's record keeps them from coming back as a second cluster.
 
 type Deps = Pick<RunsDeps, 'labs' | 'openChanges'>;
 
-async function openRecovery({ labs, openChanges }: Deps, lab: string) {
-  const open = await openChanges?.of(lab, () => labs.find(lab));
-  if (open?.rest.do !== 'action') return null;
+/** Returns the lab's unfinished recovery, with the abandoned nodes that still exist, or null if there is none. */
+async function findOpenRecovery({ labs, openChanges }: Deps, lab: string) {
+  const recovery = await openChanges?.of(lab, () => labs.find(lab));
+  if (recovery?.rest.do !== 'action') return null;
   const { nodes } = await labs.find(lab);
-  const retained = open.rest.gaveUp.filter((name) => nodes.some(({ node }) => node === name));
-  return { ...open.rest, title: open.title, retained };
-}
-
-/** The nodes that an interrupted run of the same action has given up. */
-export async function resumed(deps: Deps, lab: string, asked: ActionInput): Promise<Pick<ActionRequest, 'gaveUp'>> {
-  const open = await openRecovery(deps, lab);
-  return open?.action === asked.action && open.node === (asked.node ?? null) ? { gaveUp: open.gaveUp } : {};
+  const retained = recovery.rest.gaveUp.filter((name) => nodes.some(({ node }) => node === name));
+  return { ...recovery.rest, title: recovery.title, retained };
 }
 
 /**
- * For an action that gives up nodes, stores its record before the first command. The guard has passed by then, so
- * `finish` does not ask it again.
+ * If an interrupted run of the same action exists, returns the nodes that it has abandoned (`gaveUp`), so that the new
+ * run resumes it.
+ */
+export async function resumed(deps: Deps, lab: string, input: ActionInput): Promise<Pick<ActionRequest, 'gaveUp'>> {
+  const recovery = await findOpenRecovery(deps, lab);
+  return recovery?.action === input.action && recovery.node === (input.node ?? null) ? { gaveUp: recovery.gaveUp } : {};
+}
+
+/**
+ * For an action that abandons nodes, inserts a step that stores the recovery's record before the first command. The
+ * guard has passed by then, so `quorate finish` does not run it again.
  */
 export function withRecoveryRecord(
   { engine, openChanges }: RunsDeps,
@@ -55,8 +59,8 @@ export function withRecoveryRecord(
       rest: { do: 'action', action, node: node ?? null, gaveUp, settings },
     });
   };
-  const first = steps.findIndex((step) => step.kind === 'commands' && !isCheck(step));
-  return steps.toSpliced(first, 0, {
+  const firstChangeIndex = steps.findIndex((step) => step.kind === 'commands' && !isCheck(step));
+  return steps.toSpliced(firstChangeIndex, 0, {
     kind: 'work',
     id: 'record',
     title: 'Record the start of the recovery',
@@ -66,31 +70,31 @@ export function withRecoveryRecord(
   });
 }
 
-/** See `RunPlan.advice`. */
+/** Returns the advice after a failed recovery, or null if none is in progress; see `RunPlan.advice`. */
 export async function recoveryAdvice(deps: Deps, lab: string): Promise<string | null> {
-  const { retained } = (await openRecovery(deps, lab)) ?? {};
+  const { retained } = (await findOpenRecovery(deps, lab)) ?? {};
   if (retained === undefined) return null;
-  const kept = `${listed(retained)} still ${plural(retained.length, 'has its disk', 'have their disks')}. `;
-  return `${retained.length === 0 ? '' : kept}Once the cause is repaired, ${quoted(lab, { do: 'finish' })} completes the recovery.`;
+  const retainedText = `${listed(retained)} still ${plural(retained.length, 'has its disk', 'have their disks')}. `;
+  return `${retained.length === 0 ? '' : retainedText}Once the cause is repaired, ${quoted(lab, { do: 'finish' })} completes the recovery.`;
 }
 
 /**
- * A new container would void the record.
+ * Refuses to add a node during a recovery, because a new container would invalidate its record.
  * @throws LabError 'input/invalid' while a recovery still has nodes to delete
  */
 export async function refuseDuringRecovery(deps: Deps, lab: string): Promise<void> {
-  const open = await openRecovery(deps, lab);
-  if (open === null || open.retained.length === 0) return;
-  throw new LabError('input/invalid', `No node can join, because "${open.title}" has not run to its end.`, {
+  const recovery = await findOpenRecovery(deps, lab);
+  if (recovery === null || recovery.retained.length === 0) return;
+  throw new LabError('input/invalid', `No node can join, because "${recovery.title}" has not run to its end.`, {
     field: 'node',
     fix: `Complete it first: ${quoted(lab, { do: 'finish' })}`,
   });
 }
 
 /**
- * The guard in front of bringing back nodes that a recovery has given up. While the survivor is unchanged, that is the
- * rollback.
- * @throws LabError 'input/invalid' if the survivor already goes on without them
+ * Checks that starting nodes which a recovery has abandoned would not create a second cluster. While the survivor is
+ * unchanged, starting them is allowed: it is how the recovery is rolled back.
+ * @throws LabError 'input/invalid' if the survivor already runs without them
  */
 export async function refuseSecondCluster(
   deps: Deps,
@@ -98,14 +102,16 @@ export async function refuseSecondCluster(
   returning: readonly string[],
   howToForce: string,
 ): Promise<void> {
-  const open = await openRecovery(deps, lab);
-  const nodes = returning.filter((node) => open?.retained.includes(node));
-  const survivor = open?.node ?? null;
+  const recovery = await findOpenRecovery(deps, lab);
+  const nodes = returning.filter((node) => recovery?.retained.includes(node));
+  const survivor = recovery?.node ?? null;
   if (survivor === null || nodes.length === 0) return;
   const { databases } = await deps.labs.inspect(lab, { timeout: inspectTimeout });
   const separate = databases.find((database) => {
-    const own = replicaOn(database, survivor);
-    return own?.answers === true && (own.leads === true || (hasVotes(database) && own.servers.length === 1));
+    const replica = replicaOn(database, survivor);
+    return (
+      replica?.answers === true && (replica.leads === true || (hasVotes(database) && replica.servers.length === 1))
+    );
   });
   if (separate === undefined) return;
   throw new LabError(

@@ -11,17 +11,20 @@ import { knownRecipeOf } from '../../recipes/catalogue.ts';
 import { commandsStep, on } from '../../recipes/commands.ts';
 import { dataTimeoutMs, oneLoadAtATime } from '../../recipes/data/data.ts';
 
-/** Milliseconds for an idle node to say so, also on a busy machine. */
-const idleTimeout = 1500;
+/**
+ * How long an idle node may take to confirm that it is idle, even on a busy machine. A node that takes longer counts as
+ * busy.
+ */
+const idleTimeoutMs = 1500;
 
-/** Milliseconds for the step. The command has its own, shorter limit. */
-const stepTimeout = 190_000;
+/** The timeout of the waiting step. Its command has its own, shorter timeout. */
+const stepTimeoutMs = 190_000;
 
 /**
- * Plans a change of a lab. Commands keep running in the nodes after their backend was killed. A plan that is made
- * meanwhile could repeat them, or be refused because of them. So if there are any, the run starts with a step that
- * waits for them, and makes the actual plan afterwards.
- * @param run the run's kind, lab and title until then
+ * Calls `plan` once the lab's nodes are idle. Commands keep running in the nodes after the backend that started them
+ * was killed, and a plan made in the meantime could repeat them or be refused because of them. So if there are any, the
+ * run starts with a step that waits for them, and makes the actual plan afterwards.
+ * @param run the kind, lab and title that the run has until then
  */
 export async function planWhenIdle(
   { engine, labs, recipes, openChanges }: Pick<RunsDeps, 'engine' | 'labs' | 'recipes' | 'openChanges'>,
@@ -29,14 +32,17 @@ export async function planWhenIdle(
   plan: () => Promise<RunPlan>,
 ): Promise<RunPlan> {
   const found = await labs.find(run.lab);
-  const step = await waitStep(engine, knownRecipeOf(recipes, labelledRequest(run.lab, found), found), found);
-  const open = await openChanges?.of(run.lab, () => Promise.resolve(found));
-  const steps = [...(open?.rest.do === 'load-data' ? [loadStep(found)] : []), ...(step === null ? [] : [step])];
+  const step = await planWaitForCommands(engine, knownRecipeOf(recipes, labelledRequest(run.lab, found), found), found);
+  const openChange = await openChanges?.of(run.lab, () => Promise.resolve(found));
+  const steps = [
+    ...(openChange?.rest.do === 'load-data' ? [waitForLoadStep(found)] : []),
+    ...(step === null ? [] : [step]),
+  ];
   if (steps.length === 0) return plan();
   return { ...run, steps, replan: () => Promise.resolve(steps), becomes: plan, closeTerminals: () => 0 };
 }
 
-function loadStep({ nodes }: Pick<Found, 'nodes'>): StepOf<'commands'> {
+function waitForLoadStep({ nodes }: Pick<Found, 'nodes'>): StepOf<'commands'> {
   const chains = nodes.filter(({ state }) => state === 'running').map(({ node }) => [oneLoadAtATime(on(node, 'true'))]);
   return commandsStep('rest-of-load', 'Wait for the end of the interrupted load', chains, {
     timeout: dataTimeoutMs,
@@ -44,8 +50,11 @@ function loadStep({ nodes }: Pick<Found, 'nodes'>): StepOf<'commands'> {
   });
 }
 
-/** Null if no commands are running. Ignores nodes that cannot be asked: the actual plan deals with them. */
-async function waitStep(
+/**
+ * Builds the step that waits for commands still running in the nodes, or returns null if there are none. Nodes that
+ * cannot be queried are ignored: the actual plan deals with them.
+ */
+async function planWaitForCommands(
   engine: Pick<Engine, 'exec'>,
   recipe: Pick<Recipe, 'waitUntilIdle'> | undefined,
   { nodes }: Pick<Found, 'nodes'>,
@@ -53,28 +62,28 @@ async function waitStep(
   if (recipe?.waitUntilIdle === undefined) return null;
   const { waitUntilIdle } = recipe;
   const members = nodes.filter(({ state, labels }) => state === 'running' && auxiliaryRole(labels) === null);
-  const asked = members.map(async ({ id, node }) => {
+  const checks = members.map(async ({ id, node }) => {
     try {
-      const words = known(waitUntilIdle(node).words, new Map());
-      return (await engine.exec(id, words, { timeout: idleTimeout })).timedOut ? [node] : [];
+      const argv = known(waitUntilIdle(node).words, new Map());
+      return (await engine.exec(id, argv, { timeout: idleTimeoutMs })).timedOut ? [node] : [];
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       return [];
     }
   });
-  const busy = (await Promise.all(asked)).flat().toSorted();
+  const busy = (await Promise.all(checks)).flat().toSorted();
   if (busy.length === 0) return null;
   return {
     kind: 'commands',
     id: 'rest',
     title: 'Wait for running commands',
     note: 'They were started before this run. Its steps are planned when they have ended.',
-    timeout: stepTimeout,
+    timeout: stepTimeoutMs,
     chains: busy.map((node) => [waitUntilIdle(node)]),
     explain: (output, { node }) => {
-      const last = output.trim().split('\n').at(-1) ?? '';
+      const lastLine = output.trim().split('\n').at(-1) ?? '';
       return {
-        message: last === '' ? `${node} does not respond.` : `A command is still running on ${node}: ${last}`,
+        message: lastLine === '' ? `${node} does not respond.` : `A command is still running on ${node}: ${lastLine}`,
         fix: `Wait until it has ended, or end it in a terminal of ${node}. Then try again.`,
       };
     },

@@ -15,12 +15,13 @@ export interface BeforeStart {
   readonly lab: string;
   readonly recipe: Pick<Recipe, 'startsActive'> & { readonly info: Pick<Recipe['info'], 'databases' | 'actions'> };
   readonly nodes: readonly Pick<FoundNode, 'id' | 'node' | 'state'>[];
-  /** Null if no node runs. */
+  /** The lab's current view, or null if no node is running. */
   readonly view: Pick<LabView, 'databases' | 'nodes'> | null;
 }
 
 /**
- * Keeps a node stopped that would take writes beside another one, because it does not know that it was replaced.
+ * Refuses to start stopped nodes if one of them would come up as a second primary, because it does not know that
+ * another node was promoted in its place.
  * @throws LabError 'input/invalid' with field `lab`
  */
 export async function refuseSecondActive(engine: Pick<NodeAccess, 'copyFrom'>, before: BeforeStart): Promise<void> {
@@ -29,28 +30,30 @@ export async function refuseSecondActive(engine: Pick<NodeAccess, 'copyFrom'>, b
     .filter(({ state }) => state !== 'created')
     .toSorted((a, b) => a.node.localeCompare(b.node, 'en', { numeric: true }));
   const stopped = nodes.filter(({ state }) => state === 'stopped').map(({ node }) => node);
-  const byFiles = await Promise.all(nodes.map(({ id }) => activeByFiles(engine, recipe, id)));
+  const activeDatabasesByNode = await Promise.all(nodes.map(({ id }) => activeByFiles(engine, recipe, id)));
   for (const info of recipe.info.databases) {
     const database = view?.databases.find(({ id }) => id === info.id);
-    const isByHand = database !== undefined && !hasVotes(database) && database.promotedBy === undefined;
-    // Without it, a stopped node can come back in any role.
-    const known = isByHand && recipe.startsActive === undefined ? [] : byFiles;
-    const claims = nodes.map(({ node }, at) => {
+    const hasManualFailover = database !== undefined && !hasVotes(database) && database.promotedBy === undefined;
+    // With manual failover and no `startsActive` in the recipe, a stopped node can come back in any role, so its role
+    // is unknown.
+    const knownActive = hasManualFailover && recipe.startsActive === undefined ? [] : activeDatabasesByNode;
+    const claims = nodes.map(({ node }, index) => {
       const replica = replicaOn(database, node);
-      const isActive = responds(database, node) ? replica?.leads : known[at]?.includes(info.id);
-      return { node, isActive, wasPromoted: at > 0 || (replica?.term ?? 1) > 1 };
+      const isActive = responds(database, node) ? replica?.leads : knownActive[index]?.includes(info.id);
+      return { node, isActive, wasPromoted: index > 0 || (replica?.term ?? 1) > 1 };
     });
     const active = claims.filter(({ isActive }) => isActive === true);
-    // Not every engine can read a stopped node. Without a promotion, it is still the backup that it was made as.
+    // Not every engine can read a stopped node's files. A node of unknown role is a risk only after a promotion;
+    // otherwise it is still the standby that it was created as.
     const unknown = active.some(({ wasPromoted }) => wasPromoted)
       ? claims.filter(({ isActive }) => isActive === undefined)
       : [];
-    const all = [...active, ...unknown].map(({ node }) => node);
-    const second = all.find((node) => stopped.includes(node));
-    if (second === undefined || all.length < 2) continue;
+    const possiblyActive = [...active, ...unknown].map(({ node }) => node);
+    const second = possiblyActive.find((node) => stopped.includes(node));
+    if (second === undefined || possiblyActive.length < 2) continue;
     const others = active.map(({ node }) => node).filter((node) => node !== second);
     const conflict = { second, others, isCertain: active.some(({ node }) => node === second) };
-    throw refusal(lab, info, conflict, view && bringBack(view, conflict.second, recipe.info.actions));
+    throw secondActiveError(lab, info, conflict, view && bringBack(view, conflict.second, recipe.info.actions));
   }
 }
 
@@ -60,11 +63,11 @@ interface Conflict {
   readonly isCertain: boolean;
 }
 
-function refusal(
+function secondActiveError(
   lab: string,
   { traits: { words }, short }: DatabaseInfo,
   { second, others, isCertain }: Conflict,
-  safeWay: Remedy | null,
+  safeRemedy: Remedy | null,
 ): LabError {
   const role = words.leaders === undefined ? `${words.leader} server` : words.leader;
   const beside = others.length === 0 ? '' : `, beside ${listed(others)}`;
@@ -74,8 +77,8 @@ function refusal(
     {
       field: 'lab',
       fix:
-        safeWay !== null
-          ? `Bring it back as a ${words.follower} (${quoted(lab, safeWay)}), and then finish the lab.`
+        safeRemedy !== null
+          ? `Bring it back as a ${words.follower} (${quoted(lab, safeRemedy)}), and then finish the lab.`
           : `While no client writes, start it yourself (${quoted(lab, { do: 'start', nodes: [second] })}), make the older of the two a ${words.follower}, and then finish the lab.`,
     },
   );

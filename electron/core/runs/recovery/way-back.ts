@@ -6,18 +6,19 @@ import { isOfProof, mustRestore } from '../snapshots/of-proofs.ts';
 import { planRestore, removeStep } from '../snapshots/restore.ts';
 
 /**
- * What `finish` does after an interrupted restore or proof. The lab goes back to the snapshot if it must, so nodes that
- * were stopped then stay stopped. Null if there was neither.
+ * Plans what `quorate finish` does after an interrupted restore or proof. If necessary the lab is restored from the
+ * snapshot, so nodes that were stopped when it was taken stay stopped. Returns null if neither was interrupted.
  */
 export async function planWayBack(deps: RunsDeps, lab: string): Promise<RunPlan | null> {
   const snapshots = await deps.engine.snapshots.list(lab);
   const snapshot = snapshots.find(({ underWay }) => underWay === 'restore') ?? snapshots.find(isOfProof);
   if (snapshot === undefined) return null;
   const title = finishRestoreTitle(lab, snapshot.name);
-  // A proof kills nothing before its snapshot is taken, or after it has begun to remove it. It also notes each kill.
-  const isUntouched =
+  // No restore is needed if the proof has killed nothing, which holds before its snapshot is complete and after it has
+  // begun to remove it, or if it recorded each kill, so that the kill can be undone directly.
+  const canSkipRestore =
     isOfProof(snapshot) && (snapshot.underWay === 'take' || !isComplete(snapshot) || !mustRestore(snapshot));
-  if (!isUntouched) return { ...(await planRestore(deps, lab, snapshot.name)), title };
+  if (!canSkipRestore) return { ...(await planRestore(deps, lab, snapshot.name)), title };
   const steps = [removeStep(deps.engine, snapshot)];
   return {
     kind: 'restore-snapshot',

@@ -4,8 +4,8 @@ import { isRunning } from '../../../lib/is-alive.ts';
 import { parseRecord } from './record.ts';
 
 /**
- * The snapshot of a lab that a process of this machine is taking now. One whose process was killed has left real
- * faults.
+ * Finds the snapshot of a lab that a process on this machine is taking right now, or returns null. A snapshot whose
+ * process was killed does not count: the nodes that it left paused are a real fault.
  */
 export async function beingTaken(engine: Pick<Engines, 'snapshots'>, lab: string): Promise<Taking | null> {
   for (const { name, underWay, record } of await engine.snapshots.list(lab, { onlyRecords: true })) {

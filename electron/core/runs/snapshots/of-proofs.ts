@@ -9,12 +9,14 @@ import { parseRecord } from './record.ts';
 
 type SnapshotEngine = Pick<Engines, 'snapshots'>;
 
-/** Whether a proof took this snapshot. That proof has not ended, or it would have removed it. */
+/**
+ * Whether a proof took this snapshot. If so, the proof has not finished, because it removes its snapshot at the end.
+ */
 export const isOfProof = ({ record }: FoundSnapshot): boolean => parseRecord(record)?.proof !== undefined;
 
 /**
- * Whether `finish` has to restore this snapshot: a restore was interrupted, or a released version has left no other way
- * back from its proof.
+ * Whether `quorate finish` must restore this snapshot: either a restore was interrupted, or it belongs to a proof by an
+ * earlier release, which did not record its kills and so cannot be undone in any other way.
  */
 export const mustRestore = ({ record, underWay }: FoundSnapshot): boolean => {
   const proof = parseRecord(record)?.proof;
@@ -22,8 +24,8 @@ export const mustRestore = ({ record, underWay }: FoundSnapshot): boolean => {
 };
 
 /**
- * The proof of a lab that has not ended. Only for a lab without a run in this process: a proof of this process counts
- * as interrupted.
+ * Finds the unfinished proof of a lab through its snapshot, or returns null. Call it only for a lab without a run in
+ * this process, because a proof of this process is reported as interrupted.
  */
 export async function openProofOf(engine: SnapshotEngine, lab: string): Promise<OpenProof | null> {
   const snapshot = (await engine.snapshots.list(lab, { onlyRecords: true })).find(isOfProof);
@@ -31,13 +33,14 @@ export async function openProofOf(engine: SnapshotEngine, lab: string): Promise<
   if (snapshot === undefined || proof === undefined) return null;
   const open = { snapshot: snapshot.name, restores: mustRestore(snapshot) };
   if (proof.host !== hostname()) return { ...open, state: 'elsewhere' };
-  const runs = proof.pid !== process.pid && isRunning({ ...proof, at: takenAt });
-  return { ...open, state: runs ? 'running' : 'interrupted' };
+  const isAlive = proof.pid !== process.pid && isRunning({ ...proof, at: takenAt });
+  return { ...open, state: isAlive ? 'running' : 'interrupted' };
 }
 
 /**
- * The end of a proof can restore its snapshot, which would discard any other change.
- * @param only `running`: for `finish`, which ends an interrupted proof
+ * Refuses a change while a proof is unfinished. Ending a proof can restore its snapshot, which would discard the
+ * change.
+ * @param only pass `running` to allow an interrupted proof, as `quorate finish` does, since it ends that proof
  * @throws LabError 'lab/busy'
  */
 export async function refuseDuringProof(engine: SnapshotEngine, lab: string, only?: 'running'): Promise<void> {

@@ -8,35 +8,41 @@ import type { Settled } from './settled.ts';
 import type { Owner } from '../../../lib/is-alive.ts';
 
 /**
- * Everything except the disks that is needed to restore a lab. It is stored with the snapshot as JSON. Later versions
- * of Quorate must be able to read it, so a change of this format needs a new version number and a migration.
+ * Everything needed to restore a lab, apart from its disks. It is stored with the snapshot as JSON. Later versions of
+ * Quorate must be able to read it, so a change to this format needs a new version number and a migration.
  */
 export interface SnapshotRecord {
-  /** 2 with `replaced`, so that earlier releases do not restore one node in place of the whole lab. */
+  /**
+   * The format version. It is 2 if `replaced` is set, so that earlier releases do not restore a single node in place of
+   * the whole lab.
+   */
   readonly version: 1 | 2;
-  /** It only has the disk of this node, which `member replace` keeps until the new node works. */
+  /**
+   * If set, the snapshot contains only the disk of this node, which `member replace` retains until the new node works.
+   */
   readonly replaced?: string;
-  /** Milliseconds since 1970. */
+  /** When the snapshot was taken, in epoch milliseconds. */
   readonly takenAt: number;
   readonly request: LabRequest;
   readonly networks: readonly NetworkSpec[];
   readonly nodes: readonly SavedNode[];
   readonly settled: Settled;
-  /** The faults of links that had no end. Missing if there were none. */
+  /** The link faults without an expiry that the lab had. Absent if there were none. */
   readonly links?: readonly LabLink[];
-  /** The process that has paused the nodes for it. Missing in snapshots of earlier versions. */
+  /** The process that paused the nodes to take the snapshot. Absent in snapshots from earlier versions. */
   readonly taker?: Owner;
   /**
-   * The process whose proof took it, and removes it at its end. With `notesKills`, `finish` can undo a kill without
-   * restoring it.
+   * The process whose proof took the snapshot, and removes it when the proof ends. With `notesKills`, `quorate finish`
+   * can undo a kill without restoring the snapshot.
    */
   readonly proof?: { readonly host: string; readonly pid: number; readonly notesKills?: true };
 }
 
+/** A node as it was when the snapshot was taken. */
 export interface SavedNode {
   readonly spec: NodeSpec;
   readonly state: SnapshotNode['state'];
-  /** Full names of the networks it was disconnected from. */
+  /** The full names of the networks that the node was disconnected from. */
   readonly cut: readonly string[];
 }
 
@@ -50,7 +56,10 @@ const recordSchema = v.object({
   settled: v.object({ leading: v.array(v.string()) }),
 });
 
-/** Null if there is no record, because taking the snapshot was interrupted, or if it has an unknown version. */
+/**
+ * Parses a snapshot's record. Returns null if there is none, because taking the snapshot was interrupted, or if it has
+ * an unknown version.
+ */
 export function parseRecord(text: string | null): SnapshotRecord | null {
   if (text === null) return null;
   try {
@@ -61,7 +70,10 @@ export function parseRecord(text: string | null): SnapshotRecord | null {
   }
 }
 
-/** @throws LabError 'source/unreadable' if this version of Quorate cannot read it */
+/**
+ * Like `parseSnapshotRecord`, but throws instead of returning null.
+ * @throws LabError 'source/unreadable' if this version of Quorate cannot read the record
+ */
 export function readRecord(lab: string, name: string, text: string | null): SnapshotRecord {
   const record = parseRecord(text);
   if (record !== null) return record;

@@ -9,27 +9,28 @@ import { parseRecord, type SnapshotRecord } from './record.ts';
 import { isComplete } from './snapshot-store.ts';
 import { linesOf, recordOf } from './take.ts';
 
-// A new node needs the name and the addresses of the one that it replaces, so the old disk is kept as a snapshot of
-// that one node.
+// `member replace` retains the old node's disk until the new node works. The new node needs the old one's name and
+// addresses, so the old container cannot stay, and its disk is saved as a snapshot of that one node.
 
-/** Milliseconds to copy a disk, which can hold instances and images. */
-const timeout = 900_000;
+/** How long copying a disk may take. It can hold LXD instances and images. */
+const copyTimeoutMs = 900_000;
 
 /**
- * The steps in front of removing the container of a node that is replaced. None if it has never run, or its host is
- * lost.
+ * Builds the steps that save the disk of a node before a replacement removes its container. Returns none if the node
+ * has never run, or its host is unreachable.
  */
 export function keepDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, node: string): readonly Step[] {
-  const old = lab.found.nodes.find((one) => one.node === node);
-  if (old === undefined || !['running', 'paused', 'stopped'].includes(old.state)) return [];
-  // A second attempt replaces another container, and must not overwrite the first disk.
-  const snapshot = { lab: lab.request.name, name: `old-${node}-${Math.round(old.createdAt / 1000).toString(36)}` };
-  const { nodes, ...whole } = recordOf(lab, Date.now());
-  const own = nodes
+  const oldNode = lab.found.nodes.find((one) => one.node === node);
+  if (oldNode === undefined || !['running', 'paused', 'stopped'].includes(oldNode.state)) return [];
+  // The name includes the container's creation time: a second attempt replaces another container, and must not
+  // overwrite the first disk.
+  const snapshot = { lab: lab.request.name, name: `old-${node}-${Math.round(oldNode.createdAt / 1000).toString(36)}` };
+  const { nodes, ...labRecord } = recordOf(lab, Date.now());
+  const savedNodes = nodes
     .filter(({ spec }) => spec.node === node)
     .map(({ spec }) => ({ spec, state: 'stopped' as const, cut: [] }));
-  const record: SnapshotRecord = { ...whole, version: 2, replaced: node, nodes: own };
-  const stopped = { ...lab, found: { ...lab.found, nodes: [{ ...old, state: 'stopped' as const }] } };
+  const record: SnapshotRecord = { ...labRecord, version: 2, replaced: node, nodes: savedNodes };
+  const stopped = { ...lab, found: { ...lab.found, nodes: [{ ...oldNode, state: 'stopped' as const }] } };
   const kill: Step = {
     kind: 'node',
     id: 'kill-old',
@@ -40,20 +41,20 @@ export function keepDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, node: st
     addresses: [],
   };
   return [
-    ...(old.state === 'stopped' ? [] : [kill]),
+    ...(oldNode.state === 'stopped' ? [] : [kill]),
     {
       kind: 'work',
       id: 'keep-disk',
       title: `Keep the disk of ${node} until the new node works`,
-      timeout,
+      timeout: copyTimeoutMs,
       lines: linesOf(stopped, snapshot.name, engine.traits.lines).map((line) => ({ on: 'engine', line })),
       run: async ({ signal }) => {
         await engine.snapshots.remove(snapshot);
         await engine.snapshots.begin(snapshot, JSON.stringify(record));
-        // Tells a destroy that the engine may still be saving for a killed process.
+        // The marker tells a destroy that the engine may still be saving on behalf of a killed process.
         await engine.snapshots.note(snapshot, 'take');
         try {
-          await engine.snapshots.save(old.id, snapshot, signal);
+          await engine.snapshots.save(oldNode.id, snapshot, signal);
         } finally {
           await engine.snapshots.note(snapshot, null);
         }
@@ -63,31 +64,34 @@ export function keepDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, node: st
 }
 
 /**
- * Removes the old disks and the record of a replacement, once the new node works.
- * @param only by default all nodes of the lab
+ * Removes the retained disks and the record of a replacement, once the new node works.
+ * @param only the replaced node; by default all nodes of the lab
  */
 export async function endReplacements({ engine, openChanges }: RunsDeps, lab: string, only?: string): Promise<void> {
   const found = await engine.list(lab);
-  const works = (name?: string) => found.nodes.some(({ node }) => node === name && node === (only ?? node));
+  const isReplacementPresent = (name?: string) =>
+    found.nodes.some(({ node }) => node === name && node === (only ?? node));
   for (const snapshot of await engine.snapshots.list(lab, { onlyRecords: true }))
-    if (works(parseRecord(snapshot.record)?.replaced)) await engine.snapshots.remove(snapshot);
-  const open = await openChanges?.stored(lab);
-  if (open?.rest.do === 'replace-member' && works(open.rest.node)) await openChanges?.forget(lab);
+    if (isReplacementPresent(parseRecord(snapshot.record)?.replaced)) await engine.snapshots.remove(snapshot);
+  const openChange = await openChanges?.stored(lab);
+  if (openChange?.rest.do === 'replace-member' && isReplacementPresent(openChange.rest.node))
+    await openChanges?.forget(lab);
 }
 
-/** See `RunPlan.advice`. */
+/** Returns the advice after a failed replacement, or null if no disk was retained; see `RunPlan.advice`. */
 export async function replacementAdvice({ engine }: RunsDeps, lab: string, node: string): Promise<string | null> {
-  const kept = (await engine.snapshots.list(lab)).filter(
+  const retained = (await engine.snapshots.list(lab)).filter(
     (one) => parseRecord(one.record)?.replaced === node && isComplete(one),
   );
-  const [oldest] = kept.map(({ name }) => name).toSorted();
+  const [oldest] = retained.map(({ name }) => name).toSorted();
   if (oldest === undefined) return null;
   return `The old disk of ${node} is kept as the snapshot ${oldest}. Once the cause is repaired, ${quoted(lab, { do: 'finish' })} completes the replacement.`;
 }
 
 /**
- * Restores only the replaced node. It stays stopped, so that its start passes the guard.
- * @throws LabError 'input/invalid' while the lab has a node of that name, which may have a vote
+ * Builds the steps that restore only the replaced node from its retained disk. The node stays stopped, so that starting
+ * it later goes through the guard.
+ * @throws LabError 'input/invalid' while the lab has a node of that name, which may be a voter
  */
 export async function restoreDiskSteps(
   { engine, openChanges }: RunsDeps,
@@ -111,8 +115,8 @@ export async function restoreDiskSteps(
       timeout: 30_000,
       lines: [],
       run: async () => {
-        const open = await openChanges?.stored(lab);
-        if (open?.rest.do === 'replace-member' && open.rest.node === node) await openChanges?.forget(lab);
+        const openChange = await openChanges?.stored(lab);
+        if (openChange?.rest.do === 'replace-member' && openChange.rest.node === node) await openChanges?.forget(lab);
       },
     },
     { kind: 'networks', id: 'networks', title: 'Create the networks', timeout: 60_000, networks },
@@ -120,7 +124,7 @@ export async function restoreDiskSteps(
       kind: 'nodes',
       id: 'nodes',
       title: `Create ${node} from its old disk, without starting it`,
-      timeout,
+      timeout: copyTimeoutMs,
       nodes: nodes.map(({ spec }) => ({ ...spec, snapshot: name, labels: { ...spec.labels, [label.idle]: 'yes' } })),
     },
   ];

@@ -20,17 +20,17 @@ import { readRecord, type SavedNode, type SnapshotRecord } from './record.ts';
 import { missingAfterSnapshotRestore } from './settled.ts';
 import { restoreDiskSteps } from './replaced-disks.ts';
 
-/** Milliseconds to create and start the nodes, including the time to copy back the data of LXD's nodes. */
-const nodesTimeout = 900_000;
+/** How long creating and starting the nodes may take, including copying back the data of LXD's nodes. */
+const nodesTimeoutMs = 900_000;
 /**
- * Milliseconds until everything works again. MicroOVN's databases elect a leader after 16 s, and Pacemaker takes even
- * longer to promote one.
+ * How long to wait until everything works again. MicroOVN's databases elect a leader after 16 s, and Pacemaker takes
+ * even longer to promote one.
  */
-const settleTimeout = 300_000;
+const settleTimeoutMs = 300_000;
 
 /**
- * Replaces the current nodes and networks of a lab by those of a snapshot. If the backend is killed meanwhile, `finish`
- * uses the same plan.
+ * Plans the run that replaces the current nodes and networks of a lab with those of a snapshot. If the backend is
+ * killed during it, `quorate finish` uses the same plan.
  * @throws LabError 'input/unknown' | 'input/invalid' | 'engine/subnet-taken', before anything is changed
  */
 export async function planRestore(deps: RunsDeps, lab: string, name: string): Promise<RunPlan> {
@@ -39,16 +39,16 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
     const steps = await stepsToRestore(deps, { lab, name });
     const record = readRecord(lab, name, (await findSnapshot(engine, lab, name)).record);
     if (record.replaced !== undefined) return restoreDiskSteps(deps, { lab, name }, record);
-    // Otherwise a later `finish` would go back to it.
-    const ofProofs = (await engine.snapshots.list(lab)).filter(isOfProof);
+    // Remove the snapshots of unfinished proofs, or a later `quorate finish` would roll the lab back to one of them.
+    const proofSnapshots = (await engine.snapshots.list(lab)).filter(isOfProof);
     return [
       ...steps,
-      ...ofProofs.map((snapshot) => removeStep(engine, snapshot)),
+      ...proofSnapshots.map((snapshot) => removeStep(engine, snapshot)),
       {
         kind: 'wait',
         id: 'settled',
         title: 'Wait until everything works as before',
-        timeout: settleTimeout,
+        timeout: settleTimeoutMs,
         unmet: (view) => missingAfterSnapshotRestore(record.settled, view),
         script: [],
       },
@@ -61,12 +61,15 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
     snapshot: name,
     steps: await plan(),
     replan: plan,
-    // Open terminals get a shell in the new nodes.
+    // Terminals stay open, and get a shell in the new nodes.
     closeTerminals: () => 0,
   };
 }
 
-/** The steps of a restore until its nodes run. @throws LabError of {@link planRestore} */
+/**
+ * Checks that a snapshot can be restored, and builds the steps of the restore up to the point where its nodes run.
+ * @throws LabError as {@link planRestore}
+ */
 export async function stepsToRestore(
   { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
   { lab, name }: SnapshotId,
@@ -86,11 +89,11 @@ export async function stepsToRestore(
       },
     );
   const inventory = await takeInventory(engine, lab);
-  await refuseTaken(engine, record.networks, inventory);
-  return restoreSteps({ engine, images }, found, record, inventory);
+  await refuseTakenSubnets(engine, record.networks, inventory);
+  return buildRestoreSteps({ engine, images }, found, record, inventory);
 }
 
-/** Removes the snapshot of a proof, also if taking it was interrupted. */
+/** The step that removes the snapshot of a proof, even if taking it was interrupted. */
 export function removeStep(engine: Engine, { lab, name }: SnapshotId): StepOf<'work'> {
   return {
     kind: 'work',
@@ -105,18 +108,18 @@ export function removeStep(engine: Engine, { lab, name }: SnapshotId): StepOf<'w
   };
 }
 
-function restoreSteps(
+function buildRestoreSteps(
   { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
   { lab, name }: SnapshotId,
   record: SnapshotRecord,
   { found }: Inventory,
 ): readonly Step[] {
-  const present = found.nodes.map(({ node }) => node);
-  const moved = changedNetworks(record.networks, found.networks);
+  const currentNodes = found.nodes.map(({ node }) => node);
+  const networksToRemove = listChangedNetworks(record.networks, found.networks);
   const { nodes } = record;
   return [
-    noteStep(engine, { lab, name }),
-    ...(present.length === 0
+    markRestoreStartStep(engine, { lab, name }),
+    ...(currentNodes.length === 0
       ? []
       : [
           {
@@ -124,16 +127,16 @@ function restoreSteps(
             id: 'remove',
             title: 'Remove the current nodes',
             timeout: 120_000,
-            nodes: present,
+            nodes: currentNodes,
           } as const,
         ]),
-    ...(moved.length === 0
+    ...(networksToRemove.length === 0
       ? []
       : [
           {
             ...({ kind: 'remove-networks', id: 'remove-networks', title: 'Remove the current networks' } as const),
             timeout: 60_000,
-            networks: moved,
+            networks: networksToRemove,
           },
         ]),
     { kind: 'networks', id: 'networks', title: 'Create the networks', timeout: 60_000, networks: record.networks },
@@ -141,7 +144,7 @@ function restoreSteps(
       kind: 'nodes',
       id: 'nodes',
       title: nodes.length === 1 ? 'Start the saved node' : `Start the ${nodes.length} saved nodes`,
-      timeout: nodesTimeout,
+      timeout: nodesTimeoutMs,
       nodes: nodes.map(({ spec, state }) => ({
         ...spec,
         snapshot: name,
@@ -150,11 +153,11 @@ function restoreSteps(
     },
     ...linkSteps({ engine, images }, lab, record.links ?? []),
     ...faultSteps(engine, nodes),
-    endStep(engine, { lab, name }),
+    markRestoreEndStep(engine, { lab, name }),
   ];
 }
 
-function noteStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
+function markRestoreStartStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
   const line = engine.traits.lines.record('create', snapshotNote(snapshot.lab));
   return {
     kind: 'work',
@@ -166,7 +169,7 @@ function noteStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
   };
 }
 
-function endStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
+function markRestoreEndStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
   const line = engine.traits.lines.record('remove', snapshotNote(snapshot.lab));
   return {
     kind: 'work',
@@ -179,7 +182,8 @@ function endStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
 }
 
 /**
- * Sets the faults of links that the lab had when the snapshot was taken. The current ones have ended with their nodes.
+ * Builds the step that reapplies the link faults which the lab had when the snapshot was taken. The current faults
+ * disappear with the removed nodes.
  */
 function linkSteps(
   { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
@@ -192,7 +196,7 @@ function linkSteps(
       kind: 'work',
       id: 'links',
       title: 'Set the faults of links as before',
-      timeout: nodesTimeout,
+      timeout: nodesTimeoutMs,
       lines: [],
       run: async ({ signal, note }) => {
         await engine.links.change(lab, () => links, {
@@ -204,7 +208,9 @@ function linkSteps(
   ];
 }
 
-/** Disconnects and pauses the nodes that were disconnected or paused when the snapshot was taken. */
+/**
+ * Builds the step that disconnects and pauses the nodes that were disconnected or paused when the snapshot was taken.
+ */
 function faultSteps(engine: Engine, nodes: readonly SavedNode[]): readonly Step[] {
   const broken = nodes.filter(({ state, cut }) => state === 'paused' || cut.length > 0);
   if (broken.length === 0) return [];
@@ -238,27 +244,34 @@ function faultSteps(engine: Engine, nodes: readonly SavedNode[]): readonly Step[
 }
 
 /**
- * Names of existing networks with a different subnet than in the snapshot. This happens if the lab was destroyed and
- * deployed again.
+ * Lists the names of the existing networks whose subnet differs from that in the snapshot. This happens if the lab was
+ * destroyed and deployed again.
  */
-const changedNetworks = (saved: readonly NetworkSpec[], present: Inventory['found']['networks']): readonly string[] =>
-  present
+const listChangedNetworks = (
+  saved: readonly NetworkSpec[],
+  existing: Inventory['found']['networks'],
+): readonly string[] =>
+  existing
     .filter(({ name, subnet }) => saved.find((one) => one.name === name)?.subnet !== subnet)
     .map(({ name }) => name);
 
 /**
- * Checks that the lab's original subnets are free. It needs them, because the databases store the addresses of their
- * servers.
+ * Checks that the lab's original subnets are free. The restore needs them, because the databases store the addresses of
+ * their servers.
  */
-async function refuseTaken(engine: Engine, saved: readonly NetworkSpec[], { found }: Inventory): Promise<void> {
+async function refuseTakenSubnets(engine: Engine, saved: readonly NetworkSpec[], { found }: Inventory): Promise<void> {
   const others = (await engine.networks.subnets()).filter(
     ({ name }) => !found.networks.some((network) => network.name === name),
   );
   for (const { subnet } of saved) {
-    const user = others.find((other) => overlaps(subnet, [other.subnet]));
-    if (user === undefined) continue;
-    throw new LabError('engine/subnet-taken', `The network ${subnet} is used by ${user.name}. Nothing was changed.`, {
-      fix: `The lab can only be restored with its original addresses. Remove ${user.name}, then restore again.`,
-    });
+    const conflicting = others.find((other) => overlaps(subnet, [other.subnet]));
+    if (conflicting === undefined) continue;
+    throw new LabError(
+      'engine/subnet-taken',
+      `The network ${subnet} is used by ${conflicting.name}. Nothing was changed.`,
+      {
+        fix: `The lab can only be restored with its original addresses. Remove ${conflicting.name}, then restore again.`,
+      },
+    );
   }
 }
