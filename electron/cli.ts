@@ -2,7 +2,10 @@
 import { join } from 'node:path';
 import { codeFile, runScript } from './cli/process/code-cache.ts';
 
-/** Entry of the command line, `quorate`. */
-const keep = runScript(join(import.meta.dirname, 'cli.cjs'), codeFile(process.argv.slice(2)));
-// A command that failed has compiled only a part of what it needs.
-process.once('exit', (code) => code === 0 && keep());
+/**
+ * The entry point of the `quorate` command. Runs the bundled command line, `cli.cjs`, with V8's code cache for these
+ * arguments.
+ */
+const saveCodeCache = runScript(join(import.meta.dirname, 'cli.cjs'), codeFile(process.argv.slice(2)));
+// Save the code cache only on success: a command that failed has compiled only part of the code that it needs.
+process.once('exit', (code) => code === 0 && saveCodeCache());

@@ -2,7 +2,10 @@ import { toWireError } from '../shared/errors.ts';
 import { jobNames } from './backend/start-job.ts';
 import { createWorkbench } from './backend/workbench.ts';
 
-/** Entry of the process that `startJob` starts: `job.js JOB LAB`. */
+/**
+ * The entry point of the background process that `startJob` starts, as `job.js JOB LAB`. It runs one job for one lab. A
+ * failure is logged to stderr, unless it only means that the lab has been destroyed.
+ */
 const [name, lab = ''] = process.argv.slice(2);
 const job = jobNames.find((one) => one === name);
 if (job === undefined) throw new Error(`There is no job "${name}".`);
@@ -11,8 +14,8 @@ try {
   await workbench.runJob(job, lab);
 } catch (error) {
   const { code, message } = toWireError(error);
-  const isDestroyed = code === 'input/unknown';
-  if (!isDestroyed) process.stderr.write(`${new Date().toISOString()} ${job} ${lab}: ${message}\n`);
+  const isLabDestroyed = code === 'input/unknown';
+  if (!isLabDestroyed) process.stderr.write(`${new Date().toISOString()} ${job} ${lab}: ${message}\n`);
 }
 await workbench.close();
 process.exit();

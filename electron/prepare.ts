@@ -12,30 +12,30 @@ import { packageRoot } from './lib/package-root.ts';
 import { setStatusLine } from './lib/status-line.ts';
 
 /**
- * The last step of the setup: builds the missing node images, or those that are named, so that the first deploy does
- * not have to. In a terminal, stderr shows the progress. The exit codes are those of the command line.
- * - `--next`: also the images to which nodes can be upgraded.
- * - `--base`: only gets Debian's image, and prints `{ tag }` or `{ error }` as JSON. With `--stdin`, from a tar of
- *   Debian 13 that mmdebstrap wrote.
+ * The last step of the setup: builds the missing node images, or the images named as arguments, so that the first
+ * deploy does not have to. In a terminal, stderr shows the progress. The exit codes are those of the `quorate` command.
+ * - `--next`: also builds the images to which nodes can be upgraded.
+ * - `--base`: only gets the Debian base image, and prints `{ tag }` or `{ error }` as JSON. With `--stdin`, imports it
+ *   from a tar archive of Debian 13 that mmdebstrap wrote.
  */
 const watch = new EngineWatch();
-const stop = new AbortController();
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stop.abort());
+const abortController = new AbortController();
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => abortController.abort());
 const engine = new ConnectedEngine(watch).engine;
 const recipes = allRecipes();
 const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images'), others: recipes.images });
 
-async function getBase(isOnStdin: boolean): Promise<string> {
+async function ensureBaseImage(isOnStdin: boolean): Promise<string> {
   if (isOnStdin)
     await engine.images.import(
       { tag: await images.tag('base:trixie'), tar: await slimBase(process.stdin) },
-      stop.signal,
+      abortController.signal,
     );
-  return images.ensure('base:trixie', () => undefined, stop.signal);
+  return images.ensure('base:trixie', () => undefined, abortController.signal);
 }
 
 async function prepareBase(isOnStdin: boolean): Promise<void> {
-  const result = await getBase(isOnStdin).then(
+  const result = await ensureBaseImage(isOnStdin).then(
     (tag) => ({ tag }),
     (error: unknown) => ({ error: toWireError(error) }),
   );
@@ -46,36 +46,39 @@ async function prepareBase(isOnStdin: boolean): Promise<void> {
 async function prepareNodeImages(names: readonly string[]): Promise<void> {
   const build = async (name: string) => {
     const startedAt = performance.now();
-    await images.prebuild(name, progress, stop.signal).finally(() => progress(''));
+    await images.prebuild(name, showProgress, abortController.signal).finally(() => showProgress(''));
     process.stderr.write(`  ${await images.tag(name)} (${((performance.now() - startedAt) / 1000).toFixed(1)} s)\n`);
   };
-  const failures = await makeImages(names, build, stop.signal);
+  const failures = await makeImages(names, build, abortController.signal);
   const errors = [...failures.values()].map(toWireError);
-  // Images with the same parent fail with the same error.
+  // Images with the same parent image fail with the same error, so each distinct text is printed once.
   const texts = errors.map(({ message, detail, fix }) =>
     [message, detail, fix && `→ ${fix}`].filter(Boolean).join('\n'),
   );
   for (const text of new Set(texts)) process.stderr.write(`\n${text}\n`);
   if (failures.size > 0) process.stderr.write(`\nNot built: ${[...failures.keys()].join(', ')}.\n`);
-  const code = stop.signal.aborted ? 'cancelled' : errors[0]?.code;
+  const code = abortController.signal.aborted ? 'cancelled' : errors[0]?.code;
   if (code !== undefined) process.exitCode = exitCodeOf(code);
 }
 
-/** A recipe that is a folder names its own image. */
-function imageNamed(name: string): string {
+/**
+ * Resolves an argument to an image name. The name of a recipe folder resolves to that recipe's image; any other name is
+ * already an image name.
+ */
+function resolveImageName(name: string): string {
   const recipe = recipes.get(name);
   return recipe?.version === undefined ? name : recipe.image;
 }
 
 /** Replaces the progress line. Prints nothing if stderr is not a terminal, since a log only needs the results. */
-function progress(line: string): void {
+function showProgress(line: string): void {
   setStatusLine(process.stderr, line === '' ? '' : `    ${line.trim()}`);
 }
 
 try {
   const options = { base: { type: 'boolean' }, stdin: { type: 'boolean' }, next: { type: 'boolean' } } as const;
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
-  const names = positionals.length > 0 ? positionals.map(imageNamed) : nodeImages(recipes, values.next === true);
+  const names = positionals.length > 0 ? positionals.map(resolveImageName) : nodeImages(recipes, values.next === true);
   await watch.look();
   await (values.base === true ? prepareBase(values.stdin === true) : prepareNodeImages(names));
 } finally {

@@ -9,41 +9,52 @@ import { jsonOf, type OutputName, type ResultFor } from './json/outputs.ts';
 import { askInWindowsConsole, isInWindowsConsole } from './process/windows-console.ts';
 import type { OpenTrials } from '../features/trials/open-trials.ts';
 
-/** What every command of the command line can use. */
+/**
+ * The context that every command of the command line receives: the backend's client, the standard streams and the abort
+ * signal.
+ */
 export interface Cli {
   readonly client: Client;
-  /** For `data`: converting its files to JSON and back would double the time of a transfer. */
+  /**
+   * A client that skips JSON serialisation. `quorate data` uses it, because converting its files to JSON and back would
+   * double the time of a transfer.
+   */
   readonly directClient: Pick<Client, 'call' | 'subscribe'>;
-  /** For streams that pass a command's bytes through: `exec` and `shell`. */
+  /** Direct access to the engine, for the commands that stream a process's bytes: `exec` and `shell`. */
   readonly engine: LabListing & NodeAccess & Pick<Engines, 'of'>;
-  /** The same for `capture`, whose reader can be slow. */
+  /** Starts a packet capture without going through `client`, because the reader of `quorate capture` can be slow. */
   readonly openCapture: OpenCapture;
-  /** For `recipe test`, whose labs `finish` removes if it is killed. */
+  /** Opens the trials of `quorate recipe test`. If that command is killed, `quorate finish` removes their labs. */
   readonly openTrials: OpenTrials;
-  /** The same recipes as the backend has, for reading the user's files. */
+  /** The backend's recipe catalogue, for parsing the user's files. */
   readonly recipes: Catalogue;
   readonly stdin: NodeJS.ReadStream;
   readonly stdout: NodeJS.WriteStream;
-  /** For progress, questions and errors. Only results go to stdout. */
+  /** The stream for progress, prompts and errors. Only results go to stdout. */
   readonly stderr: NodeJS.WriteStream;
   /** Aborts at the first Ctrl-C, SIGTERM or SIGHUP, or when the reader of the output is gone. */
   readonly signal: AbortSignal;
-  /** Whether the user asked for JSON. */
+  /** Whether the user passed `--json`. */
   readonly json: boolean;
   /** Writes a result to stdout. */
   readonly write: (text: string) => void;
 }
 
-/** What a command can use that only passes bytes to and from a node. */
+/**
+ * The smaller context of a command that only passes bytes to and from a node, and so does not start the whole backend.
+ */
 export interface EngineCli extends Pick<Cli, 'stdin' | 'stdout' | 'stderr' | 'signal'> {
   readonly engine: Cli['engine'] & Pick<Engines, 'at' | 'networks'>;
-  /** Searches for an engine. */
+  /** Searches for a container engine, and returns its health. */
   readonly look: () => Promise<EngineHealth>;
-  /** Starts the whole backend for one question. */
-  readonly withBackend: <T>(ask: (cli: Cli) => Promise<T>) => Promise<T>;
+  /** Starts the whole backend for the duration of one request. */
+  readonly withBackend: <T>(request: (cli: Cli) => Promise<T>) => Promise<T>;
 }
 
-/** Prints a result: as one JSON document with the public keys of this output, or as text lines. */
+/**
+ * Prints a command's result to stdout: with `--json` as one JSON document that has only the public keys of `output`,
+ * otherwise as the text that `lines` returns.
+ */
 export function print<Name extends OutputName>(
   cli: Cli,
   output: Name,
@@ -53,7 +64,7 @@ export function print<Name extends OutputName>(
   cli.write((cli.json ? [jsonOf(output, result, 2)] : lines()).map((line) => `${line}\n`).join(''));
 }
 
-/** Prints a message that is not part of the result. */
+/** Prints a message that is not part of the result to stderr. */
 export function note(cli: Cli, line: string): void {
   cli.stderr.write(`${line}\n`);
 }
@@ -66,7 +77,10 @@ export async function needEngine(cli: Cli): Promise<void> {
   needReady(await cli.client.call('engine.look', {}));
 }
 
-/** @throws LabError 'engine/denied' | 'engine/unreachable' with the reason and the fix, unless the engine is ready */
+/**
+ * Checks that an engine's health is `ready`.
+ * @throws LabError 'engine/denied' | 'engine/unreachable' with the reason and the fix
+ */
 export function needReady(health: EngineHealth): void {
   if (health.state === 'ready') return;
   const error: WireError = {
@@ -78,7 +92,7 @@ export function needReady(health: EngineHealth): void {
   throw fromWireError(error);
 }
 
-/** The lines that are printed to stderr for an error, and for the other ones that it has. */
+/** Formats an error for stderr: its message, detail and fix, followed by the further errors in `error.others`. */
 export function errorLines(error: WireError): string[] {
   const lines = [`quorate: ${error.message}`];
   if (error.detail !== undefined && error.detail.trim() !== '')
@@ -105,20 +119,20 @@ export function table(rows: readonly (readonly string[])[]): string[] {
 }
 
 /**
- * Asks for a confirmation, unless the user passed `--yes`.
- * @param refused the message if the user says no, e.g. `Nothing was removed.`
+ * Asks for confirmation, unless the user passed `--yes`.
+ * @param refusalMessage the error message if the user says no, e.g. `Nothing was removed.`
  * @throws LabError 'cancelled' if the user says no
  */
 export async function requireConsent(
   cli: Cli,
   options: { readonly yes?: true },
   question: string,
-  refused: string,
+  refusalMessage: string,
 ): Promise<void> {
-  if (options.yes !== true && !(await confirm(cli, question))) throw new LabError('cancelled', refused);
+  if (options.yes !== true && !(await confirm(cli, question))) throw new LabError('cancelled', refusalMessage);
 }
 
-/** Whether somebody can answer {@link confirm}. */
+/** Whether there is an interactive terminal in which the user can answer {@link confirm}. */
 export const canAsk = ({ stdin, stderr }: Cli): boolean => (stdin.isTTY ? stderr.isTTY : isInWindowsConsole());
 
 /** Asks a yes-or-no question. Without a terminal nobody can answer, so the result is yes. */
@@ -127,7 +141,7 @@ export async function confirm(cli: Cli, question: string): Promise<boolean> {
   if (!cli.stdin.isTTY && isInWindowsConsole()) return isYes(await askInWindowsConsole(`${question} [y/N] `));
   if (!cli.stdin.isTTY || !cli.stderr.isTTY) return true;
   const { createInterface } = await import('node:readline/promises');
-  // The terminal edits the line itself. Readline would send it control characters.
+  // The terminal does the line editing itself. With `terminal: true`, readline would send it control characters.
   const readline = createInterface({ input: cli.stdin, output: cli.stderr, terminal: false });
   try {
     const ended = new Promise<string>((resolve) => readline.once('close', () => resolve('')));

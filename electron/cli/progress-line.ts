@@ -4,8 +4,8 @@ import { setStatusLine } from '../lib/status-line.ts';
 const intervalMs = { terminal: 100, log: 5000 } as const;
 
 /**
- * Shows what long work is doing: in one line that is overwritten on a terminal, and otherwise in a new line now and
- * then.
+ * Shows the progress of a long operation. On a terminal it overwrites one line; in a log it adds a new line every few
+ * seconds.
  */
 export class ProgressLine {
   #text = '';
@@ -19,7 +19,7 @@ export class ProgressLine {
     this.#timer ??= setTimeout(() => this.#write(), intervalMs[this.stream.isTTY ? 'terminal' : 'log']);
   }
 
-  /** Must be called before anything else is printed. */
+  /** Erases the line and cancels a pending update. Must be called before anything else is printed. */
   clear(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;

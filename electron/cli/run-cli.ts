@@ -12,28 +12,28 @@ import { withHelpOption, withOptionNames } from './program/usage.ts';
 import { jsonOf } from './json/outputs.ts';
 
 /**
- * Runs one command line and returns its exit code: 0 done, 1 failed, 2 bad input, 3 no engine; `exec` and
- * `shell` return the exit code of the command.
- * @param words without the names of node and script
- * @param unread aborts when the reader of the output is gone. This ends a command like Ctrl-C
+ * Runs one command line and returns its exit code: 0 success, 1 failure, 2 invalid input, 3 no engine. `exec` and
+ * `shell` return the exit code of the command in the node.
+ * @param argv the arguments, without the paths of Node.js and the script
+ * @param outputClosed aborts when the reader of the output is gone, which stops the command as Ctrl-C does
  */
-export async function runCli(words: readonly string[], unread: AbortSignal): Promise<number> {
+export async function runCli(argv: readonly string[], outputClosed: AbortSignal): Promise<number> {
   for (const stream of [process.stdout, process.stderr]) guardOutput(stream);
-  const signal = AbortSignal.any([interruptSignal(), unread]);
-  let code = 0;
+  const signal = AbortSignal.any([interruptSignal(), outputClosed]);
+  let exitCode = 0;
   let isJson = false;
-  let printed = false;
+  let hasPrinted = false;
   const write = (text: string) => {
-    printed = true;
+    hasPrinted = true;
     process.stdout.write(text);
   };
   const program = createProgram(
     {
       withWorkbench: async (json, verb, before) => {
         isJson = json;
-        // Loaded only now, so that `--help`, `--version` and mistakes in the command need not wait for it.
+        // Imported lazily, so that `--help`, `--version` and usage errors do not wait for it to load.
         const { withEngine } = await import('./process/with-engine.ts');
-        code = await withEngine(signal, async (cli, targets) => {
+        exitCode = await withEngine(signal, async (cli, targets) => {
           await before?.(cli);
           const { inWorkbench } = await import('./process/in-workbench.ts');
           return (await inWorkbench({ json, write, signal }, verb, targets)) ?? 0;
@@ -42,7 +42,7 @@ export async function runCli(words: readonly string[], unread: AbortSignal): Pro
       withEngine: async (verb, json = false) => {
         isJson = json;
         const { withEngine } = await import('./process/with-engine.ts');
-        code = await withEngine(signal, verb);
+        exitCode = await withEngine(signal, verb);
       },
       print: write,
       serve: async (port) => {
@@ -50,22 +50,24 @@ export async function runCli(words: readonly string[], unread: AbortSignal): Pro
         await runServe(port, (line) => write(`${line}\n`), signal);
       },
     },
-    version(),
+    readVersion(),
   );
   try {
-    await program.parseAsync(withHelpOption(program, words), { from: 'user' });
-    return code;
+    await program.parseAsync(withHelpOption(program, argv), { from: 'user' });
+    return exitCode;
   } catch (thrown) {
     // Commander has already printed the message. `--help` and `--version` also end here, with exit code 0.
     if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? 0 : 2;
     const error = toWireError(thrown);
-    if (isJson && !printed) write(`${jsonOf('error', { error })}\n`);
-    process.stderr.write(`${withOptionNames(errorLines(error).join('\n'), words)}\n`);
+    if (isJson && !hasPrinted) write(`${jsonOf('error', { error })}\n`);
+    process.stderr.write(`${withOptionNames(errorLines(error).join('\n'), argv)}\n`);
     return exitCodeOf(error.code);
   }
 }
 
-function version(): string {
-  const { version: found } = JSON.parse(readFileSync(join(packageRoot, 'package.json'), 'utf8')) as { version: string };
-  return found;
+function readVersion(): string {
+  const { version: packageVersion } = JSON.parse(readFileSync(join(packageRoot, 'package.json'), 'utf8')) as {
+    version: string;
+  };
+  return packageVersion;
 }

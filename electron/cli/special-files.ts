@@ -5,40 +5,48 @@ import type { Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
-/** Where the bytes of a capture or a copy go. */
+/** The destination of the bytes of `quorate capture` or `quorate cp`: a file, a pipe, a device or stdout. */
 export interface Output {
-  /** Resolves when there is room for more. False if nobody reads any more. */
+  /** Resolves when the destination can take more bytes: to true, or to false if its reader is gone. */
   write(bytes: Buffer): Promise<boolean>;
-  /** Returns the name of the file that has the bytes, if there is one. @param isGood false after a failure */
-  close(isGood: boolean): Promise<string | null>;
+  /**
+   * Closes the destination. Returns the path of the file that holds the bytes, or null if it is not a file.
+   * @param succeeded false after a failure
+   */
+  close(succeeded: boolean): Promise<string | null>;
 }
 
-/** A pipe or stdout. After the signal, a reader that is stuck is not waited for. */
+/**
+ * Wraps a pipe or stdout as an output. Once `signal` has aborted, a write waits at most one second for a stalled
+ * reader.
+ */
 export function streamOutput(stream: Writable, signal: AbortSignal): Output {
   const write = (bytes: Buffer) =>
     new Promise<boolean>((resolve) => {
       const settle = (isRead: boolean) => {
-        signal.removeEventListener('abort', giveUp);
+        signal.removeEventListener('abort', startAbortTimer);
         resolve(isRead);
       };
-      const giveUp = () => void setTimeout(() => settle(false), 1000).unref();
-      if (signal.aborted) giveUp();
-      else signal.addEventListener('abort', giveUp);
+      const startAbortTimer = () => void setTimeout(() => settle(false), 1000).unref();
+      if (signal.aborted) startAbortTimer();
+      else signal.addEventListener('abort', startAbortTimer);
       stream.write(bytes, (error) => settle(!error));
     });
   return { write, close: () => Promise.resolve(null) };
 }
 
-/** Opens a named pipe once it has a reader. A blocking call could not be ended by Ctrl-C. */
+/**
+ * Opens a named pipe for writing once it has a reader. It polls, because Ctrl-C could not interrupt a blocking `open`.
+ */
 export async function openPipe(path: string | Buffer, signal: AbortSignal, onWait: () => void): Promise<Output> {
-  const seconds = 60;
-  for (let tries = 0; tries < seconds * 10; tries++) {
+  const timeoutSeconds = 60;
+  for (let tries = 0; tries < timeoutSeconds * 10; tries++) {
     const fd = await promisify(openFd)(path, constants.O_WRONLY | constants.O_NONBLOCK).catch(
       (error: NodeJS.ErrnoException) => (error.code === 'ENXIO' ? null : Promise.reject(error)),
     );
     if (fd !== null) {
       const pipe = new Socket({ fd, readable: false });
-      // `write` reports a reader that is gone.
+      // The error event only destroys the socket, because `write` already reports a reader that is gone.
       const { write } = streamOutput(
         pipe.on('error', () => pipe.destroy()),
         signal,
@@ -48,7 +56,9 @@ export async function openPipe(path: string | Buffer, signal: AbortSignal, onWai
     if (tries === 0) onWait();
     await sleep(100, undefined, { signal });
   }
-  throw Object.assign(new Error(`nobody has opened this pipe for reading within ${seconds} s`), { code: 'EPIPE' });
+  throw Object.assign(new Error(`nobody has opened this pipe for reading within ${timeoutSeconds} s`), {
+    code: 'EPIPE',
+  });
 }
 
 /**
@@ -66,6 +76,7 @@ export async function openSpecial(path: Buffer, signal: AbortSignal, onWait: () 
 }
 
 /**
- * The words in an error of `node:fs`, without the code and the path in e.g. `ENOSPC: no space left on device, write`.
+ * Returns the reason in an error of `node:fs` without the code and the path: `no space left on device` for
+ * `ENOSPC: no space left on device, write`.
  */
 export const reasonOf = (thrown: unknown): string => (thrown as Error).message.replace(/^[A-Z]+: ([^,]*),.*/s, '$1');

@@ -1,6 +1,6 @@
 /**
- * What the commands do. `program.ts` and the files `*-verbs.ts` only describe them, so that `--help`, `--version` and
- * `exec` need not load all this.
+ * Re-exports the implementations of the commands. `program.ts` and the `*-verbs.ts` files only declare the commands and
+ * import this module lazily, so that `--help`, `--version` and `exec` do not have to load it.
  */
 export { capture } from './capture/capture.ts';
 export { checkChallenge, giveUpChallenge, hintAtChallenge } from './challenges/play.ts';

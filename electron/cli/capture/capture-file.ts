@@ -8,10 +8,10 @@ import { Drafts } from '../../lib/files/drafts.ts';
 import { openPipe, reasonOf, type Output } from '../special-files.ts';
 
 /**
- * Checks that a path can be written, and returns a function that opens it. An existing file is only replaced at a good
- * end; until then the packets are in a file beside it. Only the user can read a new file, since packets can have
- * passwords.
- * @param onWait called if it is a named pipe that nobody reads yet
+ * Checks that the output file of a capture can be written, and returns a function that opens it. An existing file is
+ * replaced only if the capture succeeds; until then the packets go to a `.part` file beside it. A new file is readable
+ * only by the user, since packets can contain passwords.
+ * @param onWait called if the path is a named pipe that has no reader yet
  * @throws LabError 'input/invalid'
  */
 export async function prepareFile(
@@ -20,54 +20,56 @@ export async function prepareFile(
   onWait: () => void,
 ): Promise<() => Promise<Output>> {
   const refuse = (thrown: unknown): never => {
-    throw thrown instanceof LabError || signal.aborted ? thrown : unwritable(path, thrown, 'input/invalid');
+    throw thrown instanceof LabError || signal.aborted ? thrown : createWriteError(path, thrown, 'input/invalid');
   };
   const check = async () => {
-    const found = await stat(path).catch((error: NodeJS.ErrnoException) => {
+    const stats = await stat(path).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT' || path === '' || /[\\/]$/.test(path)) throw error;
       return null;
     });
-    if (found?.isDirectory() === true) throw new Error('it is a folder');
-    if (found?.isFIFO() === true) {
+    if (stats?.isDirectory() === true) throw new Error('it is a folder');
+    if (stats?.isFIFO() === true) {
       const output = await openPipe(path, signal, onWait);
       return () => Promise.resolve(output);
     }
-    if (found !== null) await access(path, constants.W_OK);
-    if (found?.isFile() === false) return () => openFile(path, path).catch(refuse);
-    const real = found === null ? path : await realpath(path);
-    await access(dirname(real), constants.W_OK);
-    return () => openFile(found === null ? path : `${real}.${randomUUID().slice(0, 8)}.part`, real).catch(refuse);
+    if (stats !== null) await access(path, constants.W_OK);
+    if (stats?.isFile() === false) return () => openFile(path, path).catch(refuse);
+    const realPath = stats === null ? path : await realpath(path);
+    await access(dirname(realPath), constants.W_OK);
+    return () =>
+      openFile(stats === null ? path : `${realPath}.${randomUUID().slice(0, 8)}.part`, realPath).catch(refuse);
   };
   return check().catch(refuse);
 }
 
-async function openFile(written: string, wanted: string): Promise<Output> {
-  const file = await open(written, 'w', 0o600);
+/** Opens `writePath`. If the capture succeeds, closing the output moves that file to `targetPath`. */
+async function openFile(writePath: string, targetPath: string): Promise<Output> {
+  const file = await open(writePath, 'w', 0o600);
   if (isatty(file.fd)) {
     await file.close();
     throw new Error('it is a terminal');
   }
   const fail = (thrown: unknown): never => {
-    throw unwritable(written, thrown, 'command/failed');
+    throw createWriteError(writePath, thrown, 'command/failed');
   };
   return {
     write: (bytes) => file.writeFile(bytes).then(() => true, fail),
-    close: async (isGood) => {
+    close: async (succeeded) => {
       await file.close().catch(fail);
-      if (isGood && written !== wanted) await replace(wanted, written).catch(fail);
-      return isGood ? wanted : written;
+      if (succeeded && writePath !== targetPath) await replaceFile(targetPath, writePath).catch(fail);
+      return succeeded ? targetPath : writePath;
     },
   };
 }
 
-function replace(path: string, written: string): Promise<void> {
+function replaceFile(path: string, writePath: string): Promise<void> {
   const drafts = new Drafts();
-  drafts.adopt(Buffer.from(written), Buffer.from(path));
+  drafts.adopt(Buffer.from(writePath), Buffer.from(path));
   return Promise.resolve()
     .then(() => drafts.place())
     .finally(() => drafts.close());
 }
 
-function unwritable(path: string, thrown: unknown, code: 'input/invalid' | 'command/failed'): LabError {
+function createWriteError(path: string, thrown: unknown, code: 'input/invalid' | 'command/failed'): LabError {
   return new LabError(code, `Cannot write "${path}": ${reasonOf(thrown)}.`, { field: 'write', cause: thrown });
 }

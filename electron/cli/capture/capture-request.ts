@@ -2,6 +2,7 @@ import { optionAmount } from '../../../shared/amounts/read-amount.ts';
 import { captureLimits, type CaptureRequest } from '../../../shared/model/capture.ts';
 import { captureNodes } from '../../../shared/text/capture-words.ts';
 
+/** The options of `quorate capture`, as typed. */
 export interface CaptureOptions {
   readonly write?: string;
   readonly list?: true;
@@ -13,16 +14,20 @@ export interface CaptureOptions {
 }
 
 const { seconds, bytes } = captureLimits;
-const amounts = {
+const optionRanges = {
   for: { unit: 's', min: 1, max: seconds.most, fractions: true },
-  // It is an upper limit, so `1.1MiB` needs no whole number of bytes.
+  // The size is an upper limit, so a value such as `1.1MiB` need not be a whole number of bytes.
   'max-size': { unit: 'B', min: bytes.least, max: bytes.most, fractions: true },
   count: { unit: '', min: 1, max: Number.MAX_SAFE_INTEGER },
 } as const;
 
-const readLimit = (option: keyof typeof amounts, text: string) => optionAmount(option, text, amounts[option]);
+const readLimit = (option: keyof typeof optionRanges, text: string) => optionAmount(option, text, optionRanges[option]);
 
-/** @param filter its words, which are joined as tcpdump does it @throws LabError 'input/invalid' */
+/**
+ * Builds the backend's capture request from the arguments of `quorate capture`.
+ * @param filter the arguments of the packet filter, which are joined with spaces as tcpdump does
+ * @throws LabError 'input/invalid'
+ */
 export function readCapture(nodes: string, filter: readonly string[], options: CaptureOptions): CaptureRequest {
   const { link, network, for: duration, maxSize, count } = options;
   return {

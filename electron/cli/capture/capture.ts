@@ -13,6 +13,7 @@ import { readCapture, type CaptureOptions } from './capture-request.ts';
 import { jsonOf } from '../json/outputs.ts';
 import { namedNodes } from '../nodes/find-node.ts';
 
+/** The positional arguments of `quorate capture`. */
 export interface CaptureWords {
   readonly lab: string;
   readonly nodes: string;
@@ -20,8 +21,8 @@ export interface CaptureWords {
 }
 
 /**
- * Writes packets as pcap to a file or a pipe, or lists them.
- * @returns 1 if it ended because the nodes are gone, or has failed
+ * Runs `quorate capture`: writes the packets as pcap to a file or a pipe, or lists them.
+ * @returns the exit code: 1 if the capture failed or ended because the nodes are gone
  * @throws LabError 'input/*' | 'node/not-running' | 'engine/*' | 'image/*' | 'command/*'
  */
 export async function capture(
@@ -29,73 +30,82 @@ export async function capture(
   { lab, nodes, filter }: CaptureWords,
   options: CaptureOptions,
 ): Promise<number> {
-  const asked = readCapture(nodes, filter, options);
+  const parsedRequest = readCapture(nodes, filter, options);
   const { signal } = cli;
   const { pcap, lists } = chooseOutputs(cli, options);
-  const request = { ...asked, nodes: [...(await namedNodes(cli, lab, asked.nodes))] };
+  const request = { ...parsedRequest, nodes: [...(await namedNodes(cli, lab, parsedRequest.nodes))] };
   const stdout = streamOutput(cli.stdout, signal);
-  const waiting = () => note(cli, `Waiting for a reader of ${pcap}.`);
-  const openFile = pcap === null || pcap === '-' ? null : await prepareFile(pcap, signal, waiting);
+  const onWait = () => note(cli, `Waiting for a reader of ${pcap}.`);
+  const openFile = pcap === null || pcap === '-' ? null : await prepareFile(pcap, signal, onWait);
   const say = (line: string) => note(cli, line);
-  const running = await showingBuild(cli, () => cli.openCapture(lab, request, { signal, onNote: say }));
-  const stop = () => void running.stop();
+  const session = await showingBuild(cli, () => cli.openCapture(lab, request, { signal, onNote: say }));
+  const stop = () => void session.stop();
   signal.addEventListener('abort', stop);
   if (signal.aborted) stop();
   let file: Output | null = null;
-  let isGood = false;
+  let succeeded = false;
   try {
     file = (await openFile?.()) ?? (pcap === '-' ? stdout : null);
     say(`Capturing ${capturePlace(request)}. Ctrl-C ends it.`);
-    const conversations = await copy(running, { file, list: lists ? stdout : null, isJson: cli.json });
-    const end = await running.stop();
-    // A capture that was cut short before its first packet is no replacement for a file.
-    isGood = end.reason !== 'failed' && (end.reason !== 'gone' || running.packets > 0);
-    if (!cli.json && conversations.length > 0) say(['', ...conversationLines(conversations), ''].join('\n'));
-    const sum = `Captured ${packetCount(running.packets)} (${byteSize(running.bytes)}).`;
-    say([end.text, sum, droppedWords(end) ?? 'None were dropped.'].join(' '));
+    const conversations = await writePackets(session, { file, list: lists ? stdout : null, isJson: cli.json });
+    const end = await session.stop();
+    // A capture that was cut short before its first packet must not replace an existing file.
+    succeeded = end.reason !== 'failed' && (end.reason !== 'gone' || session.packets > 0);
+    if (!cli.json && conversations.length > 0) say(['', ...formatConversations(conversations), ''].join('\n'));
+    const summary = `Captured ${packetCount(session.packets)} (${byteSize(session.bytes)}).`;
+    say([end.text, summary, droppedWords(end) ?? 'None were dropped.'].join(' '));
     return end.reason === 'failed' || end.reason === 'gone' ? 1 : 0;
   } finally {
-    await running.stop();
-    const saved = (await file?.close(isGood)) ?? null;
-    if (saved?.endsWith('.part') === true && !isGood) say(`${pcap} is unchanged. What was captured is in ${saved}.`);
+    await session.stop();
+    const saved = (await file?.close(succeeded)) ?? null;
+    if (saved?.endsWith('.part') === true && !succeeded) say(`${pcap} is unchanged. What was captured is in ${saved}.`);
   }
 }
 
-/** `pcap` is a path, `-` for stdout, or null. @throws LabError 'input/invalid' */
+/**
+ * Decides where the packets go. `pcap` is a path, `-` for stdout, or null for no pcap; `lists` is whether they are
+ * listed on stdout.
+ * @throws LabError 'input/invalid'
+ */
 function chooseOutputs(cli: Cli, { write, list }: CaptureOptions): { pcap: string | null; lists: boolean } {
-  const isAsked = list === true || cli.json;
-  const pcap = write === '/dev/stdout' ? '-' : (write ?? (isAsked || cli.stdout.isTTY ? null : '-'));
-  if (pcap === '-' && (isAsked || cli.stdout.isTTY)) {
-    const message = isAsked ? 'A list and pcap cannot both go to stdout.' : 'pcap is binary, and stdout is a terminal.';
+  const isListRequested = list === true || cli.json;
+  const pcap = write === '/dev/stdout' ? '-' : (write ?? (isListRequested || cli.stdout.isTTY ? null : '-'));
+  if (pcap === '-' && (isListRequested || cli.stdout.isTTY)) {
+    const message = isListRequested
+      ? 'A list and pcap cannot both go to stdout.'
+      : 'pcap is binary, and stdout is a terminal.';
     throw new LabError('input/invalid', message, { field: 'write', fix: 'Use `-w FILE`, or a pipe.' });
   }
-  return { pcap, lists: isAsked || pcap === null };
+  return { pcap, lists: isListRequested || pcap === null };
 }
 
-/** Returns who has sent how much to whom, if there is a list. */
-async function copy(
-  running: Capture,
+/**
+ * Writes the packets to the pcap file and the list until the capture ends or a reader is gone. Returns the traffic
+ * totals per conversation, which are only counted if there is a list.
+ */
+async function writePackets(
+  session: Capture,
   { file, list, isJson }: { readonly file: Output | null; readonly list: Output | null; readonly isJson: boolean },
 ): Promise<readonly Conversation[]> {
-  const decoder = new Decoder(running.facts);
+  const decoder = new Decoder(session.facts);
   if ((await file?.write(pcapHeader())) === false) return [];
-  for await (const batch of running.batches()) {
+  for await (const batch of session.batches()) {
     if ((await file?.write(pcapRecords(batch))) === false) break;
     if (list === null) continue;
     const lines = batch
       .map((packet) => decoder.push(packet).row)
-      .map((row) => (isJson ? jsonOf('packet', row) : lineOf(row)));
+      .map((row) => (isJson ? jsonOf('packet', row) : formatPacket(row)));
     if (!(await list.write(Buffer.from(printable(`${lines.join('\n')}\n`))))) break;
   }
   return decoder.conversations;
 }
 
-function lineOf({ micros, from, to, service, bytes, text }: PacketRow): string {
+function formatPacket({ micros, from, to, service, bytes, text }: PacketRow): string {
   const time = `${new Date(micros / 1000).toISOString().slice(11, 19)}.${String(micros % 1e6).padStart(6, '0')}`;
   return `${time}  ${`${from} > ${to}`.padEnd(15)}  ${service.padEnd(10)} ${String(bytes).padStart(5)}  ${text}`;
 }
 
-function conversationLines(conversations: readonly Conversation[]): readonly string[] {
+function formatConversations(conversations: readonly Conversation[]): readonly string[] {
   const shown = conversations.slice(0, 20);
   const rows = shown.map(({ from, to, service, encrypted, packets, bytes }) => {
     return [from, to, encrypted ? `${service} (encrypted)` : service, String(packets), byteSize(bytes)];

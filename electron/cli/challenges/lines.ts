@@ -2,47 +2,51 @@ import { hintKinds, type ChallengeView, type Goal, type Hint } from '../../../sh
 import { challengeWords as words } from '../../../shared/text/challenge-words.ts';
 import { table } from '../cli.ts';
 
-const indented = (lines: readonly string[]): string[] =>
+const indent = (lines: readonly string[]): string[] =>
   lines.flatMap((line) => line.split('\n')).map((line) => `  ${line}`);
 
-/** The task, and what solves it. */
+/** Formats the task of a challenge: its problem report, and the goals that solve it. */
 export const taskLines = ({ lab, recipe, level, seed, report, goals }: ChallengeView): string[] => [
   `Challenge in ${lab} (${recipe}, ${level}, seed ${seed})`,
   '',
-  ...indented([report]),
+  ...indent([report]),
   '',
   `${words.goals}:`,
-  ...indented(goals.map(({ text }) => `- ${text}`)),
+  ...indent(goals.map(({ text }) => `- ${text}`)),
 ];
 
-/** What a check has found. */
+/** Formats the result of a check: one row per goal, with whether it is met and what was observed. */
 export const goalLines = (goals: readonly Goal[]): string[] =>
   table(goals.map(({ isMet, text, seen }) => [isMet === null ? 'unknown' : isMet ? 'yes' : 'no', `${text}. ${seen}`]));
 
+/** Formats one hint under a numbered heading. */
 export const hintLines = ({ kind, lines }: Hint): string[] => [
   `Hint ${hintKinds.indexOf(kind) + 1} of ${hintKinds.length}. ${words.hints[kind]}:`,
-  ...indented(lines),
+  ...indent(lines),
 ];
 
-/** Empty while the challenge runs. */
+/**
+ * Formats the summary of a finished challenge: the cause, the repair and the commands that the user typed. Returns no
+ * lines while the challenge is running.
+ */
 export function endingLines({ ending, state }: ChallengeView): string[] {
   if (ending === null) return [];
-  const typed = table(ending.typed.map(({ node, text }) => [node ?? 'quorate', text]));
-  const commands = ending.causes.flatMap((one) => one.repair);
-  // The last hint has the repair then.
+  const typedCommands = table(ending.typed.map(({ node, text }) => [node ?? 'quorate', text]));
+  const repairCommands = ending.causes.flatMap((one) => one.repair);
+  // After giving up, the repair is left out here, because the last hint already shows it.
   const repair =
     state === 'given-up'
       ? []
-      : ['', `${words.repair}:`, ...indented(commands.length === 0 ? [words.noRepair] : commands)];
+      : ['', `${words.repair}:`, ...indent(repairCommands.length === 0 ? [words.noRepair] : repairCommands)];
   return [
     '',
     `${words.cause}:`,
-    ...indented(
+    ...indent(
       ending.causes.flatMap(({ title, warning }) => [`${title}.`, ...(warning === '' ? [] : [`  ${warning}`])]),
     ),
     ...repair,
     '',
     `${words.typed}:`,
-    ...indented(typed.length === 0 ? [words.nothingTyped] : typed),
+    ...indent(typedCommands.length === 0 ? [words.nothingTyped] : typedCommands),
   ];
 }

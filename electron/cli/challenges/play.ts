@@ -2,14 +2,17 @@ import { hasErased } from '../../../shared/model/challenge.ts';
 import { needEngine, print, type Cli } from '../cli.ts';
 import { endingLines, goalLines, hintLines } from './lines.ts';
 
-/** Tries the goals of a challenge. @returns the exit code: 0 if all are met now */
+/**
+ * Runs `quorate challenge check`: checks the goals of the lab's challenge.
+ * @returns the exit code: 0 if all goals are met
+ */
 export async function checkChallenge(cli: Cli, lab: string): Promise<number> {
   await needEngine(cli);
   const view = await cli.client.call('challenge.check', { lab }, cli.signal);
   const isSolved = view.goals.every(({ isMet }) => isMet === true);
-  const solved = view.state === 'given-up' ? 'The lab works again.' : 'Solved.';
+  const solvedMessage = view.state === 'given-up' ? 'The lab works again.' : 'Solved.';
   print(cli, 'challenge', view, () => [
-    isSolved ? solved : 'Not solved yet.',
+    isSolved ? solvedMessage : 'Not solved yet.',
     ...goalLines(view.goals).map((line) => `  ${line}`),
     ...(hasErased(view.goals) ? [`Restore it, or try again from the start: \`quorate challenge --again ${lab}\``] : []),
     ...(isSolved && view.state === 'solved' ? endingLines(view) : []),
@@ -17,17 +20,17 @@ export async function checkChallenge(cli: Cli, lab: string): Promise<number> {
   return isSolved ? 0 : 1;
 }
 
-/** Prints the hints so far, with the next one. */
+/** Runs `quorate challenge hint`: reveals the next hint, and prints it after the earlier ones. */
 export async function hintAtChallenge(cli: Cli, lab: string): Promise<void> {
   await needEngine(cli);
   const view = await cli.client.call('challenge.hint', { lab }, cli.signal);
   print(cli, 'challenge', view, () => view.hints.flatMap(hintLines));
 }
 
-/** Ends a challenge, and prints all hints and the cause. The lab stays broken. */
+/** Runs `quorate challenge give-up`: ends the challenge, and prints all hints and the cause. The lab stays broken. */
 export async function giveUpChallenge(cli: Cli, lab: string): Promise<void> {
   await needEngine(cli);
   const view = await cli.client.call('challenge.giveUp', { lab }, cli.signal);
-  const first = view.state === 'solved' ? ['It is solved already.'] : view.hints.flatMap(hintLines);
-  print(cli, 'challenge', view, () => [...first, ...endingLines(view)]);
+  const openingLines = view.state === 'solved' ? ['It is solved already.'] : view.hints.flatMap(hintLines);
+  print(cli, 'challenge', view, () => [...openingLines, ...endingLines(view)]);
 }

@@ -8,6 +8,7 @@ import { lookAt, withApproval, type ApprovalOptions } from '../recipes/approve.t
 import { isPath } from '../recipes/recipe-path.ts';
 import { taskLines } from './lines.ts';
 
+/** The options of `quorate challenge`. */
 export interface ChallengeOptions extends ApprovalOptions {
   readonly name?: string;
   readonly level?: Level;
@@ -16,28 +17,32 @@ export interface ChallengeOptions extends ApprovalOptions {
   readonly again?: string;
 }
 
-/** Milliseconds. Each wait of the set-up has a shorter limit of its own. */
-const setUpTimeout = 1_800_000;
+/**
+ * How long to wait for the whole set-up of a challenge. Each wait within the set-up has a shorter timeout of its own.
+ */
+const setUpTimeoutMs = 1_800_000;
 
 /**
- * Starts a challenge, and prints its report. If it cannot be set up, its lab is removed. Without a recipe, lists the
- * challenges.
+ * Runs `quorate challenge`: deploys a lab, breaks it, and prints the problem report. If the set-up fails, the lab is
+ * removed. Without arguments, lists the recipes that have challenges.
+ * @param target a recipe's name, or the path of a recipe folder
  */
 export async function challenge(cli: Cli, target: string | undefined, options: ChallengeOptions): Promise<void> {
   const { again, name, level, seed, on } = options;
-  if (target === undefined && [again, name, level, seed, on].every((one) => one === undefined)) return list(cli);
+  if (target === undefined && [again, name, level, seed, on].every((one) => one === undefined))
+    return listChallenges(cli);
   if (target !== undefined && !isPath(target) && cli.recipes.get(target) === undefined) {
-    const running = await firstValue(cli, 'challenge', { lab: target }, { what: 'the challenge' });
-    if (running !== null)
+    const existingChallenge = await firstValue(cli, 'challenge', { lab: target }, { what: 'the challenge' });
+    if (existingChallenge !== null)
       throw new LabError('input/invalid', `${target} is the lab of a challenge, and no recipe.`, {
         field: 'recipe',
         fix: `\`quorate challenge check ${target}\`, \`hint\` or \`give-up\`. \`quorate inspect ${target}\` repeats its report.`,
       });
   }
-  const { lab, runId } = await begin(cli, target, options);
+  const { lab, runId } = await requestChallenge(cli, target, options);
   await followRun(cli, runId, { keep: false, lines: false });
   note(cli, 'Writing data, and breaking something.');
-  const view = await whenSetUp(cli, lab).catch(async (error: unknown) => {
+  const view = await waitForSetUp(cli, lab).catch(async (error: unknown) => {
     const destroying = await cli.client.call('lab.destroy', { lab });
     await followRun({ ...cli, signal: new AbortController().signal }, destroying.runId, { keep: true, lines: false });
     throw error;
@@ -48,7 +53,7 @@ export async function challenge(cli: Cli, target: string | undefined, options: C
   note(cli, `Then: \`quorate challenge check ${lab}\`. There are also \`hint\` and \`give-up\`.`);
 }
 
-async function begin(cli: Cli, target: string | undefined, options: ChallengeOptions) {
+async function requestChallenge(cli: Cli, target: string | undefined, options: ChallengeOptions) {
   const { again, name, level, on } = options;
   if (again !== undefined && target === undefined) {
     await needEngine(cli);
@@ -64,20 +69,21 @@ async function begin(cli: Cli, target: string | undefined, options: ChallengeOpt
   await cli.client.call('engine.look', {});
   const review = isPath(target) ? await lookAt(cli, target) : null;
   const recipe = review === null ? { recipe: target } : { recipe: review.name, recipeVersion: review.hash };
-  const asked = { ...recipe, level, seed, ...(name !== undefined && { name }), ...(on !== undefined && { on }) };
-  return withApproval(cli, options, () => cli.client.call('challenge.start', asked));
+  const request = { ...recipe, level, seed, ...(name !== undefined && { name }), ...(on !== undefined && { on }) };
+  return withApproval(cli, options, () => cli.client.call('challenge.start', request));
 }
 
-async function whenSetUp(cli: Cli, lab: string): Promise<ChallengeView> {
+/** Waits until the challenge has been set up. @throws LabError 'command/failed' if the set-up failed */
+async function waitForSetUp(cli: Cli, lab: string): Promise<ChallengeView> {
   const fits = (view: ChallengeView | null) => view?.state !== 'starting';
-  const view = await firstValue(cli, 'challenge', { lab }, { what: 'the trouble', timeout: setUpTimeout, fits });
+  const view = await firstValue(cli, 'challenge', { lab }, { what: 'the trouble', timeout: setUpTimeoutMs, fits });
   if (view !== null && view.error === null) return view;
   throw new LabError('command/failed', 'The challenge could not be set up, so its lab was removed.', {
     detail: view?.error?.message ?? '',
   });
 }
 
-async function list(cli: Cli): Promise<void> {
+async function listChallenges(cli: Cli): Promise<void> {
   const offers = (await cli.client.call('challenge.list', {})).map(({ recipe, counts }) => ({ recipe, ...counts }));
   print(cli, 'challenges', offers, () =>
     table([

@@ -3,7 +3,7 @@ import type { Keys } from '../../core/public-json/keys.ts';
 
 const countKeys: Keys<Json.DataCount, Json.DataCount> = { kind: 'text', count: 'number', text: 'text' };
 
-/** A file that was saved. */
+/** The keys that `quorate data save --json` prints about the saved file, with the type of each. */
 export const dataFileKeys: Keys<Json.DataFile, Json.DataFile> = {
   lab: 'text',
   file: 'text',
@@ -14,7 +14,7 @@ export const dataFileKeys: Keys<Json.DataFile, Json.DataFile> = {
   notes: ['text'],
 };
 
-/** A file that was loaded. */
+/** The keys that `quorate data load --json` prints about the loaded file, with the type of each. */
 export const loadedDataKeys: Keys<Json.LoadedData, Json.LoadedData> = {
   ...dataFileKeys,
   replaces: [countKeys],

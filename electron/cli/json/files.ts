@@ -6,14 +6,16 @@ import type { Keys } from '../../core/public-json/keys.ts';
 import { nextActionKeys } from '../../core/public-json/lab.ts';
 import type { LabChanges } from '../../core/requests/lab-changes.ts';
 
-/** A file or the folder of a recipe, with its mistakes. */
+/** The result of validating a file or a recipe folder: its validation errors (`problems`) and warnings. */
 export type ValidatedFile = Pick<Json.CheckedFile, 'file' | 'kind' | 'notes'> &
   Readonly<Record<'problems' | 'warnings', readonly (Problem | FolderProblem)[]>>;
 
-/** How a lab file differs from its lab, also in the version of its recipe. */
+/**
+ * The differences between a lab file and its lab. `otherVersion` is set if they use different versions of the recipe.
+ */
 export type AppliedFile = LabChanges & { readonly lab: string; readonly otherVersion: string | undefined };
 
-/** A mistake in a file. */
+/** The keys that `--json` prints for a validation error in a file, with the type of each. */
 export const problemKeys: Keys<Problem, Json.Problem> = {
   line: 'number',
   column: 'number',
@@ -21,7 +23,7 @@ export const problemKeys: Keys<Problem, Json.Problem> = {
   fix: 'text',
 };
 
-/** A mistake that can name its file. */
+/** The public JSON keys of a validation error that can also name its file. */
 export const fileProblemKeys: Keys<Problem | FolderProblem, Json.FileProblem> = { file: 'text', ...problemKeys };
 
 const needsKeys: Keys<LabNeeds, Json.WalkthroughCard['needs']> = {
@@ -34,7 +36,7 @@ const needsKeys: Keys<LabNeeds, Json.WalkthroughCard['needs']> = {
   then: [{ do: 'text', on: 'text', with: 'any' }],
 };
 
-/** A lab file. */
+/** The public JSON keys of a lab file. */
 export const labFileKeys: Keys<RequestInput, Json.LabFile> = {
   recipe: 'text',
   recipeVersion: 'text',
@@ -47,7 +49,7 @@ export const labFileKeys: Keys<RequestInput, Json.LabFile> = {
   then: [{ do: 'text', on: 'text', with: 'any' }],
 };
 
-/** A walkthrough in a list. */
+/** The public JSON keys of a walkthrough in a list. */
 export const walkthroughCardKeys: Keys<WalkthroughCard, Json.WalkthroughCard> = {
   name: 'text',
   title: 'text',
@@ -61,7 +63,7 @@ export const walkthroughCardKeys: Keys<WalkthroughCard, Json.WalkthroughCard> = 
   progress: { lab: 'text', done: 'number', at: 'number' },
 };
 
-/** What `validate` prints. */
+/** The keys that `quorate validate --json` prints. */
 export const checkedFileKeys: Keys<ValidatedFile, Json.CheckedFile> = {
   file: 'text',
   kind: 'text',
@@ -70,7 +72,7 @@ export const checkedFileKeys: Keys<ValidatedFile, Json.CheckedFile> = {
   notes: ['text'],
 };
 
-/** What `apply` prints. */
+/** The keys that `quorate apply --json` prints. */
 export const labChangesKeys: Keys<AppliedFile, Json.LabChanges> = {
   lab: 'text',
   needsReplace: [{ key: 'text', lab: 'value', file: 'value' }],

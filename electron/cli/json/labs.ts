@@ -9,10 +9,10 @@ import { from, type Keys } from '../../core/public-json/keys.ts';
 import { entityKeys, labKeys, nextActionKeys, verdictKeys } from '../../core/public-json/lab.ts';
 import type { Inspection } from '../labs/inspection.ts';
 
-/** A lab with what only its nodes know. */
+/** A lab in `quorate list`: its summary, plus the verdict, which requires querying its nodes. */
 export type ListedLab = LabSummary & { readonly verdict: VerdictSummary };
 
-/** A version of a recipe that is a folder. */
+/** The keys that `--json` prints for a version of a recipe folder, with the type of each. */
 export const recipeVersionKeys: Keys<RecipeVersion, Json.RecipeVersion> = {
   hash: 'text',
   origin: 'text',
@@ -20,7 +20,7 @@ export const recipeVersionKeys: Keys<RecipeVersion, Json.RecipeVersion> = {
   test: { passed: 'boolean', scope: 'text', endedAt: 'number', cases: 'number', failed: ['text'], warnings: ['text'] },
 };
 
-/** What `inspect` prints. */
+/** The keys that `quorate inspect --json` prints. */
 export const inspectionKeys: Keys<Inspection, Json.Inspection> = {
   ...labKeys,
   entities: { entities: [entityKeys], replicated: 'flag', ...observedKeys },
@@ -29,7 +29,7 @@ export const inspectionKeys: Keys<Inspection, Json.Inspection> = {
   recipe: { version: recipeVersionKeys, problem: 'text', changed: 'text' },
 };
 
-/** A lab in `list`. */
+/** The keys that `quorate list --json` prints for each lab. */
 export const labSummaryKeys: Keys<ListedLab, Json.LabSummary> = {
   name: 'text',
   recipe: 'text',
@@ -55,7 +55,7 @@ export const labSummaryKeys: Keys<ListedLab, Json.LabSummary> = {
   verdict: verdictKeys,
 };
 
-/** A snapshot. */
+/** The public JSON keys of a snapshot. */
 export const snapshotKeys: Keys<Snapshot, Json.Snapshot> = {
   lab: 'text',
   name: 'text',

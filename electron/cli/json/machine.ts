@@ -6,7 +6,10 @@ import type * as Json from '../../../shared/public/index.ts';
 import type { Keys } from '../../core/public-json/keys.ts';
 import { snapshotKeys } from './labs.ts';
 
-/** What `doctor` has found. */
+/**
+ * The findings of `quorate doctor` about the engine, its images and snapshots, and the kernel of each engine target
+ * (`place`).
+ */
 export interface Diagnosis {
   readonly engine: EngineHealth;
   readonly images: readonly { readonly recipe: string; readonly image: ImageState }[];
@@ -32,7 +35,7 @@ const engineHealthKeys: Keys<EngineHealth, Json.EngineHealth> = {
   notes: [{ message: 'text', why: 'text', fix: 'text' }],
 };
 
-/** What `doctor` prints. */
+/** The keys that `quorate doctor --json` prints, with the type of each. */
 export const diagnosisKeys: Keys<Diagnosis, Json.Diagnosis> = {
   engine: engineHealthKeys,
   images: [{ recipe: 'text', image: 'text' }],
@@ -44,7 +47,7 @@ export const diagnosisKeys: Keys<Diagnosis, Json.Diagnosis> = {
   forgotten: ['text'],
 };
 
-/** An Incus cluster. */
+/** The keys that `quorate remote --json` prints for a registered Incus cluster. */
 export const remoteKeys: Keys<Json.Remote, Json.Remote> = {
   name: 'text',
   place: 'text',

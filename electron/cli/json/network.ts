@@ -10,7 +10,7 @@ import type { Hop, Trace } from '../../../shared/network/trace.ts';
 import type * as Json from '../../../shared/public/index.ts';
 import type { Keys } from '../../core/public-json/keys.ts';
 
-/** A graph with the network that it shows. */
+/** The graph of a lab's OVN network, together with the logical network from which it was drawn. */
 export type DrawnNetwork = Graph & { readonly network: LogicalNetwork };
 
 const hopKeys: Keys<Hop, Json.Hop> = {
@@ -27,7 +27,7 @@ const hopKeys: Keys<Hop, Json.Hop> = {
   unparsed: [{ id: 'text', text: 'text' }],
 };
 
-/** What `trace` prints. */
+/** The keys that `quorate trace --json` prints, with the type of each. Other keys of the model are left out. */
 export const traceKeys: Keys<Trace, Json.Trace> = {
   from: 'text',
   to: 'text',
@@ -126,7 +126,7 @@ const logicalNetworkKeys: Keys<LogicalNetwork, Json.LogicalNetwork> = {
   southbound: networkSourceKeys,
 };
 
-/** What `graph` prints. */
+/** The keys that `quorate graph --json` prints, with the type of each. */
 export const graphKeys: Keys<DrawnNetwork, Json.Graph> = {
   boxes: [
     {

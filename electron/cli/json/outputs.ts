@@ -52,8 +52,11 @@ import {
   type TestedRecipe,
 } from './trials.ts';
 
-/** The outputs that contain parts of the model. A command writes the others in their public form. */
-interface Models {
+/**
+ * The internal type behind each `--json` output that is made from the model. Commands build the other outputs directly
+ * in their public form.
+ */
+interface OutputModels {
   readonly inspect: Inspection;
   readonly list: readonly ListedLab[];
   readonly recipes: readonly RecipeCard[];
@@ -89,13 +92,18 @@ interface Models {
   readonly error: { readonly error: WireError };
 }
 
-/** The name of something that commands print with `--json`. */
+/** The name of an output that a command prints with `--json`. */
 export type OutputName = keyof Json.Outputs;
 
-/** What a command has, from which an output is made. */
-export type ResultFor<Name extends OutputName> = Name extends keyof Models ? Models[Name] : Json.Outputs[Name];
+/**
+ * The value that a command passes in to print the output `Name`: its internal type if it has one, otherwise its public
+ * type.
+ */
+export type ResultFor<Name extends OutputName> = Name extends keyof OutputModels
+  ? OutputModels[Name]
+  : Json.Outputs[Name];
 
-/** The keys of everything that commands print. */
+/** The public keys of every `--json` output, with the type of each. Keys that are not listed here are never printed. */
 export const outputKeys: { readonly [Name in OutputName]: Keys<ResultFor<Name>, Json.Outputs[Name]> } = {
   inspect: inspectionKeys,
   list: [labSummaryKeys],
@@ -187,8 +195,8 @@ export const outputKeys: { readonly [Name in OutputName]: Keys<ResultFor<Name>, 
 };
 
 /**
- * The text of an output. It is the only way from the model to the JSON on stdout.
- * @param indent without it, the text is one line
+ * Serialises a result as JSON with only its public keys. All JSON on stdout goes through this function.
+ * @param indent the number of spaces to indent by; if omitted, the JSON is one line
  */
 export function jsonOf<Name extends OutputName>(name: Name, result: ResultFor<Name>, indent?: number): string {
   return JSON.stringify(publish<ResultFor<Name>, Json.Outputs[Name]>(outputKeys[name], result), null, indent);

@@ -25,7 +25,9 @@ const parameterKeys: Keys<Parameter, Json.Parameter> = {
 
 const whereKeys: Keys<Where, Json.Where> = { setting: 'text', is: 'value' };
 
-/** An action of a recipe. */
+/**
+ * The keys that `--json` prints for an action of a recipe, with the type of each. Other keys of the model are left out.
+ */
 export const actionKeys: Keys<ActionInfo, Json.Action> = {
   id: 'text',
   title: 'text',
@@ -41,7 +43,7 @@ export const actionKeys: Keys<ActionInfo, Json.Action> = {
   where: whereKeys,
 };
 
-/** A recipe with its settings and actions. */
+/** The public JSON keys of a recipe, with its settings and actions. */
 export const recipeKeys: Keys<RecipeCard, Json.Recipe> = {
   kind: 'text',
   title: 'text',
@@ -71,7 +73,7 @@ export const recipeKeys: Keys<RecipeCard, Json.Recipe> = {
   version: recipeVersionKeys,
 };
 
-/** What `recipe show` prints. */
+/** The keys that `quorate recipe show --json` prints. */
 export const recipeReviewKeys: Keys<RecipeReview, Json.RecipeReview> = {
   ...recipeVersionKeys,
   name: 'text',

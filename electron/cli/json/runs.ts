@@ -4,7 +4,7 @@ import { publicKind, type Receipt, type RunView } from '../../../shared/model/ru
 import type * as Json from '../../../shared/public/index.ts';
 import { computed, type Keys } from '../../core/public-json/keys.ts';
 
-/** An error. */
+/** The keys that `--json` prints for an error, with the type of each. Other keys of the model are left out. */
 export const failureKeys: Keys<WireError, Json.Failure> = {
   code: 'text',
   message: 'text',
@@ -12,14 +12,14 @@ export const failureKeys: Keys<WireError, Json.Failure> = {
   field: 'text',
   at: { line: 'number', column: 'number' },
   detail: 'text',
-  // A getter, since an error can contain others.
+  // This is a getter because the definition is recursive: an error can contain other errors.
   get others() {
     return [failureKeys] as const;
   },
   recipeVersion: 'text',
 };
 
-/** What a destroy has removed. */
+/** The public JSON keys of a destroy's receipt, which lists what was removed and what remained. */
 export const receiptKeys: Keys<Receipt, Json.Receipt> = {
   removed: [{ kind: 'text', name: 'text' }],
   remained: [{ kind: 'text', name: 'text', why: 'text' }],
@@ -28,7 +28,7 @@ export const receiptKeys: Keys<Receipt, Json.Receipt> = {
   ms: 'number',
 };
 
-/** A run with its steps. */
+/** The public JSON keys of a run, with its steps and their commands. */
 export const runKeys: Keys<RunView, Json.Run> = {
   id: 'text',
   lab: 'text',
@@ -68,7 +68,7 @@ export const runKeys: Keys<RunView, Json.Run> = {
   receipt: receiptKeys,
 };
 
-/** An event. */
+/** The public JSON keys of an event of `quorate events`. */
 export const labEventKeys: Keys<LabEvent, Json.LabEvent> = {
   timestamp: 'text',
   type: 'text',

@@ -13,12 +13,12 @@ import type { Keys } from '../../core/public-json/keys.ts';
 import type { TestReport } from '../../features/trials/recipe-test/report.ts';
 import { problemKeys } from './files.ts';
 
-/** The report of a test, with the name and version of its recipe. */
+/** The report of `quorate recipe test`, with the name and version hash of the tested recipe. */
 export type TestedRecipe = TestReport & { readonly recipe: string; readonly hash: string };
 
 const tickKeys: Keys<Tick, Json.Tick> = { ms: 'number', took: 'number', ok: 'boolean' };
 
-/** The result of a drill. */
+/** The keys that `quorate drill --json` prints, with the type of each. Other keys of the model are left out. */
 export const drillKeys: Keys<DrillView, Json.Drill> = {
   lab: 'text',
   recipe: 'text',
@@ -50,7 +50,7 @@ export const drillKeys: Keys<DrillView, Json.Drill> = {
   remedy: [{ on: 'text', line: 'text' }],
 };
 
-/** The result of a proof. */
+/** The keys that `quorate prove --json` prints. */
 export const proofKeys: Keys<ProofView, Json.Proof> = {
   lab: 'text',
   headline: 'text',
@@ -78,14 +78,14 @@ export const proofKeys: Keys<ProofView, Json.Proof> = {
   changes: ['text'],
 };
 
-/** An experiment in a list. */
+/** The public JSON keys of an experiment in the list of available experiments. */
 export const experimentCardKeys: Keys<ExperimentCard, Json.ExperimentCard> = {
   name: 'text',
   title: 'text',
   description: 'text',
 };
 
-/** The schedule of an experiment. */
+/** The public JSON keys of an experiment's preview, which shows its schedule without running it. */
 export const experimentPreviewKeys: Keys<ExperimentPreview, Json.ExperimentPreview> = {
   ...experimentCardKeys,
   steps: ['text'],
@@ -113,7 +113,7 @@ const experimentSubjectKeys: Keys<Pick<ExperimentView, keyof Json.ExperimentSubj
   complete: 'boolean',
 };
 
-/** The result of an experiment. */
+/** The public JSON keys of an experiment's report. */
 export const experimentReportKeys: Keys<ExperimentView | ExperimentReport, Json.ExperimentReport> = {
   ...experimentSubjectKeys,
   description: 'text',
@@ -151,7 +151,7 @@ export const experimentReportKeys: Keys<ExperimentView | ExperimentReport, Json.
   ],
 };
 
-/** An experiment in a comparison. */
+/** The public JSON keys of a stored experiment when reports are listed or compared. */
 export const experimentFiguresKeys: Keys<StoredExperiment, Json.ExperimentFigures> = {
   ...experimentSubjectKeys,
   ...writeCountsKeys,
@@ -164,7 +164,7 @@ export const experimentFiguresKeys: Keys<StoredExperiment, Json.ExperimentFigure
   latency: 'number',
 };
 
-/** The result of a recipe test. */
+/** The keys that `quorate recipe test --json` prints. */
 export const testReportKeys: Keys<TestedRecipe, Json.TestReport> = {
   recipe: 'text',
   hash: 'text',

@@ -18,6 +18,7 @@ import { namedNode } from '../nodes/find-node.ts';
 import { AllErrors } from '../../lib/all-errors.ts';
 import { beside, recipeOf } from '../../core/recipes/catalogue.ts';
 
+/** The options of `quorate apply`. */
 export interface ApplyOptions extends ApprovalOptions {
   readonly name?: string;
   readonly dryRun?: true;
@@ -25,17 +26,18 @@ export interface ApplyOptions extends ApprovalOptions {
 }
 
 /**
- * Shows how a lab file differs from its lab. Then it adds or removes nodes, and runs the actions that are new.
- * @throws LabError 'input/*' before anything is changed, also if the file needs a new lab; the error of a run;
+ * Runs `quorate apply`: shows how a lab file differs from its lab, then adds or removes nodes and runs the actions that
+ * are new in the file.
+ * @throws LabError 'input/*' before anything is changed, including when the changes need a new lab; the error of a run;
  *   'cancelled'
  */
 export async function apply(cli: Cli, path: string, options: ApplyOptions): Promise<void> {
-  const named = options.name === undefined ? [] : ['--name', options.name];
-  const line = (verb: string, ...more: readonly string[]) =>
-    `\`${shellLine(['quorate', verb, path, ...named, ...more])}\``;
+  const nameArgs = options.name === undefined ? [] : ['--name', options.name];
+  const formatCommand = (verb: string, ...more: readonly string[]) =>
+    `\`${shellLine(['quorate', verb, path, ...nameArgs, ...more])}\``;
   let otherVersion: string | undefined;
   const { input } = await readDeployInput(cli, path, { ...options, set: [], setFile: [] }, async (given) => {
-    const pinned = await withLabVersion(cli, given, path);
+    const pinned = await pinLabRecipeVersion(cli, given, path);
     otherVersion = pinned.otherVersion;
     return pinned.input;
   });
@@ -46,46 +48,52 @@ export async function apply(cli: Cli, path: string, options: ApplyOptions): Prom
       fix: '`--name LAB`',
     });
   const lab = input.name;
-  const present = await readPresentLab(cli, lab);
-  if (present === null) throw new LabError('input/unknown', `There is no lab ${lab}.`, { fix: line('deploy') });
-  // The default number would remove nodes that nobody has asked to remove.
-  const nodes = input.nodes ?? present.members.length - growthBy(present.actions);
-  const wanted = readRequest({ ...input, nodes }, { recipes, taken: [] });
-  const { info } = recipeFor(wanted, { recipes });
+  const currentLab = await readPresentLab(cli, lab);
+  if (currentLab === null)
+    throw new LabError('input/unknown', `There is no lab ${lab}.`, { fix: formatCommand('deploy') });
+  // If the file gives no node count, keep the lab's. The recipe's default could remove nodes that nobody asked to
+  // remove.
+  const nodes = input.nodes ?? currentLab.members.length - growthBy(currentLab.actions);
+  const desiredRequest = readRequest({ ...input, nodes }, { recipes, taken: [] });
+  const { info } = recipeFor(desiredRequest, { recipes });
   const on =
-    present.request.on ??
-    present.found.nodes[0]?.place?.name ??
+    currentLab.request.on ??
+    currentLab.found.nodes[0]?.place?.name ??
     (await cli.client.call('engine.look', {})).engine ??
     '';
-  const changes = labChanges({ ...present, request: { ...present.request, on } }, wanted, info);
-  const apart = otherVersion === undefined ? '' : ', apart from the version of its recipe';
-  print(cli, 'apply', { lab, ...changes, otherVersion }, () => changeLines(lab, changes, apart));
+  const changes = labChanges({ ...currentLab, request: { ...currentLab.request, on } }, desiredRequest, info);
+  const versionCaveat = otherVersion === undefined ? '' : ', apart from the version of its recipe';
+  print(cli, 'apply', { lab, ...changes, otherVersion }, () => formatChanges(lab, changes, versionCaveat));
   if (otherVersion !== undefined)
     note(
       cli,
-      `${lab} keeps its version of the recipe. For the one that the file names now: ${line('deploy', '--replace')}`,
+      `${lab} keeps its version of the recipe. For the one that the file names now: ${formatCommand('deploy', '--replace')}`,
     );
   if (changes.needsReplace.length > 0)
     throw new LabError('input/invalid', `${lab} cannot be changed in this way. Nothing was changed.`, {
-      fix: `To delete it with its data, and deploy it again: ${line('deploy', '--replace')}`,
+      fix: `To delete it with its data, and deploy it again: ${formatCommand('deploy', '--replace')}`,
     });
   if (options.dryRun || changes.add + changes.remove.length + changes.actions.length === 0) return;
-  await refuseUnfinished(cli, lab);
-  const [first] = changes.actions;
-  if (present.applied.interrupted && first !== undefined && options.interrupted === undefined)
-    throw new LabError('input/invalid', `An earlier apply has not ended ${actionLine(first)}. It may be partly done.`, {
-      fix: `${line('apply', '--interrupted', 'repeat')} or ${line('apply', '--interrupted', 'skip')}`,
-    });
-  const losses = lossesOf(changes, info);
+  await assertDeployFinished(cli, lab);
+  const [firstAction] = changes.actions;
+  if (currentLab.applied.interrupted && firstAction !== undefined && options.interrupted === undefined)
+    throw new LabError(
+      'input/invalid',
+      `An earlier apply has not ended ${actionLine(firstAction)}. It may be partly done.`,
+      {
+        fix: `${formatCommand('apply', '--interrupted', 'repeat')} or ${formatCommand('apply', '--interrupted', 'skip')}`,
+      },
+    );
+  const losses = listDataLosses(changes, info);
   if (losses.length > 0) await requireConsent(cli, options, `${losses.join(' ')} Go on?`, 'Nothing was changed.');
-  await change(cli, present, changes, options);
-  note(cli, `${lab} is as ${path} describes it${apart}.`);
+  await applyChanges(cli, currentLab, changes, options);
+  note(cli, `${lab} is as ${path} describes it${versionCaveat}.`);
 }
 
-function changeLines(
+function formatChanges(
   lab: string,
   { needsReplace, add, remove, actions }: LabChanges,
-  apart: string,
+  versionCaveat: string,
 ): readonly string[] {
   const value = (one: Setting | null) => (one === null ? 'nothing' : shorten(JSON.stringify(one)));
   const lines = [
@@ -94,10 +102,10 @@ function changeLines(
     ...remove.map((node) => `- remove ${node}`),
     ...actions.map((action) => `+ run ${actionLine(action).replaceAll(/\s+/g, ' ')}`),
   ];
-  return lines.length === 0 ? [`${lab} does not differ from the file${apart}.`] : lines;
+  return lines.length === 0 ? [`${lab} does not differ from the file${versionCaveat}.`] : lines;
 }
 
-const lossesOf = ({ remove, actions }: LabChanges, info: RecipeInfo): readonly string[] => [
+const listDataLosses = ({ remove, actions }: LabChanges, info: RecipeInfo): readonly string[] => [
   ...remove.map((node) => `${node} is deleted with its data.`),
   ...actions.flatMap((action) => {
     const loses = actionsToFollow(info).find(({ id }) => id === action.do)?.loses;
@@ -105,15 +113,19 @@ const lossesOf = ({ remove, actions }: LabChanges, info: RecipeInfo): readonly s
   }),
 ];
 
-async function refuseUnfinished(cli: Cli, lab: string): Promise<void> {
-  const own = await cli.client.call('lab.followUps', { lab });
-  if (own.some(({ state }) => state === 'todo' || state === 'begun'))
+/** Throws if actions of the deploy's `then:` list have yet to run. */
+async function assertDeployFinished(cli: Cli, lab: string): Promise<void> {
+  const followUps = await cli.client.call('lab.followUps', { lab });
+  if (followUps.some(({ state }) => state === 'todo' || state === 'begun'))
     throw new LabError('input/invalid', `Not all actions after the deploy of ${lab} have run.`, {
       fix: `\`quorate finish ${lab}\``,
     });
 }
 
-async function change(
+/**
+ * Adds and removes nodes, then runs the new actions. Progress is stored in the lab, so that a later apply can resume.
+ */
+async function applyChanges(
   cli: Cli,
   { request, applied }: ReadLab,
   changes: LabChanges,
@@ -124,64 +136,66 @@ async function change(
   let { seq } = applied;
   const store = (next: Omit<Applied, 'seq'>) => writeApplied(cli.engine, lab, { ...next, seq: ++seq });
   for (let added = 0; added < changes.add; added++)
-    await follow(cli, await start(cli, lab, { do: memberActions.add.id, with: {} }, options));
+    await followQuietly(cli, await startAction(cli, lab, { do: memberActions.add.id, with: {} }, options));
   for (const on of changes.remove)
-    await follow(cli, await start(cli, lab, { do: memberActions.remove.id, on, with: {} }, options));
+    await followQuietly(cli, await startAction(cli, lab, { do: memberActions.remove.id, on, with: {} }, options));
   let { actions } = applied;
   for (const [index, action] of changes.actions.entries()) {
     if (index > 0 || !skipsFirst) {
       await store({ actions, interrupted: true });
-      const run = await start(cli, lab, action, options).catch(async (error: unknown) => {
-        // It was refused before its first command.
+      const run = await startAction(cli, lab, action, options).catch(async (error: unknown) => {
+        // The action was refused before its first command ran, so it does not count as interrupted.
         await store({ actions });
         throw error;
       });
-      await follow(cli, run);
+      await followQuietly(cli, run);
     }
     actions = [...actions, action];
     await store({ actions });
   }
 }
 
-type Started = { readonly runId: string };
+type StartedRun = { readonly runId: string };
 
-async function start(
+async function startAction(
   cli: Cli,
   lab: string,
-  { do: action, on: word, with: settings }: NextAction,
+  { do: action, on: nodeArg, with: settings }: NextAction,
   options: ApplyOptions,
-): Promise<Started> {
+): Promise<StartedRun> {
   const { client } = cli;
-  const node = await namedNode(cli, lab, word);
+  const node = await namedNode(cli, lab, nodeArg);
   if (action === memberActions.add.id) return withApproval(cli, options, () => client.call('member.add', { lab }));
   if (action === memberActions.remove.id)
     return client.call('member.remove', { lab, node: node ?? '', force: settings['force'] === true });
   return client.call('lab.action', { lab, action, ...(node === undefined ? {} : { node }), settings });
 }
 
-/** Its events are left out, so that the output with `--json` stays one document. */
-const follow = (cli: Cli, { runId }: Started) => followRun(cli, runId, { keep: false, lines: false });
+/** Follows a run without printing its events, so that the output with `--json` stays one document. */
+const followQuietly = (cli: Cli, { runId }: StartedRun) => followRun(cli, runId, { keep: false, lines: false });
 
 /**
- * A lab file for an existing lab means the version of the recipe that the lab has, also if the folder has changed or is
- * gone.
- * @param path of the lab file
- * @returns `otherVersion`: the hash that a new lab would get instead
+ * Pins the input to the recipe version that the existing lab uses, even if the recipe folder has changed or is gone.
+ * @param path the path of the lab file
+ * @returns the input, and in `otherVersion` the hash of the version that a new lab would get, if that differs
  */
-async function withLabVersion(
+async function pinLabRecipeVersion(
   cli: Cli,
   input: RequestInput,
   path: string,
 ): Promise<{ readonly input: RequestInput; readonly otherVersion?: string }> {
   const recipes = beside(cli.recipes, resolve(dirname(path)));
-  const named = new AllErrors().of(() => findRecipe(input.recipe, { recipes }), null);
-  if (input.name === undefined || (named !== null && named.version === undefined)) return { input };
-  const present = await readPresentLab(cli, input.name);
-  if (present?.request.recipeVersion === undefined) return { input };
-  const { recipe, recipeVersion } = present.request;
-  if ((named?.info.kind ?? (isRecipePath(input.recipe) ? recipe : input.recipe)) !== recipe) return { input };
-  // From here on, this process knows the version by its hash.
-  recipeOf(cli.recipes, present.request, present.found);
-  const other = named?.version === undefined || named.version === recipeVersion ? {} : { otherVersion: named.version };
+  const fileRecipe = new AllErrors().of(() => findRecipe(input.recipe, { recipes }), null);
+  if (input.name === undefined || (fileRecipe !== null && fileRecipe.version === undefined)) return { input };
+  const currentLab = await readPresentLab(cli, input.name);
+  if (currentLab?.request.recipeVersion === undefined) return { input };
+  const { recipe, recipeVersion } = currentLab.request;
+  if ((fileRecipe?.info.kind ?? (isRecipePath(input.recipe) ? recipe : input.recipe)) !== recipe) return { input };
+  // Called for its side effect: it loads the lab's recipe version, so that this process can find it by its hash.
+  recipeOf(cli.recipes, currentLab.request, currentLab.found);
+  const other =
+    fileRecipe?.version === undefined || fileRecipe.version === recipeVersion
+      ? {}
+      : { otherVersion: fileRecipe.version };
   return { input: { ...input, recipe, recipeVersion }, ...other };
 }

@@ -15,8 +15,8 @@ import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 import { namedNode } from '../nodes/find-node.ts';
 import { knownRecipeOf } from '../../core/recipes/catalogue.ts';
 
-/** What is printed after each action. */
-const done: Readonly<Record<NodeAction, string>> = {
+/** The result that is printed for a node after each action. */
+const actionResults: Readonly<Record<NodeAction, string>> = {
   stop: 'stopped',
   start: 'started',
   restart: 'restarted',
@@ -27,24 +27,27 @@ const done: Readonly<Record<NodeAction, string>> = {
   reconnect: 'reconnected to its networks',
 };
 
-const isPromotedByHand = ({ actions }: RecipeInfo) => actions.some(({ promotes }) => promotes !== undefined);
+const hasManualPromotion = ({ actions }: RecipeInfo) => actions.some(({ promotes }) => promotes !== undefined);
 
-/** Breaks or repairs one node, or all nodes of a lab at once. */
+/**
+ * Runs a node command (`quorate stop`, `kill`, `pause`, `start` and so on) on one node, or on all nodes of the lab at
+ * once if none is named.
+ */
 export async function change(
   cli: Cli,
   action: NodeAction,
   lab: string,
-  word: string | undefined,
+  nodeArg: string | undefined,
   options: { readonly force?: true } = {},
 ): Promise<void> {
   await needEngine(cli);
   const withHint = (error: unknown): never => {
-    throw action === 'reconnect' && word !== undefined ? withSnapshotHint(error, lab, word) : error;
+    throw action === 'reconnect' && nodeArg !== undefined ? withSnapshotHint(error, lab, nodeArg) : error;
   };
-  const node = await namedNode(cli, lab, word).catch(withHint);
+  const node = await namedNode(cli, lab, nodeArg).catch(withHint);
   const nodes = node === undefined ? await allNodes(cli, lab) : [node];
-  const found = cli.json ? [] : (await cli.engine.list(lab)).nodes;
-  const before = found.filter((one) => nodes.includes(one.node));
+  const labNodes = cli.json ? [] : (await cli.engine.list(lab)).nodes;
+  const nodesBefore = labNodes.filter((one) => nodes.includes(one.node));
   await warnOfSecondPrimary(cli, action, lab, nodes);
   const forced = options.force === true ? { force: true } : {};
   if (node === undefined && (action === 'stop' || action === 'start' || action === 'restart'))
@@ -53,21 +56,21 @@ export async function change(
     await allEnded(nodes.map((name) => cli.client.call('node.act', { lab, node: name, action, ...forced }))).catch(
       withHint,
     );
-  const resultOf = (name: string) =>
-    unchanged(
+  const describeResult = (name: string) =>
+    describeNoChange(
       action,
-      before.find((one) => one.node === name),
-    ) ?? done[action];
+      nodesBefore.find((one) => one.node === name),
+    ) ?? actionResults[action];
   print(cli, 'node-change', { lab, nodes, action: releasedVerb(action) }, () =>
-    nodes.map((name) => `${lab} ${name}: ${resultOf(name)}`),
+    nodes.map((name) => `${lab} ${name}: ${describeResult(name)}`),
   );
   if (action !== 'start' && action !== 'restart') return;
-  for (const { node: name } of before.filter((one) => one.state !== 'created' && isCut(one)))
+  for (const { node: name } of nodesBefore.filter((one) => one.state !== 'created' && isCut(one)))
     note(cli, `${name} is still disconnected: \`quorate reconnect ${lab} ${name}\` connects it.`);
 }
 
-/** What is printed if the node already had the wanted state. Otherwise null. */
-function unchanged(action: NodeAction, before: FoundNode | undefined): string | null {
+/** Returns the result to print if the node was already in the state that the action leads to, otherwise null. */
+function describeNoChange(action: NodeAction, before: FoundNode | undefined): string | null {
   if (before === undefined) return null;
   if (action === 'start' && before.state === 'running') return 'was already running';
   if (action === 'pause' && before.state === 'paused') return 'was already paused';
@@ -76,14 +79,17 @@ function unchanged(action: NodeAction, before: FoundNode | undefined): string | 
   return (action === 'kill' || action === 'stop') && before.state === 'stopped' ? 'was not running' : null;
 }
 
-/** `restore` is another name of `reconnect`, so a word that is not a node may be meant as a snapshot. */
-function withSnapshotHint(error: unknown, lab: string, word: string): unknown {
+/**
+ * Adds a hint about snapshots to an unknown-node error. `restore` is an alias of `reconnect`, so the argument may have
+ * been meant as a snapshot's name.
+ */
+function withSnapshotHint(error: unknown, lab: string, nodeArg: string): unknown {
   if (!(error instanceof LabError) || error.code !== 'input/unknown' || error.field !== 'node') return error;
-  const fix = `${error.fix ?? ''} To restore a snapshot: \`quorate snapshot restore ${lab} ${word}\``;
+  const fix = `${error.fix ?? ''} To restore a snapshot: \`quorate snapshot restore ${lab} ${nodeArg}\``;
   return new LabError(error.code, error.message, { field: 'node', fix: fix.trim() });
 }
 
-/** Adds a node to a lab with the product's own commands. */
+/** Runs `quorate member add`: adds a node to the lab's cluster with the product's own commands. */
 export async function addMember(
   cli: Cli,
   lab: string,
@@ -96,41 +102,44 @@ export async function addMember(
 }
 
 /**
- * Removes a node from the cluster with the product's own commands, then deletes it. Asks first, because its
- * data is lost.
+ * Runs `quorate member remove`: removes a node from the cluster with the product's own commands, then deletes it. Asks
+ * first, because the node's data is lost.
  */
 export async function removeMember(
   cli: Cli,
   lab: string,
-  word: string,
+  nodeArg: string,
   options: { readonly force?: true; readonly yes?: true },
 ): Promise<void> {
   await needEngine(cli);
-  const node = await namedNode(cli, lab, word);
+  const node = await namedNode(cli, lab, nodeArg);
   await requireConsent(cli, options, `Remove ${node} from ${lab}? Its data is deleted.`, 'Nothing was removed.');
   const { runId } = await cli.client.call('member.remove', { lab, node, force: options.force === true });
   await followRun(cli, runId, { keep: true, lines: false });
   print(cli, 'member', { lab, node }, () => [`${lab} ${node}: removed`]);
 }
 
-/** Removes a node, and lets an empty one with its name and addresses join. Asks first, because its data is lost. */
+/**
+ * Runs `quorate member replace`: removes a node, and joins an empty node with the same name and addresses. Asks first,
+ * because the node's data is lost.
+ */
 export async function replaceMember(
   cli: Cli,
   lab: string,
-  word: string,
+  nodeArg: string,
   options: ApprovalOptions & { readonly force?: true },
 ): Promise<void> {
   await needEngine(cli);
-  const node = await namedNode(cli, lab, word);
+  const node = await namedNode(cli, lab, nodeArg);
   await requireConsent(cli, options, `Replace ${node} in ${lab}? Its data is deleted.`, 'Nothing was replaced.');
-  const asked = { lab, node, force: options.force === true };
-  const { runId } = await withApproval(cli, options, () => cli.client.call('member.replace', asked));
+  const request = { lab, node, force: options.force === true };
+  const { runId } = await withApproval(cli, options, () => cli.client.call('member.replace', request));
   await followRun(cli, runId, { keep: true, lines: false });
   print(cli, 'member', { lab, node }, () => [`${lab} ${node}: replaced`]);
 }
 
 /**
- * Completes a lab that is only partly deployed, and runs the remaining actions of its `then:` list.
+ * Runs `quorate finish`: completes a partly deployed lab, and runs the remaining actions of its `then:` list.
  * @throws LabError 'input/invalid' with field `from` if the user has to say where to continue
  */
 export async function finish(
@@ -139,14 +148,14 @@ export async function finish(
   options: ApprovalOptions & { readonly from?: string } = {},
 ): Promise<void> {
   await needEngine(cli);
-  const from = options.from === undefined ? {} : { from: readFrom(options.from) };
+  const from = options.from === undefined ? {} : { from: parseFromOption(options.from) };
   const { runId } = await withApproval(cli, options, () => cli.client.call('lab.finish', { lab, ...from }));
   const { kind } = await followRun(cli, runId, { keep: true, lines: true });
   if (!cli.json)
     note(cli, kind === 'destroy' ? `${lab} was left by a recipe test, and is removed.` : `${lab} is complete.`);
 }
 
-function readFrom(text: string): number {
+function parseFromOption(text: string): number {
   if (/^[1-9]\d{0,3}$/.test(text)) return Number(text);
   throw new LabError('input/invalid', `"${text}" is not a position in the list of actions.`, {
     field: 'from',
@@ -154,16 +163,16 @@ function readFrom(text: string): number {
   });
 }
 
-/** The names of a lab's nodes. @throws LabError 'input/unknown' */
+/** Returns the names of a lab's nodes. @throws LabError 'input/unknown' */
 export async function allNodes(cli: Cli, lab: string): Promise<string[]> {
-  const found = (await labSummaries(cli)).find((candidate) => candidate.name === lab);
-  if (found) return found.nodes.map((node) => node.name);
+  const summary = (await labSummaries(cli)).find((candidate) => candidate.name === lab);
+  if (summary) return summary.nodes.map((node) => node.name);
   throw unknownLab(lab);
 }
 
 /**
- * Says so before an action makes a second primary. It asks and refuses nothing, because scripts cause splits on
- * purpose.
+ * Prints a warning if the action would bring back an old primary beside the current one. It neither prompts nor
+ * refuses, because scripts cause split brain on purpose.
  */
 export async function warnOfSecondPrimary(
   cli: Cli,
@@ -172,12 +181,14 @@ export async function warnOfSecondPrimary(
   nodes: readonly string[],
 ): Promise<void> {
   if (!isWayBack(action)) return;
-  const found = await cli.engine.list(lab);
-  const isAway = found.nodes.some((one) => nodes.includes(one.node) && (one.state !== 'running' || isCut(one)));
-  if (!isAway && action !== 'restart') return;
-  const info = knownRecipeOf(cli.recipes, labelledRequest(lab, found), found)?.info;
-  // Looking at a lab takes longer than starting a node.
-  if (info === undefined || !isPromotedByHand(info)) return;
+  const labObjects = await cli.engine.list(lab);
+  const isDownOrDisconnected = labObjects.nodes.some(
+    (one) => nodes.includes(one.node) && (one.state !== 'running' || isCut(one)),
+  );
+  if (!isDownOrDisconnected && action !== 'restart') return;
+  const info = knownRecipeOf(cli.recipes, labelledRequest(lab, labObjects), labObjects)?.info;
+  // Inspecting a lab takes longer than starting a node, so skip it for recipes that have no manual promotion.
+  if (info === undefined || !hasManualPromotion(info)) return;
   try {
     const view = await cli.client.call('lab.inspect', { lab, usage: false, warnings: false }, cli.signal);
     const second = secondPrimary(view, action, nodes, info.actions);

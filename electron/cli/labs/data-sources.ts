@@ -5,11 +5,15 @@ import { LabError } from '../../../shared/errors.ts';
 import type { DataEntry, DataSource } from '../../../shared/rpc/transfer-data.ts';
 import { cannotRead } from '../../lib/files/read-text-file.ts';
 
-/** As Base64, a part of this size is still a small object for V8, whose memory is reused at once. */
-const partBytes = 90 * 1024;
+/**
+ * The size of the chunks in which a file is read. As Base64, a chunk of this size is still a small object for V8, whose
+ * memory is reused quickly.
+ */
+const chunkBytes = 90 * 1024;
 
 /**
- * Lists a file, a pipe or a folder of the user, and checks that all of it can be read. Links are followed.
+ * Lists the entries of a file, pipe or folder that was given to `quorate data load`, and checks that all of them can be
+ * read. Symbolic links are followed.
  * @throws LabError 'input/invalid'
  */
 export async function listSource(root: string, signal: AbortSignal): Promise<DataSource> {
@@ -17,16 +21,16 @@ export async function listSource(root: string, signal: AbortSignal): Promise<Dat
   const add = async (path: string, relative: string): Promise<void> => {
     try {
       signal.throwIfAborted();
-      const found = await stat(path);
+      const stats = await stat(path);
       await access(path, constants.R_OK);
-      if (found.isDirectory()) {
+      if (stats.isDirectory()) {
         entries.push({ path: relative, bytes: 0, read: null });
         const names = (await readdir(path)).filter((name) => name !== '.git');
         for (const name of names.toSorted()) await add(join(path, name), `${relative}/${name}`);
-      } else if (found.isFile() || relative === '')
-        entries.push({ path: relative, bytes: found.size, read: () => readParts(path, signal) });
+      } else if (stats.isFile() || relative === '')
+        entries.push({ path: relative, bytes: stats.size, read: () => readBase64Chunks(path, signal) });
     } catch (error) {
-      throw readFailure(path, error, signal);
+      throw toReadError(path, error, signal);
     }
   };
   await add(root, '');
@@ -35,16 +39,16 @@ export async function listSource(root: string, signal: AbortSignal): Promise<Dat
   return { name, entries };
 }
 
-async function* readParts(path: string, signal: AbortSignal): AsyncGenerator<string> {
+async function* readBase64Chunks(path: string, signal: AbortSignal): AsyncGenerator<string> {
   try {
-    for await (const part of createReadStream(path, { highWaterMark: partBytes, signal }))
+    for await (const part of createReadStream(path, { highWaterMark: chunkBytes, signal }))
       yield (part as Buffer).toString('base64');
   } catch (error) {
-    throw readFailure(path, error, signal);
+    throw toReadError(path, error, signal);
   }
 }
 
-function readFailure(path: string, error: unknown, signal: AbortSignal): LabError {
+function toReadError(path: string, error: unknown, signal: AbortSignal): LabError {
   if (signal.aborted) return new LabError('cancelled', 'Cancelled.');
   return error instanceof LabError ? error : cannotRead(path, error, 'file');
 }

@@ -11,7 +11,10 @@ import { findingLines, laterFindings, previewLines } from './data-lines.ts';
 import { listSource } from './data-sources.ts';
 import { followRun } from './follow-run.ts';
 
-/** Says what the files have and what they replace, and asks first. */
+/**
+ * Runs `quorate data load`: shows what the files contain and what they would replace, asks for confirmation, and loads
+ * them into the lab.
+ */
 export async function loadData(
   cli: Cli,
   lab: string,
@@ -23,23 +26,28 @@ export async function loadData(
   const name = inputWords(sources.map((source) => source.name));
   await needEngine(cli);
   const progress = new ProgressLine(cli.stderr);
-  const result = await withCheckedFiles(contextOf(cli, progress), { lab, add, sources }, async (preview, id) => {
-    progress.clear();
-    // The refusal of `data.load` lists the errors that lose data.
-    const errors = preview.errors.filter(({ losesData }) => ignoreErrors || !losesData);
-    for (const line of previewLines(lab, name, { ...preview, errors }, add)) note(cli, line);
-    const question = add ? `Add this data to ${lab}?` : `Replace this data of ${lab}?`;
-    if (errors.length === preview.errors.length) await requireConsent(cli, options, question, 'Nothing was changed.');
-    const { runId } = await cli.client.call('data.load', { id, ignoreErrors });
-    const { loaded } = await followRun(cli, runId, {
-      keep: true,
-      lines: false,
-      failed: (run) => note(cli, afterStoppedLoad(run)),
-    });
-    if (loaded == null) throw new LabError('internal', 'The load has ended without a result.');
-    for (const line of findingLines(laterFindings(preview, loaded))) note(cli, line);
-    return loaded;
-  }).finally(() => progress.clear());
+  const result = await withCheckedFiles(
+    createTransferContext(cli, progress),
+    { lab, add, sources },
+    async (preview, id) => {
+      progress.clear();
+      // Errors that lose data are not shown here, and there is no prompt: `data.load` refuses such files and lists those
+      // errors itself.
+      const errors = preview.errors.filter(({ losesData }) => ignoreErrors || !losesData);
+      for (const line of previewLines(lab, name, { ...preview, errors }, add)) note(cli, line);
+      const question = add ? `Add this data to ${lab}?` : `Replace this data of ${lab}?`;
+      if (errors.length === preview.errors.length) await requireConsent(cli, options, question, 'Nothing was changed.');
+      const { runId } = await cli.client.call('data.load', { id, ignoreErrors });
+      const { loaded } = await followRun(cli, runId, {
+        keep: true,
+        lines: false,
+        failed: (run) => note(cli, afterStoppedLoad(run)),
+      });
+      if (loaded == null) throw new LabError('internal', 'The load has ended without a result.');
+      for (const line of findingLines(laterFindings(preview, loaded))) note(cli, line);
+      return loaded;
+    },
+  ).finally(() => progress.clear());
   print(cli, 'data-load', { lab, file: files[0] ?? '', files, ...result }, () => [
     `${lab}: ${add ? 'added' : 'loaded'} ${countWords(result.has)}`,
   ]);
@@ -47,15 +55,18 @@ export async function loadData(
   note(cli, `  ${shellLine(['quorate', 'data', 'load', lab, result.earlierData])}`);
 }
 
-/** The file is whole afterwards, or as it was. */
+/**
+ * Runs `quorate data save`: saves the lab's data to a file. The write is atomic: afterwards the file is either complete
+ * or unchanged.
+ */
 export async function saveData(cli: Cli, lab: string, file: string, options: { readonly yes?: true }): Promise<void> {
   if (existsSync(file)) await requireConsent(cli, options, `Replace ${file}?`, 'Nothing was saved.');
   await needEngine(cli);
   const progress = new ProgressLine(cli.stderr);
-  const saved = await saveLabData(contextOf(cli, progress), lab, async (parts) => {
+  const saved = await saveLabData(createTransferContext(cli, progress), lab, async (parts) => {
     try {
-      // It can have password hashes, and addresses of a real site.
-      await replaceFile(file, decoded(parts), 0o600);
+      // Only the user may read the file, because it can contain password hashes and the addresses of a real site.
+      await replaceFile(file, decodeBase64(parts), 0o600);
     } catch (cause) {
       if (cause instanceof LabError) throw cause;
       throw new LabError('input/invalid', `Cannot write ${file}: ${reasonOf(cause)}.`, { field: 'file', cause });
@@ -65,7 +76,7 @@ export async function saveData(cli: Cli, lab: string, file: string, options: { r
   for (const line of findingLines({ ...saved, errors: [] })) note(cli, line);
 }
 
-const contextOf = (cli: Cli, progress: ProgressLine): TransferContext => ({
+const createTransferContext = (cli: Cli, progress: ProgressLine): TransferContext => ({
   client: cli.directClient,
   signal: cli.signal,
   onProgress: (text) => progress.show(text),
@@ -75,6 +86,6 @@ const contextOf = (cli: Cli, progress: ProgressLine): TransferContext => ({
   },
 });
 
-async function* decoded(parts: AsyncIterable<string>): AsyncGenerator<Uint8Array> {
+async function* decodeBase64(parts: AsyncIterable<string>): AsyncGenerator<Uint8Array> {
   for await (const base64 of parts) yield Buffer.from(base64, 'base64');
 }

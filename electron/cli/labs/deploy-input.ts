@@ -19,26 +19,26 @@ export interface InputOptions {
   readonly memory?: string;
   readonly on?: string;
   readonly vm?: true;
-  /** `key=value` */
+  /** The values of `--set`, each as `key=value`. */
   readonly set: readonly string[];
-  /** `key=path` */
+  /** The values of `--set-file`, each as `key=path`. */
   readonly setFile: readonly string[];
 }
 
-/** What `quorate deploy` was asked for. */
+/** The deploy request that the arguments of `quorate deploy` describe. */
 export interface DeployInput {
-  /** A folder is named by the hash that it had when it was read. */
+  /** The request for the backend. A recipe folder is identified by the hash that it had when it was read. */
   readonly input: RequestInput;
-  /** Null unless the recipe was named by its folder. */
+  /** The review of the recipe folder, or null if the recipe was not given as a folder. */
   readonly review: RecipeReview | null;
-  /** Adds the file and the line to an error of the backend, if its cause is in a file. */
+  /** Adds the file and line to an error of the backend, if the cause of the error is in a file. */
   locate(error: unknown): unknown;
 }
 
 /**
- * Reads the recipe or lab file, the options, which override the file, and the files that they name.
- * @param pin can choose a version of the recipe, before the input is checked
- * @throws LabError 'input/*' with all mistakes of a lab file or of a recipe's folder
+ * Builds a deploy request from a recipe name, recipe folder or lab file, and from the options, which override the file.
+ * @param pin may choose a version of the recipe before the input is validated
+ * @throws LabError 'input/*' with all validation errors of the lab file or recipe folder
  */
 export async function readDeployInput(
   cli: Cli,
@@ -53,30 +53,31 @@ export async function readDeployInput(
       fix: `For the folder of this name: \`quorate deploy ./${target}\``,
     });
   const file = path === null ? null : readLabFile(await readFile(cli, path, 'the lab file'));
-  const texts = await readTexts(cli, options.setFile);
-  const given = await pin(withOptions(file?.input ?? { recipe: target }, options, texts));
-  const base = resolve(path === null ? '' : dirname(path));
-  const { settings = {}, ...own } = withOptions({ recipe: '' }, options, texts);
-  /** The values that are not from the lab file. */
+  const fileSettings = await readSettingFiles(cli, options.setFile);
+  const mergedInput = await pin(withOptions(file?.input ?? { recipe: target }, options, fileSettings));
+  const baseFolder = resolve(path === null ? '' : dirname(path));
+  const { settings = {}, ...optionFields } = withOptions({ recipe: '' }, options, fileSettings);
+  /** The fields that options have set. Errors in them have no position in the lab file. */
   const elsewhere = [
-    ...Object.keys(own).filter((field) => field !== 'recipe'),
+    ...Object.keys(optionFields).filter((field) => field !== 'recipe'),
     ...Object.keys(settings).map((key) => `settings.${key}`),
   ];
-  const refusal = (mistakes: readonly Mistake[]) => errorOf(inFiles(mistakes, options.setFile), path);
+  const toValidationError = (mistakes: readonly Mistake[]) =>
+    errorOf(attachSettingFiles(mistakes, options.setFile), path);
   if (file !== null) {
     const mistakes = checkLabFile(
       file,
-      { recipes: beside(cli.recipes, base), taken: [] },
-      { input: file.input && given, elsewhere },
+      { recipes: beside(cli.recipes, baseFolder), taken: [] },
+      { input: file.input && mergedInput, elsewhere },
     );
-    if (mistakes.length > 0) throw refusal(mistakes);
+    if (mistakes.length > 0) throw toValidationError(mistakes);
   }
-  const isInFolder = file === null ? isPath(target) : isRecipePath(given.recipe);
-  const review = isInFolder ? await lookAt(cli, resolve(base, given.recipe)) : null;
-  const input = review === null ? given : { ...given, recipe: review.name, recipeVersion: review.hash };
+  const isInFolder = file === null ? isPath(target) : isRecipePath(mergedInput.recipe);
+  const review = isInFolder ? await lookAt(cli, resolve(baseFolder, mergedInput.recipe)) : null;
+  const input = review === null ? mergedInput : { ...mergedInput, recipe: review.name, recipeVersion: review.hash };
   const locate = (error: unknown) => {
     if (!(error instanceof LabError) || error.field === undefined) return error;
-    return refusal(file?.locate(allOf(error), elsewhere) ?? allOf(error));
+    return toValidationError(file?.locate(allOf(error), elsewhere) ?? allOf(error));
   };
   return { input, review, locate };
 }
@@ -87,8 +88,11 @@ async function readFile(cli: Cli, path: string, what: string, field?: string): P
   return read.text;
 }
 
-/** Reads the settings whose values are in files. @throws LabError 'input/invalid' if a file cannot be read */
-async function readTexts(cli: Cli, setFile: readonly string[]): Promise<NonNullable<RequestInput['settings']>> {
+/**
+ * Reads the files of `--set-file`, and returns their contents by setting.
+ * @throws LabError 'input/invalid' if a file cannot be read
+ */
+async function readSettingFiles(cli: Cli, setFile: readonly string[]): Promise<NonNullable<RequestInput['settings']>> {
   const read = setFile.map(async (text) => {
     const [key, path] = readSet(text, 'set-file');
     return [key, await readFile(cli, path, `\`${key}\` from`, `settings.${key}`)] as const;
@@ -96,8 +100,8 @@ async function readTexts(cli: Cli, setFile: readonly string[]): Promise<NonNulla
   return Object.fromEntries(await Promise.all(read));
 }
 
-/** Adds the file to mistakes in settings whose values are in files. */
-function inFiles(mistakes: readonly Mistake[], setFile: readonly string[]): readonly Mistake[] {
+/** Adds the file name to the validation errors of settings that came from `--set-file`. */
+function attachSettingFiles(mistakes: readonly Mistake[], setFile: readonly string[]): readonly Mistake[] {
   const files = new Map(
     setFile.map((text) => readSet(text, 'set-file')).map(([key, path]) => [`settings.${key}`, path]),
   );
@@ -107,6 +111,7 @@ function inFiles(mistakes: readonly Mistake[], setFile: readonly string[]): read
   });
 }
 
+/** Returns the input with the command-line options applied over it. `--set` takes precedence over `--set-file`. */
 function withOptions(
   input: RequestInput,
   options: InputOptions,
@@ -126,8 +131,8 @@ function withOptions(
 
 /** Splits `key=value` at the first `=`. @throws LabError 'input/invalid' */
 export function readSet(text: string, option: 'set' | 'set-file' = 'set'): readonly [string, string] {
-  const at = text.indexOf('=');
-  if (at > 0) return [text.slice(0, at), text.slice(at + 1)];
+  const equalsIndex = text.indexOf('=');
+  if (equalsIndex > 0) return [text.slice(0, equalsIndex), text.slice(equalsIndex + 1)];
   throw new LabError('input/invalid', `"${text}" is not a setting.`, {
     field: option,
     fix: option === 'set' ? '`--set key=value`' : '`--set-file key=path`',

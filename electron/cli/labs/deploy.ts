@@ -7,21 +7,24 @@ import { labSummaries } from './labs.ts';
 import { approve, withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 import { isPath, isRecipeFolder } from '../recipes/recipe-path.ts';
 
+/** The options of `quorate deploy`. */
 export interface DeployOptions extends InputOptions, ApprovalOptions {
   readonly keep?: true;
   readonly replace?: true;
 }
 
-/** Deploys a lab from a recipe, its folder or a lab file, and prints its name. */
+/**
+ * Runs `quorate deploy`: deploys a lab from a recipe name, a recipe folder or a lab file, and prints the lab's name.
+ */
 export async function deploy(cli: Cli, target: string, options: DeployOptions): Promise<void> {
-  // The result does not matter here: errors in the input are reported before a missing engine.
+  // The engine's health is ignored here, so that errors in the input are reported before a missing engine.
   await cli.client.call('engine.look', {});
-  const asked = await readDeployInput(cli, target, options);
-  if (options.trust) await trustFolder(cli, asked, options);
-  if (options.replace === true) await destroyOld(cli, asked, options);
-  const { runId, lab, warning } = await located(asked, () =>
-    withApproval(cli, options, () => cli.client.call('lab.deploy', asked.input)).catch((error: unknown) =>
-      Promise.reject(withWaysOn(error, target)),
+  const deployInput = await readDeployInput(cli, target, options);
+  if (options.trust) await trustFolder(cli, deployInput, options);
+  if (options.replace === true) await destroyExistingLab(cli, deployInput, options);
+  const { runId, lab, warning } = await withErrorLocation(deployInput, () =>
+    withApproval(cli, options, () => cli.client.call('lab.deploy', deployInput.input)).catch((error: unknown) =>
+      Promise.reject(withReplaceHint(error, target)),
     ),
   );
   if (warning !== undefined) note(cli, `warning: ${warning}`);
@@ -34,7 +37,10 @@ export async function deploy(cli: Cli, target: string, options: DeployOptions): 
   );
 }
 
-/** Also for a version that is approved already, for which no call would ask. */
+/**
+ * Handles `--trust` by approving the recipe folder explicitly. This also covers a version that is already approved, for
+ * which no backend call would ask for approval.
+ */
 async function trustFolder(cli: Cli, { review }: DeployInput, options: ApprovalOptions): Promise<void> {
   if (review !== null) return void (await approve(cli, review, options));
   throw new LabError('input/invalid', '`--trust` needs the folder of a recipe.', {
@@ -43,36 +49,44 @@ async function trustFolder(cli: Cli, { review }: DeployInput, options: ApprovalO
   });
 }
 
-/** Who deploys a lab that exists usually wants to change it. */
-function withWaysOn(error: unknown, target: string): unknown {
+/**
+ * Extends the fix of a "name is taken" error with `quorate apply` and `--replace`, since a user who deploys an existing
+ * lab usually wants to change it.
+ */
+function withReplaceHint(error: unknown, target: string): unknown {
   if (!(error instanceof LabError) || error.code !== 'input/taken' || error.field !== 'name') return error;
-  const change =
+  const applyHint =
     isPath(target) && !isRecipeFolder(target)
       ? `, change that lab with \`${shellLine(['quorate', 'apply', target])}\`,`
       : ',';
-  const fix = `${error.fix ?? 'Use another name'}${change} or add \`--replace\` to delete it with its data`;
+  const fix = `${error.fix ?? 'Use another name'}${applyHint} or add \`--replace\` to delete it with its data`;
   return new LabError(error.code, error.message, { field: 'name', fix });
 }
 
-async function located<T>({ locate }: DeployInput, ask: () => Promise<T>): Promise<T> {
+async function withErrorLocation<T>({ locate }: DeployInput, request: () => Promise<T>): Promise<T> {
   try {
-    return await ask();
+    return await request();
   } catch (error) {
     throw locate(error);
   }
 }
 
-/** Destroys the lab whose name the new one gets. Checks the new one first, so that a mistake in it costs no lab. */
-async function destroyOld(cli: Cli, asked: DeployInput, options: DeployOptions): Promise<void> {
-  const { name, ...rest } = asked.input;
+/**
+ * Handles `--replace` by destroying the lab that has the new lab's name. The new request is validated first, so that an
+ * error in it does not cost the old lab.
+ */
+async function destroyExistingLab(cli: Cli, deployInput: DeployInput, options: DeployOptions): Promise<void> {
+  const { name, ...unnamedInput } = deployInput.input;
   if (name === undefined)
     throw new LabError('input/invalid', 'It is not clear which lab to replace.', {
       field: 'name',
       fix: '`--name LAB`',
     });
-  await located(asked, () => withApproval(cli, options, () => cli.client.call('lab.check', rest)));
-  const old = (await labSummaries(cli)).find((lab) => lab.name === name);
-  if (old === undefined) return;
+  await withErrorLocation(deployInput, () =>
+    withApproval(cli, options, () => cli.client.call('lab.check', unnamedInput)),
+  );
+  const existingLab = (await labSummaries(cli)).find((lab) => lab.name === name);
+  if (existingLab === undefined) return;
   const question = `Replace ${name}? All data in it is deleted.`;
   await requireConsent(cli, options, question, 'Nothing was destroyed.');
   const { runId } = await cli.client.call('lab.destroy', { lab: name });

@@ -8,31 +8,34 @@ import { unknownLab } from '../../lib/unknown.ts';
 import { followRun } from './follow-run.ts';
 import { labSummaries } from './labs.ts';
 
+/** The options of `quorate destroy`. */
 export interface DestroyOptions {
   readonly all?: true;
-  /** Those that the present user has deployed. */
+  /** Selects the labs that the current user has deployed. */
   readonly mine?: true;
   readonly yes?: true;
   readonly keepSnapshots?: true;
 }
 
 /**
- * Destroys labs in parallel, and prints a receipt for each. On a terminal it first says what will be removed, and asks.
+ * Runs `quorate destroy`: destroys labs in parallel, and prints a receipt for each. On a terminal it first says what
+ * will be removed, and asks for confirmation.
  * @throws LabError 'input/unknown' before anything was removed; the error of the first run that failed
  */
 export async function destroy(cli: Cli, names: readonly string[], options: DestroyOptions): Promise<void> {
   const labs = await labSummaries(cli);
-  const chosen = choose(labs, names, options);
-  if (chosen.length === 0)
+  const selectedLabs = selectLabs(labs, names, options);
+  if (selectedLabs.length === 0)
     return print(cli, 'destroy', [], () => [labs.length === 0 ? 'There are no labs.' : 'None of the labs is yours.']);
   const keepSnapshots = options.keepSnapshots === true;
-  const snapshots = keepSnapshots ? 0 : await countSnapshots(cli, chosen);
-  const withSnapshots = snapshots === 0 ? '' : ` and ${snapshots} ${snapshots === 1 ? 'snapshot' : 'snapshots'}`;
-  const question = `Destroy ${chosen.map(nameAndSize).join(', ')}${withSnapshots}? All data in them is deleted.`;
+  const snapshotCount = keepSnapshots ? 0 : await countSnapshots(cli, selectedLabs);
+  const withSnapshots =
+    snapshotCount === 0 ? '' : ` and ${snapshotCount} ${snapshotCount === 1 ? 'snapshot' : 'snapshots'}`;
+  const question = `Destroy ${selectedLabs.map(describeLab).join(', ')}${withSnapshots}? All data in them is deleted.`;
   await requireConsent(cli, options, question, 'Nothing was destroyed.');
-  const results = await Promise.allSettled(chosen.map((lab) => destroyOne(cli, lab.name, keepSnapshots)));
+  const results = await Promise.allSettled(selectedLabs.map((lab) => destroyOne(cli, lab.name, keepSnapshots)));
   const receipts = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
-  print(cli, 'destroy', receipts, () => receipts.flatMap(({ lab, receipt }) => receiptLines(lab, receipt)));
+  print(cli, 'destroy', receipts, () => receipts.flatMap(({ lab, receipt }) => formatReceipt(lab, receipt)));
   for (const result of results) if (result.status === 'rejected') throw result.reason;
   const remained = receipts.flatMap(({ receipt }) => receipt?.remained ?? []);
   if (remained.length > 0)
@@ -42,7 +45,7 @@ export async function destroy(cli: Cli, names: readonly string[], options: Destr
     );
 }
 
-function choose(
+function selectLabs(
   labs: readonly LabSummary[],
   names: readonly string[],
   { all, mine }: DestroyOptions,
@@ -50,7 +53,7 @@ function choose(
   if ([names.length > 0, all, mine].filter(Boolean).length > 1)
     throw new LabError('input/invalid', 'Use only one of these: lab names, --mine or --all.', { field: 'lab' });
   if (all) return labs;
-  // A lab without a known owner can belong to anybody.
+  // `--mine` skips a lab without a known owner, since it could belong to anybody.
   if (mine) return labs.filter(({ owner }) => owner?.isYou === true);
   if (names.length === 0)
     throw new LabError('input/invalid', 'The name of a lab is missing.', {
@@ -65,8 +68,8 @@ function choose(
 }
 
 async function countSnapshots(cli: Cli, labs: readonly LabSummary[]): Promise<number> {
-  const all = await cli.client.call('snapshot.list', {});
-  return all.filter(({ lab }) => labs.some(({ name }) => name === lab)).length;
+  const snapshots = await cli.client.call('snapshot.list', {});
+  return snapshots.filter(({ lab }) => labs.some(({ name }) => name === lab)).length;
 }
 
 async function destroyOne(
@@ -79,12 +82,12 @@ async function destroyOne(
   return { lab, receipt: run.receipt ?? null };
 }
 
-function nameAndSize(lab: LabSummary): string {
+function describeLab(lab: LabSummary): string {
   const owner = foreignOwner(lab);
   return `${lab.name} (${lab.nodes.length} ${plural(lab.nodes.length, 'node', 'nodes')}${owner === null ? '' : `, deployed by ${owner}`})`;
 }
 
-function receiptLines(lab: string, receipt: Receipt | null): string[] {
+function formatReceipt(lab: string, receipt: Receipt | null): string[] {
   if (!receipt) return [`${lab}: destroyed`];
   const seconds = (receipt.ms / 1000).toFixed(1);
   return [

@@ -11,49 +11,51 @@ import { actionLines } from './show.ts';
 import { namedNode } from '../nodes/find-node.ts';
 import { followExperiment } from './experiment.ts';
 
+/** The options of `quorate do`. */
 export interface DoOptions {
-  /** `key=value` */
+  /** The values of `--set`, each as `key=value`. */
   readonly set: readonly string[];
   readonly yes?: true;
   readonly keep?: true;
 }
 
 /**
- * Runs an action of the lab's recipe, and prints the output of its commands. Without an action, it lists the available
- * ones. An action that loses data asks first.
- * @returns for the upgrade of all nodes, the exit code of an experiment
+ * Runs `quorate do`: runs an action of the lab's recipe, and prints the output of its commands. Without an action, it
+ * lists the available ones. An action that loses data asks for confirmation first.
+ * @returns an exit code only for a rolling upgrade of all nodes, which runs as an experiment
  * @throws LabError 'input/*' before anything was done; the error of the run; 'cancelled'
  */
 export async function doAction(
   cli: Cli,
   lab: string,
   action: string | undefined,
-  word: string | undefined,
+  nodeArg: string | undefined,
   options: DoOptions,
 ): Promise<number | void> {
   await needEngine(cli);
   const actions = await actionsOf(cli, lab);
-  if (action === undefined) return print(cli, 'actions', actions, () => listLines(lab, actions));
+  if (action === undefined) return print(cli, 'actions', actions, () => formatActionList(lab, actions));
   const info = actions.find(({ id }) => id === action);
   if (info === undefined) throw unknownAction(lab, action, actions);
-  // The backend refuses any node for an action of the whole lab.
-  const node = info.on === 'lab' ? word : await namedNode(cli, lab, word);
+  // For a lab-wide action the node argument is passed on unresolved, because the backend refuses any node.
+  const node = info.on === 'lab' ? nodeArg : await namedNode(cli, lab, nodeArg);
   const settings = Object.fromEntries(options.set.map((text) => readSet(text)));
-  const asked = { lab, action, ...(node === undefined ? {} : { node }), settings };
+  const request = { lab, action, ...(node === undefined ? {} : { node }), settings };
   const isForAll = info.forAll !== undefined && node === undefined;
-  const caution = info.warns && !isForAll ? (await cli.client.call('action.caution', asked, cli.signal)).caution : null;
+  const caution =
+    info.warns && !isForAll ? (await cli.client.call('action.caution', request, cli.signal)).caution : null;
   if (caution !== null) note(cli, `warning: ${caution}`);
   const question = `${actionTitle(info, isForAll ? 'all nodes' : (node ?? null))}? ${info.loses ?? ''}`.trimEnd();
   if (info.loses !== undefined) await requireConsent(cli, options, question, 'Nothing was changed.');
   if (info.repairs === 'server' && node !== undefined) await warnOfSecondPrimary(cli, 'restart', lab, [node]);
-  const { runId } = await cli.client.call('lab.action', asked);
+  const { runId } = await cli.client.call('lab.action', request);
   if (isForAll) return followExperiment(cli, runId);
   const run = await followRun(cli, runId, { keep: options.keep === true, lines: false });
-  print(cli, 'do', run, () => transcript(run));
+  print(cli, 'do', run, () => formatTranscript(run));
   if (action === recoverQuorumId) note(cli, `Next: \`quorate member replace ${lab} NODE\` for each lost node.`);
 }
 
-/** The actions of a lab's recipe. @throws LabError 'input/unknown' | 'source/unreadable' */
+/** Returns the actions of a lab's recipe. @throws LabError 'input/unknown' | 'source/unreadable' */
 export async function actionsOf(cli: Cli, lab: string): Promise<readonly ActionInfo[]> {
   const { card, problem = '' } = await cli.client.call('lab.recipe', { lab });
   if (card === null) throw new LabError('source/unreadable', problem);
@@ -61,17 +63,17 @@ export async function actionsOf(cli: Cli, lab: string): Promise<readonly ActionI
 }
 
 function unknownAction(lab: string, action: string, actions: readonly ActionInfo[]): LabError {
-  const known = actions.map(({ id }) => id);
-  const near = didYouMean(action, known);
-  const there = known.length === 0 ? 'its recipe has none' : `available: ${known.join(', ')}`;
-  return new LabError('input/unknown', `There is no action "${action}" for ${lab}; ${there}.`, {
+  const actionIds = actions.map(({ id }) => id);
+  const suggestion = didYouMean(action, actionIds);
+  const availability = actionIds.length === 0 ? 'its recipe has none' : `available: ${actionIds.join(', ')}`;
+  return new LabError('input/unknown', `There is no action "${action}" for ${lab}; ${availability}.`, {
     field: actionField,
-    fix: near === null ? `\`quorate do ${lab}\` describes each of them` : `\`quorate do ${lab} ${near}\``,
+    fix: suggestion === null ? `\`quorate do ${lab}\` describes each of them` : `\`quorate do ${lab} ${suggestion}\``,
   });
 }
 
-/** The actions by group, each with its argument and its settings. */
-function listLines(lab: string, actions: readonly ActionInfo[]): string[] {
+/** Formats the actions by group, each with its argument and its settings. */
+function formatActionList(lab: string, actions: readonly ActionInfo[]): string[] {
   if (actions.length === 0) return [`The recipe of ${lab} has no actions.`];
   const groups = [...new Set(actions.map(({ group }) => group))];
   return groups.flatMap((group, index) => [
@@ -83,8 +85,11 @@ function listLines(lab: string, actions: readonly ActionInfo[]): string[] {
   ]);
 }
 
-/** The commands with their output. The result of a step that waited is beside its title. */
-function transcript(run: RunView): string[] {
+/**
+ * Formats the commands of a run with their output, under the title of each step. A step's note, such as the result of a
+ * wait, follows its title.
+ */
+function formatTranscript(run: RunView): string[] {
   return run.steps.flatMap((step) => [
     `# ${step.title}${step.note === '' ? '' : `: ${step.note}`}`,
     ...step.commands.flatMap(({ on, line, output }) => [

@@ -5,17 +5,18 @@ import type { RunView } from '../../../shared/model/run.ts';
 import { confirm, needEngine, note, print, type Cli } from '../cli.ts';
 import { followRun } from './follow-run.ts';
 
+/** The options of `quorate drill`. */
 export interface DrillOptions {
   readonly fault: Fault;
   readonly target: string;
   readonly restore?: true;
   readonly force?: true;
-  /** Seconds. */
+  /** The value of `--limit` as typed: how long to wait for recovery, in seconds. */
   readonly limit: string;
 }
 
-/** The command that undoes each fault. */
-const remedies: Readonly<Record<Fault, string | null>> = {
+/** The `quorate` command that undoes each fault, or null if there is none. */
+const undoCommands: Readonly<Record<Fault, string | null>> = {
   kill: 'start',
   pause: 'resume',
   cut: 'reconnect',
@@ -23,46 +24,46 @@ const remedies: Readonly<Record<Fault, string | null>> = {
 };
 
 /**
- * Breaks a node while a client writes, and prints what was measured, even if a later step failed. If the node
- * stays broken, it offers on a terminal to bring it back.
+ * Runs `quorate drill`: breaks a node while a client writes, and prints the measurements, even if a later step failed.
+ * If the node stays broken, it offers on a terminal to restore it.
  * @throws LabError 'input/*' before anything was broken; the error of the run; 'cancelled'
  */
 export async function drill(cli: Cli, lab: string, options: DrillOptions): Promise<void> {
-  const limit = optionAmount('limit', options.limit, drillLimit);
+  const timeoutSeconds = optionAmount('limit', options.limit, drillLimit);
   await needEngine(cli);
   const { fault, target, restore = false, force = false } = options;
-  const { runId } = await cli.client.call('lab.drill', { lab, fault, target, limit, restore, force });
-  const printResult = (measured: DrillView) => print(cli, 'drill', measured, () => drillLines(measured));
-  // The result is valid even if the node could not be brought back.
+  const { runId } = await cli.client.call('lab.drill', { lab, fault, target, limit: timeoutSeconds, restore, force });
+  const printDrill = (measured: DrillView) => print(cli, 'drill', measured, () => drillLines(measured));
+  // The measurements are valid even if the node could not be restored afterwards.
   const failed = ({ drill: measured }: RunView) => {
-    if (measured !== undefined && measured.outcome !== null) printResult(measured);
+    if (measured !== undefined && measured.outcome !== null) printDrill(measured);
   };
   const { drill: measured } = await followRun(cli, runId, { keep: false, lines: false, failed });
   if (measured === undefined) throw new LabError('internal', 'The run has no drill result.');
-  printResult(measured);
+  printDrill(measured);
   await offerRemedy(cli, measured, runId);
 }
 
-/** Prints how to repair what is still broken. On a terminal, it offers to do so. */
+/** Prints how to repair the node that a drill has left broken. On a terminal, it offers to run the repair. */
 export async function offerRemedy(cli: Cli, drill: DrillView, runId: string): Promise<void> {
   const { lab, fault, target, restored, remedy } = drill;
   if (restored || remedy.length === 0) return;
-  const what = fault === 'process' ? `The server on ${target.node} is down` : `${target.node} is still broken`;
-  const action = remedies[fault];
-  const how =
+  const problem = fault === 'process' ? `The server on ${target.node} is down` : `${target.node} is still broken`;
+  const action = undoCommands[fault];
+  const instructions =
     action !== null && remedy.every(({ on }) => on === 'engine')
-      ? `${what}: \`quorate ${action} ${lab} ${target.node}\` brings it back.`
+      ? `${problem}: \`quorate ${action} ${lab} ${target.node}\` brings it back.`
       : [
-          `${what}. Run these commands to bring it back${returnsActive(drill) ? ' as a follower (only starting it causes a split brain)' : ''}:`,
+          `${problem}. Run these commands to bring it back${returnsActive(drill) ? ' as a follower (only starting it causes a split brain)' : ''}:`,
           ...remedy.map(({ on, line }) => `  ${on}$ ${line}`),
         ].join('\n');
-  note(cli, how);
+  note(cli, instructions);
   if (cli.json || !cli.stdin.isTTY || !cli.stderr.isTTY || !(await confirm(cli, 'Bring it back now?'))) return;
   const started = await cli.client.call('drill.repair', { runId });
   await followRun(cli, started.runId, { keep: false, lines: false });
 }
 
-/** The result of a drill. Times are seconds after the fault. */
+/** Formats the result of a drill. Times are in seconds after the fault. */
 export function drillLines(drill: DrillView): readonly string[] {
   const { fault, target, way, database, at, laps, writes, canary, outcome, left, path } = drill;
   const role = target.led ? `leads ${database}` : `does not lead ${database}`;
@@ -70,12 +71,14 @@ export function drillLines(drill: DrillView): readonly string[] {
   const over = way === undefined ? '' : ` over ${way}`;
   return [
     `${fault} ${target.node} (${role})${when}; ${canary.from} writes every ${canary.every} ms${over}`,
-    ...laps.map(({ ms, title }) => `${seconds(ms).padStart(9)}  ${title}`),
-    outcomeLine(drill),
+    ...laps.map(({ ms, title }) => `${formatAsSeconds(ms).padStart(9)}  ${title}`),
+    formatOutcome(drill),
     `${writes.attempted} writes: ${writes.acknowledged} acknowledged, ${writes.failed} failed${
-      writes.longestGap === null ? '' : `; longest time without an acknowledged write: ${seconds(writes.longestGap)}`
+      writes.longestGap === null
+        ? ''
+        : `; longest time without an acknowledged write: ${formatAsSeconds(writes.longestGap)}`
     }`,
-    ...lostLines(drill),
+    ...formatLostWrites(drill),
     ...(writes.unacknowledged === null || writes.unacknowledged === 0
       ? []
       : [
@@ -92,21 +95,24 @@ export function drillLines(drill: DrillView): readonly string[] {
   ];
 }
 
-/** The canary's lost writes are few, so each is named. A client beyond a cut can lose hundreds. */
-function lostLines({ writes: { lost }, clients = [] }: DrillView): readonly string[] {
+/**
+ * Formats the acknowledged writes that were lost. The canary loses few, so each is listed. A client on a disconnected
+ * node can lose hundreds, so those are summarised per client.
+ */
+function formatLostWrites({ writes: { lost }, clients = [] }: DrillView): readonly string[] {
   if (lost === null) return ['It is unknown whether acknowledged writes were lost, because they could not be checked.'];
   if (lost.length === 0) return ['No acknowledged write was lost.'];
-  const named = lost.flatMap(({ node, n, ms }) => (node === undefined ? [`${n} (${seconds(ms)})`] : []));
-  const ofClients = clients.flatMap(({ node, acknowledged }) => {
-    const times = lost.flatMap((write) => (write.node === node ? [seconds(write.ms)] : []));
+  const canaryLosses = lost.flatMap(({ node, n, ms }) => (node === undefined ? [`${n} (${formatAsSeconds(ms)})`] : []));
+  const clientLosses = clients.flatMap(({ node, acknowledged }) => {
+    const times = lost.flatMap((write) => (write.node === node ? [formatAsSeconds(write.ms)] : []));
     const when = times.length === 1 ? `at ${times[0]}` : `between ${times[0]} and ${times.at(-1)}`;
     return times.length === 0 ? [] : [`${times.length} of ${acknowledged} from the client on ${node}, ${when}`];
   });
-  const all = [...(named.length === 0 ? [] : [named.join(', ')]), ...ofClients];
-  return [`${lost.length} acknowledged ${lost.length === 1 ? 'write was' : 'writes were'} lost: ${all.join('; ')}`];
+  const losses = [...(canaryLosses.length === 0 ? [] : [canaryLosses.join(', ')]), ...clientLosses];
+  return [`${lost.length} acknowledged ${lost.length === 1 ? 'write was' : 'writes were'} lost: ${losses.join('; ')}`];
 }
 
-function outcomeLine({ outcome }: DrillView): string {
+function formatOutcome({ outcome }: DrillView): string {
   switch (outcome) {
     case 'recovered':
       return 'Writes work again, and the roles are stable.';
@@ -119,4 +125,4 @@ function outcomeLine({ outcome }: DrillView): string {
   }
 }
 
-const seconds = (ms: number) => `${(ms / 1000).toFixed(2).replace('-0.00', '0.00')} s`;
+const formatAsSeconds = (ms: number) => `${(ms / 1000).toFixed(2).replace('-0.00', '0.00')} s`;

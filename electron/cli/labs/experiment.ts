@@ -12,6 +12,7 @@ import { needEngine, note, print, requireConsent, table, type Cli } from '../cli
 import { followRun } from './follow-run.ts';
 import { checkWritable, showReport, type ReportOptions } from './report.ts';
 
+/** The options of `quorate experiment`. */
 export interface ExperimentOptions extends ReportOptions {
   readonly seed?: string;
   readonly dryRun?: true;
@@ -20,9 +21,10 @@ export interface ExperimentOptions extends ReportOptions {
 }
 
 /**
- * Runs an experiment and prints its report, also if it ends early. Without one, lists those that are part of Quorate.
- * @returns the exit code: 1 if an acknowledged write was lost, if that is unknown, or if the lab is not as it was; 2
- *   for mistakes in the file
+ * Runs `quorate experiment`: runs an experiment on a lab and prints its report, even if it ends early. Without an
+ * experiment, lists the built-in ones.
+ * @returns the exit code: 1 if an acknowledged write was lost, if that is unknown, or if the lab was not fully
+ *   restored; 2 if the file has validation errors
  * @throws LabError 'input/*' | 'engine/*' before anything was changed; the error of the run; 'cancelled'
  */
 export async function experiment(
@@ -31,8 +33,8 @@ export async function experiment(
   name: string | undefined,
   options: ExperimentOptions,
 ): Promise<number> {
-  const source = await sourceOf(name, options.seed);
-  if (source === null) return list(cli, lab);
+  const source = await resolveSource(name, options.seed);
+  if (source === null) return listExperiments(cli, lab);
   if (lab === undefined) throw new LabError('input/invalid', 'An experiment needs a lab.', { field: 'lab' });
   if (options.html !== undefined) await checkWritable(options.html);
   await needEngine(cli);
@@ -44,10 +46,10 @@ export async function experiment(
     return 2;
   }
   if (options.dryRun === true) {
-    print(cli, 'experiment-preview', preview, () => scheduleLines(preview));
+    print(cli, 'experiment-preview', preview, () => formatSchedule(preview));
     return 0;
   }
-  for (const line of scheduleLines(preview)) note(cli, line);
+  for (const line of formatSchedule(preview)) note(cli, line);
   const force = options.force === true;
   const warning = force && preview.mayErase ? ' It can erase your own data.' : '';
   await requireConsent(cli, options, `Run "${title}" on ${lab}?${warning}`, 'Nothing was changed.');
@@ -56,25 +58,30 @@ export async function experiment(
 }
 
 /**
- * Prints the report of an experiment when it has ended.
- * @returns the exit code
- * @throws LabError of the run; 'cancelled'
+ * Follows the run of an experiment, and prints its report when it has finished or failed.
+ * @returns the exit code: 0 if no acknowledged write was lost and nothing was left behind, otherwise 1
+ * @throws LabError the error of the run; 'cancelled'
  */
 export async function followExperiment(cli: Cli, runId: string, options: ReportOptions = {}): Promise<number> {
-  let ended: RunView | undefined;
+  let finishedRun: RunView | undefined;
   try {
-    ended = await followRun(cli, runId, { keep: true, lines: false, failed: (run) => (ended = run) });
+    finishedRun = await followRun(cli, runId, { keep: true, lines: false, failed: (run) => (finishedRun = run) });
   } finally {
-    const view = ended?.experiment;
-    // Only the stored report has every operation. If it could not be stored, the view says so.
-    const stored = () => cli.client.call('experiment.report', { id: view?.id ?? '' }).catch(() => null);
-    if (view !== undefined && view.verdict !== null) await showReport(cli, (await stored()) ?? view, options);
+    const view = finishedRun?.experiment;
+    // Prefer the stored report, which alone has every operation. If it could not be stored, the run's view says so.
+    const fetchStoredReport = () => cli.client.call('experiment.report', { id: view?.id ?? '' }).catch(() => null);
+    if (view !== undefined && view.verdict !== null)
+      await showReport(cli, (await fetchStoredReport()) ?? view, options);
   }
-  return ended.experiment?.verdict === 'kept' && ended.experiment.left.length === 0 ? 0 : 1;
+  return finishedRun.experiment?.verdict === 'kept' && finishedRun.experiment.left.length === 0 ? 0 : 1;
 }
 
-/** Null if neither is given. @throws LabError 'input/*' */
-async function sourceOf(name: string | undefined, seed: string | undefined): Promise<ExperimentSource | null> {
+/**
+ * Resolves the arguments to an experiment: a random one from `seed`, a built-in one, or a file. Returns null if neither
+ * argument is given.
+ * @throws LabError 'input/*'
+ */
+async function resolveSource(name: string | undefined, seed: string | undefined): Promise<ExperimentSource | null> {
   if (seed !== undefined && name !== undefined)
     throw new LabError('input/invalid', '--seed draws its own schedule, so it cannot be used with an experiment.', {
       field: 'seed',
@@ -87,7 +94,7 @@ async function sourceOf(name: string | undefined, seed: string | undefined): Pro
   return { content: Buffer.from(text).toString('base64'), fileName: basename(name) };
 }
 
-async function list(cli: Cli, lab: string | undefined): Promise<number> {
+async function listExperiments(cli: Cli, lab: string | undefined): Promise<number> {
   if (lab !== undefined) await needEngine(cli);
   const cards = await cli.client.call('experiment.list', lab === undefined ? {} : { lab });
   print(cli, 'experiments', cards, () =>
@@ -96,7 +103,7 @@ async function list(cli: Cli, lab: string | undefined): Promise<number> {
   return 0;
 }
 
-const scheduleLines = ({ title, steps, waits }: ExperimentPreview) => [
+const formatSchedule = ({ title, steps, waits }: ExperimentPreview) => [
   `${title} (${timeWords(waits)} of waits)`,
   ...steps.map((step) => `  ${step}`),
 ];

@@ -6,29 +6,35 @@ import { note, print, type Cli } from '../cli.ts';
 import { readPresentLab } from './present-lab.ts';
 import { recipeOf, type Catalogue } from '../../core/recipes/catalogue.ts';
 
-/** Prints the lab file of a lab. @throws LabError 'input/unknown' | 'engine/*' */
+/**
+ * Runs `quorate export`: prints a lab file that would deploy the lab again, and warns if the file would not reproduce
+ * it.
+ * @throws LabError 'input/unknown' | 'engine/*'
+ */
 export async function exportLab(cli: Cli, lab: string): Promise<void> {
-  const present = await readPresentLab(cli, lab);
-  if (present === null) throw unknownLab(lab);
+  const currentLab = await readPresentLab(cli, lab);
+  if (currentLab === null) throw unknownLab(lab);
   const { recipes } = cli;
-  const own = labFileOf(present, recipeOf(recipes, present.request, present.found).info);
+  const labFile = labFileOf(currentLab, recipeOf(recipes, currentLab.request, currentLab.found).info);
   const { card, changed } = await cli.client.call('lab.recipe', { lab });
-  // Its name means nothing to a deploy, unless it is added.
+  // A recipe folder is exported as its path, because a deploy only knows it by name once it has been added.
   const folder = card?.version?.origin === 'folder' ? card.version.folder : undefined;
-  const file = { ...own, recipe: folder ?? own.recipe };
+  const file = { ...labFile, recipe: folder ?? labFile.recipe };
   print(cli, 'export', file, () => [labFileText(file).replace(/\n$/, '')]);
-  const hasSame = folder !== undefined && versionIn(recipes, folder) === present.request.recipeVersion;
-  if (changed !== undefined && !hasSame) note(cli, `warning: ${changed} A lab from this file does not get it.`);
+  const folderHasLabVersion =
+    folder !== undefined && findFolderVersion(recipes, folder) === currentLab.request.recipeVersion;
+  if (changed !== undefined && !folderHasLabVersion)
+    note(cli, `warning: ${changed} A lab from this file does not get it.`);
   try {
-    readRequest({ ...own, recipeVersion: present.request.recipeVersion }, { recipes, taken: [] });
+    readRequest({ ...labFile, recipeVersion: currentLab.request.recipeVersion }, { recipes, taken: [] });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     note(cli, `warning: The nodes have changed since the deploy, and this file needs an edit: ${error.message}`);
   }
 }
 
-/** Missing if the folder is gone, or has mistakes. */
-function versionIn(recipes: Catalogue, folder: string): string | undefined {
+/** Returns the current version hash of a recipe folder, or undefined if the folder is gone or invalid. */
+function findFolderVersion(recipes: Catalogue, folder: string): string | undefined {
   try {
     return recipes.folders?.inFolder(folder).version;
   } catch (error) {

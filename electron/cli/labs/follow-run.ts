@@ -5,16 +5,19 @@ import { note, type Cli } from '../cli.ts';
 import { jsonOf } from '../json/outputs.ts';
 import { setStatusLine } from '../../lib/status-line.ts';
 
-/** Whether the run has ended. A failed run has not: the user still chooses whether to undo it. */
+/**
+ * Whether the run has reached a final state. `failed` is not final: the user still chooses whether to undo the run or
+ * keep it.
+ */
 const isOver = (run: RunView) => run.state !== 'running' && run.state !== 'undoing' && run.state !== 'failed';
 
-/** Of a failed command's output, only this many last lines are printed. */
-const shownLines = 20;
+/** How many lines from the end of a failed command's output are printed. */
+const maxOutputLines = 20;
 
 /**
- * Follows a run to its end. Prints progress to stderr, or events as JSON lines to stdout if both `--json` and
- * `lines` are set. Ctrl-C cancels the run and waits until everything it created is removed. A run that fails is
- * undone, or kept as it is if `keep` is set.
+ * Follows a run (a deploy, an action, a drill and so on) until it finishes, and returns its final view. Prints progress
+ * to stderr, or events as JSON lines to stdout if both `--json` and `lines` are set. Ctrl-C cancels the run and waits
+ * until everything that it created is removed. A run that fails is undone, or left as it is if `keep` is set.
  * @throws LabError the error of the run; 'cancelled'
  */
 export async function followRun(
@@ -27,35 +30,36 @@ export async function followRun(
     readonly failed?: (run: RunView) => void;
   },
 ): Promise<RunView> {
-  const reporter = cli.json && options.lines ? jsonLines(cli) : progress(cli);
-  let handled = false;
-  // The reason of the failure, because the view of an undone run has only the errors of the undo.
+  const reporter = cli.json && options.lines ? createJsonLinesReporter(cli) : createProgressReporter(cli);
+  let hasDecided = false;
+  // The error that made the run fail. It is remembered here because the view of an undone run has only the errors of
+  // the undo.
   let cause: WireError | undefined;
-  const settle = (call: 'run.cancel' | 'run.keep' | 'run.undo', onError: (error: unknown) => void) => {
-    handled = true;
+  const decide = (call: 'run.cancel' | 'run.keep' | 'run.undo', onError: (error: unknown) => void) => {
+    hasDecided = true;
     cli.client.call(call, { runId }).catch(onError);
   };
   const run = await new Promise<RunView>((resolve, reject) => {
-    let undo = () => undefined as void;
+    let unsubscribe = () => undefined as void;
     const cancel = () => {
       note(cli, 'Cancelling.');
-      settle('run.cancel', reject);
+      decide('run.cancel', reject);
     };
     const finish = (act: () => void) => {
-      undo();
+      unsubscribe();
       cli.signal.removeEventListener('abort', cancel);
       act();
     };
-    undo = cli.client.subscribe(
+    unsubscribe = cli.client.subscribe(
       'run',
       { runId },
       (next) => {
         if (next.state === 'failed') cause ??= next.error;
         reporter(next, cause);
-        if (isOver(next) || (next.state === 'failed' && handled)) finish(() => resolve(next));
-        else if (next.state === 'failed') settle(options.keep ? 'run.keep' : 'run.undo', reject);
+        if (isOver(next) || (next.state === 'failed' && hasDecided)) finish(() => resolve(next));
+        else if (next.state === 'failed') decide(options.keep ? 'run.keep' : 'run.undo', reject);
       },
-      (error) => finish(() => reject(fromWireError(error ?? lost))),
+      (error) => finish(() => reject(fromWireError(error ?? connectionLostError))),
     );
     if (cli.signal.aborted) cancel();
     else cli.signal.addEventListener('abort', cancel);
@@ -64,15 +68,18 @@ export async function followRun(
   options.failed?.(run);
   const error = run.error ?? cause;
   if (error) throw fromWireError(hasRemovedLogs(run, error) ? { fix: howToKeepLogs, ...error } : error);
-  throw new LabError('cancelled', run.state === 'kept' ? `Cancelled; ${run.lab} was kept as it is.` : afterCancel(run));
+  throw new LabError(
+    'cancelled',
+    run.state === 'kept' ? `Cancelled; ${run.lab} was kept as it is.` : describeCancellation(run),
+  );
 }
 
-/** What a cancelled run left. A drill reports itself which rows it could not remove. */
-const afterCancel = ({ kind, drill }: RunView): string =>
-  drill?.left == null ? cancelled[kind] : `Cancelled; the broken node was brought back. ${drill.left}`;
+/** Describes the state that a cancelled run has left. A drill itself reports the rows that it could not remove. */
+const describeCancellation = ({ kind, drill }: RunView): string =>
+  drill?.left == null ? cancellationMessages[kind] : `Cancelled; the broken node was brought back. ${drill.left}`;
 
-/** What is left after a cancel, for each kind of run. Only what the run itself created is removed. */
-const cancelled: Readonly<Record<RunKind, string>> = {
+/** The message after a cancellation, for each kind of run. Only what the run itself created is removed. */
+const cancellationMessages: Readonly<Record<RunKind, string>> = {
   deploy: 'Cancelled; nothing is left.',
   finish: 'Cancelled; nodes that `finish` created were removed. What it did on the others stays.',
   'add-node': 'Cancelled; the node was removed.',
@@ -87,49 +94,56 @@ const cancelled: Readonly<Record<RunKind, string>> = {
   destroy: 'Cancelled; the lab may be partly removed.',
 };
 
-const lost: WireError = { code: 'internal', message: 'The connection to the run was lost.' };
+const connectionLostError: WireError = { code: 'internal', message: 'The connection to the run was lost.' };
 
 /** Called with each view of the run. `cause` is set once the run has failed. */
 type Reporter = (run: RunView, cause: WireError | undefined) => void;
 
-/** Prints a line for each step that has ended. On a terminal, also shows the current step. */
-function progress(cli: Cli): Reporter {
+/** Creates a reporter that prints a line for each finished step. On a terminal, it also shows the current step. */
+function createProgressReporter(cli: Cli): Reporter {
   const reported = new Map<string, StepView['state']>();
   return (run) => {
     setStatusLine(cli.stderr, '');
-    for (const [at, step] of run.steps.entries()) {
+    for (const [index, step] of run.steps.entries()) {
       if (reported.get(step.id) === step.state || step.state === 'todo' || step.state === 'running') continue;
       reported.set(step.id, step.state);
-      for (const line of stepLines(step, placeOf(run, at))) note(cli, line);
+      for (const line of formatStep(step, formatStepPosition(run, index))) note(cli, line);
     }
     const current = run.steps.findIndex((step) => step.state === 'running');
     const step = run.steps[current];
     if (!step) return;
-    const line = `… ${placeOf(run, current)} ${step.title}${step.note === '' ? '' : `: ${step.note}`}`;
+    const line = `… ${formatStepPosition(run, current)} ${step.title}${step.note === '' ? '' : `: ${step.note}`}`;
     setStatusLine(cli.stderr, line);
   };
 }
 
-const placeOf = ({ addsSteps, steps }: RunView, at: number) => (addsSteps ? `${at + 1}` : `${at + 1}/${steps.length}`);
+const formatStepPosition = ({ addsSteps, steps }: RunView, index: number) =>
+  addsSteps ? `${index + 1}` : `${index + 1}/${steps.length}`;
 
-const signs: Readonly<Record<string, string>> = { done: '✓', failed: '✗', skipped: '–', cancelled: '✗', undone: '↶' };
+const stateSymbols: Readonly<Record<string, string>> = {
+  done: '✓',
+  failed: '✗',
+  skipped: '–',
+  cancelled: '✗',
+  undone: '↶',
+};
 
-function stepLines(step: StepView, place: string): string[] {
+function formatStep(step: StepView, position: string): string[] {
   const seconds = step.startedAt === null || step.endedAt === null ? null : (step.endedAt - step.startedAt) / 1000;
   const time = seconds === null ? '' : `  ${seconds.toFixed(1)} s`;
   const remark = step.state === 'done' && step.note !== '' ? `: ${step.note}` : '';
-  const lines = [`${signs[step.state] ?? ' '} ${place} ${step.title}${time}${remark}`];
+  const lines = [`${stateSymbols[step.state] ?? ' '} ${position} ${step.title}${time}${remark}`];
   if (step.state !== 'failed') return lines;
   for (const command of step.commands.filter((candidate) => candidate.state === 'failed')) {
     lines.push(`    ${command.on}$ ${command.line}`);
-    const output = command.output.trimEnd().split('\n').slice(-shownLines);
+    const output = command.output.trimEnd().split('\n').slice(-maxOutputLines);
     lines.push(...output.map((text) => `    ${text}`));
   }
   return lines;
 }
 
-/** Prints each change of a step as a JSON line, in the format of the lab's events. */
-function jsonLines(cli: Cli): Reporter {
+/** Creates a reporter that prints each change of a step as a JSON line, in the format of the lab's events. */
+function createJsonLinesReporter(cli: Cli): Reporter {
   const reported = new Map<string, StepView['state']>();
   let state: RunView['state'] | null = null;
   const write = (run: RunView, action: string, at: number | null, attributes: LabEvent['attributes']) => {
@@ -148,14 +162,17 @@ function jsonLines(cli: Cli): Reporter {
     }
     if (run.state !== state && isOver(run)) {
       const error = run.error ?? cause;
-      const why: LabEvent['attributes'] = error ? { error: error.code, message: error.message } : {};
-      write(run, 'end', run.endedAt, { lab: run.lab, state: run.state, ...why });
+      const errorAttributes: LabEvent['attributes'] = error ? { error: error.code, message: error.message } : {};
+      write(run, 'end', run.endedAt, { lab: run.lab, state: run.state, ...errorAttributes });
     }
     state = run.state;
   };
 }
 
-/** A failed deploy removes its nodes, and with them the logs that could say why a server did not start. */
+/**
+ * Whether a failed deploy was undone, which removed its nodes and with them the logs that could say why a server did
+ * not start.
+ */
 const hasRemovedLogs = ({ kind, state }: RunView, { code }: WireError): boolean =>
   kind === 'deploy' && state === 'undone' && ['command/failed', 'command/timeout', 'step/timeout'].includes(code);
 

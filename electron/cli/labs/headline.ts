@@ -6,21 +6,23 @@ import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import type { Verdict } from '../../../shared/verdict/judged.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 
-/** What the strip of the app shows. `inspect --json` prints these keys. */
+/**
+ * A lab's headline and its repairs, as the app shows them in the strip above a lab. `inspect --json` prints these keys.
+ */
 export interface Headline {
   /** Whether clients can write, and which nodes the lab can lose now. */
   readonly verdict: VerdictSummary;
-  /** The words of `verdict`. */
+  /** The text of `verdict`, as shown to the user. */
   readonly headline: Pick<Verdict, 'text' | 'detail' | 'mark'>;
-  /** Alternatives that repair the lab. The one that loses least is first. */
+  /** Alternative ways to repair the lab. The one that loses the least data is first. */
   readonly repairs: readonly {
-    /** The command line that does it. */
+    /** The command line that applies the remedy. */
     readonly command: string;
     readonly remedy: Remedy;
   }[];
 }
 
-/** Says how many nodes a lab can lose now, and what repairs it. */
+/** Computes a lab's headline, which says how many nodes it can lose now, and the commands that repair the lab. */
 export function headlineOf(view: LabView, recipe?: RecipeInfo): Headline {
   const verdict = verdictOf(view, Date.now());
   const { text, detail, mark } = verdict;
@@ -29,11 +31,11 @@ export function headlineOf(view: LabView, recipe?: RecipeInfo): Headline {
   return { verdict: summaryOf(view), headline: { text, detail, mark }, repairs };
 }
 
-/** Both lines of the headline in one. */
+/** Joins the two lines of a headline into one. */
 export const headlineText = ({ text, detail }: Pick<Verdict, 'text' | 'detail'>): string =>
   detail === '' ? text : `${text} (${detail})`;
 
-/** The headline, and a line for each repair. They are alternatives, not steps. */
+/** Formats the headline, followed by a line for each repair. The repairs are alternatives, not consecutive steps. */
 export function headlineLines({ headline, repairs }: Headline): string[] {
   return [
     headlineText(headline),

@@ -26,29 +26,33 @@ import { recipeLines } from './recipe-lines.ts';
 import { knownRecipeOf } from '../../core/recipes/catalogue.ts';
 import { versionWords } from '../../../shared/text/version-words.ts';
 
-const logLine = (lab: string, { node, log }: Quote): string[] =>
+/** Formats the `quorate logs` command that shows a quoted error in its log, if the error came from a log. */
+const formatLogCommand = (lab: string, { node, log }: Quote): string[] =>
   log === undefined
     ? []
     : [`  log: quorate logs ${lab} ${node} --file ${log.file} --since ${new Date(log.at).toISOString()}`];
 
-/** Prints the state of a lab, once every source has responded or timed out. */
+/** Runs `quorate inspect`: prints the state of a lab, once every source has responded or timed out. */
 export async function inspect(cli: Cli, lab: string): Promise<void> {
   await needEngine(cli);
   const view = await cli.client.call('lab.inspect', { lab, usage: cli.json }, cli.signal);
   const followUps = view.request.then === undefined ? [] : await cli.client.call('lab.followUps', { lab }, cli.signal);
-  const inspection = inspectionOf(view, followUps, await recipeOfLab(cli, view));
-  print(cli, 'inspect', inspection, () => [...viewLines(inspection), ...followUpLines(lab, followUps)]);
+  const inspection = inspectionOf(view, followUps, await getRecipe(cli, view));
+  print(cli, 'inspect', inspection, () => [...formatInspection(inspection), ...followUpLines(lab, followUps)]);
 }
 
-/** The call also asks the engine for the recipe's image, which a lab of a built-in recipe need not wait for. */
-async function recipeOfLab(cli: Cli, { name: lab, request }: LabView): Promise<LabRecipe> {
+/**
+ * Returns the lab's recipe. A built-in recipe is looked up locally, because the `lab.recipe` call also waits for the
+ * engine to report on the recipe's image.
+ */
+async function getRecipe(cli: Cli, { name: lab, request }: LabView): Promise<LabRecipe> {
   const builtIn = request.recipeVersion === undefined ? knownRecipeOf(cli.recipes, request) : undefined;
   if (builtIn !== undefined) return { card: { ...builtIn.info, image: 'unknown' } };
   return cli.client.call('lab.recipe', { lab }, cli.signal);
 }
 
-function viewLines(view: Inspection): string[] {
-  const outside = new Set(view.nodes.filter((node) => isOutside(view, node)).map(({ name }) => name));
+function formatInspection(view: Inspection): string[] {
+  const nonMembers = new Set(view.nodes.filter((node) => isOutside(view, node)).map(({ name }) => name));
   const hasHosts = view.nodes.some(({ host }) => host !== undefined);
   const hasVersions = view.nodes.some(({ versions }) => versions !== undefined);
   return [
@@ -68,23 +72,27 @@ function viewLines(view: Inspection): string[] {
       ]),
     ]),
     ...(labLinks(view).length === 0 ? [] : ['', ...linkLines(labLinks(view))]),
-    ...view.databases.flatMap((database) => ['', ...databaseLines(database, outside), ...clientLines(database, view)]),
-    ...(view.members.length === 0 ? [] : ['', ...memberLines(view)]),
+    ...view.databases.flatMap((database) => [
+      '',
+      ...formatDatabase(database, nonMembers),
+      ...formatClientCheck(database, view),
+    ]),
+    ...(view.members.length === 0 ? [] : ['', ...formatMembers(view)]),
     ...(view.config === undefined ? [] : ['', ...table([['SETTING', 'VALUE'], ...Object.entries(view.config)])]),
-    ...entityLines(view.entities?.entities ?? []),
-    ...(view.connections ?? []).flatMap(connectionLines),
+    ...formatEntities(view.entities?.entities ?? []),
+    ...(view.connections ?? []).flatMap(formatConnection),
     ...(view.warnings.length === 0 ? [] : ['']),
-    ...view.warnings.flatMap((warning) => warningLines(view.name, warning)),
+    ...view.warnings.flatMap((warning) => formatWarning(view.name, warning)),
   ];
 }
 
-const connectionLines = ({ title, forward, commands }: LabConnection): string[] => [
+const formatConnection = ({ title, forward, commands }: LabConnection): string[] => [
   '',
   `To connect to ${title}, leave the first command running:`,
   ...[forward, ...commands].map((line) => `  ${line}`),
 ];
 
-function clientLines({ clientCheck }: DatabaseView, { request }: Pick<LabView, 'request'>): string[] {
+function formatClientCheck({ clientCheck }: DatabaseView, { request }: Pick<LabView, 'request'>): string[] {
   if (clientCheck === undefined) return [];
   const { from, address, works } = clientCheck;
   // Not every product can try a write without committing it.
@@ -93,26 +101,29 @@ function clientLines({ clientCheck }: DatabaseView, { request }: Pick<LabView, '
   return [`  A client on ${from} ${works ? 'can' : 'cannot'} write to ${address} (tried without a commit).`];
 }
 
-/** @param outside nodes that are not members */
-function databaseLines(database: DatabaseView, outside: ReadonlySet<string>): string[] {
-  if (!hasVotes(database)) return copyLines(database);
+/** Formats a database and a table of its replicas. @param nonMembers the nodes that are not members of the cluster */
+function formatDatabase(database: DatabaseView, nonMembers: ReadonlySet<string>): string[] {
+  if (!hasVotes(database)) return formatNonVotingDatabase(database);
   return [
     `${database.title}: ${databaseWords(database)}`,
     ...table([
       ['  NODE', 'ROLE', 'TERM', 'INDEX', 'STATUS'],
       ...database.replicas.map((replica) => [
         `  ${replica.node}`,
-        replica.kind === 'unknown' && outside.has(replica.node) ? 'not a member' : roleWords(replica),
+        replica.kind === 'unknown' && nonMembers.has(replica.node) ? 'not a member' : describeReplicaRole(replica),
         String(replica.term ?? ''),
         String(replica.index ?? ''),
-        statusWords(replica),
+        describeReplicaStatus(replica),
       ]),
     ]),
   ];
 }
 
-/** For databases without votes: which server each one copies, and whether it is in sync. */
-function copyLines(database: DatabaseView): string[] {
+/**
+ * Formats a database that has no voting: for each replica, the server that it replicates from, and whether it is in
+ * sync.
+ */
+function formatNonVotingDatabase(database: DatabaseView): string[] {
   return [
     `${database.title}: ${databaseWords(database)}`,
     ...table([
@@ -120,12 +131,13 @@ function copyLines(database: DatabaseView): string[] {
       ...database.replicas.map((replica) => {
         const { answers, sync } = replica;
         const following = followingOf(replica, database);
-        const status = following?.state === 'outOfSync' ? `not in sync: ${following.why}` : statusWords(replica);
+        const status =
+          following?.state === 'outOfSync' ? `not in sync: ${following.why}` : describeReplicaStatus(replica);
         return [
           `  ${replica.node}`,
-          roleWords(replica),
+          describeReplicaRole(replica),
           answers ? (sync?.from ?? '') : '',
-          answers && following?.state !== 'outOfSync' && sync !== undefined ? behindOf(sync) : '',
+          answers && following?.state !== 'outOfSync' && sync !== undefined ? formatReplicaLag(sync) : '',
           [status, ...(sync === undefined || sync.exclude.length === 0 ? [] : [`without ${sync.exclude.join(', ')}`])]
             .filter((part) => part !== '')
             .join('; '),
@@ -135,12 +147,12 @@ function copyLines(database: DatabaseView): string[] {
   ];
 }
 
-/** A number without a unit counts rows. */
-const behindOf = (sync: Sync): string =>
+/** Formats a replica's replication lag. A number without a unit counts rows. */
+const formatReplicaLag = (sync: Sync): string =>
   sync.lag === undefined ? String(sync.behind ?? '') : (behindWords(sync) ?? '');
 
-/** Shown instead of the role if a replica does not respond. */
-const unanswered: Partial<Record<ReplicaKind, string>> = {
+/** The text that is shown instead of the role if a replica does not respond. */
+const unresponsiveLabels: Partial<Record<ReplicaKind, string>> = {
   none: 'no copy',
   spare: 'spare',
   joining: 'joining',
@@ -149,22 +161,25 @@ const unanswered: Partial<Record<ReplicaKind, string>> = {
   stopped: 'server is stopped',
 };
 
-function roleWords(replica: Replica): string {
+function describeReplicaRole(replica: Replica): string {
   if (replica.answers) return replica.role ?? replica.kind;
-  return unanswered[replica.kind] ?? (replica.refusesStatus === true ? 'unknown' : 'no response');
+  return unresponsiveLabels[replica.kind] ?? (replica.refusesStatus === true ? 'unknown' : 'no response');
 }
 
 /**
- * If a replica does not respond, its term and index are old, so the time of its last response is shown. A stopped
- * server has no such time.
+ * Describes a replica's status. If it does not respond, its term and index are stale, so the time of its last response
+ * is shown instead. A stopped server has no such time.
  */
-function statusWords({ answers, kind, status, impaired, observedAt }: Replica): string {
+function describeReplicaStatus({ answers, kind, status, impaired, observedAt }: Replica): string {
   if (answers || kind === 'stopped' || observedAt === null) return status ?? impaired?.message ?? '';
   return `last response ${new Date(observedAt).toLocaleTimeString('en-GB')}`;
 }
 
-/** Members with the status that the product reports, and whether each one responds to us. The two can differ. */
-function memberLines({ members, nodes }: LabView): string[] {
+/**
+ * Formats the members with the status that the product reports, and whether each one responds to Quorate. The two can
+ * differ.
+ */
+function formatMembers({ members, nodes }: LabView): string[] {
   const answers = ({ name, node: on = name }: MemberView) => {
     const node = nodes.find((one) => one.name === on);
     if (node === undefined) return '';
@@ -184,19 +199,22 @@ function memberLines({ members, nodes }: LabView): string[] {
   return table([headings, ...rows].map((row) => row.filter(isShown)));
 }
 
-/** Includes the time if the product does not respond any more. */
+/**
+ * Returns the status that the product reported for a member, with the time of that report if the product has stopped
+ * responding.
+ */
 function reportedStatus({ status, answers, observedAt }: MemberView): string {
   if (status === null || answers || observedAt === null) return status ?? '';
   return `${status} at ${new Date(observedAt).toLocaleTimeString('en-GB')}`;
 }
 
 /**
- * The objects of the product with their nodes, e.g. `resource  ovndb_servers  Promoted  node-1 Promoted, node-2
- * Unpromoted`.
+ * Formats the product's own objects with the nodes that they are on, e.g. `resource ovndb_servers Promoted node-1
+ * Promoted, node-2 Unpromoted`.
  */
-function entityLines(entities: readonly EntityView[]): string[] {
+function formatEntities(entities: readonly EntityView[]): string[] {
   if (entities.length === 0) return [];
-  const where = ({ state, on }: EntityView) =>
+  const listLocations = ({ state, on }: EntityView) =>
     on.map((one) =>
       one.state === null || (on.length === 1 && one.state === state) ? one.node : `${one.node} ${one.state}`,
     );
@@ -204,7 +222,7 @@ function entityLines(entities: readonly EntityView[]): string[] {
     '',
     ...table([
       ['KIND', 'NAME', 'STATE', 'ON'],
-      ...entities.map((entity) => [entity.kind, entity.name, entity.state ?? '', where(entity).join(', ')]),
+      ...entities.map((entity) => [entity.kind, entity.name, entity.state ?? '', listLocations(entity).join(', ')]),
     ]),
     ...entities.flatMap(({ name, facts }) =>
       facts
@@ -215,13 +233,13 @@ function entityLines(entities: readonly EntityView[]): string[] {
 }
 
 /**
- * A warning with its error in one line, so that `grep` finds all of it. A second line has the command that shows the
- * error in its log.
+ * Formats a warning together with its quoted error on one line, so that `grep` finds all of it. A second line has the
+ * command that shows the error in its log.
  */
-function warningLines(lab: string, { message, fix, code, quote }: Warning): string[] {
+function formatWarning(lab: string, { message, fix, code, quote }: Warning): string[] {
   const error = quote === undefined ? '' : ` ${quoteSource(quote)}: "${quote.text}"`;
   return [
     `warning: ${message}${error}${fix ? ` (${fix})` : ''} [${code}]`,
-    ...(quote === undefined ? [] : logLine(lab, quote)),
+    ...(quote === undefined ? [] : formatLogCommand(lab, quote)),
   ];
 }

@@ -4,20 +4,20 @@ import { headlineOf, type Headline } from './headline.ts';
 import type { LabRecipe } from '../../../shared/model/recipe-card.ts';
 import { inspectedRecipe, type InspectedRecipe } from './recipe-lines.ts';
 
-/** What `inspect` knows of a lab. `json/labs.ts` says what of it is published. */
+/** Everything that `quorate inspect` reports about a lab. `json/labs.ts` defines which keys of it `--json` prints. */
 export interface Inspection extends LabView, Headline {
-  /** The actions in `then:` of the lab file, and whether they have run. Missing if there are none. */
+  /** The actions in the lab file's `then:` list, and whether they have run. Missing if there are none. */
   readonly followUps?: readonly FollowUp[];
-  /** Missing if its recipe is built in. */
+  /** The state of the lab's recipe folder. Missing if the recipe is built in. */
   readonly recipe?: InspectedRecipe;
 }
 
-/** Adds to a view what the app shows around it. */
-export function inspectionOf(view: LabView, followUps: readonly FollowUp[] = [], ofLab?: LabRecipe): Inspection {
-  const recipe = ofLab && inspectedRecipe(ofLab);
+/** Combines a lab's view with its headline, repairs, follow-up actions and the state of its recipe. */
+export function inspectionOf(view: LabView, followUps: readonly FollowUp[] = [], labRecipe?: LabRecipe): Inspection {
+  const recipe = labRecipe && inspectedRecipe(labRecipe);
   return {
     ...view,
-    ...headlineOf(view, ofLab?.card ?? undefined),
+    ...headlineOf(view, labRecipe?.card ?? undefined),
     ...(followUps.length === 0 ? {} : { followUps }),
     ...(recipe && { recipe }),
   };

@@ -8,8 +8,9 @@ import { draftLines } from '../draft-lines.ts';
 import { firstValue } from '../first-value.ts';
 
 /**
- * The labs of the engine.
- * @throws LabError 'engine/*' if it does not respond, because no engine does not mean no labs
+ * Returns the summaries of all labs.
+ * @throws LabError 'engine/*' if the engine does not respond, since an empty list would wrongly suggest that there are
+ *   no labs
  */
 export async function labSummaries(cli: Cli): Promise<readonly LabSummary[]> {
   await needEngine(cli);
@@ -17,10 +18,10 @@ export async function labSummaries(cli: Cli): Promise<readonly LabSummary[]> {
 }
 
 /**
- * Adds what only the nodes know, not the engine: whether each is a member, and the verdict. Null if the lab was
- * destroyed meanwhile.
+ * Adds the state and the verdict to a lab's summary. They require querying the nodes, since the engine does not know
+ * them. Returns null if the lab was destroyed in the meantime.
  */
-async function observed(cli: Cli, lab: LabSummary): Promise<WithVerdict | null> {
+async function addVerdict(cli: Cli, lab: LabSummary): Promise<ObservedLab | null> {
   const unobserved = { ...lab, verdict: summaryOf(lab) };
   if (!lab.nodes.some(({ state }) => state === 'running' || state === 'paused')) return unobserved;
   try {
@@ -29,71 +30,80 @@ async function observed(cli: Cli, lab: LabSummary): Promise<WithVerdict | null> 
   } catch (thrown) {
     const { code } = toWireError(thrown);
     if (code === 'input/unknown') return null;
-    // The labs of other engines are still shown.
+    // If this lab's engine is unreachable, the labs on other engines are still shown.
     if (code === 'engine/unreachable') return unobserved;
     throw thrown;
   }
 }
 
 /**
- * Prints the labs, one per line. A terminal shows their names at once, and each headline when its nodes have responded.
+ * Runs `quorate list`: prints the labs, one per line. A terminal shows their names at once, and each headline when the
+ * lab's nodes have responded.
  */
 export async function list(cli: Cli): Promise<void> {
-  const found = await labSummaries(cli);
-  const linesOf = (labs: readonly Listed[]) => labLines(labs, !isNarrow(cli.stdout));
-  const sofar: (Listed | null)[] = [...found];
+  const summaries = await labSummaries(cli);
+  const formatRows = (labs: readonly LabRow[]) => formatLabTable(labs, !isNarrow(cli.stdout));
+  const rowsSoFar: (LabRow | null)[] = [...summaries];
   const draft = cli.json ? () => undefined : draftLines(cli.stdout);
-  const fillIn = async (lab: LabSummary, at: number) => {
-    const one = (sofar[at] = await observed(cli, lab));
-    draft(linesOf(sofar.filter((other) => other !== null)));
-    return one;
+  const fillIn = async (lab: LabSummary, index: number) => {
+    const observedLab = (rowsSoFar[index] = await addVerdict(cli, lab));
+    draft(formatRows(rowsSoFar.filter((other) => other !== null)));
+    return observedLab;
   };
-  draft(linesOf(found));
-  const asked = found.map(fillIn);
-  // After Ctrl+C or an error, the draft stays.
-  await allEnded(asked);
-  const labs = (await Promise.all(asked)).filter((lab) => lab !== null);
+  draft(formatRows(summaries));
+  const pending = summaries.map(fillIn);
+  // After Ctrl+C or an error, the provisional table stays on the screen.
+  await allEnded(pending);
+  const labs = (await Promise.all(pending)).filter((lab) => lab !== null);
   draft([]);
-  print(cli, 'list', labs, () => linesOf(labs));
+  print(cli, 'list', labs, () => formatRows(labs));
 }
 
-type WithVerdict = LabSummary & { readonly verdict: VerdictSummary };
-type Listed = LabSummary & { readonly verdict?: VerdictSummary };
+type ObservedLab = LabSummary & { readonly verdict: VerdictSummary };
+type LabRow = LabSummary & { readonly verdict?: VerdictSummary };
 
-/** There, the time of creation would push the headline into a second row. A terminal without a size reports 0. */
+/**
+ * Whether the terminal is so narrow that the CREATED column would wrap the headline onto a second row. A terminal
+ * without a size reports 0 columns.
+ */
 const isNarrow = ({ isTTY, columns }: Cli['stdout']): boolean => isTTY && columns > 0 && columns < 100;
 
-function labLines(labs: readonly Listed[], showsCreated: boolean): readonly string[] {
+function formatLabTable(labs: readonly LabRow[], showsCreated: boolean): readonly string[] {
   if (labs.length === 0) return ['There are no labs. `quorate recipes` lists what you can deploy.'];
-  const hasOthers = labs.some((lab) => foreignOwner(lab) !== null);
-  const hasPlaces = labs.some(({ place }) => place !== undefined);
+  const hasOtherOwners = labs.some((lab) => foreignOwner(lab) !== null);
+  const hasEngineTargets = labs.some(({ place }) => place !== undefined);
   const heading = ['NAME', 'RECIPE', 'NODES', 'RUNNING', 'STATE', ...(showsCreated ? ['CREATED'] : [])];
   return table([
-    [...heading, ...(hasOthers ? ['OWNER'] : []), ...(hasPlaces ? ['ON'] : []), 'HEADLINE'],
+    [...heading, ...(hasOtherOwners ? ['OWNER'] : []), ...(hasEngineTargets ? ['ON'] : []), 'HEADLINE'],
     ...labs.map((lab) => [
       lab.name,
       lab.recipe,
       String(lab.nodes.length),
       ...stateCells(lab),
       ...(showsCreated ? [lab.createdAt === null ? '' : new Date(lab.createdAt).toISOString().slice(0, 19) + 'Z'] : []),
-      ...(hasOthers ? [foreignOwner(lab) ?? ''] : []),
-      ...(hasPlaces ? [lab.place ?? ''] : []),
+      ...(hasOtherOwners ? [foreignOwner(lab) ?? ''] : []),
+      ...(hasEngineTargets ? [lab.place ?? ''] : []),
       headlineCell(lab),
     ]),
   ]);
 }
 
-/** The table has neither the second line of a headline nor its colour, so this adds what they would say. */
-function headlineCell({ nodes, verdict }: Listed): string {
+/**
+ * Returns the text of the HEADLINE column. The table shows neither the second line of a headline nor its colour, so a
+ * remark in brackets replaces them.
+ */
+function headlineCell({ nodes, verdict }: LabRow): string {
   if (verdict === undefined) return 'Checking…';
   const { text, margin, healthy } = verdict;
-  const atRest = ['stopped', 'paused'].find((rest) => nodes.length > 0 && nodes.every(({ state }) => state === rest));
-  if (atRest !== undefined) return `${text} (all nodes are ${atRest})`;
+  const commonIdleState = ['stopped', 'paused'].find(
+    (idleState) => nodes.length > 0 && nodes.every(({ state }) => state === idleState),
+  );
+  if (commonIdleState !== undefined) return `${text} (all nodes are ${commonIdleState})`;
   return margin > 0 && !healthy ? `${text} (not healthy)` : text;
 }
 
-/** The number of running nodes, and the state. Nobody knows them while the engine does not respond. */
-function stateCells({ nodes, state, verdict }: Listed): readonly string[] {
+/** Returns the RUNNING and STATE columns. Both are unknown while the lab's engine does not respond. */
+function stateCells({ nodes, state, verdict }: LabRow): readonly string[] {
   if (nodes.length > 0 && nodes.every((node) => node.state === 'unreachable')) return ['?', 'unreachable'];
   return [String(nodes.filter((node) => node.state === 'running').length), verdict === undefined ? '…' : state];
 }

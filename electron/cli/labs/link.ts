@@ -16,7 +16,7 @@ import { namedNodes } from '../nodes/find-node.ts';
 
 export type { LinkOptions, PartitionOptions };
 
-/** Makes the link between two nodes worse, or without options repairs it. */
+/** Runs `quorate link`: impairs the link between two nodes, or repairs it if no fault is given. */
 export async function link(
   cli: Cli,
   { lab, ...ends }: { readonly lab: string; readonly from: string; readonly to: string },
@@ -24,21 +24,24 @@ export async function link(
 ): Promise<void> {
   const fault = readFault(options);
   const [from = '', to = ''] = await namedNodes(cli, lab, [ends.from, ends.to]);
-  const back = options.oneWay === true ? [] : [{ from: to, to: from }];
-  const links = [{ from, to }, ...back].map((pair) => ({ ...pair, ...fault }));
+  const reverseDirection = options.oneWay === true ? [] : [{ from: to, to: from }];
+  const links = [{ from, to }, ...reverseDirection].map((pair) => ({ ...pair, ...fault }));
   const input = {
     lab,
-    links: links.map((one) => ({ ...one, ...networkOf(options) })),
+    links: links.map((one) => ({ ...one, ...pickNetwork(options) })),
     ...readSeconds(options),
-    ...forceOf(options),
+    ...pickForce(options),
   };
   if (options.forecast === true) return printForecast(cli, input);
   const { links: faults } = await showingBuild(cli, () => cli.client.call('links.set', input, cli.signal));
-  const time = input.seconds === undefined ? '' : `, for ${input.seconds} s`;
-  print(cli, 'link', { lab, links, faults }, () => links.map((one) => `${lab} ${linkWords(one)}${time}`));
+  const durationText = input.seconds === undefined ? '' : `, for ${input.seconds} s`;
+  print(cli, 'link', { lab, links, faults }, () => links.map((one) => `${lab} ${linkWords(one)}${durationText}`));
 }
 
-/** Splits a lab. @param sides e.g. `node-1` and `node-2,node-3` */
+/**
+ * Runs `quorate partition`: splits a lab's nodes into groups that cannot reach each other.
+ * @param sides the groups, e.g. `node-1` and `node-2,node-3`
+ */
 export async function partition(
   cli: Cli,
   lab: string,
@@ -48,22 +51,22 @@ export async function partition(
   const input = {
     lab,
     partition: readPartition(sides, options),
-    ...networkOf(options),
+    ...pickNetwork(options),
     ...readSeconds(options),
-    ...forceOf(options),
+    ...pickForce(options),
   };
   if (options.forecast === true) return printForecast(cli, input);
   printChange(cli, lab, await showingBuild(cli, () => cli.client.call('links.partition', input, cli.signal)));
 }
 
-/** Ends all faults of links and disks. */
+/** Runs `quorate heal`: removes all link and disk faults of a lab. */
 export async function heal(cli: Cli, lab: string, options: { readonly force?: true } = {}): Promise<void> {
   await needEngine(cli);
   const {
     links: faults,
     disks = [],
     ...change
-  } = await cli.client.call('links.heal', { lab, ...forceOf(options) }, cli.signal);
+  } = await cli.client.call('links.heal', { lab, ...pickForce(options) }, cli.signal);
   print(cli, 'partition', { lab, ...change, faults }, () => [
     ...disks.map((node) => `${lab} ${node}: the disk is normal`),
     `${lab}: all links are normal`,
@@ -74,14 +77,17 @@ function printChange(cli: Cli, lab: string, { links: faults, ...change }: LinksC
   print(cli, 'partition', { lab, ...change, faults }, () => [`${lab}: ${change.title}`, ...linkLines(faults)]);
 }
 
-const forceOf = ({ force }: { readonly force?: true }) => (force === undefined ? {} : { force });
-const networkOf = ({ network }: { readonly network?: string }) => (network === undefined ? {} : { network });
+const pickForce = ({ force }: { readonly force?: true }) => (force === undefined ? {} : { force });
+const pickNetwork = ({ network }: { readonly network?: string }) => (network === undefined ? {} : { network });
 
-/** Makes a call that can first build the image of sidecars, and shows that build. */
+/**
+ * Makes a backend call that may first have to build the sidecar image (`quorate/net`), and prints the progress of that
+ * build.
+ */
 export async function showingBuild<T>(cli: Cli, call: () => Promise<T>): Promise<T> {
   await needEngine(cli);
   let isBuilding = false;
-  const stop = cli.client.subscribe('netImage', {}, (line) => {
+  const unsubscribe = cli.client.subscribe('netImage', {}, (line) => {
     if (line !== null && !isBuilding) note(cli, 'Building the image quorate/net. This happens once.');
     if (line !== null && /^Step /i.test(line)) note(cli, `  ${line.slice(0, 100)}`);
     isBuilding = line !== null;
@@ -89,11 +95,11 @@ export async function showingBuild<T>(cli: Cli, call: () => Promise<T>): Promise
   try {
     return await call();
   } finally {
-    stop();
+    unsubscribe();
   }
 }
 
-/** Prints what a change of links would do, without making it. It fails for the same input as the change. */
+/** Prints what a change of links would do, without making it. It rejects the same input as the change itself. */
 async function printForecast(cli: Cli, input: CallInput<'links.set'> | CallInput<'links.partition'>): Promise<void> {
   const { lab } = input;
   await needEngine(cli);

@@ -3,6 +3,7 @@ import { dotOf, graphOf, mermaidOf } from '../../../shared/network/graph-text.ts
 import { stopOf, warningsOf, type Hop, type TraceInput } from '../../../shared/network/trace.ts';
 import { needEngine, note, print, table, type Cli } from '../cli.ts';
 
+/** The options of `quorate trace`. */
 export interface TraceOptions {
   readonly tcp?: string;
   readonly udp?: string;
@@ -14,18 +15,21 @@ export interface TraceOptions {
 
 const marks = { passed: '✓', dropped: '✗', unknown: '?', unreached: '·' } as const;
 
-/** Prints the way of a packet. @returns 0 if it works and a real one, if sent, has arrived; otherwise 1 */
+/**
+ * Runs `quorate trace`: prints the path of a simulated packet through the lab's OVN network, and the path of the reply.
+ * @returns the exit code: 0 if the path works and the real packet, if one was sent, has arrived; otherwise 1
+ */
 export async function trace(
   cli: Cli,
-  asked: { lab: string; from: string; to: string },
+  endpoints: { lab: string; from: string; to: string },
   options: TraceOptions,
 ): Promise<number> {
-  const packet = packetOf(options);
+  const packet = parsePacketOptions(options);
   await needEngine(cli);
   const result = await cli.client.call(
     'network.trace',
     {
-      ...asked,
+      ...endpoints,
       ...packet,
       send: options.send === true,
       ...(options.rules && { rules: true }),
@@ -34,15 +38,16 @@ export async function trace(
     cli.signal,
   );
   const { simulation, hops, answer, headline, sent } = result;
-  const rows = (way: readonly Hop[]) => table(way.map((hop) => [marks[hop.state], hop.name, kindOf(hop), hop.text]));
+  const formatHops = (path: readonly Hop[]) =>
+    table(path.map((hop) => [marks[hop.state], hop.name, describeHopKind(hop), hop.text]));
   print(cli, 'trace', result, () => [
     ...(options.verbose && simulation !== null ? [`${simulation.node}$ ${simulation.command}`, simulation.output] : []),
-    ...rows(hops),
+    ...formatHops(hops),
     ...(answer.length === 0
       ? []
       : stopOf(answer) === undefined
         ? ['The answer gets back.']
-        : ['The answer:', ...rows(answer)]),
+        : ['The answer:', ...formatHops(answer)]),
     `${headline} (simulated).`,
     ...(sent === null ? [] : [sent.text]),
     ...warningsOf([...hops, ...answer]),
@@ -51,9 +56,9 @@ export async function trace(
   return result.verdict === 'works' && (sent === null || sent.arrived === true) ? 0 : 1;
 }
 
-const kindOf = ({ kind, node }: Hop) => (node === null ? kind : `${kind} on ${node}`);
+const describeHopKind = ({ kind, node }: Hop) => (node === null ? kind : `${kind} on ${node}`);
 
-function packetOf({ tcp, udp }: TraceOptions): Pick<TraceInput, 'protocol' | 'port'> {
+function parsePacketOptions({ tcp, udp }: TraceOptions): Pick<TraceInput, 'protocol' | 'port'> {
   const [protocol, text] = tcp === undefined ? (['udp', udp] as const) : (['tcp', tcp] as const);
   if (text === undefined) return { protocol: 'icmp' };
   const port = /^\d+$/.test(text) ? Number(text) : 0;
@@ -65,7 +70,7 @@ function packetOf({ tcp, udp }: TraceOptions): Pick<TraceInput, 'protocol' | 'po
   return { protocol, port };
 }
 
-/** Prints the switches, routers and ports of a lab as a graph. */
+/** Runs `quorate graph`: prints the logical switches, routers and ports of a lab as a DOT or Mermaid graph. */
 export async function graph(cli: Cli, lab: string, format: string): Promise<void> {
   await needEngine(cli);
   const network = await cli.client.call('network.inspect', { lab }, cli.signal);

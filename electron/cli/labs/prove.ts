@@ -7,40 +7,42 @@ import { needEngine, note, print, requireConsent, table, type Cli } from '../cli
 import { followRun } from './follow-run.ts';
 import { namedNodes } from '../nodes/find-node.ts';
 
+/** The options of `quorate prove`. */
 export interface ProveOptions {
   readonly yes?: true;
   readonly force?: true;
-  /** Seconds. */
+  /** The value of `--limit` as typed: how long to wait for writes after each kill, in seconds. */
   readonly limit: string;
 }
 
 /**
- * Tests the headline of a lab, and prints what happened, also if the proof ends early.
- * @param nodes those to kill; empty for all
- * @returns the exit code: 1 if the headline promised too much, or if nothing could be tried
+ * Runs `quorate prove`: tests a lab's headline by killing its nodes in turn, and prints what happened, even if the
+ * proof ends early.
+ * @param nodes the nodes to kill; empty for all
+ * @returns the exit code: 1 if the headline promised too much, or if no node could be tested
  * @throws LabError 'input/*' | 'engine/*' before anything was changed; the error of the run; 'cancelled'
  */
 export async function prove(cli: Cli, lab: string, nodes: readonly string[], options: ProveOptions): Promise<number> {
-  const limit = optionAmount('limit', options.limit, proofLimit);
+  const timeoutSeconds = optionAmount('limit', options.limit, proofLimit);
   await needEngine(cli);
-  const asked = { lab, nodes: [...(await namedNodes(cli, lab, nodes))], ...(options.force ? { force: true } : {}) };
-  const preview = await cli.client.call('proof.preview', asked);
+  const request = { lab, nodes: [...(await namedNodes(cli, lab, nodes))], ...(options.force ? { force: true } : {}) };
+  const preview = await cli.client.call('proof.preview', request);
   for (const paragraph of proofNotice(preview)) note(cli, paragraph);
   await requireConsent(cli, options, `Prove "${preview.headline}" on ${lab}?`, 'Nothing was changed.');
-  const { runId } = await cli.client.call('lab.prove', { ...asked, limit });
-  const printResult = (proof: ProofView) => print(cli, 'prove', proof, () => proofLines(proof));
+  const { runId } = await cli.client.call('lab.prove', { ...request, limit: timeoutSeconds });
+  const printProof = (proof: ProofView) => print(cli, 'prove', proof, () => proofLines(proof));
   const failed = ({ proof }: RunView) => {
     if (proof !== undefined && proof.trials.length + proof.restarted.length + proof.restores.length > 0)
-      printResult(proof);
+      printProof(proof);
   };
   const { proof } = await followRun(cli, runId, { keep: true, lines: false, failed });
   if (proof === undefined) throw new LabError('internal', 'The run has no result of a proof.');
-  printResult(proof);
+  printProof(proof);
   if (proof.judgement === null) note(cli, 'No node could be tried, so nothing is proved.');
   return proof.judgement === 'right' || proof.judgement === 'too-careful' ? 0 : 1;
 }
 
-/** The table of a proof, its result, and what it has changed. */
+/** Formats a proof: a table with a row per node, the overall result, and what the proof has changed in the lab. */
 export function proofLines(proof: ProofView): readonly string[] {
   const { lab, headline, trials, skipped, changes } = proof;
   const rows = trials.map((trial) => {

@@ -2,23 +2,26 @@ import { shortHash, type RecipeVersion } from '../../../shared/model/recipe-fold
 import type { LabRecipe } from '../../../shared/model/recipe-card.ts';
 import { printable } from '../../../shared/text/printable.ts';
 
-/** The recipe of a lab, if that is a folder. */
+/** What `quorate inspect` reports about a lab's recipe, if that is a recipe folder. */
 export interface InspectedRecipe {
-  /** Missing if the recipe cannot be read. */
+  /** The version that the lab uses. Missing if the recipe cannot be read. */
   readonly version?: RecipeVersion;
-  /** Why it cannot be read. The lab is not observed then. */
+  /** Why the recipe cannot be read. In that case the lab is not observed. */
   readonly problem?: string;
-  /** A sentence, if its folder has changed or is gone, or a new lab would get another version. */
+  /** A sentence for the user if the folder has changed or is gone, or if a new lab would get another version. */
   readonly changed?: string;
 }
 
-/** Undefined for a built-in recipe. */
-export function inspectedRecipe({ card, ...rest }: LabRecipe): InspectedRecipe | undefined {
-  if (card === null) return rest;
-  return card.version === undefined ? undefined : { version: card.version, ...rest };
+/** Extracts what `quorate inspect` reports about a lab's recipe. Returns undefined for a built-in recipe. */
+export function inspectedRecipe({ card, ...caveats }: LabRecipe): InspectedRecipe | undefined {
+  if (card === null) return caveats;
+  return card.version === undefined ? undefined : { version: card.version, ...caveats };
 }
 
-/** What to know beside the headline, which is only as true as the recipe's status scripts. */
+/**
+ * Formats the caveats about a recipe that are printed under the headline, which is only as reliable as the recipe's
+ * status scripts.
+ */
 export function recipeLines({ version, problem, changed }: InspectedRecipe = {}): readonly string[] {
   return [
     ...(version === undefined || (version.origin === 'shipped' && version.test?.passed !== false)
@@ -28,7 +31,7 @@ export function recipeLines({ version, problem, changed }: InspectedRecipe = {})
   ];
 }
 
-/** E.g. `has passed recipe test`. */
+/** Describes the test status of a recipe version as the end of a sentence, e.g. `has passed recipe test`. */
 export function testWords({ test }: RecipeVersion): string {
   if (test === undefined) return 'has not been tested on this machine (`quorate recipe test`)';
   if (!test.passed)

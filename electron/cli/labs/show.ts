@@ -9,84 +9,91 @@ import { lookAt } from '../recipes/approve.ts';
 import { isPath } from '../recipes/recipe-path.ts';
 import { shortHash } from '../../../shared/model/recipe-folder.ts';
 
-const more = '`quorate recipes NAME` explains the settings and actions of a recipe.';
+const detailsHint = '`quorate recipes NAME` explains the settings and actions of a recipe.';
 
-/** Prints the recipes with their settings, or one with the help of each. @throws LabError 'input/unknown' */
+/**
+ * Runs `quorate recipes`: lists all recipes with their settings, or describes one recipe with the help of each setting
+ * and action.
+ * @throws LabError 'input/unknown'
+ */
 export async function recipes(cli: Cli, name?: string): Promise<void> {
   const cards = await cli.client.call('recipe.list', {});
-  if (name === undefined) return print(cli, 'recipes', cards, () => [...cards.flatMap(recipeLines), '', more]);
+  if (name === undefined)
+    return print(cli, 'recipes', cards, () => [...cards.flatMap(formatRecipeCard), '', detailsHint]);
   const { info } = findRecipe(isPath(name) ? resolve(name) : name, cli);
   const { kind } = info;
-  const found = isPath(name) ? [{ ...info, image: 'unknown' as const }] : cards.filter((one) => one.kind === kind);
-  for (const card of found)
+  const matchingCards = isPath(name)
+    ? [{ ...info, image: 'unknown' as const }]
+    : cards.filter((one) => one.kind === kind);
+  for (const card of matchingCards)
     print(cli, 'recipe', card, () => [
-      ...recipeLines({ ...card, parameters: [], actions: [] }),
+      ...formatRecipeCard({ ...card, parameters: [], actions: [] }),
       ...(card.parameters.length === 0 ? [] : ['', `Settings (\`quorate deploy ${isPath(name) ? name : kind}\`):`]),
-      ...card.parameters.flatMap((one) => [...parameterLines([one]), `      ${one.help}`]),
+      ...card.parameters.flatMap((one) => [...formatParameters([one]), `      ${one.help}`]),
       ...(card.actions.length === 0 ? [] : ['', 'Actions (`quorate do LAB ACTION`):']),
       ...card.actions.flatMap((action) => actionLines(action).map((line) => `  ${line}`)),
     ]);
 }
 
-/** Prints the commands that deploy a lab, or a recipe's default lab, as a shell script. */
+/** Runs `quorate script`: prints the commands that deploy a lab, or a recipe's default lab, as a shell script. */
 export async function script(cli: Cli, target: string): Promise<void> {
-  // Also needed for a recipe, because the script contains the commands of the installed engine.
+  // An engine is needed even for a recipe, because the script contains the commands of the installed engine.
   await needEngine(cli);
   const review = isPath(target) ? await lookAt(cli, target) : null;
-  const named = [...cli.recipes.keys()].includes(target) ? { recipe: target } : { lab: target };
+  const subject = [...cli.recipes.keys()].includes(target) ? { recipe: target } : { lab: target };
   const result = await cli.client.call(
     'lab.script',
-    review ? { recipe: review.name, recipeVersion: review.hash } : named,
+    review ? { recipe: review.name, recipeVersion: review.hash } : subject,
   );
   if (review?.approved === false)
     note(cli, `warning: You have not approved ${review.name}. Read the script before you run it.`);
   print(cli, 'script', result, () => [result.script.trimEnd()]);
 }
 
-function recipeLines(card: RecipeCard): string[] {
+function formatRecipeCard(card: RecipeCard): string[] {
   return [
     `${card.kind}: ${card.title}, ${card.defaultNodes} nodes`,
     ...card.summary.split('\n').map((line) => `  ${line}`),
-    ...versionLines(card),
-    ...parameterLines(card.parameters),
+    ...formatRecipeVersion(card),
+    ...formatParameters(card.parameters),
     ...(card.actions.length === 0
       ? []
       : [
           '  Actions (`quorate do LAB ACTION`):',
-          ...card.actions.map((action) => `    ${usageOf(action)}  ${action.title}`),
+          ...card.actions.map((action) => `    ${formatUsage(action)}  ${action.title}`),
         ]),
   ];
 }
 
-function versionLines({ version }: RecipeCard): string[] {
+function formatRecipeVersion({ version }: RecipeCard): string[] {
   if (version === undefined || version.origin === 'shipped') return [];
   const from = version.folder === undefined ? '' : ` from ${version.folder}`;
   return [`  Added by you${from}. Version ${shortHash(version.hash)} ${testWords(version)}.`];
 }
 
-/** An action with its usage, description and settings. */
+/** Formats an action with its usage, description and settings. */
 export function actionLines(action: ActionInfo): string[] {
   return [
-    `${usageOf(action)}  ${action.title}`,
+    `${formatUsage(action)}  ${action.title}`,
     `    ${action.help}`,
-    ...parameterLines(action.parameters).map((line) => `  ${line}`),
+    ...formatParameters(action.parameters).map((line) => `  ${line}`),
     ...(action.loses === undefined ? [] : [`    Loses: ${action.loses}`]),
   ];
 }
 
-/** The arguments for an action after `quorate do LAB`. */
-const usageOf = (action: ActionInfo) =>
+/** Returns the arguments that run an action after `quorate do LAB`. */
+const formatUsage = (action: ActionInfo) =>
   `${action.id}${action.on !== 'node' ? '' : action.forAll === undefined ? ' NODE' : ' [NODE]'}`;
 
-/** A line for each setting, in the form in which it is typed. */
-function parameterLines(parameters: readonly Parameter[]): string[] {
+/** Formats a line for each setting, in the form in which it is typed. */
+function formatParameters(parameters: readonly Parameter[]): string[] {
   return parameters.map(
     (parameter) =>
-      `  --set ${parameter.key}=${valuesOf(parameter)}  ${parameter.title === parameter.key ? parameter.help.split(/(?<=\.) /)[0] : parameter.title}`,
+      `  --set ${parameter.key}=${formatAllowedValues(parameter)}  ${parameter.title === parameter.key ? parameter.help.split(/(?<=\.) /)[0] : parameter.title}`,
   );
 }
 
-function valuesOf(parameter: Parameter): string {
+function formatAllowedValues(parameter: Parameter): string {
   switch (parameter.type) {
     case 'integer':
       return `${parameter.min}..${parameter.max}${parameter.unit === '' ? '' : ` ${parameter.unit}`} (${parameter.default})`;

@@ -10,17 +10,17 @@ async function findSnapshot(cli: Cli, lab: string, name: string): Promise<Snapsh
   return (await cli.client.call('snapshot.list', { lab })).find((one) => one.name === name);
 }
 
-/** Saves a lab, and prints the snapshot. */
+/** Runs `quorate snapshot take`: saves a snapshot of a lab, and prints its name and size. */
 export async function takeSnapshot(
   cli: Cli,
   lab: string,
-  asked: string | undefined,
+  requestedName: string | undefined,
   options: { readonly force?: true } = {},
 ): Promise<void> {
   await needEngine(cli);
   const { runId, name } = await cli.client.call('snapshot.take', {
     lab,
-    ...(asked === undefined ? {} : { name: asked }),
+    ...(requestedName === undefined ? {} : { name: requestedName }),
     ...(options.force === true ? { force: true } : {}),
   });
   await followRun(cli, runId, { keep: false, lines: false });
@@ -29,6 +29,7 @@ export async function takeSnapshot(
   print(cli, 'snapshot', snapshot, () => [`${lab}: saved as ${name}, ${diskSize(snapshot.bytes)}`]);
 }
 
+/** Runs `quorate snapshot list`: prints the snapshots of one lab, or of all labs. */
 export async function listSnapshots(cli: Cli, lab: string | undefined): Promise<void> {
   await needEngine(cli);
   const snapshots = await cli.client.call('snapshot.list', lab === undefined ? {} : { lab });
@@ -37,27 +38,29 @@ export async function listSnapshots(cli: Cli, lab: string | undefined): Promise<
       return [`There are no snapshots. \`quorate snapshot take ${lab ?? 'LAB'}\` saves a lab.`];
     const rows = snapshots.map((one) => [
       ...[one.lab, one.name, one.takenAt === 0 ? '' : `${new Date(one.takenAt).toISOString().slice(0, 19)}Z`],
-      ...[String(one.nodes.length), diskSize(one.bytes), remarkOf(one)],
+      ...[String(one.nodes.length), diskSize(one.bytes), getRemark(one)],
     ]);
     return table([['LAB', 'SNAPSHOT', 'TAKEN', 'NODES', 'SIZE', ''], ...rows]);
   });
 }
 
-function remarkOf({ complete, proof }: Snapshot): string {
+function getRemark({ complete, proof }: Snapshot): string {
   if (!complete) return 'interrupted: cannot be restored';
   return proof === true ? 'of a proof that has not ended' : '';
 }
 
-/** Says what will be lost, and asks first. */
+/**
+ * Runs `quorate snapshot restore`. If the lab still exists, it first says what will be lost, and asks for confirmation.
+ */
 export async function restoreSnapshot(cli: Cli, lab: string, name: string, options: ApprovalOptions): Promise<void> {
   await needEngine(cli);
-  const present = (await labSummaries(cli)).find((one) => one.name === lab);
+  const currentLab = (await labSummaries(cli)).find((one) => one.name === lab);
   const snapshot = await findSnapshot(cli, lab, name);
-  if (present !== undefined && snapshot !== undefined) {
+  if (currentLab !== undefined && snapshot !== undefined) {
     const since = new Date(snapshot.takenAt).toLocaleString('en-GB');
-    const added = present.nodes.filter((node) => !snapshot.nodes.some((saved) => saved.name === node.name));
-    const gone = added.length === 0 ? '' : `, and ${added.map((node) => node.name).join(', ')}, added since`;
-    const question = `Restore ${lab} to ${name}? This discards all changes since ${since}${gone}.`;
+    const added = currentLab.nodes.filter((node) => !snapshot.nodes.some((saved) => saved.name === node.name));
+    const addedNodesText = added.length === 0 ? '' : `, and ${added.map((node) => node.name).join(', ')}, added since`;
+    const question = `Restore ${lab} to ${name}? This discards all changes since ${since}${addedNodesText}.`;
     await requireConsent(cli, options, question, 'Nothing was changed.');
   }
   const { runId } = await withApproval(cli, options, () => cli.client.call('snapshot.restore', { lab, name }));
@@ -65,6 +68,7 @@ export async function restoreSnapshot(cli: Cli, lab: string, name: string, optio
   print(cli, 'snapshot-change', { lab, snapshot: name }, () => [`${lab}: restored to ${name}`]);
 }
 
+/** Runs `quorate snapshot remove`, after asking for confirmation. */
 export async function removeSnapshot(
   cli: Cli,
   lab: string,

@@ -13,32 +13,32 @@ import { beside } from '../../core/recipes/catalogue.ts';
 import { neededRecipe } from '../../features/walkthroughs/needed-recipe.ts';
 
 /**
- * Checks a lab file, a preseed, a walkthrough, an experiment or a recipe, and prints every mistake and warning with its
- * line. Returns 2 if there is a mistake.
- * @param name a file, the folder of a recipe, or a walkthrough or experiment that is part of Quorate
+ * Runs `quorate validate`: checks a lab file, a preseed, a walkthrough, an experiment or a recipe, and prints every
+ * error and warning with its line. Returns the exit code, which is 2 if there is an error.
+ * @param name a file, a recipe folder, or the name of a built-in walkthrough or experiment
  */
 export async function validate(cli: Cli, name: string): Promise<number> {
   const folder = existsSync(name) ? recipeFolderOf(name) : null;
   if (folder !== null) return validateFolder(cli, folder);
-  const path = existsSync(name) ? name : await shippedPath(name);
+  const path = existsSync(name) ? name : await resolveBuiltInPath(name);
   const checked = checkFile(await readTextFile(path, 'the file'), path, beside(cli.recipes, resolve(dirname(path))));
   const { kind, problems, warnings = [], notes } = checked;
   const file = basename(path);
   if (!cli.json) for (const one of notes) note(cli, `${file}: ${one}`);
   print(cli, 'validate', { file: path, kind, problems, warnings, notes }, () => [
     ...problemLines(file, problems, warnings),
-    ...(problems.length > 0 ? [] : [`${file}: ${summaryOf(cli, checked)}`]),
+    ...(problems.length > 0 ? [] : [`${file}: ${describeValidFile(cli, checked)}`]),
   ]);
   return problems.length > 0 ? 2 : 0;
 }
 
-async function shippedPath(name: string): Promise<string> {
+async function resolveBuiltInPath(name: string): Promise<string> {
   return (await shippedNames()).includes(name) ? pathOf(name) : (shippedExperiments().get(name) ?? name);
 }
 
-function summaryOf({ recipes }: Cli, { kind, lab, size, warnings = [] }: CheckedFile): string {
-  const what = lab === null ? '' : ` for ${neededRecipe(recipes, lab)?.title ?? lab.recipe}`;
-  const all = `${kind}${what}${size === undefined ? '' : ` with ${size}`}.`;
-  if (warnings.length === 0) return `${all} No mistakes.`;
-  return `${all} It can be used, but look at the ${plural(warnings.length, 'warning', 'warnings')}.`;
+function describeValidFile({ recipes }: Cli, { kind, lab, size, warnings = [] }: CheckedFile): string {
+  const recipeText = lab === null ? '' : ` for ${neededRecipe(recipes, lab)?.title ?? lab.recipe}`;
+  const description = `${kind}${recipeText}${size === undefined ? '' : ` with ${size}`}.`;
+  if (warnings.length === 0) return `${description} No mistakes.`;
+  return `${description} It can be used, but look at the ${plural(warnings.length, 'warning', 'warnings')}.`;
 }

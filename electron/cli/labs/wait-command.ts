@@ -5,12 +5,13 @@ import { LabShell } from '../../features/walkthroughs/session/lab-shell.ts';
 import { note, type Cli } from '../cli.ts';
 import type { CommandGoal, Waiting } from './wait-goal.ts';
 
-/** Milliseconds between two runs of the command, and for each. */
-const times = { pause: 1000, run: 15_000 } as const;
+/** The pause between two attempts of the command, and the timeout of each attempt. */
+const timingsMs = { pause: 1000, run: 15_000 } as const;
 
 /**
- * Runs a command on a node again and again, until it succeeds. A node that does not run may still be started.
- * @returns false if only one run was wanted, and it failed
+ * Implements `quorate wait` for a command condition: runs the command on a node repeatedly until it succeeds. A node
+ * that is not running is retried, since it may still be started.
+ * @returns true once the command has succeeded, or false if only one attempt was requested and it failed
  * @throws LabError 'input/unknown' if the lab or the node is gone, 'engine/*', or the reason of the signal
  */
 export async function askUntilDone(
@@ -28,19 +29,21 @@ export async function askUntilDone(
   onUnmet('The command has not ended.');
   for (;;) {
     try {
-      const result = await shell.exec(node, shell.fill({ text: command }), { timeout: times.run, signal });
+      const result = await shell.exec(node, shell.fill({ text: command }), { timeout: timingsMs.run, signal });
       signal.throwIfAborted();
       if (result.exitCode === 0) return true;
-      const last = maskPasswords(`${result.stdout}\n${result.stderr}`.trim().split('\n').at(-1) ?? '');
-      const how = result.timedOut ? `did not end within ${times.run / 1000} s` : `ended with ${result.exitCode}`;
-      onUnmet(`The command ${how}${last === '' ? '.' : `: ${last}`}`);
+      const lastLine = maskPasswords(`${result.stdout}\n${result.stderr}`.trim().split('\n').at(-1) ?? '');
+      const outcome = result.timedOut
+        ? `did not end within ${timingsMs.run / 1000} s`
+        : `ended with ${result.exitCode}`;
+      onUnmet(`The command ${outcome}${lastLine === '' ? '.' : `: ${lastLine}`}`);
     } catch (thrown) {
       const { code, message } = toWireError(thrown);
-      // No node may have the role yet.
+      // If the node is named by a role, 'input/invalid' can mean that no node has that role yet, so it is retried too.
       if (code !== 'node/not-running' && code !== 'input/invalid') throw thrown;
       onUnmet(message);
     }
     if (once) return false;
-    await sleep(times.pause, undefined, { signal });
+    await sleep(timingsMs.pause, undefined, { signal });
   }
 }

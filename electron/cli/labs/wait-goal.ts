@@ -13,53 +13,57 @@ import type { Why } from '../../features/walkthroughs/parsing/problems.ts';
 import { headlineText } from './headline.ts';
 import { knownRecipeOf, type Catalogue } from '../../core/recipes/catalogue.ts';
 
-/** What `--for` asks for, with its text. */
+/** The condition that `quorate wait --for` waits for, with its text as typed. */
 export type Goal = (Condition | { readonly kind: 'healthy' }) & { readonly text: string };
+/** A goal that is reached when a command succeeds on a node. */
 export type CommandGoal = Extract<Goal, { kind: 'command' }>;
+/** A goal that is evaluated against the lab's view. */
 export type ViewGoal = Exclude<Goal, CommandGoal>;
 
-/** How a wait goes on, and learns that it has to end. */
+/** Controls a running `quorate wait`: when it stops, and where it reports an unmet goal. */
 export interface Waiting {
   readonly signal: AbortSignal;
-  /** Only look once. */
+  /** Whether to check only once, as with `--timeout 0`. */
   readonly once: boolean;
-  /** Gets what is missing so far, in sentences. */
-  readonly onUnmet: (words: string) => void;
+  /** Called with sentences that say why the goal is not reached yet. */
+  readonly onUnmet: (reason: string) => void;
 }
 
-const refusal = (message: string, fix?: string) =>
+const createGoalError = (message: string, fix?: string) =>
   new LabError('input/invalid', message, { field: 'for', ...(fix === undefined ? {} : { fix }) });
 
-/** Reads `--for`, as far as that is possible without the lab. @throws LabError 'input/invalid' */
-export function readGoal([given = 'healthy', ...more]: readonly string[], recipes: Catalogue): Goal {
-  if (more.length > 0) throw refusal('`--for` takes one condition.', 'Wait for each with a command of its own.');
-  const text = given.trim();
+/** Parses `--for`, and validates it as far as that is possible without the lab. @throws LabError 'input/invalid' */
+export function readGoal([firstValue = 'healthy', ...extraValues]: readonly string[], recipes: Catalogue): Goal {
+  if (extraValues.length > 0)
+    throw createGoalError('`--for` takes one condition.', 'Wait for each with a command of its own.');
+  const text = firstValue.trim();
   if (text === 'healthy') return { kind: 'healthy', text };
-  if (didYouMean(text, ['healthy']) !== null) throw refusal(`"${text}" is not a condition.`, 'Did you mean "healthy"?');
+  if (didYouMean(text, ['healthy']) !== null)
+    throw createGoalError(`"${text}" is not a condition.`, 'Did you mean "healthy"?');
   const condition = readCondition(text);
-  if (typeof condition === 'string') throw refusal(condition);
-  if (condition.kind === 'view') refuseFor(whyNoField(condition, { nodes: [], recipe: null, recipes }));
+  if (typeof condition === 'string') throw createGoalError(condition);
+  if (condition.kind === 'view') throwIfInvalid(whyNoField(condition, { nodes: [], recipe: null, recipes }));
   else {
     const { bare, missing } = scanShell(condition.command);
-    if (bare.trim() === '') throw refusal('This command is only a comment.');
-    if (missing !== null) throw refusal(`This command lacks ${missing}.`);
+    if (bare.trim() === '') throw createGoalError('This command is only a comment.');
+    if (missing !== null) throw createGoalError(`This command lacks ${missing}.`);
   }
   return { ...condition, text };
 }
 
 /**
- * Refuses a goal that this lab can never reach, or always has.
- * @returns why it is probably not meant as it is written, or null
+ * Rejects a goal that this lab can never reach, or that is always true.
+ * @returns a warning if the goal is probably not what the user meant, otherwise null
  * @throws LabError 'input/invalid'
  */
 export function checkGoal(goal: Goal, view: LabView, recipes: Catalogue): string | null {
   if (goal.kind === 'healthy') return null;
-  // A node that was removed already is a fine answer to `not nodes.node-3`.
-  const absent =
+  // A negated goal such as `not nodes.node-3` may name a node that has already been removed.
+  const negatedNodes =
     goal.kind === 'view' && goal.not ? goal.path.map(({ name }) => name).filter((name) => /^node-\d+$/.test(name)) : [];
-  const nodes = [...new Set([...view.nodes.map(({ name }) => name), ...absent])];
+  const nodes = [...new Set([...view.nodes.map(({ name }) => name), ...negatedNodes])];
   const lab = { nodes, recipe: knownRecipeOf(recipes, view.request)?.info ?? null, recipes };
-  refuseFor(
+  throwIfInvalid(
     goal.kind === 'command'
       ? whyNoNodeOrRole(goal.node, lab)
       : (whyNoField(goal, lab) ?? whyNeverTrue(goal, lab) ?? whyAlwaysTrue(goal, lab)),
@@ -67,11 +71,14 @@ export function checkGoal(goal: Goal, view: LabView, recipes: Catalogue): string
   return goal.kind === 'view' ? (whyUnlikely(goal, lab)?.join(' ') ?? null) : null;
 }
 
-function refuseFor(why: Why | null): void {
-  if (why !== null) throw refusal(why[0], why[1]);
+function throwIfInvalid(why: Why | null): void {
+  if (why !== null) throw createGoalError(why[0], why[1]);
 }
 
-/** What a view shows instead, in sentences. Null if it has reached the goal. */
+/**
+ * Returns null if the view has reached the goal, otherwise sentences that say what it shows instead. A goal that relies
+ * on the absence of warnings is not reached while checks are still running.
+ */
 export function whyNotReached(goal: ViewGoal, view: LabView): string | null {
   if (goal.kind === 'view') {
     const { state, message } = askView(goal, view);

@@ -7,40 +7,41 @@ import { firstValue } from '../first-value.ts';
 import { askUntilDone } from './wait-command.ts';
 import { checkGoal, readGoal, whyNotReached, type ViewGoal, type Waiting } from './wait-goal.ts';
 
-const timeouts = { unit: 's', min: 0, max: 86_400, fractions: true } as const;
+const timeoutRange = { unit: 's', min: 0, max: 86_400, fractions: true } as const;
 
+/** The options of `quorate wait`. */
 export interface WaitOptions {
   readonly for?: readonly string[];
   readonly timeout: string;
 }
 
 /**
- * Waits until a lab is healthy, or fulfils a condition of walkthroughs.
+ * Runs `quorate wait`: waits until a lab is healthy, or fulfils a condition in the syntax that walkthroughs use.
  * @throws LabError 'step/timeout' with what was last seen, 'input/*', 'engine/*', 'cancelled'
  */
 export async function wait(cli: Cli, lab: string, options: WaitOptions): Promise<void> {
   const goal = readGoal(options.for ?? [], cli.recipes);
-  const timeout = optionAmount('timeout', options.timeout, timeouts);
+  const timeoutSeconds = optionAmount('timeout', options.timeout, timeoutRange);
   await needEngine(cli);
-  const began = performance.now();
-  const first = await firstValue(cli, 'lab', { lab }, { what: `the nodes of ${lab}` });
-  if (first.concealed === true && goal.kind !== 'command')
+  const startedAt = performance.now();
+  const initialView = await firstValue(cli, 'lab', { lab }, { what: `the nodes of ${lab}` });
+  if (initialView.concealed === true && goal.kind !== 'command')
     throw new LabError('input/invalid', `A challenge hides the status of ${lab}.`, {
       field: 'lab',
       fix: `See whether it is solved: \`quorate challenge check ${lab}\``,
     });
-  const doubt = checkGoal(goal, first, cli.recipes);
-  if (doubt !== null) note(cli, `warning: ${doubt}`);
+  const warning = checkGoal(goal, initialView, cli.recipes);
+  if (warning !== null) note(cli, `warning: ${warning}`);
 
   let lastSeen = 'Nothing has responded yet.';
-  const late = new AbortController();
-  const timer = timeout === 0 ? undefined : setTimeout(() => late.abort(), timeout * 1000);
+  const deadline = new AbortController();
+  const timer = timeoutSeconds === 0 ? undefined : setTimeout(() => deadline.abort(), timeoutSeconds * 1000);
   const waiting: Waiting = {
-    signal: AbortSignal.any([cli.signal, late.signal]),
-    once: timeout === 0,
-    onUnmet: (words) => (lastSeen = words),
+    signal: AbortSignal.any([cli.signal, deadline.signal]),
+    once: timeoutSeconds === 0,
+    onUnmet: (reason) => (lastSeen = reason),
   };
-  const wanted = goal.kind === 'healthy' ? 'be healthy' : `fulfil \`${goal.text}\``;
+  const goalText = goal.kind === 'healthy' ? 'be healthy' : `fulfil \`${goal.text}\``;
   let view: LabView | null = null;
   let isDone = false;
   try {
@@ -48,37 +49,41 @@ export async function wait(cli: Cli, lab: string, options: WaitOptions): Promise
     else isDone = (view = await watchUntilDone(cli, lab, goal, waiting)) !== null;
   } catch (error) {
     if (cli.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-    if (!late.signal.aborted) throw error;
+    if (!deadline.signal.aborted) throw error;
   } finally {
     clearTimeout(timer);
   }
   if (!isDone)
     throw new LabError(
       'step/timeout',
-      `Timed out after ${timeout} s while waiting for ${lab} to ${wanted}. Last seen: ${lastSeen}`,
+      `Timed out after ${timeoutSeconds} s while waiting for ${lab} to ${goalText}. Last seen: ${lastSeen}`,
       {
         fix: `See what is wrong: \`quorate inspect ${lab}\``,
       },
     );
-  const seconds = Math.round((performance.now() - began) / 100) / 10;
+  const seconds = Math.round((performance.now() - startedAt) / 100) / 10;
   const result = { lab, for: goal.text, seconds, ...(view === null ? {} : { verdict: summaryOf(view) }) };
   print(cli, 'wait', result, () => [`${lab}: ${goal.text}, after ${seconds} s`]);
 }
 
-/** The view that has reached the goal. Null if only one look was wanted, and it has not. */
+/**
+ * Observes the lab until it reaches the goal, and returns that view. Returns null if only one check was requested and
+ * it failed.
+ */
 async function watchUntilDone(cli: Cli, lab: string, goal: ViewGoal, { signal, once, onUnmet }: Waiting) {
   const isReached = (view: LabView) => {
     const why = whyNotReached(goal, view);
     if (why !== null) onUnmet(why);
     return why === null;
   };
-  // In its first views, a lab lacks leaders that it has, and warnings that are about to come.
-  const look = () => cli.client.call('lab.inspect', { lab, usage: false }, signal);
+  // `lab.inspect` waits for a settled view. A lab's first views can miss leaders that exist, and warnings that are
+  // about to appear.
+  const inspectLab = () => cli.client.call('lab.inspect', { lab, usage: false }, signal);
   const dependsOnWarnings = goal.kind === 'healthy' || ['warnings', 'verdict'].includes(goal.path[0]?.name ?? '');
   let newest: LabView | null = null;
   let onReached: (view: LabView) => void = () => {};
-  let undo = () => {};
-  const ended = new Promise<never>((_, reject) => {
+  let unsubscribe = () => {};
+  const interrupted = new Promise<never>((_, reject) => {
     signal.addEventListener('abort', () => reject(new LabError('cancelled', 'Cancelled.')), { once: true });
     const onView = (view: LabView) => {
       newest = view;
@@ -86,26 +91,27 @@ async function watchUntilDone(cli: Cli, lab: string, goal: ViewGoal, { signal, o
       onUnmet('It looked so, but not all checks had ended.');
       onReached(view);
     };
-    undo = cli.client.subscribe('lab', { lab }, onView, (error) =>
+    unsubscribe = cli.client.subscribe('lab', { lab }, onView, (error) =>
       reject(fromWireError(error ?? { code: 'input/unknown', message: `${lab} was destroyed.` })),
     );
   });
   try {
     for (;;) {
-      const settled = await Promise.race([look(), ended]);
+      const settled = await Promise.race([inspectLab(), interrupted]);
       if (isReached(settled)) return settled;
       if (once) return null;
-      // It may become so without another view, when the last check ends.
+      // Inspect again, because the goal can be reached without a new view being published, when the last check
+      // finishes.
       if (settled.unsettled === true && dependsOnWarnings) continue;
       const reached = new Promise<LabView>((resolve) => {
         onReached = resolve;
-        // It can have arrived while the response of the look was on its way.
+        // A view that reaches the goal may have arrived while `lab.inspect` was in flight.
         if (newest !== null && newest.at > settled.at && isReached(newest)) resolve(newest);
       });
-      const next = await Promise.race([reached, ended]);
+      const next = await Promise.race([reached, interrupted]);
       if (!dependsOnWarnings) return next;
     }
   } finally {
-    undo();
+    unsubscribe();
   }
 }

@@ -5,7 +5,7 @@ import type { Cli } from '../cli.ts';
 import { actionsOf } from '../labs/do.ts';
 import { labSummaries } from '../labs/labs.ts';
 
-/** What completion knows of a command. */
+/** A command or subcommand of `quorate`, reduced to what shell completion needs. */
 export interface Verb {
   readonly name: string;
   readonly options: readonly string[];
@@ -21,35 +21,36 @@ const nodeOptions = ['--target', '--node', '--isolate', '--bridge'];
 const shells = ['bash', 'zsh', 'fish'] as const;
 
 /**
- * The words that can be at the cursor.
- * @param words the words before the cursor and the one at it, which can be empty; without `quorate`
+ * Returns the shell completions for the argument at the cursor.
+ * @param argv the arguments after `quorate`, up to and including the one at the cursor, which can be empty
  */
 export async function candidates(
   cli: Cli,
   verbs: readonly Verb[],
-  words: readonly string[],
+  argv: readonly string[],
 ): Promise<readonly string[]> {
-  const current = words.at(-1) ?? '';
-  const before = words.slice(0, -1);
-  const verb = verbs.find((candidate) => candidate.name === before[0]);
-  if (!verb) return before.length === 0 ? verbs.map(({ name }) => name) : [];
-  if (verb.verbs.length > 0) return candidates(cli, verb.verbs, words.slice(1));
-  if (before.at(-1) === '--on') return (await cli.client.call('engine.places', {})).map(({ name }) => name);
+  const current = argv.at(-1) ?? '';
+  const preceding = argv.slice(0, -1);
+  const verb = verbs.find((candidate) => candidate.name === preceding[0]);
+  if (!verb) return preceding.length === 0 ? verbs.map(({ name }) => name) : [];
+  if (verb.verbs.length > 0) return candidates(cli, verb.verbs, argv.slice(1));
+  if (preceding.at(-1) === '--on') return (await cli.client.call('engine.places', {})).map(({ name }) => name);
   if (current.startsWith('-')) return verb.options;
-  const given = before
+  const positionals = preceding
     .slice(1)
-    .filter((word, at, all) => !word.startsWith('-') && !['--set', '--set-file'].includes(all[at - 1] ?? ''));
-  const at = verb.variadic ? Math.min(given.length, verb.arguments.length - 1) : given.length;
-  const argument = verb.arguments[at];
+    .filter((word, index, all) => !word.startsWith('-') && !['--set', '--set-file'].includes(all[index - 1] ?? ''));
+  const position = verb.variadic ? Math.min(positionals.length, verb.arguments.length - 1) : positionals.length;
+  const argument = verb.arguments[position];
   const takesNode =
-    nodeOptions.includes(before.at(-1) ?? '') || (['link', 'partition'].includes(verb.name) && argument !== undefined);
-  const kind = at > 0 && takesNode ? 'node' : argument;
+    nodeOptions.includes(preceding.at(-1) ?? '') ||
+    (['link', 'partition'].includes(verb.name) && argument !== undefined);
+  const kind = position > 0 && takesNode ? 'node' : argument;
   if (kind === 'recipe') {
     const cards = await cli.client.call('recipe.list', {});
     const origins = { remove: ['added'], show: ['added', 'shipped'], test: ['added', 'shipped'] }[verb.name];
     return cards.filter(({ version }) => origins?.includes(version?.origin ?? '') ?? true).map((card) => card.kind);
   }
-  if (verb.name === 'experiment' && at === 1) {
+  if (verb.name === 'experiment' && position === 1) {
     // Without candidates, the shell completes the names of files.
     const names = (await cli.client.call('experiment.list', {})).map(({ name }) => name);
     return names.filter((name) => name.startsWith(current));
@@ -57,23 +58,26 @@ export async function candidates(
   if (kind === 'shell') return shells;
   if (verb.arguments.includes('snapshot') && (kind === 'lab' || kind === 'snapshot')) {
     // Labs that were destroyed can have snapshots, too.
-    const snapshots = await cli.client.call('snapshot.list', kind === 'lab' ? {} : { lab: given[0] ?? '' });
+    const snapshots = await cli.client.call('snapshot.list', kind === 'lab' ? {} : { lab: positionals[0] ?? '' });
     return [...new Set(snapshots.map(({ lab, name }) => (kind === 'lab' ? lab : name)))];
   }
   if (kind !== 'lab' && kind !== 'node' && kind !== 'action') return [];
   const labs = await labSummaries(cli);
   if (kind === 'lab') return labs.map((lab) => lab.name);
-  const lab = labs.find(({ name }) => name === given[0]);
+  const lab = labs.find(({ name }) => name === positionals[0]);
   if (lab === undefined) return [];
   const actions = verb.arguments.includes('action') ? await actionsOf(cli, lab.name) : [];
   if (kind === 'action') return actions.map(({ id }) => id);
-  const isForLab = actions.some(({ id, on }) => id === given[1] && on === 'lab');
+  const isForLab = actions.some(({ id, on }) => id === positionals[1] && on === 'lab');
   if (isForLab) return [];
   const { card } = await cli.client.call('lab.recipe', { lab: lab.name });
   return [...lab.nodes.map((node) => node.name), ...offeredWords(card?.databases ?? [])];
 }
 
-/** A script with which a shell gets its completions from `quorate __complete`. @throws LabError 'input/unknown' */
+/**
+ * Returns the script with which a shell gets its completions from `quorate __complete`.
+ * @throws LabError 'input/unknown'
+ */
 export function completionScript(shell: string): string {
   switch (shell) {
     case 'bash':
@@ -108,7 +112,7 @@ complete -c quorate -a '(__quorate)'
   }
 }
 
-/** The commands in the form that completion needs. */
+/** Converts the subcommands of a Commander command to the form that completion needs. Each alias gets its own entry. */
 export function verbsOf(parent: Command): Verb[] {
   return parent.commands
     .filter((command) => !command.name().startsWith('__'))
@@ -116,13 +120,13 @@ export function verbsOf(parent: Command): Verb[] {
     .map(({ command, name }) => ({
       name,
       options: command.options.flatMap((option) => option.long ?? []),
-      arguments: command.registeredArguments.map((argument) => kindOf(argument.name())),
+      arguments: command.registeredArguments.map((argument) => getArgumentKind(argument.name())),
       variadic: command.registeredArguments.at(-1)?.variadic === true,
       verbs: verbsOf(command),
     }));
 }
 
-function kindOf(argument: string): Verb['arguments'][number] {
+function getArgumentKind(argument: string): Verb['arguments'][number] {
   const kinds = ['lab', 'node', 'action', 'recipe', 'shell', 'snapshot'] as const;
   return kinds.find((kind) => kind === argument) ?? 'other';
 }

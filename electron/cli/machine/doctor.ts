@@ -10,8 +10,9 @@ import { needReady, note, print, type Cli } from '../cli.ts';
 import { kernelLines, tryKernels } from './kernels.ts';
 
 /**
- * Prints whether labs can run on this machine, what was tried, and how to fix problems. Also lists old node
- * images. With `--clean` removes the unused ones, and forgets the labs of engines that were removed.
+ * Runs `quorate doctor`: prints whether labs can run on this machine, which engines were tried, and how to fix
+ * problems. It also lists old node images. With `--clean` it removes the unused ones, and forgets the labs of engines
+ * that were removed.
  * @throws LabError 'engine/*' if labs cannot run, or an image could not be removed
  */
 export async function doctor(cli: Cli, options: { readonly clean?: true; readonly links?: true }): Promise<void> {
@@ -19,63 +20,67 @@ export async function doctor(cli: Cli, options: { readonly clean?: true; readonl
   const cards = await cli.client.call('recipe.list', {});
   const images = cards.map(({ kind, image }) => ({ recipe: kind, image }));
   const ready = health.state === 'ready';
-  const places = ready ? await cli.client.call('engine.places', { check: true }) : [];
-  const others = places.filter(({ isDefault }) => !isDefault);
+  const targets = ready ? await cli.client.call('engine.places', { check: true }) : [];
+  const otherTargets = targets.filter(({ isDefault }) => !isDefault);
   const removed = ready && options.clean ? await cli.client.call('image.removeOld', {}) : [];
   const forgotten = options.clean ? await cli.client.call('engine.forget', {}) : [];
   const oldImages = ready ? await cli.client.call('image.old', {}) : [];
   const snapshots = ready ? await cli.client.call('snapshot.list', {}) : [];
-  const kernels = await tryKernels(cli, places, options.links === true);
-  const more = { ...(others.length === 0 ? {} : { places }), ...(options.clean ? { removed, forgotten } : {}) };
-  print(cli, 'doctor', { engine: health, images, oldImages, snapshots, kernels, ...more }, () => [
-    ...healthLines(health),
-    ...others.flatMap(placeLines),
+  const kernels = await tryKernels(cli, targets, options.links === true);
+  const optionalKeys = {
+    ...(otherTargets.length === 0 ? {} : { places: targets }),
+    ...(options.clean ? { removed, forgotten } : {}),
+  };
+  print(cli, 'doctor', { engine: health, images, oldImages, snapshots, kernels, ...optionalKeys }, () => [
+    ...formatHealth(health),
+    ...otherTargets.flatMap(formatEngineTarget),
     ...kernels.flatMap(kernelLines),
     ...images.map(({ recipe, image }) => `image of ${recipe}: ${image}`),
     ...removed.filter(({ why }) => why === '').map(({ tag }) => `removed ${tag}`),
     ...forgotten.map((lab) => `forgot ${lab}, whose engine was removed`),
-    ...oldImages.map(oldImageLine),
-    ...snapshotLines(snapshots),
+    ...oldImages.map(formatOldImage),
+    ...formatSnapshotUsage(snapshots),
   ]);
   for (const file of await damagedFiles(stateFolder(thisHost()))) note(cli, damagedWords(file));
-  // What was tried is already printed.
+  // The engines that were tried are already printed, so the error leaves them out.
   needReady({ ...health, tried: [] });
-  const stuck = removed.filter(({ why }) => why !== '');
-  if (stuck.length > 0) throw new LabError('engine/refused', stuck.map(({ tag, why }) => `${tag}: ${why}`).join('\n'));
+  const notRemoved = removed.filter(({ why }) => why !== '');
+  if (notRemoved.length > 0)
+    throw new LabError('engine/refused', notRemoved.map(({ tag, why }) => `${tag}: ${why}`).join('\n'));
   if (oldImages.some(({ usedBy }) => usedBy.length === 0))
     note(cli, '`quorate doctor --clean` removes the unused images.');
 }
 
-function oldImageLine({ tag, usedBy }: OldImage): string {
+function formatOldImage({ tag, usedBy }: OldImage): string {
   return `old image ${tag}, ${usedBy.length === 0 ? 'unused' : `used by ${usedBy.join(', ')}`}`;
 }
 
-/** The disk space that the snapshots of each lab use. */
-function snapshotLines(snapshots: readonly Snapshot[]): string[] {
+/** Formats the disk space that the snapshots of each lab use. */
+function formatSnapshotUsage(snapshots: readonly Snapshot[]): string[] {
   return [...new Set(snapshots.map(({ lab }) => lab))].toSorted().map((lab) => {
-    const own = snapshots.filter((snapshot) => snapshot.lab === lab);
-    return `${own.length} ${own.length === 1 ? 'snapshot' : 'snapshots'} of ${lab}: ${diskSize(totalBytes(own))}`;
+    const labSnapshots = snapshots.filter((snapshot) => snapshot.lab === lab);
+    return `${labSnapshots.length} ${labSnapshots.length === 1 ? 'snapshot' : 'snapshots'} of ${lab}: ${diskSize(totalBytes(labSnapshots))}`;
   });
 }
 
-/** Another engine that labs can run on. */
-function placeLines({ name, health }: PlaceInfo): string[] {
+/** Formats the health of an engine target other than the default one. */
+function formatEngineTarget({ name, health }: PlaceInfo): string[] {
   if (health === undefined) return [];
   return [
     `--on ${name}: ${health.state === 'ready' && health.engine !== 'vm' ? 'ready' : health.message}`,
     ...(health.fix === '' ? [] : [`  fix: ${health.fix}`]),
-    ...noteLines(health),
+    ...formatHealthNotes(health),
   ];
 }
 
-function noteLines({ notes = [] }: EngineHealth): string[] {
+function formatHealthNotes({ notes = [] }: EngineHealth): string[] {
   return notes.flatMap(({ message, why, fix }) => [
     `  note: ${message} ${why}`,
     ...(fix === '' ? [] : [`    fix: ${fix}`]),
   ]);
 }
 
-function healthLines(health: EngineHealth): string[] {
+function formatHealth(health: EngineHealth): string[] {
   const facts = [
     health.engine === null ? '' : `${health.engine} ${health.version ?? ''} (API ${health.apiVersion ?? 'unknown'})`,
     health.cores === null ? '' : `${health.cores} cores, ${health.memoryMiB ?? '?'} MiB`,
@@ -85,6 +90,6 @@ function healthLines(health: EngineHealth): string[] {
     `engine: ${health.state}`,
     ...facts.map((fact) => `  ${fact}`),
     ...health.tried.map((line) => `  tried ${line}`),
-    ...noteLines(health),
+    ...formatHealthNotes(health),
   ];
 }

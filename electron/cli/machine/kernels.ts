@@ -4,24 +4,27 @@ import { kernelAbilities, type KernelCheck } from '../../../shared/model/link.ts
 import type { Cli } from '../cli.ts';
 import { showingBuild } from '../labs/link.ts';
 
-/** What the kernel of an engine can do for faults of links and captures. */
+/** What the kernel of one engine target supports for link faults and packet capture, as `quorate doctor` reports it. */
 export interface Kernel {
-  /** `PlaceInfo.name`. */
+  /** The name of the engine target (`PlaceInfo.name`). */
   readonly place: string;
-  /** Null if nothing was tried, because the image for it is not built. */
+  /** The result for each feature, or null if nothing was tested because the sidecar image is not built. */
   readonly checks: readonly KernelCheck[] | null;
 }
 
-const uses: Readonly<Record<KernelCheck['ability'], string>> = {
+const featureLabels: Readonly<Record<KernelCheck['ability'], string>> = {
   drop: 'partitions and loss',
   delay: 'delay, rate and faults of an underlay',
   capture: 'packet capture',
 };
 
-/** Tries each container engine that is ready. @param build whether to build a missing image */
-export async function tryKernels(cli: Cli, places: readonly PlaceInfo[], build: boolean): Promise<readonly Kernel[]> {
+/**
+ * Tests the kernel of each container engine that is ready.
+ * @param build whether to build the sidecar image if it is missing
+ */
+export async function tryKernels(cli: Cli, targets: readonly PlaceInfo[], build: boolean): Promise<readonly Kernel[]> {
   const kernels: Kernel[] = [];
-  for (const { name: place, health } of places) {
+  for (const { name: place, health } of targets) {
     if (health?.state !== 'ready' || health.engine === 'vm' || health.engine === 'incus') continue;
     const call = () => cli.client.call('links.check', { on: place, build }, cli.signal);
     const checks = await (build ? showingBuild(cli, call) : call()).catch((thrown: unknown) => {
@@ -34,12 +37,12 @@ export async function tryKernels(cli: Cli, places: readonly PlaceInfo[], build: 
   return kernels;
 }
 
-/** The result for one engine. */
+/** Formats the kernel checks of one engine target. */
 export function kernelLines({ place, checks }: Kernel): string[] {
   if (checks === null)
     return [`links on ${place}: not tried; \`quorate doctor --links\` builds their image and tries them`];
   return [
     `links on ${place}:`,
-    ...checks.map(({ ability, works, why }) => `  ${uses[ability]}: ${works ? 'yes' : `no (${why})`}`),
+    ...checks.map(({ ability, works, why }) => `  ${featureLabels[ability]}: ${works ? 'yes' : `no (${why})`}`),
   ];
 }

@@ -10,61 +10,65 @@ import { didYouMean } from '../../lib/did-you-mean.ts';
 import { stateFolder } from '../../lib/user-folders.ts';
 import { note, print, requireConsent, table, type Cli } from '../cli.ts';
 
-/** `quorate remote add`: prepares an Incus cluster for labs, and says what is missing there. */
+/** Runs `quorate remote add`: registers an Incus cluster, prepares it for labs, and reports what is missing there. */
 export async function addRemoteVerb(
   cli: Cli,
   name: string,
   token: string,
   { project }: { readonly project?: string },
 ): Promise<void> {
-  const asked = { name, token, ...(project === undefined ? {} : { project }) };
-  const { remote, health } = await addRemote(new Remotes(thisHost()), asked);
-  print(cli, 'remote', infoOf(remote, health), () => [placeOf(remote)]);
+  const request = { name, token, ...(project === undefined ? {} : { project }) };
+  const { remote, health } = await addRemote(new Remotes(thisHost()), request);
+  print(cli, 'remote', toRemoteInfo(remote, health), () => [toEngineTargetName(remote)]);
   note(cli, health.message);
   for (const { message, why, fix } of health.notes ?? [])
     note(cli, [message, why, ...(fix === '' ? [] : [`fix: ${fix}`])].join('\n  '));
-  note(cli, `Deploy a lab there: quorate deploy RECIPE --on ${placeOf(remote)}`);
+  note(cli, `Deploy a lab there: quorate deploy RECIPE --on ${toEngineTargetName(remote)}`);
 }
 
-/** `quorate remote list`, with the state of each cluster. */
+/** Runs `quorate remote list`: prints the registered Incus clusters with the state of each. */
 export async function listRemotes(cli: Cli): Promise<void> {
   const remotes = await new Remotes(thisHost()).list();
-  const all = await Promise.all(remotes.map(async (remote) => infoOf(remote, await remoteHealth(remote))));
-  const rows = all.map(({ place, project, addresses, message }) => [place, project, addresses[0] ?? '', message]);
-  print(cli, 'remotes', all, () =>
+  const infos = await Promise.all(remotes.map(async (remote) => toRemoteInfo(remote, await remoteHealth(remote))));
+  const rows = infos.map(({ place, project, addresses, message }) => [place, project, addresses[0] ?? '', message]);
+  print(cli, 'remotes', infos, () =>
     rows.length === 0 ? [] : table([['ENGINE', 'PROJECT', 'ADDRESS', 'STATE'], ...rows]),
   );
   if (rows.length === 0) note(cli, 'There are no remotes. Add one: quorate remote add NAME TOKEN');
 }
 
-/** `quorate remote remove`. */
+/**
+ * Runs `quorate remote remove`: unregisters an Incus cluster, and tries to revoke this computer's certificate there.
+ */
 export async function removeRemoteVerb(cli: Cli, name: string, options: { readonly yes?: true }): Promise<void> {
   const remotes = new Remotes(thisHost());
-  const all = await remotes.list();
-  const remote = all.find((one) => one.name === name);
+  const registered = await remotes.list();
+  const remote = registered.find((one) => one.name === name);
   if (remote === undefined) {
-    const names = all.map((one) => one.name);
-    const near = didYouMean(name, names);
+    const names = registered.map((one) => one.name);
+    const suggestion = didYouMean(name, names);
     throw new LabError('input/unknown', `There is no remote named "${name}".`, {
       field: 'name',
-      ...(names.length === 0 ? {} : { fix: near === null ? `Remotes: ${names.join(', ')}.` : `Did you mean ${near}?` }),
+      ...(names.length === 0
+        ? {}
+        : { fix: suggestion === null ? `Remotes: ${names.join(', ')}.` : `Did you mean ${suggestion}?` }),
     });
   }
   const question = `Remove ${name}? Its labs stay in the cluster, but this computer loses its access.`;
   await requireConsent(cli, options, question, 'Nothing was removed.');
   const failure = await removeRemote(remotes, remote);
-  // Otherwise its labs would be shown as unreachable from now on.
-  await new LabStore(join(stateFolder(thisHost()), 'engines')).forget(placeOf(remote));
+  // Forget the remote's labs, which would otherwise be listed as unreachable from now on.
+  await new LabStore(join(stateFolder(thisHost()), 'engines')).forget(toEngineTargetName(remote));
   print(cli, 'removed', { removed: name }, () => [`removed ${name}`]);
   if (failure === null) return;
   note(cli, `The cluster still has the certificate: ${failure}`);
   note(cli, `  fix: an administrator can remove it: incus config trust remove ${fingerprintOf(remote).slice(0, 12)}`);
 }
 
-const placeOf = ({ name }: Pick<Remote, 'name'>) => `incus:${name}`;
+const toEngineTargetName = ({ name }: Pick<Remote, 'name'>) => `incus:${name}`;
 
-/** What users can see of a remote: everything but its key. */
-function infoOf(remote: Remote, { state, message }: EngineHealth) {
+/** Returns what users may see of a remote, which leaves out its private key. */
+function toRemoteInfo(remote: Remote, { state, message }: EngineHealth) {
   const { name, project, addresses } = remote;
-  return { name, place: placeOf(remote), project, addresses, state, message };
+  return { name, place: toEngineTargetName(remote), project, addresses, state, message };
 }

@@ -3,12 +3,16 @@ import { FrameReader } from '../../engines/commands/frames.ts';
 import { startCopyProgram, type CopyPlace } from '../../engines/nodes/copy-program.ts';
 import { notACopy, type LocalTarget } from './copy-target.ts';
 
-/** Passes a file or a folder of a node to a target, which it closes. @throws LabError, and the errors of `node:fs` */
+/**
+ * Copies a file or a folder out of a node for `quorate cp`: runs the `send-files` program there, and passes its frames
+ * to `target`, which it closes afterwards.
+ * @throws LabError, and the errors of `node:fs`
+ */
 export async function copyOut(place: CopyPlace, path: string, target: LocalTarget, signal: AbortSignal): Promise<void> {
   let resume = () => {};
-  // As objects, the chunks are not joined.
+  // In object mode the stream does not concatenate the chunks.
   const output = new Readable({ objectMode: true, signal, read: () => resume() });
-  // The loop gets the error.
+  // The `for await` loop below receives the error.
   output.on('error', () => undefined);
   const program = await startCopyProgram(place, 'send-files', [path], (attached) => {
     resume = () => attached.resume();
@@ -16,21 +20,21 @@ export async function copyOut(place: CopyPlace, path: string, target: LocalTarge
       if (!output.destroyed && !output.push(bytes)) attached.pause();
     });
   });
-  // After the output that was buffered.
-  const end = () => void output.push(null);
-  program.ended.then(end, end);
+  // Ends the stream after the output that is still buffered.
+  const endOutput = () => void output.push(null);
+  program.ended.then(endOutput, endOutput);
   const frames: [type: string, number: number, content: Buffer][] = [];
   const reader = new FrameReader((...frame) => frames.push(frame), 'B');
   try {
     for await (const chunk of output as AsyncIterable<Uint8Array>) {
-      const other = reader.feed(chunk);
+      const nonFrameOutput = reader.feed(chunk);
       for (const frame of frames.splice(0)) {
         signal.throwIfAborted();
         await target.take(...frame);
         if (frame[0] === 'E') return;
       }
       // If the engine cannot start the program, it sends its error message instead.
-      if (other !== null) throw notACopy(JSON.stringify(other.slice(0, 200)));
+      if (nonFrameOutput !== null) throw notACopy(JSON.stringify(nonFrameOutput.slice(0, 200)));
     }
     await program.ended;
     throw notACopy('only a part');

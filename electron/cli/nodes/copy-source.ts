@@ -5,11 +5,11 @@ import { hasCode, refusal } from '../../lib/files/drafts.ts';
 import { copyFrame } from '../../engines/nodes/copy-frames.ts';
 import type { CopyIn } from '../../engines/nodes/copy-in.ts';
 
-/** What a copy tells besides its files. */
+/** Receives the messages of `quorate cp` about individual files. */
 export interface CopyRemarks {
-  /** Something that the user should know. */
+  /** Reports something that the user should know, but that is not a failure. */
   note(text: string): void;
-  /** Something that could not be copied, although the rest can. */
+  /** Reports an entry that could not be copied. The rest of the copy continues. */
   skip(text: string): void;
 }
 
@@ -17,7 +17,10 @@ const chunkBytes = 2 ** 20;
 const zeros = Buffer.alloc(65_536);
 const slash = Buffer.from('/');
 
-/** Reads what is copied from this computer. `resources/node-programs/send-files.pl` has the same rules for a node. */
+/**
+ * The sending side of `quorate cp` into a node: reads local files and sends them as frames.
+ * `resources/node-programs/send-files.pl` applies the same rules when a node is the source.
+ */
 export class LocalSource {
   constructor(
     private readonly into: CopyIn,
@@ -25,24 +28,27 @@ export class LocalSource {
   ) {}
 
   /**
-   * Sends a file or a folder. A link is followed there, but not inside a folder.
+   * Sends a file or a folder recursively. A symbolic link is followed if it is the root of the copy, but not inside a
+   * folder.
    * @throws LabError, and the errors of `node:fs`
    */
   async send(path: Buffer, relative: Buffer = Buffer.alloc(0)): Promise<void> {
     const isRoot = relative.length === 0;
     try {
-      const found = isRoot ? fs.statSync(path) : fs.lstatSync(path);
-      if (found.isFile()) await this.#sendFile(path, relative);
-      else if (found.isDirectory()) {
+      const stats = isRoot ? fs.statSync(path) : fs.lstatSync(path);
+      if (stats.isFile()) await this.#sendFile(path, relative);
+      else if (stats.isDirectory()) {
         const names = fs.readdirSync(path, 'buffer').sort((a, b) => a.compare(b));
-        await this.#put(copyFrame('D', modeOf(found), relative));
+        await this.#sendFrame(copyFrame('D', getMode(stats), relative));
         for (const name of names)
           await this.send(inFolder(path, name), isRoot ? name : Buffer.concat([relative, slash, name]));
       } else if (isRoot) throw refusal(path, 'Neither a file nor a folder');
-      else if (found.isSymbolicLink())
-        await this.#put(copyFrame('L', 0, Buffer.concat([relative, Buffer.alloc(1), fs.readlinkSync(path, 'buffer')])));
-      else if (found.isFIFO()) await this.#put(copyFrame('P', modeOf(found), relative));
-      else if (found.isSocket()) this.remarks.note(`${path.toString()} is a socket, and was left out.`);
+      else if (stats.isSymbolicLink())
+        await this.#sendFrame(
+          copyFrame('L', 0, Buffer.concat([relative, Buffer.alloc(1), fs.readlinkSync(path, 'buffer')])),
+        );
+      else if (stats.isFIFO()) await this.#sendFrame(copyFrame('P', getMode(stats), relative));
+      else if (stats.isSocket()) this.remarks.note(`${path.toString()} is a socket, and was left out.`);
       else this.remarks.skip(`${path.toString()} is a device.`);
     } catch (error) {
       if (isRoot || !hasCode(error, 'ENOENT')) throw error;
@@ -50,19 +56,29 @@ export class LocalSource {
     }
   }
 
-  /** A file that grows, like a log, is sent as long as it was. Files in `/proc` have the size 0. */
+  /**
+   * Sends one file. A file that grows, such as a log, is sent up to its initial size. A file of size 0 is read to its
+   * end, since files in `/proc` report that size.
+   */
   async #sendFile(path: Buffer, relative: Buffer): Promise<void> {
     const fd = fs.openSync(path, 'r');
     try {
       const before = fs.fstatSync(fd);
       const { size } = before;
-      await this.#put(copyFrame('F', modeOf(before), relative));
-      // A file system that compresses has fewer blocks too, so this only says where to look for holes.
+      await this.#sendFrame(copyFrame('F', getMode(before), relative));
+      // A compressing file system also reports fewer blocks, so this only decides whether to scan for holes.
       const isSparse = before.blocks * 512 < size;
-      const sent = isSparse ? 0 : await this.into.sendLarge(size, (start, end) => chunksOf(fd, start, end, chunkBytes));
-      for (const bytes of chunksOf(fd, sent, size || Infinity, isSparse || size === 0 ? zeros.length : chunkBytes)) {
+      const sentBytes = isSparse
+        ? 0
+        : await this.into.sendLarge(size, (start, end) => readChunks(fd, start, end, chunkBytes));
+      for (const bytes of readChunks(
+        fd,
+        sentBytes,
+        size || Infinity,
+        isSparse || size === 0 ? zeros.length : chunkBytes,
+      )) {
         const isHole = isSparse && bytes.equals(zeros.subarray(0, bytes.length));
-        await this.#put(isHole ? copyFrame('Z', bytes.length) : copyFrame('B', 0, bytes));
+        await this.#sendFrame(isHole ? copyFrame('Z', bytes.length) : copyFrame('B', 0, bytes));
       }
       const after = fs.fstatSync(fd);
       if (after.size < size) throw refusal(path, 'It became shorter while it was read', 'EIO');
@@ -73,24 +89,24 @@ export class LocalSource {
     }
   }
 
-  async #put(frame: Buffer): Promise<void> {
+  async #sendFrame(frame: Buffer): Promise<void> {
     await this.into.send(frame);
-    // A write that is taken at once does not give Ctrl+C a turn.
+    // Yield to the event loop, because a write that completes at once would not let Ctrl+C be handled.
     await setImmediate();
   }
 }
 
-/** Windows has no right to search a folder. */
-const modeOf = (found: fs.Stats) =>
-  found.isDirectory() ? (found.mode & 0o1777) | (process.platform === 'win32' ? 0o111 : 0) : found.mode & 0o777;
+/** Returns the permission bits to send. Windows has no search (execute) permission on folders, so it is added there. */
+const getMode = (stats: fs.Stats) =>
+  stats.isDirectory() ? (stats.mode & 0o1777) | (process.platform === 'win32' ? 0o111 : 0) : stats.mode & 0o777;
 
-/** Ends early if the file does. All chunks are in the same buffer. */
-function* chunksOf(fd: number, start: number, end: number, most: number): Generator<Buffer> {
-  const buffer = Buffer.allocUnsafe(Math.min(most, end - start));
-  for (let at = start; at < end;) {
-    const length = fs.readSync(fd, buffer, 0, Math.min(most, end - at), at);
+/** Reads a byte range of a file in chunks, and stops early if the file is shorter. All chunks reuse the same buffer. */
+function* readChunks(fd: number, start: number, end: number, maxChunkBytes: number): Generator<Buffer> {
+  const buffer = Buffer.allocUnsafe(Math.min(maxChunkBytes, end - start));
+  for (let offset = start; offset < end;) {
+    const length = fs.readSync(fd, buffer, 0, Math.min(maxChunkBytes, end - offset), offset);
     if (length === 0) return;
     yield buffer.subarray(0, length);
-    at += length;
+    offset += length;
   }
 }

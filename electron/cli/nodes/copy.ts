@@ -13,8 +13,9 @@ import { LocalTarget } from './copy-target.ts';
 import { jsonOf } from '../json/outputs.ts';
 import { runningNode } from './find-node.ts';
 
+/** The options of `quorate cp`. */
 export interface CopyOptions {
-  /** Who reads or writes in the node, instead of root. */
+  /** The user who reads or writes in the node, instead of root. */
   readonly user?: string;
   readonly json?: true;
 }
@@ -23,40 +24,40 @@ type CopyCli = Pick<EngineCli, 'engine' | 'look' | 'signal' | 'withBackend'> &
   Record<'stdout' | 'stderr', { write(text: string): unknown }>;
 
 /** A copy between this computer and a node. */
-interface Copy {
+interface CopyRequest {
   readonly direction: 'in' | 'out';
   readonly node: string;
-  /** In the node. A relative path starts where commands do. */
+  /** The path in the node. A relative path starts at the working directory of commands. */
   readonly remote: string;
   readonly local: string;
 }
 
-/** A single letter is a drive of Windows. */
-const inNode = /^([a-z][a-z0-9-]+):(.*)$/s;
+/** Matches `NODE:PATH`. A node's name needs at least two characters, because a single letter is a Windows drive. */
+const nodePathPattern = /^([a-z][a-z0-9-]+):(.*)$/s;
 
 /**
- * Copies a file or a folder into a node or out of it, as `cp -r` does, in constant memory. Each file of the target is
- * whole or untouched.
- * @throws LabError 'input/*' | 'node/not-running' | 'command/failed' with the words of the node, 'cancelled'
+ * Runs `quorate cp`: copies a file or a folder into or out of a node, as `cp -r` does, in constant memory. Each file of
+ * the target is either complete or untouched.
+ * @throws LabError 'input/*' | 'node/not-running' | 'command/failed' with the node's error message, 'cancelled'
  */
 export async function copy(cli: CopyCli, lab: string, from: string, to: string, options: CopyOptions): Promise<number> {
-  const asked = readCopy(from, to);
+  const request = readCopy(from, to);
   const { engine, signal } = cli;
   needReady(await cli.look());
-  const place = { engine, node: await runningNode(cli, lab, asked.node), user: options.user };
+  const place = { engine, node: await runningNode(cli, lab, request.node), user: options.user };
   const skipped: string[] = [];
   const note = (text: string) => void cli.stderr.write(`${printable(text)}\n`);
   const remarks: CopyRemarks = { note, skip: (text) => void skipped.push(printable(text)) };
   const open = (path: Buffer) => openSpecial(path, signal, () => note(`Waiting for a reader of ${path.toString()}.`));
-  const name = nameOf(asked.remote, posix.basename(asked.remote));
-  const target = asked.direction === 'out' ? new LocalTarget(asked.local, name, remarks, open) : null;
+  const name = getCopyName(request.remote, posix.basename(request.remote));
+  const target = request.direction === 'out' ? new LocalTarget(request.local, name, remarks, open) : null;
   try {
-    await (target === null ? copyIn(place, asked, remarks, signal) : copyOut(place, asked.remote, target, signal));
+    await (target === null ? copyIn(place, request, remarks, signal) : copyOut(place, request.remote, target, signal));
   } catch (error) {
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     if (error instanceof LabError || !(error instanceof Error && 'code' in error)) throw error;
     const code = hasCode(error, 'ENOSPC', 'EDQUOT', 'EFBIG', 'EIO', 'EPIPE') ? 'command/failed' : 'input/invalid';
-    // The error itself would name a draft.
+    // The error's own message would name a temporary file, so the final path is shown instead.
     const why =
       target !== null && 'syscall' in error ? `${target.current.toString()}: ${reasonOf(error)}` : error.message;
     throw new LabError(code, printable(`${from} cannot be copied to ${to}: ${why}`), { cause: error });
@@ -69,13 +70,13 @@ export async function copy(cli: CopyCli, lab: string, from: string, to: string, 
 
 async function copyIn(
   place: CopyPlace,
-  { remote, local }: Copy,
+  { remote, local }: CopyRequest,
   remarks: CopyRemarks,
   signal: AbortSignal,
 ): Promise<void> {
-  // Fails before the node is asked.
+  // Fail on a missing source before anything is started in the node.
   statSync(local);
-  const into = await CopyIn.start(place, { path: remote, name: nameOf(local, basename(resolve(local))) });
+  const into = await CopyIn.start(place, { path: remote, name: getCopyName(local, basename(resolve(local))) });
   const cancel = () => void into.cancel();
   signal.addEventListener('abort', cancel);
   try {
@@ -90,13 +91,16 @@ async function copyIn(
   }
 }
 
-/** As with `cp`, `folder/.` means the contents of that folder. */
-const nameOf = (typed: string, name: string): string =>
+/**
+ * Returns the name that the copy gets. As with `cp`, `folder/.` means the contents of that folder, for which the name
+ * is `.`.
+ */
+const getCopyName = (typed: string, name: string): string =>
   name === '' || /(^|[/\\])\.\.?[/\\]*$/.test(typed) ? '.' : name;
 
-/** Reads the two places of `quorate cp`, of which one is `NODE:PATH`. @throws LabError 'input/invalid' */
-export function readCopy(from: string, to: string): Copy {
-  const [source, target] = [inNode.exec(from), inNode.exec(to)];
+/** Parses the two paths of `quorate cp`, exactly one of which must be `NODE:PATH`. @throws LabError 'input/invalid' */
+export function readCopy(from: string, to: string): CopyRequest {
+  const [source, target] = [nodePathPattern.exec(from), nodePathPattern.exec(to)];
   const [, node, remote] = source ?? target ?? [];
   const local = source === null ? from : to;
   if (node === undefined || remote === undefined || (source !== null && target !== null))

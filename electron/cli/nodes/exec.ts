@@ -11,13 +11,13 @@ import { thisHost } from '../../lib/host.ts';
 import { stateFolder } from '../../lib/user-folders.ts';
 import { keptCommand } from '../../features/terminals/command-event.ts';
 
-/** The exit code that shells use for a command ended by Ctrl-C. */
+/** The exit code that shells use for a command that was interrupted by Ctrl-C. */
 const interruptedCode = 128 + constants.signals.SIGINT;
 
 /**
- * Runs a command in a node, connected to the streams of this process. Ctrl-C ends the command in the node.
- * Returns its exit code.
- * @param options `input`: false leaves our own input unread, e.g. for a loop in a script
+ * Runs `quorate exec`: runs a command in a node, connected to the standard streams of this process. Ctrl-C kills the
+ * command in the node. Returns its exit code.
+ * @param options with `input: false`, this process's stdin is left unread, e.g. inside a `while read` loop of a script
  * @throws LabError 'input/unknown' | 'node/not-running' if the node stopped while the command ran
  */
 export async function exec(
@@ -33,16 +33,16 @@ export async function exec(
       fix: `Name it before the command: \`quorate exec ${lab} NODE -- COMMAND\``,
     });
   // Commander passes on everything after the node, including an optional `--`.
-  const words = command[0] === '--' ? command.slice(1) : command;
-  if (words.length === 0) throw new LabError('input/invalid', 'The command to run is missing.', { field: 'command' });
+  const argv = command[0] === '--' ? command.slice(1) : command;
+  if (argv.length === 0) throw new LabError('input/invalid', 'The command to run is missing.', { field: 'command' });
   needReady(await cli.look());
   const node = await runningNode(cli, lab, nodeName);
   await noteCommand(stateFolder(thisHost()), lab, {
     at: Date.now(),
     node: node.node,
-    text: keptCommand(shellLine(words)),
+    text: keptCommand(shellLine(argv)),
   });
-  const attached = await cli.engine.attach(node.id, words, { tty: false });
+  const attached = await cli.engine.attach(node.id, argv, { tty: false });
   const stop = () => void attached.kill();
   cli.signal.addEventListener('abort', stop);
   if (input) passInput(cli.stdin, attached);

@@ -5,41 +5,41 @@ import { nodesOfLab, runningNodeOf } from '../../engines/nodes/running-node.ts';
 import { needEngine, note, type Cli, type EngineCli } from '../cli.ts';
 
 /**
- * The nodes that the arguments of a command mean: names, or roles such as `leader`. Says on stderr which node each role
- * is.
- * @param port the roles are those of the database with this port, if there is one
+ * Resolves node arguments, which are names or roles such as `leader`, to node names. Prints to stderr which node each
+ * role resolved to.
+ * @param port if a database has this port, the roles refer to that database
  * @throws LabError 'input/*' | 'engine/*'
  */
 export async function namedNodes(
   cli: Cli,
   lab: string,
-  words: readonly string[],
+  nodeArgs: readonly string[],
   port?: number,
 ): Promise<readonly string[]> {
-  if (words.every(isNumbered)) return words;
+  if (nodeArgs.every(isNumbered)) return nodeArgs;
   await needEngine(cli);
-  return nodesMeant(cli.client, { lab, words: [...words], port }, (sentence) => note(cli, sentence), cli.signal);
+  return nodesMeant(cli.client, { lab, words: [...nodeArgs], port }, (sentence) => note(cli, sentence), cli.signal);
 }
 
-/** The same for one argument, which may be missing. */
-export async function namedNode<Word extends string | undefined>(
+/** Resolves one node argument, a name or a role, to a node name. Returns undefined if the argument is missing. */
+export async function namedNode<Arg extends string | undefined>(
   cli: Cli,
   lab: string,
-  word: Word,
-): Promise<string | Word> {
-  return word === undefined ? word : ((await namedNodes(cli, lab, [word]))[0] ?? word);
+  nodeArg: Arg,
+): Promise<string | Arg> {
+  return nodeArg === undefined ? nodeArg : ((await namedNodes(cli, lab, [nodeArg]))[0] ?? nodeArg);
 }
 
 /**
- * The same for commands that only have the engine and connect to the streams of a node. They only start a backend for a
- * role.
+ * Resolves a node argument to a running node, for commands that attach to a node's streams and have only the engine. A
+ * backend is started only if the argument is a role.
  * @throws LabError 'input/*' | 'node/not-running' | 'engine/*'
  */
 export async function runningNode(
   { engine, withBackend }: Pick<EngineCli, 'engine' | 'withBackend'>,
   lab: string,
-  word: string,
+  nodeArg: string,
 ): Promise<FoundNode> {
-  const isName = isNumbered(word) || (await nodesOfLab(engine, lab)).some(({ node }) => node === word);
-  return runningNodeOf(engine, lab, isName ? word : await withBackend((cli) => namedNode(cli, lab, word)));
+  const isName = isNumbered(nodeArg) || (await nodesOfLab(engine, lab)).some(({ node }) => node === nodeArg);
+  return runningNodeOf(engine, lab, isName ? nodeArg : await withBackend((cli) => namedNode(cli, lab, nodeArg)));
 }

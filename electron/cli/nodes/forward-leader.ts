@@ -4,40 +4,44 @@ import { databaseFor, leaderIn } from './forward-target.ts';
 import type { NodePipes } from './node-pipes.ts';
 import { reset } from './piped-connection.ts';
 
-/** Milliseconds for which a new connection waits for a leader. MicroOVN's elections take 16 s. */
-const leaderLimit = 30_000;
+/** How long a new connection waits for a leader. MicroOVN's elections take 16 s. */
+const leaderTimeoutMs = 30_000;
 
-/** Sends the clients of one port to the node that leads its database. */
+/** Routes the clients of one forwarded port to the node that leads its database. */
 export interface LeaderRoute {
-  /** The client waits while no node leads, and is closed when another one does. */
+  /**
+   * Connects a client to the leader. The client waits while there is no leader, and is reset when another node becomes
+   * the leader.
+   */
   connect(client: Socket): void;
   close(): void;
 }
 
 /**
- * Follows the leader for a port. Resolves when the present one can be reached, or is known not to be.
- * @param refused gets a sentence about each client that has waited in vain
+ * Creates the route for `quorate forward LAB leader PORT`, which follows the leader across failovers. Resolves when the
+ * current leader can be reached, or is known to be unreachable.
+ * @param onRefused called with a message for each client that timed out waiting for a leader
  * @throws LabError 'input/*'
  */
 export async function followLeader(
   cli: Cli,
   { lab, word, port }: { readonly lab: string; readonly word: string; readonly port: number },
   pipes: NodePipes,
-  refused: (message: string) => void,
+  onRefused: (message: string) => void,
 ): Promise<LeaderRoute> {
   const inspected = await cli.client.call('lab.inspect', { lab, usage: false }, cli.signal);
   const database = databaseFor(inspected, word, port);
   const waiting = new Map<Socket, NodeJS.Timeout>();
   const connected = new Set<Socket>();
   let leader = leaderIn(inspected, database);
-  /** The node of the open connections. It stays during an election. */
-  let last: string | null = null;
+  /** The node to which the open connections go. It is unchanged during an election, while `leader` is null. */
+  let connectedNode: string | null = null;
 
   const stopWaiting = (client: Socket) => {
     clearTimeout(waiting.get(client));
     waiting.delete(client);
   };
-  const admit = () => {
+  const connectWaitingClients = () => {
     if (leader === null || pipes.obstacle(leader) !== null) return;
     for (const client of waiting.keys()) {
       stopWaiting(client);
@@ -45,37 +49,37 @@ export async function followLeader(
       pipes.connect(leader, port, client);
     }
   };
-  const giveUp = (client: Socket) => {
+  const onClientTimeout = (client: Socket) => {
     const why = leader === null ? 'No node leads.' : pipes.obstacle(leader);
-    refused(`A connection to port ${port} was reset after ${leaderLimit / 1000} s without a leader. ${why}`);
+    onRefused(`A connection to port ${port} was reset after ${leaderTimeoutMs / 1000} s without a leader. ${why}`);
     stopWaiting(client);
     reset(client);
   };
   const onLeader = (node: string | null) => {
     leader = node;
-    if (node !== null && node !== last) {
-      last = node;
+    if (node !== null && node !== connectedNode) {
+      connectedNode = node;
       note(cli, `${node} leads.`);
       for (const client of connected) reset(client);
       void pipes.open(node);
     }
-    admit();
+    connectWaitingClients();
   };
 
   if (leader !== null) await pipes.open(leader);
   onLeader(leader);
-  pipes.on('change', admit);
+  pipes.on('change', connectWaitingClients);
   const unsubscribe = cli.client.subscribe('lab', { lab, boundPortsOnly: true, usage: false }, (view) =>
     onLeader(leaderIn(view, database)),
   );
   return {
     connect: (client) => {
-      waiting.set(client, setTimeout(giveUp, leaderLimit, client));
+      waiting.set(client, setTimeout(onClientTimeout, leaderTimeoutMs, client));
       client.once('close', () => {
         stopWaiting(client);
         connected.delete(client);
       });
-      admit();
+      connectWaitingClients();
     },
     close: unsubscribe,
   };

@@ -10,57 +10,57 @@ import { NodePipes } from './node-pipes.ts';
 import { jsonOf } from '../json/outputs.ts';
 import { namedNodes } from './find-node.ts';
 
-/**
- * Milliseconds for which the same message about a connection is not repeated. A pool tries again many times a second.
- */
-const quietTime = 5000;
+/** How long an identical message about a connection is suppressed. A connection pool retries many times a second. */
+const repeatSuppressionMs = 5000;
 
 interface Forward extends Mapping {
   readonly listener: LocalPort;
 }
 
 /**
- * Makes ports of a node, of the leader or of all nodes reachable on 127.0.0.1 until Ctrl-C. It prints the addresses
- * once it listens.
- * @param words each `PORT[:LOCAL]`
+ * Runs `quorate forward`: makes ports of one node, of the leader or of all nodes reachable on 127.0.0.1 until Ctrl-C.
+ * It prints the addresses once it listens.
+ * @param portArgs each `PORT[:LOCAL]`
  * @throws LabError 'input/*' | 'node/not-running' before it listens; 'engine/not-found' when the lab is destroyed
  */
-export async function forward(cli: Cli, lab: string, word: string, words: readonly string[]): Promise<void> {
-  const asked = words.map(readPorts);
-  const ports = [...new Set(asked.map(({ port }) => port))];
+export async function forward(cli: Cli, lab: string, nodeArg: string, portArgs: readonly string[]): Promise<void> {
+  const requestedPorts = portArgs.map(readPorts);
+  const ports = [...new Set(requestedPorts.map(({ port }) => port))];
   await needEngine(cli);
-  const follows = await isLeaderWord(cli, lab, word);
-  const [target = word] = follows || word === allWord ? [] : await namedNodes(cli, lab, [word], ports[0]);
-  const nodes = follows ? [word] : await nodesOf(cli, lab, target);
-  const mappings = mapPorts(nodes, asked, target === allWord);
-  const refused = withoutRepeats((message) => note(cli, message));
-  const pipes = new NodePipes(cli.engine, lab, ports).on('refused', refused);
+  const followsLeader = await isLeaderRole(cli, lab, nodeArg);
+  const [target = nodeArg] =
+    followsLeader || nodeArg === allWord ? [] : await namedNodes(cli, lab, [nodeArg], ports[0]);
+  const nodes = followsLeader ? [nodeArg] : await listTargetNodes(cli, lab, target);
+  const mappings = mapPorts(nodes, requestedPorts, target === allWord);
+  const onRefused = withoutRepeats((message) => note(cli, message));
+  const pipes = new NodePipes(cli.engine, lab, ports).on('refused', onRefused);
   const leaders = new Map<number, LeaderRoute>();
   const forwards = mappings.map(({ node, port, local }): Forward => {
     const listener = new LocalPort(
       local,
-      (client) => (follows ? leaders.get(port)?.connect(client) : pipes.connect(node, port, client)),
+      (client) => (followsLeader ? leaders.get(port)?.connect(client) : pipes.connect(node, port, client)),
       (message) => note(cli, message),
     );
     return { node, port, local, listener };
   });
   try {
-    if (follows)
-      for (const port of ports) leaders.set(port, await followLeader(cli, { lab, word, port }, pipes, refused));
+    if (followsLeader)
+      for (const port of ports)
+        leaders.set(port, await followLeader(cli, { lab, word: nodeArg, port }, pipes, onRefused));
     else await Promise.all(nodes.map((node) => pipes.open(node)));
-    const obstacle = follows || target === allWord ? null : pipes.obstacle(target);
+    const obstacle = followsLeader || target === allWord ? null : pipes.obstacle(target);
     if (obstacle !== null) throw new LabError('node/not-running', obstacle);
     for (const { listener, port } of forwards) await listener.open(port);
-    if (!follows) {
-      // A client with several addresses only tries the next one if it is refused, not if it is accepted and then
-      // closed.
-      const adjust = () =>
+    if (!followsLeader) {
+      // Stop listening while a node is unreachable. A client with several addresses only tries the next one if the
+      // connection is refused, not if it is accepted and then closed.
+      const updateListeners = () =>
         forwards.forEach(({ node, port, listener }) => listener.refuseFor(pipes.obstacle(node, port)));
-      pipes.on('change', adjust);
-      adjust();
+      pipes.on('change', updateListeners);
+      updateListeners();
     }
-    announce(cli, lab, follows ? `the ${word}` : target, forwards);
-    await untilEnd(cli, lab, (summary) => pipes.follow(summary.nodes));
+    announce(cli, lab, followsLeader ? `the ${nodeArg}` : target, forwards);
+    await watchLabUntilAborted(cli, lab, (summary) => pipes.follow(summary.nodes));
   } finally {
     pipes.close();
     for (const route of leaders.values()) route.close();
@@ -69,23 +69,27 @@ export async function forward(cli: Cli, lab: string, word: string, words: readon
 }
 
 /**
- * Whether a word stands for the leader, which is followed. Any other role stays with the node that has it at the start.
+ * Whether the node argument names the leader's role, which is followed across failovers. Any other role stays with the
+ * node that has it at the start.
  */
-async function isLeaderWord({ client, engine }: Cli, lab: string, word: string): Promise<boolean> {
-  if (word === allWord || isNumbered(word)) return false;
-  if ((await nodesOfLab(engine, lab)).some(({ node }) => node === word)) return false;
+async function isLeaderRole({ client, engine }: Cli, lab: string, nodeArg: string): Promise<boolean> {
+  if (nodeArg === allWord || isNumbered(nodeArg)) return false;
+  if ((await nodesOfLab(engine, lab)).some(({ node }) => node === nodeArg)) return false;
   const { card } = await client.call('lab.recipe', { lab });
-  return roleOf(word, card?.databases) === 'leader';
+  return roleOf(nodeArg, card?.databases) === 'leader';
 }
 
-/** With `all`, also those that do not run. @throws LabError 'input/unknown' | 'node/not-running' | 'engine/*' */
-async function nodesOf({ engine }: Cli, lab: string, target: string): Promise<readonly string[]> {
-  const found = target === allWord ? await nodesOfLab(engine, lab) : [await runningNodeOf(engine, lab, target)];
-  return found.map(({ node }) => node);
+/**
+ * Returns the nodes to forward to. With `all`, that includes nodes that are not running.
+ * @throws LabError 'input/unknown' | 'node/not-running' | 'engine/*'
+ */
+async function listTargetNodes({ engine }: Cli, lab: string, target: string): Promise<readonly string[]> {
+  const nodes = target === allWord ? await nodesOfLab(engine, lab) : [await runningNodeOf(engine, lab, target)];
+  return nodes.map(({ node }) => node);
 }
 
-function announce(cli: Cli, lab: string, target: string, all: readonly Forward[]): void {
-  const forwards = all.map(({ node, port, listener }) => ({ node, port, address: listener.address }));
+function announce(cli: Cli, lab: string, target: string, activeForwards: readonly Forward[]): void {
+  const forwards = activeForwards.map(({ node, port, listener }) => ({ node, port, address: listener.address }));
   const [only] = forwards;
   if (only !== undefined && forwards.length === 1 && target !== allWord) {
     const { address, port } = only;
@@ -103,14 +107,21 @@ function withoutRepeats(say: (message: string) => void): (message: string) => vo
   return (message) => {
     if (recent.has(message)) return;
     recent.add(message);
-    setTimeout(() => recent.delete(message), quietTime).unref();
+    setTimeout(() => recent.delete(message), repeatSuppressionMs).unref();
     say(message);
   };
 }
 
-/** Resolves at Ctrl-C. It follows the list of labs, which starts no observers. */
-async function untilEnd({ client, signal }: Cli, lab: string, onLab: (summary: LabSummary) => void): Promise<void> {
-  let undo = () => {};
+/**
+ * Passes each update of the lab's summary to `onLab`, and resolves at Ctrl-C. It subscribes to the list of labs, which,
+ * unlike a lab's view, starts no observers.
+ */
+async function watchLabUntilAborted(
+  { client, signal }: Cli,
+  lab: string,
+  onLab: (summary: LabSummary) => void,
+): Promise<void> {
+  let unsubscribe = () => {};
   try {
     await new Promise<void>((resolve, reject) => {
       if (signal.aborted) return resolve();
@@ -120,11 +131,11 @@ async function untilEnd({ client, signal }: Cli, lab: string, onLab: (summary: L
         if (summary === undefined) reject(new LabError('engine/not-found', `${lab} was destroyed.`));
         else onLab(summary);
       };
-      undo = client.subscribe('labs', {}, onLabs, (error) =>
+      unsubscribe = client.subscribe('labs', {}, onLabs, (error) =>
         error === null ? resolve() : reject(fromWireError(error)),
       );
     });
   } finally {
-    undo();
+    unsubscribe();
   }
 }

@@ -3,10 +3,13 @@ import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { LabError } from '../../../shared/errors.ts';
 import { connectionLimit } from './port-pipe.ts';
 
-/** Milliseconds between attempts to get a port back that another program has taken. */
-const retryAfter = 500;
+/** The interval between attempts to listen again on a port that another program has taken. */
+const retryIntervalMs = 500;
 
-/** A port of 127.0.0.1 that can refuse connections for a while, and then accept them again. */
+/**
+ * A listening port of `quorate forward` on 127.0.0.1. It can stop listening while its node is unreachable, so that
+ * connections are refused, and resume later.
+ */
 export class LocalPort {
   readonly #clients = new Set<Socket>();
   readonly #server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (client) => {
@@ -14,28 +17,32 @@ export class LocalPort {
     client.on('error', () => client.destroy()).once('close', () => this.#clients.delete(client));
     this.onClient(client);
   });
-  /** Why it refuses; null if it should accept. */
+  /** Why the port refuses connections, or null if it should accept them. */
   #obstacle: string | null = null;
   #isReopening = false;
-  #said = '';
+  #lastReported = '';
 
   /**
-   * @param local 0: any free one
-   * @param onClient gets a socket that is paused, with `allowHalfOpen` and a listener for errors
-   * @param say gets a sentence whenever it begins to refuse or to accept
+   * @param local the port number, or 0 for any free one
+   * @param onClient called with each new socket, which is paused, has `allowHalfOpen` set and has an error listener
+   * @param report called with a message whenever the port starts to refuse or to accept connections
    */
   constructor(
     private local: number,
     private readonly onClient: (client: Socket) => void,
-    private readonly say: (message: string) => void,
+    private readonly report: (message: string) => void,
   ) {}
 
-  /** E.g. `127.0.0.1:15432`. */
+  /** The local address, e.g. `127.0.0.1:15432`. */
   get address(): string {
     return `127.0.0.1:${this.local}`;
   }
 
-  /** Listens for the first time. @param port in the node, for the fix @throws LabError 'input/taken' */
+  /**
+   * Starts listening for the first time.
+   * @param port the port in the node, which the error's fix mentions
+   * @throws LabError 'input/taken'
+   */
   async open(port: number): Promise<void> {
     const problem = await this.#listen();
     if (problem !== null) {
@@ -45,17 +52,20 @@ export class LocalPort {
     this.local = (this.#server.address() as AddressInfo).port;
   }
 
-  /** Refuses new connections, or with null accepts them again. Open ones stay. @param obstacle a sentence */
+  /**
+   * Refuses new connections, or accepts them again if `obstacle` is null. Open connections are not affected.
+   * @param obstacle the reason, as a sentence
+   */
   refuseFor(obstacle: string | null): void {
-    const before = this.#obstacle;
+    const previousObstacle = this.#obstacle;
     this.#obstacle = obstacle;
     if (obstacle !== null) {
       if (this.#server.listening) this.#server.close();
-      this.#tell(`refuses connections. ${obstacle}`);
-    } else if (before !== null) void this.#reopen();
+      this.#reportState(`refuses connections. ${obstacle}`);
+    } else if (previousObstacle !== null) void this.#reopen();
   }
 
-  /** Also closes the connections. */
+  /** Stops listening for good, and closes the open connections. */
   close(): void {
     this.#obstacle = 'It is closed.';
     this.#server.close();
@@ -68,11 +78,11 @@ export class LocalPort {
     const problem = await this.#listen();
     this.#isReopening = false;
     if (this.#obstacle !== null) return void this.#server.close();
-    this.#tell(problem === null ? 'accepts connections.' : `is not forwarded. ${problem}`);
-    if (problem !== null) setTimeout(() => void this.#reopen(), retryAfter).unref();
+    this.#reportState(problem === null ? 'accepts connections.' : `is not forwarded. ${problem}`);
+    if (problem !== null) setTimeout(() => void this.#reopen(), retryIntervalMs).unref();
   }
 
-  /** @returns null, or why it cannot */
+  /** Starts listening. @returns null on success, otherwise a sentence that says why the port cannot be used */
   async #listen(): Promise<string | null> {
     try {
       await once(
@@ -88,7 +98,7 @@ export class LocalPort {
     }
   }
 
-  #tell(state: string): void {
-    if (state !== this.#said) this.say(`${this.address} ${(this.#said = state)}`);
+  #reportState(state: string): void {
+    if (state !== this.#lastReported) this.report(`${this.address} ${(this.#lastReported = state)}`);
   }
 }

@@ -6,6 +6,7 @@ import { needEngine, note, type Cli } from '../cli.ts';
 import { jsonOf } from '../json/outputs.ts';
 import { namedNode } from './find-node.ts';
 
+/** The options of `quorate logs`. */
 export interface LogsOptions {
   readonly follow?: true;
   readonly since?: string;
@@ -14,35 +15,35 @@ export interface LogsOptions {
 }
 
 /**
- * Prints the logs of a lab or of one node, merged by time. With `follow` it goes on until Ctrl-C, or until the lab is
- * gone.
- * @returns 1 if a log could not be read, unless it follows
+ * Runs `quorate logs`: prints the logs of a lab or of one node, merged by time. With `--follow` it continues until
+ * Ctrl-C, or until the lab is gone.
+ * @returns the exit code: 1 if a log could not be read and `--follow` is not set, otherwise 0
  * @throws LabError 'input/*' | 'engine/*'
  */
-export async function logs(cli: Cli, lab: string, word: string | undefined, options: LogsOptions): Promise<number> {
+export async function logs(cli: Cli, lab: string, nodeArg: string | undefined, options: LogsOptions): Promise<number> {
   const since = options.since === undefined ? null : readSince(options.since, Date.now());
   const { file = null, level = null } = options;
   await needEngine(cli);
-  const node = await namedNode(cli, lab, word);
-  let noted: readonly string[] = [];
-  const print = ({ lines, files, notes, completeFrom }: LogBatch) => {
+  const node = await namedNode(cli, lab, nodeArg);
+  let printedNotes: readonly string[] = [];
+  const printBatch = ({ lines, files, notes, completeFrom }: LogBatch) => {
     if (file !== null && !files.includes(file))
       throw new LabError('input/unknown', `${lab} has no log "${file}".`, {
         field: 'file',
         fix: `Available logs: ${files.join(', ')}.`,
       });
-    const isCut = completeFrom !== null && completeFrom > (since ?? 0);
-    const cut = isCut
+    const isTruncated = completeFrom !== null && completeFrom > (since ?? 0);
+    const truncationNotes = isTruncated
       ? [`A log is too long, so lines before ${new Date(completeFrom).toISOString()} are missing.`]
       : [];
-    const texts = [...notes.map(({ text }) => text), ...cut];
-    for (const text of texts) if (!noted.includes(text)) note(cli, text);
-    noted = texts;
+    const texts = [...notes.map(({ text }) => text), ...truncationNotes];
+    for (const text of texts) if (!printedNotes.includes(text)) note(cli, text);
+    printedNotes = texts;
     const width = file === null ? Math.max(...files.map(({ length }) => length)) : 0;
     const shown = filterLogs(lines, { file, level, since });
-    cli.write(shown.map((line) => `${cli.json ? jsonOf('log', line) : textOf(line, width)}\n`).join(''));
+    cli.write(shown.map((line) => `${cli.json ? jsonOf('log', line) : formatLine(line, width)}\n`).join(''));
   };
-  let undo = () => {};
+  let unsubscribe = () => {};
   try {
     return await new Promise<number>((resolve, reject) => {
       const cancel = () => (options.follow ? resolve(0) : reject(new LabError('cancelled', 'Cancelled.')));
@@ -50,37 +51,38 @@ export async function logs(cli: Cli, lab: string, word: string | undefined, opti
       cli.signal.addEventListener('abort', cancel);
       const onBatch = (batch: LogBatch) => {
         try {
-          print(batch);
+          printBatch(batch);
           if (options.follow !== true) resolve(batch.notes.some(({ failed }) => failed) ? 1 : 0);
         } catch (error) {
           reject(error as Error);
         }
       };
       const input = { lab, long: true, ...(node === undefined ? {} : { node }) };
-      undo = cli.client.subscribe('logs', input, onBatch, (error) =>
+      unsubscribe = cli.client.subscribe('logs', input, onBatch, (error) =>
         error === null ? resolve(0) : reject(fromWireError(error)),
       );
     });
   } finally {
-    undo();
+    unsubscribe();
   }
 }
 
-function textOf({ at, untimed, node, file, text }: LogLine, width: number): string {
+function formatLine({ at, untimed, node, file, text }: LogLine, width: number): string {
   const time = new Date(at).toISOString();
   return `${untimed ? ' '.repeat(time.length) : time} ${node} ${file.padEnd(width)}  ${text}`;
 }
 
-const ages = { unit: 'ms', min: 0, max: Infinity, fractions: true, needsUnit: true } as const;
+const ageRange = { unit: 'ms', min: 0, max: Infinity, fractions: true, needsUnit: true } as const;
 
 /**
- * Reads an age such as `10m`, or a time in ISO 8601, which is local if it has no zone.
+ * Parses `--since` into a timestamp. It is an age such as `10m`, or a time in ISO 8601, which is local if it has no
+ * zone.
  * @throws LabError 'input/invalid'
  */
 export function readSince(text: string, now: Millis): Millis {
-  const age = readAmount(text, ages);
+  const age = readAmount(text, ageRange);
   const isTime = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d|$)/.test(text);
-  // A date alone would be midnight in UTC.
+  // Add a time of day, because `Date.parse` takes a date alone as midnight in UTC rather than local time.
   const time = text.length === 10 ? `${text}T00:00` : text.replace(' ', 'T');
   const at = isTime ? Date.parse(time) : 'value' in age ? now - age.value : NaN;
   if (!Number.isNaN(at)) return at;

@@ -8,30 +8,33 @@ import { runningNodeOf } from '../../engines/nodes/running-node.ts';
 import { reset } from './piped-connection.ts';
 import { pipeCommand, PortPipe } from './port-pipe.ts';
 
-/** Milliseconds until the program is started again in a node that is said to run. */
-const retryAfter = 1000;
-/** Milliseconds for the program's first frame, on a node that is not emulated. */
-const startLimit = 15_000;
+/** The interval between attempts to restart `pipe.pl` in a node that the engine reports as running. */
+const retryIntervalMs = 1000;
+/** How long to wait for the first frame of `pipe.pl`, before the node's timeout factor is applied. */
+const startTimeoutMs = 15_000;
 
-/** `starting` is only the first attempt. `why` is a sentence. */
-type Reach =
+/** The state of the pipe to a node. `starting` applies only to the first attempt. `why` is a full sentence. */
+type PipeState =
   | { readonly is: 'starting' }
   | { readonly is: 'down'; readonly why: string }
   | { readonly is: 'up'; readonly pipe: PortPipe; readonly listening: ReadonlySet<number> };
 
 interface Events {
-  /** {@link NodePipes.obstacle} may have changed. */
+  /** The result of {@link NodePipes.obstacle} may have changed. */
   change: [];
-  /** A sentence about a client that was reset. */
+  /** A client was reset. The message says why. */
   refused: [message: string];
 }
 
-/** Keeps a {@link PortPipe} in each node that is asked for, and starts it again when the node is back. */
+/**
+ * Maintains the tunnels of `quorate forward`: one {@link PortPipe} (a run of `pipe.pl`) in each requested node, which
+ * is restarted when the node comes back.
+ */
 export class NodePipes extends EventEmitter<Events> {
-  readonly #reach = new Map<string, Reach>();
-  /** Nodes in which the program runs or starts, with the pipe once there is one. */
+  readonly #states = new Map<string, PipeState>();
+  /** The nodes in which `pipe.pl` is running or starting, with the pipe once there is one. */
   readonly #active = new Map<string, PortPipe | null>();
-  readonly #retry = setInterval(() => this.#restart(), retryAfter).unref();
+  readonly #retry = setInterval(() => this.#restart(), retryIntervalMs).unref();
   #running: ReadonlySet<string> = new Set();
   #isClosed = false;
 
@@ -43,31 +46,34 @@ export class NodePipes extends EventEmitter<Events> {
     super();
   }
 
-  /** Begins to keep a pipe in a node. Resolves when it is known whether that works. */
+  /** Starts maintaining a pipe to a node. Resolves when the first attempt has succeeded or failed. */
   async open(node: string): Promise<void> {
-    if (this.#reach.has(node)) return;
-    this.#reach.set(node, { is: 'starting' });
+    if (this.#states.has(node)) return;
+    this.#states.set(node, { is: 'starting' });
     await this.#start(node);
   }
 
-  /** Tells which nodes run, so that the engine is not asked about the others. */
+  /** Updates which nodes are running, so that restarts are only attempted in those. */
   follow(nodes: LabSummary['nodes']): void {
-    const before = this.#running;
+    const previouslyRunning = this.#running;
     this.#running = new Set(nodes.filter(({ state }) => state === 'running').map(({ name }) => name));
-    if ([...this.#running].some((node) => !before.has(node))) this.#restart();
+    if ([...this.#running].some((node) => !previouslyRunning.has(node))) this.#restart();
   }
 
-  /** Why a node cannot be reached at all, or else this port of it, as a sentence. Null if it can. */
+  /** Returns a sentence that says why a node, or the given port of it, cannot be reached. Returns null if it can. */
   obstacle(node: string, port?: number): string | null {
-    const reach = this.#reach.get(node);
-    if (reach?.is !== 'up') return reach?.is === 'down' ? reach.why : `${node} has not responded yet.`;
-    return port === undefined || reach.listening.has(port) ? null : `Nothing listens on port ${port} of ${node}.`;
+    const state = this.#states.get(node);
+    if (state?.is !== 'up') return state?.is === 'down' ? state.why : `${node} has not responded yet.`;
+    return port === undefined || state.listening.has(port) ? null : `Nothing listens on port ${port} of ${node}.`;
   }
 
-  /** Connects a client, or resets it. @param client paused, with `allowHalfOpen` and a listener for errors */
+  /**
+   * Connects a client to a port of a node, or resets it if the pipe is not up.
+   * @param client a paused socket with `allowHalfOpen` and an error listener
+   */
   connect(node: string, port: number, client: Socket): void {
-    const reach = this.#reach.get(node);
-    if (reach?.is === 'up') reach.pipe.connect(port, client);
+    const state = this.#states.get(node);
+    if (state?.is === 'up') state.pipe.connect(port, client);
     else reset(client);
   }
 
@@ -78,7 +84,7 @@ export class NodePipes extends EventEmitter<Events> {
   }
 
   #restart(): void {
-    for (const node of this.#reach.keys())
+    for (const node of this.#states.keys())
       if (this.#running.has(node) && !this.#active.has(node)) void this.#start(node);
   }
 
@@ -90,23 +96,23 @@ export class NodePipes extends EventEmitter<Events> {
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       this.#active.delete(node);
-      this.#set(node, { is: 'down', why: error.message });
+      this.#setState(node, { is: 'down', why: error.message });
     }
   }
 
   async #attach(node: string): Promise<void> {
-    const found = await runningNodeOf(this.engine, this.lab, node);
-    const attached = await this.engine.attach(found.id, pipeCommand(found, this.ports), { tty: false });
+    const target = await runningNodeOf(this.engine, this.lab, node);
+    const attached = await this.engine.attach(target.id, pipeCommand(target, this.ports), { tty: false });
     if (this.#isClosed) return attached.endInput();
-    const limit = startLimit * (found.timeoutFactor ?? 1);
+    const timeoutMs = startTimeoutMs * (target.timeoutFactor ?? 1);
     await new Promise<void>((resolve) => {
-      const settle = (reach: Reach) => {
-        clearTimeout(late);
-        this.#set(node, reach);
+      const settle = (state: PipeState) => {
+        clearTimeout(timer);
+        this.#setState(node, state);
         resolve();
       };
-      const silent = `${node} did not respond within ${limit / 1000} s.`;
-      const late = setTimeout(() => settle({ is: 'down', why: silent }), limit).unref();
+      const timeoutMessage = `${node} did not respond within ${timeoutMs / 1000} s.`;
+      const timer = setTimeout(() => settle({ is: 'down', why: timeoutMessage }), timeoutMs).unref();
       const pipe: PortPipe = new PortPipe(attached, {
         listening: (listening) => settle({ is: 'up', pipe, listening }),
         refused: (port, why) => this.emit('refused', `A connection to port ${port} of ${node} was reset: ${why}.`),
@@ -119,13 +125,13 @@ export class NodePipes extends EventEmitter<Events> {
           });
         },
       });
-      // The program can have ended already.
+      // The program may have exited already.
       if (this.#active.has(node)) this.#active.set(node, pipe);
     });
   }
 
-  #set(node: string, reach: Reach): void {
-    this.#reach.set(node, reach);
+  #setState(node: string, state: PipeState): void {
+    this.#states.set(node, state);
     if (!this.#isClosed) this.emit('change');
   }
 }

@@ -1,6 +1,9 @@
 import type { Attached } from '../../engines/node-access.ts';
 
-/** Copies a command's output to streams, and pauses the command while a reader is slow. */
+/**
+ * Copies the output of a command in a node to local streams, with backpressure: the command is paused while a reader is
+ * slow.
+ */
 export function passOutput(
   attached: Attached,
   stdout: NodeJS.WritableStream,

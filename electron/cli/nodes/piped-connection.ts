@@ -1,47 +1,53 @@
 import type { Socket } from 'node:net';
 
 const KiB = 1024;
-/** Bytes that can be on their way in each direction of one connection. */
-const largestWindow = 256 * KiB;
+/** The most bytes that can be in flight in each direction of one connection. */
+const maxWindowBytes = 256 * KiB;
 /**
- * Bytes that a connection can always have on their way to the server. It must exceed those after which `pipe.pl`
- * reports.
+ * The bytes that a connection can always have in flight to the server. This must exceed the amount after which
+ * `pipe.pl` sends an acknowledgement.
  */
-const smallestWindow = 2 * KiB;
+const minWindowBytes = 2 * KiB;
 /**
- * Bytes for the larger windows of all connections to a node. The node has to hold them while its servers do not read.
+ * The budget that all connections to a node share for windows above the minimum. The node has to buffer these bytes
+ * while its servers do not read.
  */
-const sharedWindow = 1024 * KiB;
+const sharedWindowBytes = 1024 * KiB;
 
-/** What the connections of one `pipe.pl` share. */
+/** The channel to one `pipe.pl`, which all connections to a node share. */
 export interface Carrier {
-  /** Bytes of all connections that the node has not passed on yet. */
+  /** The bytes of all connections that the node has not yet passed on to its servers. */
   underWay: number;
   send(type: 'O' | 'D' | 'E' | 'A' | 'C', id: number, content?: Uint8Array | number): void;
-  /** The node no longer has this connection. */
+  /** Unregisters a connection that the node has closed. */
   forget(id: number): void;
 }
 
-/** Ends a connection so that its client sees an error, and does not take what it has got for a complete answer. */
+/**
+ * Resets a connection, so that its client sees an error and does not mistake what it has received for a complete
+ * response.
+ */
 export function reset(client: Socket): void {
-  // Node cannot reset a socket while it sends the end.
+  // Node.js cannot reset a socket whose writable side has already been ended.
   if (client.destroyed || client.writableEnded) client.destroy();
   else client.resetAndDestroy();
 }
 
 /**
- * One client of `quorate forward`. Each direction has its own flow control and its own end. The frames are those of
- * `pipe.pl`.
+ * One client connection of `quorate forward`, multiplexed over `pipe.pl` in the node. Each direction has its own flow
+ * control and is closed separately. The frames are those of `pipe.pl`: `O` opens the connection, `D` carries data, `A`
+ * acknowledges bytes and so extends the window, `E` ends one direction, `C` aborts it, and `Q` reports that the node
+ * has closed it.
  */
 export class PipedConnection {
-  /** What was read from the client, and has no room yet. */
+  /** The bytes that were read from the client and do not fit into the window yet. */
   #unsent: Buffer = Buffer.alloc(0);
-  #underWay = 0;
-  #unreported = 0;
+  #inFlightBytes = 0;
+  #unacknowledgedBytes = 0;
   #input: 'open' | 'ending' | 'ended' = 'open';
   #isForgotten = false;
 
-  /** @param client paused, with `allowHalfOpen` and a listener for errors */
+  /** @param client a paused socket with `allowHalfOpen` and an error listener */
   constructor(
     private readonly carrier: Carrier,
     private readonly id: number,
@@ -49,17 +55,17 @@ export class PipedConnection {
     private readonly client: Socket,
   ) {
     carrier.send('O', id, port);
-    carrier.send('A', id, largestWindow);
+    carrier.send('A', id, maxWindowBytes);
     client.on('data', (bytes: Buffer) => {
       this.#unsent = bytes;
-      this.#pass();
+      this.#sendPending();
     });
     client.once('end', () => {
       this.#input = 'ending';
-      this.#pass();
+      this.#sendPending();
     });
     client.once('close', () => {
-      // After both sides have ended, the server still gets the rest.
+      // If both directions ended normally, do not abort: the server must still get the remaining bytes.
       if (this.#isForgotten || (client.readableEnded && client.writableFinished)) return;
       carrier.send('C', id);
       this.#forget();
@@ -67,30 +73,30 @@ export class PipedConnection {
     client.resume();
   }
 
-  /** Takes a frame from the node. */
+  /** Handles a frame from the node. */
   receive(type: string, bytes: Buffer): void {
-    if (type === 'D') this.client.write(bytes, () => this.#delivered(bytes.length));
-    else if (type === 'A') this.#taken(Number(bytes.toString()));
+    if (type === 'D') this.client.write(bytes, () => this.#onDelivered(bytes.length));
+    else if (type === 'A') this.#onAcknowledged(Number(bytes.toString()));
     else if (type === 'E') this.client.end();
     else if (type === 'Q') this.#forget();
     else this.break();
   }
 
-  /** The node's end is gone. The client is reset after what has already arrived. */
+  /** Handles the loss of the node's side. The client is reset after it has been sent what already arrived. */
   break(): void {
     this.#forget();
     if (this.client.writableEnded) this.client.destroySoon();
     else this.client.write('', () => reset(this.client));
   }
 
-  #pass(): void {
+  #sendPending(): void {
     if (this.#isForgotten) return;
-    // Only a part of what is free, so that a few stalled connections do not slow down the others.
-    const share = Math.floor((sharedWindow - this.carrier.underWay) / 4);
-    const room = Math.min(largestWindow, Math.max(smallestWindow, share)) - this.#underWay;
-    const piece = this.#unsent.subarray(0, Math.max(0, room));
+    // Use only a quarter of the free budget, so that a few stalled connections do not slow down the others.
+    const shareBytes = Math.floor((sharedWindowBytes - this.carrier.underWay) / 4);
+    const freeBytes = Math.min(maxWindowBytes, Math.max(minWindowBytes, shareBytes)) - this.#inFlightBytes;
+    const piece = this.#unsent.subarray(0, Math.max(0, freeBytes));
     this.#unsent = this.#unsent.subarray(piece.length);
-    this.#count(piece.length);
+    this.#addInFlight(piece.length);
     if (piece.length > 0) this.carrier.send('D', this.id, piece);
     if (this.#unsent.length > 0) this.client.pause();
     else if (this.#input === 'open') this.client.resume();
@@ -100,26 +106,26 @@ export class PipedConnection {
     }
   }
 
-  #taken(bytes: number): void {
-    this.#count(-bytes);
-    this.#pass();
+  #onAcknowledged(bytes: number): void {
+    this.#addInFlight(-bytes);
+    this.#sendPending();
   }
 
-  #delivered(bytes: number): void {
-    this.#unreported += bytes;
-    if (this.#isForgotten || this.#unreported < largestWindow / 4) return;
-    this.carrier.send('A', this.id, this.#unreported);
-    this.#unreported = 0;
+  #onDelivered(bytes: number): void {
+    this.#unacknowledgedBytes += bytes;
+    if (this.#isForgotten || this.#unacknowledgedBytes < maxWindowBytes / 4) return;
+    this.carrier.send('A', this.id, this.#unacknowledgedBytes);
+    this.#unacknowledgedBytes = 0;
   }
 
-  #count(bytes: number): void {
-    this.#underWay += bytes;
+  #addInFlight(bytes: number): void {
+    this.#inFlightBytes += bytes;
     this.carrier.underWay += bytes;
   }
 
   #forget(): void {
     this.#isForgotten = true;
-    this.#count(-this.#underWay);
+    this.#addInFlight(-this.#inFlightBytes);
     this.carrier.forget(this.id);
   }
 }

@@ -6,29 +6,35 @@ import type { Attached } from '../../engines/node-access.ts';
 import { PipedConnection, reset, type Carrier } from './piped-connection.ts';
 
 /**
- * Most connections to one node, of all its ports together. It bounds the memory that forwarding takes from the node's
+ * The most connections to one node, across all its ports. It bounds the memory that forwarding takes from the node's
  * servers.
  */
 export const connectionLimit = 512;
 
-/** The command that a {@link PortPipe} talks to. */
+/** Builds the command that starts `pipe.pl` in a node, for a {@link PortPipe} to talk to. */
 export const pipeCommand = ({ attached }: Pick<FoundNode, 'attached'>, ports: readonly number[]): readonly string[] => [
   ...nodeProgram('pipe'),
   ports.join(','),
   ...attached.map(({ address }) => address),
 ];
 
-/** What happens in a {@link PortPipe}. */
+/** The callbacks through which a {@link PortPipe} reports its state. */
 export interface PipeEvents {
-  /** The ports on which something listens in the node: first when the program runs, then at each change. */
+  /** Reports the ports on which something listens in the node: once when the program starts, then at each change. */
   listening(ports: ReadonlySet<number>): void;
-  /** A client was reset before it reached the server. @param why the end of a sentence */
+  /** A client was reset before it reached the server. @param why the reason, worded as the end of a sentence */
   refused(port: number, why: string): void;
-  /** Called before the clients are reset. @param why null if the node has died, or the connection to it broke */
+  /**
+   * The program has exited. Called before the clients are reset.
+   * @param why its error output or exit code; null if the node has died, or the connection to it broke
+   */
   ended(why: string | null): void;
 }
 
-/** All connections to the ports of one node, through one run of `resources/node-programs/pipe.pl`. */
+/**
+ * Multiplexes all forwarded connections to one node over the stdin and stdout of one `resources/node-programs/pipe.pl`
+ * process.
+ */
 export class PortPipe {
   readonly #connections = new Map<number, PipedConnection>();
   readonly #carrier: Carrier;
@@ -48,10 +54,10 @@ export class PortPipe {
     let errors = '';
     attached.onError((bytes) => (errors = (errors + Buffer.from(bytes).toString()).slice(-500)));
     attached.onData((bytes) => {
-      // An engine that cannot start the program prints the reason in place of its output.
-      const other = reader.feed(bytes);
-      if (other === null) return;
-      errors = other;
+      // An engine that cannot start the program prints the reason instead of frames.
+      const nonFrameOutput = reader.feed(bytes);
+      if (nonFrameOutput === null) return;
+      errors = nonFrameOutput;
       attached.endInput();
     });
     attached.onEnd((code) => {
@@ -60,7 +66,10 @@ export class PortPipe {
     });
   }
 
-  /** Connects a client to a port, or resets it. @param client paused, with `allowHalfOpen` and a listener for errors */
+  /**
+   * Connects a client to a port, or resets it if there are too many connections.
+   * @param client a paused socket with `allowHalfOpen` and an error listener
+   */
   connect(port: number, client: Socket): void {
     if (this.#connections.size >= connectionLimit) {
       reset(client);
@@ -70,7 +79,7 @@ export class PortPipe {
     this.#connections.set(id, new PipedConnection(this.#carrier, id, port, client));
   }
 
-  /** Ends the program. In a paused node, it ends later. */
+  /** Makes the program exit by closing its input. In a paused node, it exits once the node resumes. */
   close(): void {
     this.attached.endInput();
   }

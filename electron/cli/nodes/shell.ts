@@ -7,10 +7,9 @@ import { namedNode } from './find-node.ts';
 import { runningNodeOf } from '../../engines/nodes/running-node.ts';
 
 /**
- * Opens a login shell on a node in the current terminal, with the terminal's size and in raw mode, so that the
- * shell gets every key. Returns the shell's exit code.
- * @throws LabError 'input/invalid' without a terminal, 'node/not-running' if the node stopped while the shell
- * was open
+ * Runs `quorate shell`: opens a login shell on a node in the current terminal, with the terminal's size and in raw
+ * mode, so that the shell gets every key. Returns the shell's exit code.
+ * @throws LabError 'input/invalid' without a terminal, 'node/not-running' if the node stopped while the shell was open
  */
 export async function shell(cli: Cli, lab: string, nodeName: string): Promise<number> {
   const { stdin, stdout } = cli;

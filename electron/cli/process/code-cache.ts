@@ -6,57 +6,65 @@ import { Script } from 'node:vm';
 import { cacheFile, checksum, readCached, writeCached } from '../../lib/cache-file.ts';
 
 /**
- * Where the compiled code for a command line is kept. Each verb has its own file, because V8 only compiles the
- * functions that run.
- * @returns null if nothing is to be kept
+ * Returns the path of the V8 code cache for a command line. Each subcommand has its own file, because V8 only compiles
+ * the functions that run.
+ * @returns null if no cache is to be used
  */
-export function codeFile(words: readonly string[]): string | null {
-  const verb = words.some((word) => ['--help', '-h'].includes(word)) ? 'help' : words[0]?.replace(/^-+/, '');
-  // A server would hold all the code in memory that it has ever run.
+export function codeFile(argv: readonly string[]): string | null {
+  const verb = argv.some((arg) => ['--help', '-h'].includes(arg)) ? 'help' : argv[0]?.replace(/^-+/, '');
+  // `serve` gets no cache, because the long-running server would hold in memory all the code that it has ever run.
   if (verb === undefined || verb === 'serve' || !/^\w+$/.test(verb)) return null;
   return cacheFile(`${verb}-${process.arch}-${process.versions.v8}`);
 }
 
-/** Bytes before the code: the processor time of the command that kept it, in ms. */
-const timeBytes = 4;
+/** The size of the header before the cached code. It holds the CPU time, in ms, of the command that wrote the cache. */
+const headerBytes = 4;
 
 /**
- * The code is kept again if a command needs this many times that processor time, e.g. `list` once there are labs.
- * Measuring the code would take 8 ms.
+ * The cache is rewritten if a command needs more than this multiple of the stored CPU time, which suggests that it ran
+ * uncached code, e.g. `list` once there are labs. Measuring the compiled code itself would take 8 ms.
  */
-const moreWork = 1.25;
+const rewriteCpuFactor = 1.25;
 
 /**
- * Runs a CommonJS file, with the code that an earlier process has compiled from it, if there is any. Node only does
- * this itself from version 22.8.
- * @returns a function that keeps what has been compiled by then, unless the kept code was enough. It never throws
+ * Runs a CommonJS file with the V8 code cache that an earlier process has written for it, if there is one. Node.js only
+ * does this itself from version 22.8.
+ * @returns a function that saves the code compiled so far, unless the existing cache was sufficient. It never throws
  */
-export function runScript(filename: string, kept: string | null): () => void {
+export function runScript(filename: string, cachePath: string | null): () => void {
   const source = readAsFunction(filename);
-  // V8 itself only compares the length of the source.
-  const sum = kept === null ? 0 : checksum(source);
-  const bytes = kept === null ? null : readCached(kept, sum);
-  // Node keeps a long Latin-1 string outside of V8's heap, which spares a garbage collection.
+  // The cache needs its own checksum, because V8 only compares the length of the source.
+  const sourceChecksum = cachePath === null ? 0 : checksum(source);
+  const bytes = cachePath === null ? null : readCached(cachePath, sourceChecksum);
+  // Node.js stores a long Latin-1 string outside V8's heap, which spares a garbage collection.
   const wrapped = source.toString(isAscii(source) ? 'latin1' : 'utf8');
-  const script = new Script(wrapped, { filename, ...(bytes && { cachedData: bytes.subarray(timeBytes) }) });
+  const script = new Script(wrapped, { filename, ...(bytes && { cachedData: bytes.subarray(headerBytes) }) });
   const module = { exports: {} };
   const run = script.runInThisContext() as (...given: unknown[]) => void;
   run(module, module.exports, createRequire(filename), filename, dirname(filename));
-  const keptTime = bytes === null || script.cachedDataRejected === true ? null : bytes.readUInt32BE();
-  return kept === null ? () => {} : keeper(kept, sum, script, keptTime);
+  const cachedCpuMs = bytes === null || script.cachedDataRejected === true ? null : bytes.readUInt32BE();
+  return cachePath === null ? () => {} : createCacheSaver(cachePath, sourceChecksum, script, cachedCpuMs);
 }
 
-/** A closure inside `runScript` would hold the source in memory. @param keptTime null if no kept code was used */
-const keeper = (file: string, sum: number, script: Script, keptTime: number | null) => (): void => {
-  const time = Math.round(process.cpuUsage().user / 1000);
-  if (keptTime !== null && time <= keptTime * moreWork) return;
-  const head = Buffer.alloc(timeBytes);
-  // Without kept code, much of the time went into compiling. With 0, the next command stores its own time.
-  head.writeUInt32BE(keptTime === null ? 0 : time);
-  writeCached(file, sum, Buffer.concat([head, script.createCachedData()]));
-};
+/**
+ * Creates the function that saves the cache. It is outside `runScript`, where a closure would hold the source in
+ * memory.
+ * @param cachedCpuMs null if no cache was used
+ */
+const createCacheSaver =
+  (file: string, sourceChecksum: number, script: Script, cachedCpuMs: number | null) => (): void => {
+    const cpuMs = Math.round(process.cpuUsage().user / 1000);
+    if (cachedCpuMs !== null && cpuMs <= cachedCpuMs * rewriteCpuFactor) return;
+    const head = Buffer.alloc(headerBytes);
+    // Without a cache, much of the time went into compiling. Storing 0 makes the next command store its own time.
+    head.writeUInt32BE(cachedCpuMs === null ? 0 : cpuMs);
+    writeCached(file, sourceChecksum, Buffer.concat([head, script.createCachedData()]));
+  };
 
-/** The file inside a function, in one buffer. Joining strings would copy its megabytes again. */
+/**
+ * Reads the file into one buffer, wrapped in the CommonJS module function. Concatenating strings would copy its
+ * megabytes again.
+ */
 function readAsFunction(filename: string): Buffer {
   const [head, tail] = ['(function (module, exports, require, __filename, __dirname) {', '\n})'];
   const file = openSync(filename, 'r');

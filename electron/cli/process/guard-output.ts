@@ -1,9 +1,9 @@
 import { printable } from '../../../shared/text/printable.ts';
 
 /**
- * Makes a stream write out the control characters of every text, whoever prints it: texts can come from files and
- * nodes, and a terminal would obey them. Bytes pass unchanged, which is how `exec`, `shell` and the progress line
- * write.
+ * Patches a stream so that control characters in every string are escaped, whoever prints it: text can come from files
+ * and nodes, and a terminal would interpret them. Buffers pass unchanged, which is how `exec`, `shell` and the progress
+ * line write.
  */
 export function guardOutput(stream: Pick<NodeJS.WritableStream, 'write'>): void {
   const write = stream.write.bind(stream) as (chunk: unknown, ...rest: unknown[]) => boolean;

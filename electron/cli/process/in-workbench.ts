@@ -7,22 +7,25 @@ import { createWorkbench } from '../../backend/workbench.ts';
 import type { Cli } from '../cli.ts';
 import * as verbs from '../verbs.ts';
 
-/** Creates a backend in this process, and uses it through the same RPC contract as the app. */
+/**
+ * Runs a command against a backend (the workbench) that is created in this process and closed afterwards. The command
+ * uses it through the same RPC contract as the app.
+ */
 export async function inWorkbench<T>(
-  given: Pick<Cli, 'json' | 'write' | 'signal'>,
-  verb: (cli: Cli, all: typeof verbs) => Promise<T>,
+  baseContext: Pick<Cli, 'json' | 'write' | 'signal'>,
+  command: (cli: Cli, commands: typeof verbs) => Promise<T>,
   targets?: EngineTargets,
 ): Promise<T> {
   const workbench = createWorkbench({ scope: 'asked', keepsPast: false, targets });
-  const [near, far] = memoryTransports();
-  serveClient(far, workbench.handlers);
-  const client = new RpcClient(near);
+  const [clientTransport, serverTransport] = memoryTransports();
+  serveClient(serverTransport, workbench.handlers);
+  const client = new RpcClient(clientTransport);
   const { stdin, stdout, stderr } = process;
   const { engine, recipes, openCapture, openTrials } = workbench;
   try {
-    return await verb(
+    return await command(
       {
-        ...given,
+        ...baseContext,
         client,
         directClient: directClient(() => workbench.handlers),
         engine,

@@ -2,14 +2,14 @@ import { open } from 'node:fs/promises';
 import { LabError } from '../../../shared/errors.ts';
 
 /**
- * Whether a person typed the desktop app's `quorate` in a console of Windows. `Quorate.exe` is a GUI program, so its
- * stdin is no terminal even then. `resources/desktop/quorate.cmd` finds it out.
+ * Whether the desktop app's `quorate` was started interactively in a Windows console. `Quorate.exe` is a GUI program,
+ * so its stdin is not a terminal even then. `resources/desktop/quorate.cmd` detects the console, and sets the variable.
  */
 export const isInWindowsConsole = (): boolean => process.env['QUORATE_CONSOLE'] === 'yes';
 
 /**
- * Asks through the console itself, and returns the line that was typed; an empty one after Ctrl+C.
- * @throws LabError 'input/invalid' if the console cannot be used. Somebody is there, so that must not count as a yes
+ * Prompts through the Windows console devices, and returns the line that was typed, which is empty after Ctrl+C.
+ * @throws LabError 'input/invalid' if the console cannot be used. A user is present, so that must not count as a yes
  */
 export async function askInWindowsConsole(
   question: string,

@@ -3,7 +3,7 @@ import { levels } from '../../../shared/model/challenge.ts';
 import type { ChallengeOptions } from '../challenges/start.ts';
 import { allow, json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 
-/** Adds `quorate challenge` with its verbs. */
+/** Declares `quorate challenge` and its subcommands, with their help texts. */
 export function addChallengeVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
   const challenge = program
     .command('challenge')
@@ -28,7 +28,11 @@ export function addChallengeVerbs(program: Command, runner: Pick<Runner, 'withWo
     .action((recipe: string | undefined, options: Options<ChallengeOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.challenge(cli, recipe, options)),
     );
-  const onLab = (name: string, description: string, verb: 'checkChallenge' | 'hintAtChallenge' | 'giveUpChallenge') =>
+  const addLabSubcommand = (
+    name: string,
+    description: string,
+    verb: 'checkChallenge' | 'hintAtChallenge' | 'giveUpChallenge',
+  ) =>
     challenge
       .command(name)
       .description(description)
@@ -37,7 +41,7 @@ export function addChallengeVerbs(program: Command, runner: Pick<Runner, 'withWo
       .action((lab: string, options: Options<object>) =>
         runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs[verb](cli, lab)),
       );
-  onLab('check', 'try with a real client whether the challenge is solved', 'checkChallenge');
-  onLab('hint', 'print the next of three hints', 'hintAtChallenge');
-  onLab('give-up', 'print all hints and the cause, and show the status of the lab again', 'giveUpChallenge');
+  addLabSubcommand('check', 'try with a real client whether the challenge is solved', 'checkChallenge');
+  addLabSubcommand('hint', 'print the next of three hints', 'hintAtChallenge');
+  addLabSubcommand('give-up', 'print all hints and the cause, and show the status of the lab again', 'giveUpChallenge');
 }

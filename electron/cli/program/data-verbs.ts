@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 
-/** Adds `quorate data` with its subcommands. */
+/** Declares `quorate data` and its subcommands, with their help texts. */
 export function addDataVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
   const data = program.command('data').description("load your own data into a lab, or save a lab's data");
   data

@@ -5,7 +5,7 @@ import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts
 
 const html = () => new Option('--html <file>', 'also save the report with its plot as one HTML file');
 
-/** Adds the commands that run experiments and show their reports. */
+/** Declares `quorate experiment` and `quorate report`, with their help texts. */
 export function addExperimentVerbs(program: Command, runner: Runner): void {
   program
     .command('experiment')

@@ -9,7 +9,7 @@ import { addLinkVerbs } from './link-verbs.ts';
 import { json, wantsJson, yes, type Options, type Runner, nodeHelp } from './verb-parts.ts';
 import type { DiskOptions } from '../labs/disk.ts';
 
-/** In the order of the help. */
+/** The help text of each node command, in the order in which `--help` lists them. */
 const actionHelp: Readonly<Record<NodeAction, string>> = {
   kill: 'kill nodes (SIGKILL): all their programs crash',
   stop: 'shut down nodes (SIGTERM)',
@@ -21,7 +21,7 @@ const actionHelp: Readonly<Record<NodeAction, string>> = {
   reconnect: 'reconnect nodes to their networks, with the same addresses',
 };
 
-/** Adds the commands that break and repair nodes and links. */
+/** Declares the commands that break and repair nodes, disks and links, with their help texts. */
 export function addFaultVerbs(program: Command, runner: Runner): void {
   for (const action of Object.keys(actionHelp) as NodeAction[]) {
     const command = program

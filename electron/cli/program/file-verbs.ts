@@ -6,7 +6,10 @@ import { allow, json, wantsJson, yes, type Options, type Runner } from './verb-p
 import { addChallengeVerbs } from './challenge-verbs.ts';
 import { addWalkthroughVerbs } from './walkthrough-verbs.ts';
 
-/** Adds the commands that check, play and print files. */
+/**
+ * Declares the commands that work with files, with their help texts: `validate`, `export`, `apply`, `script` and
+ * `files`, and the groups for recipes, walkthroughs and challenges.
+ */
 export function addFileVerbs(program: Command, runner: Runner): void {
   addRecipeVerbs(program, runner);
   addWalkthroughVerbs(program, runner);
